@@ -13,7 +13,7 @@ use jiff::Timestamp;
 
 use super::{
     facts::Facts,
-    outbox::MAX_QUEUED,
+    outbox::is_full,
     waves::{Remainder, Wave, Waves},
 };
 
@@ -22,8 +22,6 @@ const MIN_STALL: Duration = Duration::from_secs(6 * 60);
 /// The default `timeout` of a run.
 const MAX_STALL: Duration = Duration::from_secs(3600);
 const STALL_PER_WORKSPACE: Duration = Duration::from_secs(60);
-/// Leaves capacity for all events of one Workspace.
-const MAX_HELD: usize = MAX_QUEUED - 10;
 
 /// The messages that are held together.
 type Group = (Wave, NotifierEvent);
@@ -35,6 +33,8 @@ pub(super) struct Batcher {
     groups: BTreeMap<String, Group>,
     /// The first Workspace of each group. `None` if an earlier task reported it.
     first: BTreeMap<Group, Option<String>>,
+    /// When each Workspace first had the event of a group. A repetition does not extend the wait.
+    joined: BTreeMap<(Group, String), Timestamp>,
     held: BTreeSet<Group>,
 }
 
@@ -63,11 +63,11 @@ impl Batcher {
             }
         }
         let largest = members.iter().max_by_key(|(_, messages)| messages.len());
-        let overflowing = largest
-            .map(|(group, _)| *group)
-            .filter(|_| outbox.len() > MAX_HELD);
+        let overflowing = largest.map(|(group, _)| *group).filter(|_| is_full(outbox));
         let remainders = self.waves.remainders();
         self.first.retain(|(wave, _), _| remainders.contains_key(wave));
+        self.joined
+            .retain(|((wave, _), _), _| remainders.contains_key(wave));
         self.held.clear();
         let mut due = Vec::new();
         for (group, messages) in members {
@@ -86,7 +86,11 @@ impl Batcher {
             let is_urgent = messages
                 .iter()
                 .any(|message| message.attempts > 0 || first.as_ref() == Some(&message.workspace));
-            let stalls_at = stall_time(group.0, remainder, &messages);
+            let times = Vec::from_iter(messages.iter().map(|message| {
+                let key = (group, message.workspace.clone());
+                *self.joined.entry(key).or_insert(message.time.0)
+            }));
+            let stalls_at = stall_time(group.0, remainder, &times);
             if !is_urgent && overflowing != Some(group) && now < stalls_at {
                 self.held.insert(group);
                 due.extend(remainder.shrinks_at.into_iter().chain([stalls_at]));
@@ -99,21 +103,27 @@ impl Batcher {
     pub(super) fn next(&self, outbox: &[Notification]) -> BTreeSet<String> {
         let group = |message: &Notification| self.groups.get(&message.id);
         let is_due = |message: &Notification| group(message).is_none_or(|group| !self.held.contains(group));
-        let due = outbox.iter().find(|message| is_due(message));
-        // A recovery releases the failure that it ends.
-        let Some(first) = due.and_then(|due| outbox.iter().find(|message| topic(message) == topic(due)))
-        else {
+        let Some(due) = outbox.iter().position(is_due) else {
             return BTreeSet::new();
         };
+        // A message releases those that it overrides.
+        let first = outbox[..due].iter().rfold(&outbox[due], |later, earlier| {
+            match earlier.workspace == later.workspace && overridden(later.event).contains(&earlier.event) {
+                true => earlier,
+                false => later,
+            }
+        });
         let (mut batch, mut skipped) = (BTreeSet::new(), BTreeSet::new());
         for message in outbox {
             if (message.event, message.reminder) == (first.event, first.reminder)
                 && (is_due(message) || group(message) == group(first))
-                && !skipped.contains(&topic(message))
+                && !overridden(message.event)
+                    .iter()
+                    .any(|event| skipped.contains(&(&message.workspace, *event)))
             {
                 batch.insert(message.id.clone());
             } else {
-                skipped.insert(topic(message));
+                skipped.insert((&message.workspace, message.event));
             }
         }
         batch
@@ -121,14 +131,9 @@ impl Batcher {
 }
 
 /// When a group stops waiting, unless another Workspace joins it. A slow wave, or one with much work left, gets more time.
-fn stall_time(wave: Wave, remainder: &Remainder, messages: &[&Notification]) -> Timestamp {
-    // A Workspace that repeats the event makes no progress for the wave.
-    let mut seen = BTreeSet::new();
-    let distinct = messages
-        .iter()
-        .filter(|message| seen.insert(message.workspace.as_str()));
-    let latest = distinct.map(|message| message.time.0).max().unwrap_or(wave);
-    let began = messages.first().map_or(wave, |message| message.time.0.min(wave));
+fn stall_time(wave: Wave, remainder: &Remainder, times: &[Timestamp]) -> Timestamp {
+    let latest = times.iter().copied().max().unwrap_or(wave);
+    let began = times.iter().copied().fold(wave, Timestamp::min);
     let age = latest.duration_since(began).unsigned_abs();
     latest
         + (2 * age)
@@ -136,12 +141,15 @@ fn stall_time(wave: Wave, remainder: &Remainder, messages: &[&Notification]) -> 
             .clamp(MIN_STALL, MAX_STALL)
 }
 
-/// Messages with the same topic keep their order, because the later one overrides the earlier one.
-fn topic(message: &Notification) -> (&str, NotifierEvent) {
-    let event = match message.event {
-        NotifierEvent::Recovered => NotifierEvent::Failed,
-        NotifierEvent::Denied => NotifierEvent::AwaitingApproval,
-        event => event,
-    };
-    (&message.workspace, event)
+/// The earlier events of a Workspace that would mislead a reader if they arrived after this one.
+fn overridden(event: NotifierEvent) -> &'static [NotifierEvent] {
+    use NotifierEvent::{Applied, AwaitingApproval, Denied, Drifted, Failed, Recovered, UncertainChanges};
+    match event {
+        AwaitingApproval => &[Denied],
+        Applied => &[Denied, Drifted, Failed, UncertainChanges],
+        Failed => &[Applied, Failed, Recovered],
+        Recovered => &[Failed, Recovered, UncertainChanges],
+        Drifted | UncertainChanges => &[Applied],
+        Denied => &[],
+    }
 }

@@ -23,7 +23,12 @@ const MAX_BACKOFF: Duration = Duration::from_secs(300);
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(600);
 const MAX_ERROR_BYTES: usize = 400;
 
-/// Gives the message its ID, and queues it. The outbox must have capacity.
+/// Whether the events of one more Workspace may not fit.
+pub(super) fn is_full(outbox: &[Notification]) -> bool {
+    outbox.len() > MAX_QUEUED - 6
+}
+
+/// Gives the message its ID, and queues it. It fails if the outbox is full.
 pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message: Notification) {
     // Reminders would otherwise fill the queue during an outage.
     let is_same = |queued: &Notification| {
@@ -45,7 +50,13 @@ pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message:
         message.time
     ]);
     message.id = format!("msg_{:.32}", hex::encode(Sha256::digest(seed.to_string())));
-    status.outbox.push(message);
+    if status.outbox.len() < MAX_QUEUED {
+        status.outbox.push(message);
+    } else {
+        let error = format!("The outbox already has {MAX_QUEUED} messages.");
+        let now = message.time.0;
+        report_failure(status, message, error, now);
+    }
 }
 
 /// Removes messages as delivered.

@@ -76,8 +76,10 @@ impl Tracker {
             };
             let mut record = record.unwrap_or_else(|| observation.first_record());
             let next = observation.compare(record, timers.remove(&facts.uid).unwrap_or_default());
-            // Otherwise the record stays, so the transition is found again when the outbox has capacity.
-            if status.outbox.len() + next.messages.len() <= MAX_QUEUED {
+            // A transition that does not fit leaves the record unchanged, and is found again later. That would hide the events
+            // that end during a long outage, so a Webhook reports them as failed instead.
+            let can_defer = self.rules.is_chat || status.last_error.is_none();
+            if !can_defer || status.outbox.len() + next.messages.len() <= MAX_QUEUED {
                 record = next.record;
                 for message in next.messages {
                     outbox::push(status, &self.notifier_uid, message);

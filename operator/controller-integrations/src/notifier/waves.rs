@@ -17,6 +17,8 @@ use super::{activity::Phase, facts::Facts};
 const GAP: Duration = Duration::from_secs(20);
 /// How long a wave accepts unrelated Workspaces. It covers one round of checks at the default `interval`.
 const MAX_GATHERING: Duration = Duration::from_secs(11 * 60);
+/// After this time, a dependency that is missing or not selected counts as blocked.
+const MAX_UNEXPLAINED_WAIT: Duration = Duration::from_secs(30 * 60);
 
 /// A wave is identified by the time at which it began.
 pub(super) type Wave = Timestamp;
@@ -28,6 +30,8 @@ pub(super) struct Waves {
     /// The latest wave, and when it last accepted an unrelated Workspace.
     gathering: Option<(Wave, Timestamp)>,
     sources: BTreeMap<u32, Revisions>,
+    /// When each Workspace began to wait for a dependency. A fetch or plan in between does not end the wait.
+    waiting_since: BTreeMap<String, Timestamp>,
 }
 
 struct Member {
@@ -74,7 +78,7 @@ impl Waves {
             Some(facts) => !is_updated(facts) && member.leaves_at.is_none_or(|time| time > now),
             None => *member.leaves_at.get_or_insert(now + GAP) > now,
         });
-        let blocked = blocked(workspaces);
+        let blocked = blocked(workspaces, self.update_waits(workspaces, now));
         let (mut joining, mut upstream) = (Vec::new(), None);
         for (name, facts) in workspaces {
             let awaits_dependency = facts.activity.phase == Phase::AwaitingDependency;
@@ -119,6 +123,30 @@ impl Waves {
             remainder.shrinks_at = remainder.shrinks_at.into_iter().chain(member.leaves_at).min();
         }
         remainders
+    }
+
+    /// Returns the Workspaces that have waited too long although their selected dependencies are ready.
+    fn update_waits<'a>(&mut self, workspaces: &'a BTreeMap<String, Facts>, now: Timestamp) -> Vec<&'a str> {
+        let phase = |name: &String| {
+            workspaces
+                .get(name)
+                .map_or(Phase::Ready, |facts| facts.activity.phase)
+        };
+        self.waiting_since
+            .retain(|name, _| matches!(phase(name), Phase::Working | Phase::AwaitingDependency));
+        let mut overdue = Vec::new();
+        for (name, Facts { activity, .. }) in workspaces {
+            if activity.phase == Phase::AwaitingDependency
+                && activity
+                    .dependencies
+                    .iter()
+                    .all(|name| phase(name) == Phase::Ready)
+            {
+                let since = *self.waiting_since.entry(name.clone()).or_insert(now);
+                overdue.extend((since + MAX_UNEXPLAINED_WAIT <= now).then_some(name.as_str()));
+            }
+        }
+        overdue
     }
 
     fn gather(&mut self, now: Timestamp) -> Wave {
@@ -176,8 +204,8 @@ impl Waves {
 }
 
 /// The Workspaces that are blocked, or wait for one that is. Their messages may follow only after a user reads an earlier one.
-fn blocked(workspaces: &BTreeMap<String, Facts>) -> BTreeSet<&str> {
-    let (mut waiting, mut open) = (BTreeMap::<&str, Vec<&str>>::new(), Vec::new());
+fn blocked<'a>(workspaces: &'a BTreeMap<String, Facts>, overdue: Vec<&'a str>) -> BTreeSet<&'a str> {
+    let (mut waiting, mut open) = (BTreeMap::<&str, Vec<&str>>::new(), overdue);
     for (name, facts) in workspaces {
         match facts.activity.phase {
             Phase::Blocked => open.push(name.as_str()),

@@ -172,7 +172,13 @@ impl<'a> Worker<'a> {
     }
 
     fn describe(&self, status: &mut NotifierStatus, problem: Option<&Problem>) {
-        let last_error = status.last_error.clone();
+        let last_error = status
+            .last_error
+            .clone()
+            .map(|error| match outbox::is_full(&status.outbox) {
+                true => format!("{error} The outbox is full, so new events may not be reported."),
+                false => error,
+            });
         let failure = last_error.map(|error| Problem::new(Reason::DeliveryFailed, error));
         let health = problem
             .or(failure.as_ref())

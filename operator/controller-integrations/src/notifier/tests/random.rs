@@ -307,7 +307,9 @@ fn summaries_omit_only_outdated_requests() {
                 );
             }
             history.expected.retain(|event| *event != AwaitingApproval);
-            let events = Vec::from_iter(others.iter().map(|message| message.event));
+            let mut events = Vec::from_iter(others.iter().map(|message| message.event));
+            events.sort();
+            history.expected.sort();
             assert_eq!(events, history.expected, "seed {seed}");
             let health = others
                 .iter()

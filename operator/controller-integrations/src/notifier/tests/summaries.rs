@@ -227,10 +227,9 @@ fn no_request_or_reminder_outlasts_its_plan() {
         channel.answer = Outcome::Delivered;
         channel.workspaces.remove("0");
         channel.set([1], &idle().applied("a"), 1);
-        channel.set([2], &awaiting("b"), 1);
         channel.set([3], &awaiting("a").planning(), 200);
         channel.check("");
-        channel.wait(200);
+        channel.set([2], &awaiting("b"), 200);
         assert_eq!(channel.received[0][0].digest.as_deref(), Some("b"));
         channel.check("1 AwaitingApproval");
         channel.workspaces.remove("2");
@@ -249,4 +248,59 @@ fn events_beyond_a_full_outbox_follow_after_an_outage() {
     channel.wait(60);
     channel.check("500 Applied, 500 Applied");
     assert_eq!((channel.status.delivered, channel.status.failed), (1000, 0));
+}
+
+#[test]
+fn a_webhook_overflows_only_during_an_outage() {
+    let mut channel = Channel::with(json!({}), 510, &idle());
+    for facts in channel.workspaces.values_mut() {
+        facts.last_apply = idle().applied("a").facts().last_apply;
+    }
+    channel
+        .tracker
+        .observe(&mut channel.status, &channel.workspaces, channel.now);
+    assert_eq!(channel.status.failed, 0);
+    channel.answer = Outcome::of_response(503, None);
+    channel.wait(1);
+    assert_eq!((channel.status.outbox.len(), channel.status.failed), (500, 10));
+}
+
+#[test]
+fn a_failure_does_not_overtake_an_earlier_apply() {
+    let mut channel = Channel::new(4, &idle().planning());
+    channel.set([0], &idle().applied("a"), 1);
+    channel.set([1, 2], &idle().applied("a"), 1);
+    channel.set([2], &idle().failed("PlanFailed"), 1);
+    channel.check("1 Applied, 2 Applied, 1 Failed");
+}
+
+#[test]
+fn a_dependency_that_stays_missing_delays_no_later_merge() {
+    let waiting = |revision| fetched(revision).ready("False", "DependencyNotReady");
+    let mut channel = Channel::new(4, &fetched("1"));
+    channel.set([3], &waiting("1"), 3600);
+    channel.set([3], &fetched("2").planning(), 1);
+    channel.set([3], &waiting("2"), 1);
+    for index in 0..3 {
+        channel.set([index], &fetched("2").applied("a"), 30);
+    }
+    channel.check("1 Applied, 2 Applied");
+}
+
+#[test]
+fn a_plan_that_keeps_changing_does_not_extend_the_wait() {
+    let mut channel = Channel::new(4, &idle());
+    channel.set(0..4, &idle().planning(), 1);
+    channel.set([0], &awaiting("a"), 9);
+    channel.set([1], &awaiting("a"), 9);
+    for round in 0..40 {
+        channel.set([2], &awaiting(&round.to_string()), 10);
+    }
+    assert!(
+        channel
+            .received
+            .concat()
+            .iter()
+            .any(|message| message.workspace == "1")
+    );
 }
