@@ -23,8 +23,8 @@ pub struct Commit {
     /// Link to the commit, derived from the repository's URL.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
-    /// True if this commit is known to have changed the Workspace's files. Otherwise, it was the newest commit when
-    /// they were fetched, and may be unrelated.
+    /// True if this commit alone is known to have changed the Workspace's files since the previous apply. Otherwise, it
+    /// was the newest commit when they were fetched, and may be unrelated.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changed_files: bool,
     /// True if a plan of these files has been applied or was empty, so that later plans have another cause.

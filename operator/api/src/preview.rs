@@ -38,14 +38,14 @@ pub struct PreviewSettings {
     /// Workspace's plans do.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub execution_mode: Option<ExecutionMode>,
-    /// Values of `outputRef` variables in previews. `Current` (default) reads them from the state. `Planned` takes them from
-    /// the dependency's preview of the same pull request, so a branch chooses the values that this Workspace's providers
-    /// receive. It applies to dependencies with the same namespace and Repository.
+    /// The outputs of its dependencies with which a Workspace is previewed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upstream_outputs: Option<UpstreamOutputs>,
 }
 
-/// The outputs of its dependencies with which a Workspace is previewed.
+/// Values of `outputRef` variables in previews. `Current` (default) reads them from the state. `Planned` takes them from
+/// the dependency's preview of the same pull request, so a branch chooses the values that this Workspace's providers
+/// receive. It applies to dependencies with the same namespace and Repository.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum UpstreamOutputs {
     /// The outputs in their states.
