@@ -15,6 +15,7 @@ pub(super) const TOP_FILE: &str = "top/main.tf";
 /// Part of every sensitive value.
 pub(super) const CANARY: &str = "CANARY";
 
+/// The data source returns the token in upper case and without its mark, so `copy` is withheld but not sensitive.
 const TOP_MODULE: &str = r#"
 variable "token" { default = "none" }
 resource "kiln_pot" "main" {
@@ -27,7 +28,8 @@ output "id" { value = kiln_pot.main.id }
 output "shape" {
   value = { set = toset(["z", "GLAZE"]), map = tomap({ half = 0.5 }), tuple = [1, true], unset = tostring(null) }
 }
-output "copy" { value = "${var.token}/GLAZE" }
+data "kiln_echo" "token" { input = var.token }
+output "copy" { value = "${data.kiln_echo.token.output}/GLAZE" }
 output "password" {
   value     = upper("canary-GLAZE")
   sensitive = true

@@ -106,7 +106,7 @@ fn replacements_from_an_unknown_output_are_shown_and_need_their_own_approvals() 
 /// `left` reads a structured output. `right` reads a sensitive one, and one that copies a Secret.
 fn start_diamond(prefix: &str) -> Result<Fixture> {
     let fixture = start(prefix, json!({"comment": "Diff"}))?;
-    fixture.create_secret("inputs", json!({"token": format!("{CANARY}-in-a-secret")}))?;
+    fixture.create_secret("inputs", json!({"token": format!("{CANARY}-IN-A-SECRET")}))?;
     let token = json!({"name": "token", "valueFrom": {"secretKeyRef": {"name": "inputs", "key": "token"}}});
     let workspaces = [
         (TOP, json!({"variables": [token]})),
