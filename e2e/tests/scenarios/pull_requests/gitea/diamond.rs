@@ -118,9 +118,10 @@ fn start_diamond(prefix: &str) -> Result<Fixture> {
     Ok(fixture)
 }
 
-/// The digest and the diff in the Plan object of a preview's plan, or of a Workspace's.
-fn diff(fixture: &Fixture, plan: &Value) -> Result<[Value; 2]> {
+/// The text of a preview's or a Workspace's plan, without the header that names its revision and cause.
+fn diff(fixture: &Fixture, plan: &Value) -> Result<String> {
     let object = fixture.namespace.get("plan", text(&plan["diff"]["name"]))?;
     let object = object.with_context(|| format!("no Plan exists for {plan:#}"))?;
-    Ok(["digest", "text"].map(|field| object["spec"][field].clone()))
+    let parts = text(&object["spec"]["text"]).split_once("This plan uses");
+    Ok(parts.context("the Plan has no changes")?.1.to_owned())
 }
