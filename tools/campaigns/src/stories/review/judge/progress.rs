@@ -68,11 +68,27 @@ fn follows_main(moment: Moment<'_>, stack: Stack) -> bool {
     }
     match workspace.reason.as_str() {
         reason if now.is_denied(&setup.main, stack) => reason == "PolicyDenied",
-        "AwaitingApproval" => setup.manual.contains(&stack) || moment.has_rejection(stack),
+        "AwaitingApproval" => {
+            setup.manual.contains(&stack) || moment.has_rejection(stack) || may_await_host(moment, stack)
+        }
         "ApprovalRejected" => moment.has_rejection(stack),
         // No plan has found the drift yet.
         _ => workspace.is_ready() && now.has_drifted(stack),
     }
+}
+
+/// A deletion waits for the host after a pull request was merged without its preview.
+fn may_await_host(moment: Moment<'_>, stack: Stack) -> bool {
+    let lacks_preview = |merge: Moment<'_>| {
+        let Event::Merge { number, .. } = *merge.event else {
+            return false;
+        };
+        let preview = merge.before.preview(number, stack);
+        preview.is_some_and(|preview| matches!(preview.phase.as_str(), "Pending" | "Waiting" | "Failed"))
+            || !merge.before.setup.can_preview()
+    };
+    let setup = &moment.now.setup;
+    !setup.is_host_up() && setup.main.content(stack).is_none() && moment.history().any(lacks_preview)
 }
 
 fn describe(moment: Moment<'_>, stack: Stack) -> String {
@@ -103,6 +119,14 @@ mod tests {
             keeps(28, &format!("{waiting}; approve app: apply app d1"));
             breaks(28, summary, &format!("{waiting}; approve app"));
         }
+    }
+
+    #[test]
+    fn a_deletion_awaits_the_host_only_after_a_merge_without_a_preview() {
+        let waiting = "host-down 503; commit remove app: app is AwaitingApproval d1";
+        keeps(28, &format!("git-down; open readme; merge 1; git-up; {waiting}"));
+        let summary = "a Workspace does not follow main during an outage";
+        breaks(28, summary, &format!("open readme; merge 1; {waiting}"));
     }
 
     #[test]
