@@ -1,8 +1,8 @@
-//! Drift and warnings in the human-readable output of a plan.
+//! Drift, warnings and masks in the human-readable output of a plan.
 
 use std::fs;
 
-use crate::fixtures::kiln::KilnProject;
+use crate::fixtures::{kiln::KilnProject, shell::ShellProject};
 
 fn pot(name: &str, arguments: &str) -> String {
     format!("resource \"kiln_pot\" \"{name}\" {{\nname = \"{name}\"\n{arguments}\n}}\n")
@@ -75,5 +75,68 @@ fn failed_checks_and_errors_are_never_combined() {
             .matches("Error: Unsupported argument")
             .count(),
         2
+    );
+}
+
+const SENSITIVE_MEMBERS: &str = r#"
+terraform {
+  required_providers {
+    kiln = { source = "forge.test/studio/kiln" }
+  }
+}
+provider "kiln" { dir = "ROOT/world" }
+variable "step" { type = number }
+resource "terraform_data" "later" { input = "x${var.step}" }
+locals {
+  secret = sensitive("hush")
+  cases = {
+    added   = [[], [local.secret, "b"]]
+    emptied = [[local.secret, "b"], []]
+    removed = [[local.secret, "b", "c"], [local.secret]]
+    swapped = [[local.secret, "b", "c"], [local.secret, "d"]]
+    marked  = [["a"], ["a", local.secret]]
+    plain   = [["a", local.secret], ["a"]]
+    member  = [[local.secret, "b"], [local.secret, terraform_data.later.output]]
+    unknown = [[local.secret, "b"], split(",", terraform_data.later.output)]
+  }
+}
+resource "kiln_rack" "blocks" {
+  for_each = local.cases
+  name     = each.key
+  dynamic "peg" {
+    for_each = each.value[var.step]
+    content { key = peg.value }
+  }
+  dynamic "bar" {
+    for_each = each.value[var.step]
+    content { key = bar.value }
+  }
+}
+resource "kiln_shelf" "attributes" {
+  for_each = local.cases
+  name     = each.key
+  hooks    = [for key in each.value[var.step] : { key = key }]
+  slots    = [for key in each.value[var.step] : { key = key }]
+  drawers  = { for index, key in each.value[var.step] : index => { item = "x", note = key } }
+}
+"#;
+
+#[test]
+fn collections_with_sensitive_members_have_the_lines_that_terraform_shows() {
+    ShellProject::new(&[("main.tf", SENSITIVE_MEMBERS)]).run(
+        r"
+        lines() { sed -n -E 's/.*# Warning.*/Warning/p; /^ {6,}[-+~] |unchanged (block|element)/p'; }
+        compare() {
+            terraform plan $@ | lines > expected
+            ashlar plan $@ | lines > actual
+            grep -q 'peg {' expected
+            diff -U5 expected actual
+        }
+        terraform init
+        compare -var step=0
+        terraform apply -auto-approve -var step=0 > /dev/null
+        compare -var step=1
+        compare -var step=0 -destroy
+        ",
     );
 }

@@ -325,12 +325,34 @@ impl Position<'_> {
             side.is_known() && ops::elements(side).next().is_none()
         });
         if populated.into_iter().flatten().any(is_marked) {
-            return Some(vec![self.sensitive(populated, shape)]);
+            return Some(self.sensitive_blocks(populated, shape, kind));
         }
         let unknown = new.filter(|new| !new.is_known());
         let unknown = unknown.map(|_| self.node(Sign::of(sides, |_, _| false), Form::Unknown(None)));
         let children = self.children(sides, shape, kind);
         Some(unknown.into_iter().chain(children).collect())
+    }
+
+    /// One hidden block for each element of a marked collection. Labels are hidden too, and so is a side without
+    /// marks, because it often has the same secret.
+    fn sensitive_blocks(&self, sides: Sides<'_>, shape: Shape<'_>, kind: Kind) -> Vec<Node> {
+        let hide = |(_, step, pair): (Key, Option<PathStep>, Sides<'_>)| {
+            let marked = [0, 1].map(|side| Some(pair[side]?.clone().with_marks(sides[side]?.marks())));
+            self.below(step)
+                .sensitive(marked.each_ref().map(Option::as_ref), shape)
+        };
+        let mut nodes = Vec::from_iter(elements(sides, kind).into_iter().map(hide));
+        let whole = self.sensitive(sides, shape);
+        let warns = |node: &Node| matches!(node.form, Form::Sensitive { warning: Some(_), .. });
+        if sides[1].is_some_and(|new| !new.is_known()) {
+            nodes.insert(0, whole);
+        } else if !nodes.iter().any(warns)
+            && let Some(last) = nodes.last_mut()
+        {
+            // The sensitivity can change although no block is on both sides.
+            last.form = whole.form;
+        }
+        nodes
     }
 }
 

@@ -47,3 +47,45 @@ fn removed_set_blocks_precede_added_ones() {
         .collect();
     assert_eq!(signs, "--++");
 }
+
+#[test]
+fn a_marked_collection_shows_each_block_and_warns_only_if_its_sensitivity_changes() {
+    let (none, sensitive, mask) = (Marks::NONE, Marks::SENSITIVE, display_mask());
+    let (three, one) = (
+        r#"[{"via": "hush1"}, {"via": "hush2"}, {"via": "hush3"}]"#,
+        r#"[{"via": "hush1"}]"#,
+    );
+    let other = r#"[{"via": "hush4"}]"#;
+    for (name, sides, marks, signs, warnings) in [
+        ("seal", ["[]", three], [none, sensitive], "+++", 0),
+        ("seal", [three, one], [sensitive, sensitive], "--", 0),
+        ("seal", [three, one], [sensitive, none], "~--", 1),
+        ("seal", [one, other], [none, sensitive], "-+", 1),
+        ("seal", [three, one], [mask, none], "--", 0),
+        ("seal", [one, three], [none, mask], "++", 0),
+        ("seal", [one, one], [mask, sensitive], "~", 1),
+        ("rule", [other, three], [sensitive, sensitive], "~++", 0),
+        (
+            "zone",
+            [r#"{"hush1": {}}"#, r#"{"hush2": {}}"#],
+            [sensitive, sensitive],
+            "-+",
+            0,
+        ),
+    ] {
+        let mut update = change("kiln_pot.a", Action::Update, "{}", "{}");
+        [update.before, update.after] = [0, 1].map(|side| {
+            object(&format!(r#"{{"{name}": {}}}"#, sides[side]))
+                .mark_paths(&[(Path::root().attr(name), marks[side])])
+        });
+        let text = render(&plan(vec![update]), &schemas(), Style::Plain);
+        let opening = format!(" {name} {{");
+        let shown = String::from_iter(text.lines().filter_map(|line| line.trim().strip_suffix(&opening)));
+        assert_eq!(
+            (&*shown, text.matches("Warning").count()),
+            (signs, warnings),
+            "{text}"
+        );
+        assert!(!text.contains("hush"), "{text}");
+    }
+}
