@@ -6,7 +6,7 @@ use ashlar_testkit::tools::{self, Group};
 use expect_test::expect;
 use serde_json::{Value as Json, json};
 
-use crate::fixtures::{ASHLAR, write_file};
+use crate::fixtures::{ASHLAR, TOOLS, write_file};
 
 const RESOURCES: &str = "resource \"terraform_data\" \"a\" {}\nresource \"terraform_data\" \"b\" {}\n";
 const FLUX: &str = "  source: {sourceRef: {kind: GitRepository, name: infra}, path: envs/prod}\n";
@@ -453,6 +453,37 @@ fn a_copy_of_a_rotated_secret_is_masked_without_a_warning() {
         assert_contains(&text, &["~ output = (sensitive value)"]);
         assert!(!text.contains("Warning"), "{text}");
     }
+}
+
+#[test]
+fn a_public_key_is_shown_and_a_copy_of_its_private_key_is_not() {
+    let before = r#"
+        resource tls_private_key a {
+          algorithm   = "ECDSA"
+          ecdsa_curve = "P256"
+        }
+        resource terraform_data copy { input = tls_private_key.a.private_key_pem }"#;
+    let project = Project::new(&inline(&before.replace("P256", "P384"), ""));
+    std::os::unix::fs::symlink(
+        TOOLS.path("ASHLAR_PLUGIN_MIRROR").unwrap(),
+        project.path("mirror"),
+    )
+    .unwrap();
+    project.write("main.tf", before);
+    project.run(ASHLAR, "apply --auto-approve --mirror mirror", 0);
+    let text = project.plan("-f w.yaml --state terraform.tfstate --mirror mirror", 0);
+    assert_contains(
+        &text,
+        &[
+            "BEGIN PUBLIC KEY",
+            "ecdsa-sha2-nistp256 AAAA",
+            "~ output = (sensitive value)",
+        ],
+    );
+    assert!(
+        !text.contains("PRIVATE KEY") && !text.contains("Warning: on apply"),
+        "{text}"
+    );
 }
 
 #[test]

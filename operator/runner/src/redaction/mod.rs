@@ -1,5 +1,6 @@
 //! Removes a run's secrets from provider logs and diagnostics.
 
+mod public_keys;
 mod secret_forms;
 
 use std::{
@@ -99,6 +100,8 @@ struct Secrets {
     seen: HashSet<String>,
     /// The texts whose lines and encoded forms were added.
     expanded: HashSet<String>,
+    /// The lines that a public key or a certificate can also contain.
+    shareable: HashSet<String>,
     /// The strings that are not in a set yet.
     pending: Vec<String>,
     sets: Vec<PatternSet>,
@@ -170,6 +173,8 @@ impl Secrets {
                 for line in text.lines() {
                     self.add_one(line.trim());
                 }
+                self.shareable
+                    .extend(public_keys::shareable_lines(&text).map(str::to_owned));
             }
             secret_forms(&text).iter().for_each(|form| self.add_one(form));
             self.add_one(&text);
@@ -201,6 +206,7 @@ impl Secrets {
     fn redact(&mut self, text: &str) -> String {
         self.build();
         let mut spans: Vec<Range<usize>> = Vec::new();
+        let mut is_shareable = true;
         for set in &self.sets {
             // Without an automaton the secrets cannot be located, so hide the whole text.
             let Some(automaton) = &set.automaton else {
@@ -209,6 +215,9 @@ impl Secrets {
             // Matches arrive ordered by their end. Merge overlaps immediately, or a crafted text could exhaust memory.
             let first = spans.len();
             for occurrence in automaton.find_overlapping_iter(text) {
+                let secret = &set.texts[occurrence.pattern()];
+                is_shareable =
+                    is_shareable && self.shareable.contains(secret) && !self.expanded.contains(secret);
                 let mut span = occurrence.range();
                 while let Some(last) = spans
                     .get(first..)
@@ -222,6 +231,9 @@ impl Secrets {
             }
         }
         spans.sort_by_key(|span| span.start);
+        if is_shareable && !spans.is_empty() && public_keys::are_public(text, &spans) {
+            return text.to_owned();
+        }
         let (mut redacted, mut offset) = (String::new(), 0);
         for span in spans {
             if span.start >= offset {
@@ -269,6 +281,37 @@ mod tests {
             Weak::new(),
         );
         assert!(!(redaction.redact)("cafe\u{301}-token caf\u{e9}-token").contains("token"));
+    }
+
+    #[test]
+    fn a_public_key_is_redacted_only_if_it_is_or_contains_a_copy() {
+        let pem =
+            |label: &str, body: &str| format!("-----BEGIN {label}-----\n{body}\n-----END {label}-----\n");
+        let (key, certificate) = (
+            pem("EC PRIVATE KEY", "scalar\npoint"),
+            pem("CERTIFICATE", "\nserial1\nissuer"),
+        );
+        let public = pem("PUBLIC KEY", "curve\nxpoint");
+        let mut secrets = Secrets::default();
+        secrets.add(vec![format!("{key}{certificate}trailer"), "hunter2".to_owned()]);
+        for (text, is_secret) in [
+            (public.repeat(2), false),
+            (format!("{public:?}"), false),
+            ("ssh-ed25519 AAAApoint= ada".to_owned(), false),
+            ("p=MIIBIjANBgkqhkiG9w0BAQEFAAOCpoint".to_owned(), false),
+            (pem("CERTIFICATE", "serial2\nissuer"), false),
+            (certificate, true),
+            (format!("{public}{key}{public}"), true),
+            (format!("{public}point{public}"), true),
+            (key.replace("EC PRIVATE", "PUBLIC"), true),
+            (pem("CERTIFICATE", "xhunter2"), true),
+            (pem("CERTIFICATE", "trailer"), true),
+            ("point".to_owned(), true),
+        ] {
+            assert_eq!(secrets.redact(&text) != text, is_secret, "{text}");
+        }
+        secrets.add(vec!["point".to_owned()]);
+        assert_ne!(secrets.redact(&public), public);
     }
 
     #[test]
