@@ -8,6 +8,7 @@ use tokio::time::Instant;
 
 use super::{
     connection::{Connection, host_problem},
+    extracts::ExtractCache,
     report::{Failure, Reporter},
     store::{Progress, Store, Tracked},
     target::Targets,
@@ -29,6 +30,7 @@ pub(super) struct Publisher {
     default_branch_read: Option<Instant>,
     /// The entries of GitHub's merge queue, by commit.
     queued: BTreeMap<String, QueueEntry>,
+    extracts: ExtractCache,
 }
 
 #[derive(Default)]
@@ -64,6 +66,8 @@ impl Publisher {
             tracked.progress.is_current =
                 tracked.status.report.status_hash == Some(reporter.status_hash(tracked));
         }
+        self.extracts
+            .retain(|number| store.requests.contains_key(&number));
         let requests = store.requests.values_mut();
         let outdated = requests.filter(|tracked| tracked.is_known() && !tracked.progress.is_current);
         let scheduled = outdated.map(|tracked| (due_at(tracked, now), tracked));
@@ -74,7 +78,7 @@ impl Publisher {
         if due > now {
             return Ok(Some(due));
         }
-        let result = reporter.report(tracked).await;
+        let result = reporter.report(tracked, &mut self.extracts).await;
         // The ID of a new comment is stored even if a later request failed.
         tracked.save(task).await?;
         let progress = &mut tracked.progress;

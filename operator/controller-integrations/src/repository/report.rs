@@ -2,11 +2,11 @@
 //!
 //! Neither can approve a plan, because users with write access can forge them.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::time::Duration;
 
 use ashlar_api::{
-    CommentMode, MergePhase, Plan, PlanDiff, PreviewPhase, PreviewResult, PullRequestState,
-    PullRequestStatus, Repository, WorkspacePreview,
+    CommentMode, MergePhase, Plan, PreviewPhase, PreviewResult, PullRequestState, PullRequestStatus,
+    Repository, WorkspacePreview,
 };
 use ashlar_controller_model::{pull_request::status_context, time::status_time};
 use ashlar_githost::{Comment, Host, HostError, StatusTarget};
@@ -15,7 +15,8 @@ use serde_json::json;
 
 use super::{
     basis::hash,
-    comment::{Report, render},
+    comment::{Extracts, Report, render},
+    extracts::ExtractCache,
     statuses::{Statuses, Wanted},
     store::{Store, Tracked},
     target::Targets,
@@ -24,8 +25,6 @@ use crate::task::Task;
 
 /// Longer than a request can take, so that a comment whose response was lost exists before it is searched for.
 const CLAIM_DURATION: SignedDuration = SignedDuration::from_secs(25);
-/// Bounds the memory for the diffs of one comment, in Plan objects.
-const MAX_DIFF_PARTS: i32 = 64;
 
 pub(super) enum Failure {
     Host(HostError),
@@ -99,8 +98,12 @@ impl<'a> Reporter<'a> {
     }
 
     /// Attempts both writes, so that a comment that cannot be written neither blocks the merge nor leaves an earlier success.
-    pub(super) async fn report(&self, tracked: &mut Tracked) -> Result<(), Failure> {
-        let commented = self.write_comment(tracked).await;
+    pub(super) async fn report(
+        &self,
+        tracked: &mut Tracked,
+        cache: &mut ExtractCache,
+    ) -> Result<(), Failure> {
+        let commented = self.write_comment(tracked, cache).await;
         let posted = self.write_status(tracked).await?;
         let shown_at = match self.repository.spec.pull_requests.comment {
             CommentMode::None => posted,
@@ -150,7 +153,11 @@ impl<'a> Reporter<'a> {
     }
 
     /// Returns the host's time, if it wrote the comment.
-    async fn write_comment(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, Failure> {
+    async fn write_comment(
+        &self,
+        tracked: &mut Tracked,
+        cache: &mut ExtractCache,
+    ) -> Result<Option<Timestamp>, Failure> {
         let mode = self.repository.spec.pull_requests.comment;
         let number = tracked.object.spec.number;
         let status = &tracked.status;
@@ -163,27 +170,32 @@ impl<'a> Reporter<'a> {
         let id = hash(&json!([self.statuses.context, self.task.name]));
         let marker = format!("<!-- ashlar:{id} -->");
         let link = self.link(tracked);
-        let text = |diffs: &BTreeMap<String, PlanDiff>| {
+        let text = |extracts: &Extracts| {
             render(&Report {
                 marker: &marker,
                 namespace: &self.task.namespace,
                 number,
                 status,
                 is_detailed: mode == CommentMode::Diff,
-                diffs,
+                extracts,
                 forecasts: &tracked.forecasts,
                 omissions: &tracked.omissions,
                 link: link.as_deref(),
             })
         };
-        let facts = hash(&json!([text(&BTreeMap::new()), mode, digests(status)]));
+        let facts = hash(&json!([text(&Extracts::new()), mode, digests(status)]));
         if status.report.comment_hash.as_ref() == Some(&facts) && !has_unpublished_plan(status) {
             return Ok(None);
         }
-        let text = match mode {
-            CommentMode::Diff => text(&self.read_diffs(status).await.map_err(Failure::Api)?),
-            _ => text(&BTreeMap::new()),
+        let extracts = match status.state {
+            PullRequestState::Closed => Extracts::new(),
+            _ => {
+                let api = self.task.api::<Plan>();
+                let read = cache.read(&api, number, status, mode == CommentMode::Diff).await;
+                read.map_err(Failure::Api)?
+            }
         };
+        let text = text(&extracts);
         let mut comment = None;
         if let Some(id) = status.report.comment_id {
             // The host may store an edit whose response is lost.
@@ -226,26 +238,6 @@ impl<'a> Reporter<'a> {
             return Ok(edited);
         }
         self.host.create_comment(number, text).await
-    }
-
-    /// Omits a diff that is missing or does not match its checksum.
-    async fn read_diffs(&self, status: &PullRequestStatus) -> kube::Result<BTreeMap<String, PlanDiff>> {
-        let api = self.task.api::<Plan>();
-        let (mut diffs, mut budget) = (BTreeMap::new(), MAX_DIFF_PARTS);
-        for entry in &status.workspaces {
-            let Some(plan) = &entry.plan else { continue };
-            let Some(diff) = &plan.diff else { continue };
-            // A diff of several parts can unpack to hundreds of megabytes, of which a comment shows little.
-            if diff.parts > 1 || budget == 0 {
-                continue;
-            }
-            budget -= 1;
-            let parts = Vec::from_iter(api.get_opt(&diff.name).await?.map(|plan| plan.spec));
-            if let Ok(diff) = PlanDiff::unpack(diff, &plan.digest, &parts) {
-                diffs.insert(entry.name.clone(), diff);
-            }
-        }
-        Ok(diffs)
     }
 
     /// Checks one comment or commit status, and marks it as outdated if it is not the one that was written.

@@ -1,13 +1,13 @@
-//! Splits the text of a diff into blocks, each of which a comment shows completely or not at all.
-//!
-//! A value cannot imitate a boundary, because the plan's renderer quotes it or indents all of its lines.
+//! Splits a diff into blocks, each of which a comment shows completely or not at all. Identical changes are one block.
+
+use std::collections::BTreeMap;
 
 use ashlar_api::PlanReview;
+use ashlar_review::{ChangeList, Group, Section};
 
-use super::markdown::fenced_line;
+use super::markdown::{fenced_line, list};
 
-const HEADING: &str = "  # ";
-const LEGEND: &str = "This plan uses the following symbols:";
+const MAX_REPEATS: usize = 5;
 const MAX_CAPTION_BYTES: usize = 500;
 /// The width of one level of indentation. A sign is in its third column.
 const INDENT: usize = 4;
@@ -16,11 +16,13 @@ const SIGN_COLUMN: usize = 2;
 /// The content of a block. If space is short, earlier kinds are preferred.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
+    /// A change that is unlike the others of its resource block.
+    Outlier,
     /// A resource instance that is destroyed or replaced.
     Destruction,
     /// A provisioner or an action.
     SideEffect,
-    /// Short text, such as the counts.
+    /// Short text, such as the outputs.
     Caption,
     /// Any other change to a resource instance.
     Change,
@@ -28,72 +30,130 @@ pub(super) enum Kind {
     Other,
 }
 
-pub(super) struct Block<'a> {
-    pub(super) kind: Kind,
-    pub(super) text: &'a str,
+#[derive(Clone)]
+pub(super) struct Block {
+    kind: Kind,
+    /// The number of objects or sections that it stands for.
+    count: usize,
+    /// The lines for a `diff` fence.
+    pub(super) text: String,
 }
 
-impl Block<'_> {
-    /// The lines for a `diff` fence. The hosts color a line by its first character, so signs move there, and `~` becomes `!`.
-    pub(super) fn render(&self) -> String {
-        let mut text = String::with_capacity(self.text.len() + 1);
-        // The column of the signs in a heredoc. Further to the right, a dash is part of the value.
-        let mut heredoc: Option<usize> = None;
-        for line in self.text.lines() {
-            let content = line.trim_start_matches(' ');
-            let indent = line.len() - content.len();
-            heredoc = heredoc.filter(|column| indent >= *column);
-            let is_sign_column = heredoc.map_or(indent % INDENT == SIGN_COLUMN, |column| indent == column);
-            text += &match content.split_at_checked(2).filter(|_| is_sign_column) {
-                Some((sign @ ("+ " | "- " | "~ "), rest)) => {
-                    fenced_line(&format!("{}{}{rest}", sign.replace('~', "!"), &line[..indent]))
-                }
-                _ => fenced_line(line),
+/// The blocks of a diff that fit a size limit.
+#[derive(Default)]
+pub(super) struct Selection {
+    pub(super) blocks: Vec<Block>,
+    /// The counts of the other blocks.
+    pub(super) omitted: BTreeMap<Kind, usize>,
+}
+
+impl Selection {
+    /// All blocks, in the order of the groups.
+    pub(super) fn of(changes: &ChangeList, side_effects: &[String]) -> Self {
+        let mut blocks = Vec::new();
+        let mut add = |kind, count, text: &str| {
+            let text = render(text);
+            blocks.extend((!text.is_empty()).then_some(Block { kind, count, text }));
+        };
+        for group in &changes.groups {
+            let kind = match group.action.section() {
+                Section::Destructions => Kind::Destruction,
+                Section::Changes if group.is_outlier => Kind::Outlier,
+                Section::Changes => Kind::Change,
+                Section::Drift => Kind::Other,
             };
-            let value = line.trim_end_matches(" # forces replacement");
-            if heredoc.is_none() && value.trim_end_matches('_').ends_with("<<-EOT") {
-                heredoc = Some(indent.next_multiple_of(INDENT) + SIGN_COLUMN);
+            if group.varying.is_empty() && group.members.len() > 1 {
+                add(kind, group.members.len(), &identical(changes, group));
+            } else {
+                for index in &group.members {
+                    add(kind, 1, changes.body(&changes.entries[*index]));
+                }
             }
         }
-        text
-    }
-}
-
-/// The blocks of the text that follows a review. Destructions precede the other changes.
-pub(super) fn split(text: &str) -> Vec<Block<'_>> {
-    let boundaries = text.match_indices("\n\n").map(|(index, _)| index + 2);
-    let boundaries =
-        boundaries.filter(|end| text[*end..].starts_with(HEADING) || !text[*end..].starts_with(' '));
-    let (mut blocks, mut start) = (Vec::new(), 0);
-    for end in boundaries.chain([text.len()]) {
-        let block = text[start..end].trim_matches('\n');
-        // Each resource's heading also names its action.
-        if !block.is_empty() && !block.starts_with(LEGEND) {
-            blocks.push(Block {
-                kind: classify(block),
-                text: block,
-            });
+        for note in changes.notes.split("\n\n") {
+            let is_short = note.len() <= MAX_CAPTION_BYTES;
+            add(if is_short { Kind::Caption } else { Kind::Other }, 1, note);
         }
-        start = end;
+        for text in side_effects {
+            add(Kind::SideEffect, 1, text);
+        }
+        Self {
+            blocks,
+            ..Self::default()
+        }
     }
-    let is_change = |block: &Block<'_>| matches!(block.kind, Kind::Destruction | Kind::Change);
-    for changes in blocks.chunk_by_mut(|first, second| is_change(first) && is_change(second)) {
-        changes.sort_by_key(|block| block.kind);
+
+    /// An empty line separates the blocks.
+    pub(super) fn size(&self) -> usize {
+        self.blocks.iter().map(|block| block.text.len() + 1).sum()
     }
-    blocks
+
+    /// Retains the order of the blocks. Of one kind, those that stand for more objects are preferred.
+    pub(super) fn within(&self, mut budget: usize) -> Self {
+        let mut by_priority = Vec::from_iter(self.blocks.iter().enumerate());
+        by_priority.sort_by_key(|(_, block)| (block.kind, std::cmp::Reverse(block.count)));
+        let (mut shown, mut omitted) = (BTreeMap::new(), self.omitted.clone());
+        for (index, block) in by_priority {
+            if block.text.len() < budget {
+                budget -= block.text.len() + 1;
+                shown.insert(index, block.clone());
+            } else {
+                *omitted.entry(block.kind).or_default() += block.count;
+            }
+        }
+        Self {
+            blocks: shown.into_values().collect(),
+            omitted,
+        }
+    }
 }
 
-fn classify(block: &str) -> Kind {
-    let heading = block.lines().next().unwrap_or_default();
-    let is_drift = heading.ends_with(" has changed") || heading.ends_with(" has been deleted");
-    let declaration = block.lines().find(|line| !line.starts_with(HEADING));
-    match declaration.filter(|_| heading.starts_with(HEADING)) {
-        None if block.len() <= MAX_CAPTION_BYTES => Kind::Caption,
-        None => Kind::Other,
-        Some(_) if is_drift => Kind::Other,
-        Some(line) if matches!(line.get(..3), Some("  -" | "-/+" | "+/-" | "./+")) => Kind::Destruction,
-        Some(_) => Kind::Change,
+/// The diff of the first member, and the addresses of the others.
+fn identical(changes: &ChangeList, group: &Group) -> String {
+    let (first, others) = (&changes.entries[group.members[0]], &group.members[1..]);
+    let verb = if group.action.section() == Section::Drift {
+        "was found"
+    } else {
+        "is planned"
+    };
+    let masked = if group.is_masked {
+        ", whose masked values can differ"
+    } else {
+        ""
+    };
+    format!(
+        "{}\n  # The same change {verb} for {} more{masked}:{}",
+        changes.body(first),
+        others.len(),
+        list(others, MAX_REPEATS, |index| format!(
+            "\n  #   {}",
+            changes.entries[*index].address
+        ))
+    )
+}
+
+/// The hosts color a line by its first character, so signs move there, and `~` becomes `!`.
+fn render(block: &str) -> String {
+    let mut text = String::with_capacity(block.len() + 1);
+    // The column of the signs in a heredoc. Further to the right, a dash is part of the value.
+    let mut heredoc: Option<usize> = None;
+    for line in block.lines() {
+        let content = line.trim_start_matches(' ');
+        let indent = line.len() - content.len();
+        heredoc = heredoc.filter(|column| indent >= *column);
+        let is_sign_column = heredoc.map_or(indent % INDENT == SIGN_COLUMN, |column| indent == column);
+        text += &match content.split_at_checked(2).filter(|_| is_sign_column) {
+            Some((sign @ ("+ " | "- " | "~ "), rest)) => {
+                fenced_line(&format!("{}{}{rest}", sign.replace('~', "!"), &line[..indent]))
+            }
+            _ => fenced_line(line),
+        };
+        let value = line.trim_end_matches(" # forces replacement");
+        if heredoc.is_none() && value.trim_end_matches('_').ends_with("<<-EOT") {
+            heredoc = Some(indent.next_multiple_of(INDENT) + SIGN_COLUMN);
+        }
     }
+    text
 }
 
 /// The text of each provisioner and action, as `kubectl ashlar plan` shows it.
@@ -110,21 +170,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn destructions_precede_changes_but_not_drift() {
-        let text = [
-            "  # a.a has been deleted\n  - resource {}",
-            "Ashlar will perform the following actions:",
-            "  # a.b will be created\n  + resource {\n      + id = 1\n\n      + rule {}\n    }",
-            "  # a.c must be replaced\n  # (moved from a.d)\n+/- resource {}",
-        ]
-        .join("\n\n");
-        assert_eq!(
-            Vec::from_iter(split(&text).iter().map(|block| block.kind)),
-            [Kind::Other, Kind::Caption, Kind::Destruction, Kind::Change]
-        );
-    }
-
-    #[test]
     fn a_dash_in_a_heredoc_is_not_a_sign() {
         let lines = [
             ("      ~ yaml = <<-EOT", "!       yaml = <<-EOT"),
@@ -133,10 +178,7 @@ mod tests {
             ("        EOT", "        EOT"),
             ("      - size = 1", "-       size = 1"),
         ];
-        let block = Block {
-            kind: Kind::Change,
-            text: &lines.map(|(line, _)| line).join("\n"),
-        };
-        assert_eq!(block.render(), lines.map(|(_, line)| line).join("\n") + "\n");
+        let block = lines.map(|(line, _)| line).join("\n");
+        assert_eq!(render(&block), lines.map(|(_, line)| line).join("\n") + "\n");
     }
 }

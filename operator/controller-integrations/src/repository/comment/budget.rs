@@ -1,7 +1,11 @@
 //! Divides the size limit among the parts of a comment.
 
-/// The space for a sentence that reports an omission.
+/// GitHub accepts 65,536 characters, and the other hosts more.
+pub(super) const MAX_BYTES: usize = 60_000;
+/// The space for a sentence that reports an omission, and for [`CLOSING`].
 pub(super) const NOTICE_BYTES: usize = 100;
+pub(super) const CLOSING: &str = "\n</details>\n";
+const SCREEN_COLUMNS: usize = 100;
 
 /// Renders each part within an equal share of `budget`. What a small part does not use goes to the larger ones.
 pub(super) fn share<T>(
@@ -22,16 +26,18 @@ pub(super) fn share<T>(
 
 /// A list or table that can be shortened. It is not shown if it has no items.
 pub(super) struct Section {
-    heading: &'static str,
+    heading: String,
     /// The most important first. Each ends with a line feed.
     items: Vec<String>,
+    closing: &'static str,
 }
 
 impl Section {
-    pub(super) fn new(heading: &'static str, items: impl IntoIterator<Item = String>) -> Self {
+    pub(super) fn new(heading: &str, items: impl IntoIterator<Item = String>) -> Self {
         Self {
-            heading,
+            heading: heading.to_owned(),
             items: items.into_iter().collect(),
+            closing: "",
         }
     }
 
@@ -39,8 +45,23 @@ impl Section {
         Self::new("", [text])
     }
 
+    /// Shows only `summary` until the reader expands it.
+    pub(super) fn collapsed(self, summary: &'static str) -> Self {
+        Self {
+            heading: format!("<details><summary>{summary}</summary>\n\n{}", self.heading),
+            closing: CLOSING,
+            ..self
+        }
+    }
+
+    /// The approximate number of lines on a screen.
+    pub(super) fn height(&self) -> usize {
+        let lines = self.items.iter().flat_map(|item| item.lines());
+        lines.map(|line| line.len().div_ceil(SCREEN_COLUMNS)).sum()
+    }
+
     pub(super) fn size(&self) -> usize {
-        1 + self.heading.len() + self.items.iter().map(String::len).sum::<usize>()
+        1 + self.heading.len() + self.closing.len() + self.items.iter().map(String::len).sum::<usize>()
     }
 
     /// Returns at most `budget` bytes, which start with an empty line.
@@ -51,7 +72,7 @@ impl Section {
         let mut text = format!("\n{}", self.heading);
         if self.size() <= budget {
             text.extend(self.items.iter().map(String::as_str));
-            return text;
+            return text + self.closing;
         }
         if text.len() + NOTICE_BYTES > budget {
             return String::new();
@@ -64,6 +85,6 @@ impl Section {
                 omitted += 1;
             }
         }
-        format!("{text}\n_Omitted for size: {omitted} more._\n")
+        format!("{text}\n_Omitted for size: {omitted} more._\n{}", self.closing)
     }
 }

@@ -2,10 +2,12 @@
 
 use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
 
-use super::{budget::Section, forecast::is_approvable, markdown::plain_name};
+use super::{budget::Section, forecast::is_approvable, markdown::plain_name, repeats};
 
 /// With longer names, a command selects all affected Workspaces instead of listing them.
 const MAX_NAMES_BYTES: usize = 60;
+/// If more Workspaces wait after the merge, the first one serves as an example.
+const MAX_WAITING: usize = 5;
 
 pub(super) struct Commands {
     namespace: String,
@@ -20,9 +22,9 @@ impl Commands {
         }
     }
 
-    /// The command that shows one Workspace's preview, as a code span.
-    pub(super) fn plan(&self, entry: &WorkspacePreview) -> String {
-        format!("`{}`", self.for_previews("plan", &[entry]))
+    /// The command that shows these previews, as a code span.
+    pub(super) fn plan(&self, entries: &[&WorkspacePreview]) -> String {
+        format!("`{}`", self.for_previews("plan", entries))
     }
 
     pub(super) fn before_merge(&self, entries: &[&WorkspacePreview]) -> Section {
@@ -45,11 +47,18 @@ impl Commands {
         let waiting = entries.iter().filter(|entry| {
             entry.outcome.as_ref().map(|outcome| outcome.phase) == Some(MergePhase::AwaitingApproval)
         });
-        let items = waiting.map(|entry| {
-            let target = format!("{} -n {}", plain_name(&entry.name), self.namespace);
+        let waiting = Vec::from_iter(waiting.map(|entry| entry.name.as_str()));
+        let (shown, others) = waiting.split_at(if waiting.len() > MAX_WAITING {
+            1
+        } else {
+            waiting.len()
+        });
+        let rest = (!others.is_empty()).then(|| format!("\nDo the same for {}.\n", repeats::names(others)));
+        let items = shown.iter().map(|name| {
+            let target = format!("{} -n {}", plain_name(name), self.namespace);
             format!("```shell\nkubectl ashlar plan {target}\nkubectl ashlar approve {target}\n```\n")
         });
-        Section::new("#### Review the plan after the merge\n\n", items)
+        Section::new("#### Review the plan after the merge\n\n", items.chain(rest))
     }
 
     fn for_previews(&self, verb: &str, entries: &[&WorkspacePreview]) -> String {

@@ -1,26 +1,29 @@
 //! The collapsed sections of a comment that show the diffs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{PlanDiff, PlanReview, WorkspacePreview};
+use ashlar_api::WorkspacePreview;
 
 use super::{
-    blocks::{self, Block, Kind},
-    budget::{self, NOTICE_BYTES},
+    blocks::{Kind, Selection},
+    budget::{self, CLOSING, NOTICE_BYTES},
     commands::Commands,
+    extract::Extracts,
     markdown::{count, plain_name},
+    repeats::{combine, names},
+    rows::Row,
 };
 
 /// A smaller share would show hardly any resource, so fewer diffs are shown instead.
 const MIN_SHARE_BYTES: usize = 1500;
 /// Bytes reserved for the Markdown code fence and the note about omitted blocks, excluding the note's command.
 const OVERHEAD_BYTES: usize = 300;
-const CLOSING: &str = "\n</details>\n";
 
 /// Returns at most `budget` bytes, if that is at least [`NOTICE_BYTES`].
 pub(super) fn render(
     entries: &[&WorkspacePreview],
-    diffs: &BTreeMap<String, PlanDiff>,
+    extracts: &Extracts,
+    rows: &[Row<'_>],
     commands: &Commands,
     budget: usize,
 ) -> String {
@@ -28,16 +31,20 @@ pub(super) fn render(
     let planned = Vec::from_iter(entries.iter().copied().filter(|entry| entry.plan.is_some()));
     let available = planned
         .iter()
-        .filter_map(|entry| Some((*entry, diffs.get(&entry.name)?)));
-    let shown = Vec::from_iter(available.take(budget / MIN_SHARE_BYTES));
+        .filter_map(|entry| Some((&extracts.get(&entry.name)?.fingerprint, *entry)));
+    let mut sets = Vec::from_iter(combine(available).into_iter().map(|(_, set)| set));
+    let outliers = rows.iter().filter(|row| row.is_outlier);
+    let unusual = BTreeSet::from_iter(outliers.flat_map(|row| row.workspaces.iter().copied()));
+    sets.sort_by_key(|set| !unusual.contains(set[0].name.as_str()));
+    sets.truncate(budget / MIN_SHARE_BYTES);
     let mut sections = budget::share(
-        &shown,
+        &sets,
         budget,
-        |(_, diff)| diff.text.len(),
-        |(entry, diff), share| section(entry, diff, commands, share).unwrap_or_default(),
+        |set| extracts[&set[0].name].diff.size(),
+        |set, share| section(set, &extracts[&set[0].name].diff, commands, share).unwrap_or_default(),
     );
-    sections.retain(|section| !section.is_empty());
-    let missing = planned.len() - sections.len();
+    let shown = sets.iter().zip(&sections).filter(|(_, text)| !text.is_empty());
+    let missing = planned.len() - shown.map(|(set, _)| set.len()).sum::<usize>();
     if missing > 0 {
         sections.push(format!(
             "\n_No diff is shown for {}._\n",
@@ -47,23 +54,30 @@ pub(super) fn render(
     sections.concat()
 }
 
-/// Returns `None` if not even an empty section fits.
-fn section(entry: &WorkspacePreview, diff: &PlanDiff, commands: &Commands, budget: usize) -> Option<String> {
+/// The diff of the first of several Workspaces with the same changes. Returns `None` if not even an empty section fits.
+fn section(
+    set: &[&WorkspacePreview],
+    diff: &Selection,
+    commands: &Commands,
+    budget: usize,
+) -> Option<String> {
+    let others = Vec::from_iter(set[1..].iter().map(|entry| entry.name.as_str()));
     let mut text = format!(
-        "\n<details><summary>Diff of <code>{}</code></summary>\n",
-        plain_name(&entry.name)
+        "\n<details><summary>Diff of <code>{}</code>",
+        plain_name(&set[0].name)
     );
-    let command = commands.plan(entry);
+    text += &match others.len() {
+        0 => "</summary>\n".to_owned(),
+        number => format!(
+            " and {number} more</summary>\n\nThe same changes are planned in {}. Unchanged and masked values can differ.\n",
+            names(&others)
+        ),
+    };
+    let command = commands.plan(&set[..1]);
     let budget = budget.checked_sub(text.len() + command.len() + OVERHEAD_BYTES + CLOSING.len())?;
 
-    let (review, changes) = PlanReview::split(diff);
-    let side_effects = review.as_ref().map(blocks::side_effects).unwrap_or_default();
-    let mut blocks = blocks::split(changes);
-    blocks.extend(side_effects.iter().map(|text| Block {
-        kind: Kind::SideEffect,
-        text,
-    }));
-    let (shown, omitted) = select(&blocks, budget);
+    let Selection { blocks, omitted } = diff.within(budget);
+    let shown = Vec::from_iter(blocks.into_iter().map(|block| block.text));
     if !shown.is_empty() {
         text += &format!("\n```diff\n{}```\n", shown.join("\n"));
     }
@@ -77,40 +91,21 @@ fn section(entry: &WorkspacePreview, diff: &PlanDiff, commands: &Commands, budge
     Some(text)
 }
 
-/// Returns the rendered blocks that fit, in their order, and the kinds of the others.
-fn select(blocks: &[Block<'_>], mut budget: usize) -> (Vec<String>, Vec<Kind>) {
-    let mut by_priority = Vec::from_iter(blocks.iter().enumerate());
-    by_priority.sort_by_key(|(_, block)| block.kind);
-    let (mut shown, mut omitted) = (BTreeMap::new(), Vec::new());
-    for (index, block) in by_priority {
-        // The first check avoids escaping most of a large diff.
-        let text = (block.text.len() < budget).then(|| block.render());
-        match text.filter(|text| text.len() < budget) {
-            Some(text) => {
-                // An empty line separates the blocks.
-                budget -= text.len() + 1;
-                shown.insert(index, text);
-            }
-            None => omitted.push(block.kind),
-        }
-    }
-    (shown.into_values().collect(), omitted)
-}
-
-fn describe(omitted: &[Kind]) -> String {
+fn describe(omitted: &BTreeMap<Kind, usize>) -> String {
     let mut counts = BTreeMap::<Kind, usize>::new();
-    for kind in omitted {
+    for (kind, number) in omitted {
         let group = if *kind == Kind::Caption {
             Kind::Other
         } else {
             *kind
         };
-        *counts.entry(group).or_default() += 1;
+        *counts.entry(group).or_default() += number;
     }
     let parts = counts.into_iter().map(|(kind, number)| match kind {
         Kind::Destruction => format!("{} to destroy or replace", count(number, "resource")),
         Kind::SideEffect if number == 1 => "1 provisioner or action".to_owned(),
         Kind::SideEffect => format!("{number} provisioners or actions"),
+        Kind::Outlier => count(number, "unusual change"),
         Kind::Change => count(number, "resource change"),
         Kind::Caption | Kind::Other => count(number, "other section"),
     });

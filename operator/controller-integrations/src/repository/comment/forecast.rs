@@ -41,6 +41,9 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
     if let Some(reason) = first(ObstacleEffect::Deny) {
         return format!("Not applied ({reason})");
     }
+    if entry.is_provisional() {
+        return "Planned again after its dependencies".to_owned();
+    }
     let is_unreadable = |obstacle: &Obstacle| obstacle.reason == Reason::Unreadable.as_str();
     if obstacles.iter().any(is_unreadable) {
         return "Unknown".to_owned();
@@ -66,5 +69,5 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
 /// Whether approving is the remedy. The rules give no command if something else must happen first.
 pub(super) fn is_approvable(entry: &WorkspacePreview) -> bool {
     let asks = |obstacle: &Obstacle| obstacle.approvals.is_some() && !obstacle.commands.is_empty();
-    entry.obstacles.iter().any(asks)
+    !entry.is_provisional() && entry.obstacles.iter().any(asks)
 }

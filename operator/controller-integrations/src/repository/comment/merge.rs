@@ -4,7 +4,8 @@ use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
 
 use super::{
     budget::Section,
-    markdown::{name, prose, row, short_hash},
+    markdown::{prose, short_hash},
+    table,
 };
 
 pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -> String {
@@ -29,7 +30,7 @@ pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -
     }
 }
 
-pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> Section {
+pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> [Section; 2] {
     let mut followed = Vec::from_iter(entries.iter().filter_map(|entry| Some((phase(entry)?, entry))));
     followed.sort_by_key(|(phase, _)| urgency(*phase));
     let rows = followed.into_iter().map(|(phase, entry)| {
@@ -40,9 +41,14 @@ pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> Section {
                 "The Workspace has not fetched the merge yet.".to_owned(),
             ),
         };
-        row(&[name(&entry.name), label.to_owned(), details])
+        (entry.name.as_str(), vec![label.to_owned(), details])
     });
-    Section::new("| Workspace | Outcome | Details |\n|---|---|---|\n", rows)
+    table::sections(
+        "",
+        "| Workspace | Outcome | Details |\n|---|---|---|\n",
+        &Vec::from_iter(rows),
+        None,
+    )
 }
 
 /// A Workspace has no outcome until it has fetched the merge. Only a preview without changes rules out a plan.

@@ -4,25 +4,36 @@
 
 mod blocks;
 mod budget;
+mod changes;
 mod commands;
 mod diffs;
+mod extract;
 mod forecast;
 mod markdown;
 mod merge;
+mod repeats;
+mod rows;
 mod sections;
+mod table;
 mod tally;
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{PlanDiff, PullRequestState, PullRequestStatus};
+use ashlar_api::{PullRequestState, PullRequestStatus};
 use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
-pub(super) use self::tally::summarize;
-use self::{budget::Section, commands::Commands};
+use self::{
+    budget::{MAX_BYTES, Section},
+    commands::Commands,
+};
+pub(super) use self::{
+    extract::{Extract, Extracts},
+    tally::{affected, summarize},
+};
 use super::omissions::Omissions;
 
-/// GitHub accepts 65,536 characters, and the other hosts more.
-const MAX_BYTES: usize = 60_000;
+/// A longer list of destructions or outcomes follows the outliers and the commands, so that those stay on the first screen.
+const MAX_LEADING_LINES: usize = 12;
 
 /// The facts in a comment.
 pub(super) struct Report<'a> {
@@ -31,10 +42,9 @@ pub(super) struct Report<'a> {
     pub(super) namespace: &'a str,
     pub(super) number: i64,
     pub(super) status: &'a PullRequestStatus,
-    /// Whether the comment shows diffs and error messages.
+    /// Whether the comment shows attributes, diffs and error messages.
     pub(super) is_detailed: bool,
-    /// The diffs by Workspace name. An entry can be missing.
-    pub(super) diffs: &'a BTreeMap<String, PlanDiff>,
+    pub(super) extracts: &'a Extracts,
     /// By Workspace name. An entry can be missing.
     pub(super) forecasts: &'a BTreeMap<String, Forecast>,
     pub(super) omissions: &'a Omissions,
@@ -45,7 +55,7 @@ pub(super) struct Report<'a> {
 /// Returns at most 60,000 bytes. Diffs get only the space that the summary leaves.
 pub(super) fn render(report: &Report<'_>) -> String {
     let Report { marker, status, .. } = report;
-    let entries = tally::affected(&status.workspaces);
+    let entries = affected(&status.workspaces);
     let commit = markdown::short_hash(&status.head_commit);
     let namespace = markdown::name(report.namespace);
     let commands = Commands::new(report.namespace, report.number);
@@ -82,25 +92,35 @@ pub(super) fn render(report: &Report<'_>) -> String {
             (vec![Section::text(title)], commands.before_merge(&entries))
         }
         PullRequestState::Merged => {
-            let summary = vec![
-                Section::text(merge::title(&entries, status.merge_commit.as_deref())),
-                merge::outcomes(&entries),
-                Section::text(format!("### Before the merge\n\n{scope}\n")),
-            ];
-            (summary, commands.after_merge(&entries))
+            let title = merge::title(&entries, status.merge_commit.as_deref());
+            let ([outcomes, each], next_steps) = (merge::outcomes(&entries), commands.after_merge(&entries));
+            let mut summary = match outcomes.height() {
+                0..=MAX_LEADING_LINES => vec![Section::text(title), outcomes, next_steps, each],
+                _ => vec![Section::text(title), next_steps, outcomes, each],
+            };
+            summary.push(Section::text(format!("### Before the merge\n\n{scope}\n")));
+            (summary, Section::new("", Vec::new()))
         }
     };
+    let rows = rows::rows(&entries, report.extracts);
+    let changes = changes::sections(&entries, report.extracts, &rows, report.is_detailed);
+    summary.extend(match changes.destructions.height() {
+        0..=MAX_LEADING_LINES => [changes.destructions, changes.outliers, next_steps],
+        _ => [changes.outliers, next_steps, changes.destructions],
+    });
+    summary.push(sections::rules(&entries));
+    summary.push(match report.is_detailed {
+        true => sections::errors(&entries),
+        false => sections::failures(&entries, &commands),
+    });
+    summary.extend(changes.others);
+    summary.extend(sections::workspaces(
+        &entries,
+        status.state == PullRequestState::Open,
+    ));
     summary.extend([
-        sections::destructions(&entries),
-        sections::rules(&entries),
-        sections::workspaces(&entries, status.state == PullRequestState::Open),
-        match report.is_detailed {
-            true => sections::errors(&entries),
-            false => sections::failures(&entries, &commands),
-        },
         sections::notes(&entries, report.forecasts),
         sections::omissions(report.omissions),
-        next_steps,
     ]);
 
     let mut text = format!("{marker}\n");
@@ -108,7 +128,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
     text.extend(budget::share(&summary, available, Section::size, Section::render));
     if report.is_detailed {
         let available = MAX_BYTES.saturating_sub(text.len());
-        text += &diffs::render(&entries, report.diffs, &commands, available);
+        text += &diffs::render(&entries, report.extracts, &rows, &commands, available);
     }
     text
 }

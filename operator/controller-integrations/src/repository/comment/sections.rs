@@ -10,96 +10,79 @@ use super::{
     budget::Section,
     commands::Commands,
     forecast,
-    markdown::{code, count, fenced_line, list, name, prose, row, short_hash},
-    tally::destroys,
+    markdown::{code, count, fenced_line, list, name, prose, short_hash},
+    repeats::{combine, names},
+    table, tally,
 };
-use crate::repository::{entry::MAX_RULES, omissions::Omissions};
+use crate::repository::{chain::MAX_DEPENDENTS, entry::MAX_RULES, omissions::Omissions};
 
-const MAX_ADDRESSES: usize = 10;
 const MAX_OMISSIONS: usize = 20;
 const MAX_ERROR_BYTES: usize = 2000;
 
-pub(super) fn destructions(entries: &[&WorkspacePreview]) -> Section {
-    let items = entries.iter().filter(|entry| destroys(entry) > 0).map(|entry| {
-        let total = destroys(entry);
-        let mut text = format!(
-            "- {} destroys or replaces **{}**\n",
-            name(&entry.name),
-            count(total, "resource")
-        );
-        let addresses = entry.destructions.iter().map(|address| code(address));
-        let shown = Vec::from_iter(addresses.filter(|span| !span.is_empty()).take(MAX_ADDRESSES));
-        text.extend(shown.iter().map(|address| format!("  - {address}\n")));
-        if !shown.is_empty() && total > shown.len() {
-            text += &format!("  - and {} more\n", total - shown.len());
-        }
-        text
-    });
-    Section::new("#### Destructions\n\n", items)
-}
-
 pub(super) fn rules(entries: &[&WorkspacePreview]) -> Section {
     let mut items = Vec::new();
-    for (effect, label) in [
-        (RuleEffect::Deny, "**is denied**"),
-        (RuleEffect::RequireApproval, "needs approval"),
-        (RuleEffect::Warn, "has a warning"),
+    for (effect, singular, plural) in [
+        (RuleEffect::Deny, "**is denied**", "**are denied**"),
+        (RuleEffect::RequireApproval, "needs approval", "need approval"),
+        (RuleEffect::Warn, "has a warning", "have a warning"),
     ] {
-        for entry in entries {
-            for result in entry.rules.iter().take(MAX_RULES) {
-                if result.effect == effect && !result.message.is_empty() {
-                    let (name, message) = (name(&entry.name), prose(&result.message));
-                    items.push(format!("- {name} {label}: {message}\n"));
-                }
-            }
+        let results = entries.iter().flat_map(|entry| {
+            let results = entry.rules.iter().take(MAX_RULES);
+            let results = results.filter(move |result| result.effect == effect && !result.message.is_empty());
+            results.map(|result| (&result.message, entry.name.as_str()))
+        });
+        for (message, workspaces) in combine(results) {
+            let label = if workspaces.len() == 1 { singular } else { plural };
+            items.push(format!("- {} {label}: {}\n", names(&workspaces), prose(message)));
         }
     }
     Section::new("#### Policy rules\n\n", items)
 }
 
 /// After the merge, the outcomes replace the last column.
-pub(super) fn workspaces(entries: &[&WorkspacePreview], is_open: bool) -> Section {
+pub(super) fn workspaces(entries: &[&WorkspacePreview], is_open: bool) -> [Section; 2] {
+    const DIGEST_CELL: usize = 2;
     let rows = entries.iter().map(|entry| {
         let phase = match entry.phase {
             PreviewPhase::Pending | PreviewPhase::Waiting if !is_open => "Not previewed",
-            PreviewPhase::Pending => "Pending",
-            PreviewPhase::Waiting => "Waiting",
-            PreviewPhase::Unaffected => "Unaffected",
-            PreviewPhase::Skipped => "Skipped",
-            PreviewPhase::NoChanges => "No changes",
-            PreviewPhase::Planned => "Planned",
-            PreviewPhase::Denied => "**Denied**",
-            PreviewPhase::Failed => "**Failed**",
+            _ => tally::result(entry).2,
         };
         let plan = entry.plan.as_ref();
         let changes = plan.map(|plan| match plan.outputs {
             0 => code(&plan.summary),
             outputs => format!("{}, {}", code(&plan.summary), count(outputs, "output")),
         });
+        let digest = plan
+            .filter(|plan| !plan.is_provisional())
+            .map(|plan| short_hash(&plan.digest));
         let mut cells = vec![
-            name(&entry.name),
             phase.to_owned(),
             changes.unwrap_or_default(),
-            plan.map(|plan| short_hash(&plan.digest)).unwrap_or_default(),
+            digest.unwrap_or_default(),
         ];
         cells.extend(is_open.then(|| forecast::effect(entry)));
-        row(&cells)
+        (entry.name.as_str(), cells)
     });
-    let heading = match is_open {
-        true => {
-            "#### Workspaces\n\nThe last column is a forecast. Each Workspace plans again after the merge, and later changes can still stop its apply.\n\n\
-             | Workspace | Result | Changes | Digest | If merged |\n|---|---|---|---|---|\n"
-        }
-        false => "#### Workspaces\n\n| Workspace | Result | Changes | Digest |\n|---|---|---|---|\n",
+    let (title, header) = match is_open {
+        true => (
+            "#### Workspaces\n\nThe last column is a forecast. Each Workspace plans again after the merge, and later changes can still stop its apply.\n\n",
+            "| Workspace | Result | Changes | Digest | If merged |\n|---|---|---|---|---|\n",
+        ),
+        false => (
+            "#### Workspaces\n\n",
+            "| Workspace | Result | Changes | Digest |\n|---|---|---|---|\n",
+        ),
     };
-    Section::new(heading, rows)
+    table::sections(title, header, &Vec::from_iter(rows), Some(DIGEST_CELL))
 }
 
 /// The failures with their diagnostics.
 pub(super) fn errors(entries: &[&WorkspacePreview]) -> Section {
-    let items = entries.iter().filter(|entry| is_failed(entry)).map(|entry| {
-        let mut text = format!("\n{}\n", failure(entry));
-        if let Some(message) = &entry.message {
+    let failed = entries.iter().copied().filter(|entry| is_failed(entry));
+    let sets = combine(failed.map(|entry| ((&entry.reason, &entry.message), entry)));
+    let items = sets.into_iter().map(|((_, message), set)| {
+        let mut text = format!("\n{}\n", failure(&set));
+        if let Some(message) = message {
             let message = escape_controls(&truncate_to(message, MAX_ERROR_BYTES));
             text += "\n```text\n";
             text.extend(truncate_to(&message, MAX_ERROR_BYTES).lines().map(fenced_line));
@@ -112,9 +95,20 @@ pub(super) fn errors(entries: &[&WorkspacePreview]) -> Section {
 
 /// The failures without their diagnostics, which can quote values.
 pub(super) fn failures(entries: &[&WorkspacePreview], commands: &Commands) -> Section {
-    let items = entries.iter().filter(|entry| is_failed(entry)).map(|entry| {
-        let (failure, command) = (failure(entry), commands.plan(entry));
-        format!("- {failure} To see the error, run {command}.\n")
+    let failed = entries.iter().copied().filter(|entry| is_failed(entry));
+    let sets = combine(failed.map(|entry| (&entry.reason, entry)));
+    let items = sets.into_iter().map(|(_, set)| {
+        let messages = combine(set.iter().map(|entry| (&entry.message, *entry)));
+        let examples = Vec::from_iter(messages.iter().map(|(_, same)| same[0]));
+        let errors = match examples.len() {
+            1 => "error".to_owned(),
+            number => format!("{number} different errors"),
+        };
+        format!(
+            "- {} To see the {errors}, run {}.\n",
+            failure(&set),
+            commands.plan(&examples)
+        )
     });
     Section::new("#### Errors\n\n", items)
 }
@@ -123,10 +117,12 @@ fn is_failed(entry: &WorkspacePreview) -> bool {
     entry.phase == PreviewPhase::Failed
 }
 
-fn failure(entry: &WorkspacePreview) -> String {
-    match &entry.reason {
-        Some(reason) => format!("{} failed with {}.", name(&entry.name), code(reason)),
-        None => format!("{} failed.", name(&entry.name)),
+/// The entries have the same reason.
+fn failure(entries: &[&WorkspacePreview]) -> String {
+    let subject = names(&Vec::from_iter(entries.iter().map(|entry| entry.name.as_str())));
+    match &entries[0].reason {
+        Some(reason) => format!("{subject} failed with {}.", code(reason)),
+        None => format!("{subject} failed."),
     }
 }
 
@@ -136,10 +132,11 @@ pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, 
         let message = entry.message.as_ref().filter(|_| !is_failed(entry));
         let notes = message.into_iter().chain(&entry.notes).map(|note| prose(note));
         let predicted = forecasts.get(&entry.name).into_iter().flat_map(forecast::notes);
-        for note in predicted.chain(notes) {
-            items.push(format!("- {}: {note}\n", name(&entry.name)));
-        }
+        items.extend(predicted.chain(notes).map(|note| (note, entry.name.as_str())));
     }
+    let items = combine(items)
+        .into_iter()
+        .map(|(note, workspaces)| format!("- {}: {note}\n", names(&workspaces)));
     Section::new("#### Notes\n\n", items)
 }
 
@@ -151,7 +148,7 @@ pub(super) fn omissions(omissions: &Omissions) -> Section {
         ),
         ("Workspaces that are being deleted", &omissions.terminating),
         (
-            "Workspaces that are possibly affected, because they depend on outputs that may change",
+            "Workspaces that are possibly affected, because they depend on outputs that may change (see `spec.pullRequests.upstreamOutputs: Planned`)",
             &omissions.dependents,
         ),
         (
@@ -166,5 +163,9 @@ pub(super) fn omissions(omissions: &Omissions) -> Section {
             list(names, MAX_OMISSIONS, |other| name(other))
         )
     });
-    Section::new("#### Not covered\n\n", items)
+    let limit = format!("- Previews with planned outputs stopped at {MAX_DEPENDENTS} dependents.\n");
+    Section::new(
+        "#### Not covered\n\n",
+        items.chain(omissions.exceeds_limit.then_some(limit)),
+    )
 }

@@ -3,20 +3,10 @@
 use ashlar_api::{PreviewPhase, WorkspacePreview};
 
 use super::markdown::{count, plain_name};
-use crate::repository::{caveat::Caveat, omissions::Omissions};
+use crate::repository::{caveat::Caveat, chain::MAX_DEPENDENTS, omissions::Omissions};
 
 /// GitHub's limit for the description of a commit status.
 const MAX_MESSAGE_CHARS: usize = 140;
-/// The phases of affected Workspaces, the most urgent first.
-const PHASES: [(PreviewPhase, &str); 7] = [
-    (PreviewPhase::Denied, "denied"),
-    (PreviewPhase::Failed, "failed"),
-    (PreviewPhase::Planned, "with changes"),
-    (PreviewPhase::Waiting, "waiting"),
-    (PreviewPhase::Pending, "pending"),
-    (PreviewPhase::Skipped, "skipped"),
-    (PreviewPhase::NoChanges, "without changes"),
-];
 const CAVEATS: [(Caveat, &str); 3] = [
     (Caveat::Conflict, "; conflicts with the target"),
     (Caveat::Deferred, "; preview incomplete"),
@@ -48,6 +38,9 @@ pub(in crate::repository) fn summarize(
         .into_iter()
         .filter(|(caveat, _)| entries.iter().any(|entry| caveat.applies_to(entry)));
     let mut long = String::from_iter(caveats.map(|(_, text)| text));
+    if omissions.exceeds_limit {
+        long += &format!("; stopped at {MAX_DEPENDENTS} dependents");
+    }
     let mut short = long.clone();
     if !omissions.is_empty() {
         let workspaces = omissions
@@ -76,22 +69,35 @@ pub(in crate::repository) fn summarize(
     fitting.unwrap_or_else(|| {
         format!(
             "{counted:.width$}{short}",
-            width = MAX_MESSAGE_CHARS - short.len()
+            width = MAX_MESSAGE_CHARS.saturating_sub(short.len())
         )
     })
 }
 
 /// The affected Workspaces, in the order in which a reviewer should see them.
-pub(super) fn affected<'a>(
+pub(in crate::repository) fn affected<'a>(
     workspaces: impl IntoIterator<Item = &'a WorkspacePreview>,
 ) -> Vec<&'a WorkspacePreview> {
     let mut entries = Vec::from_iter(workspaces);
     entries.retain(|entry| entry.phase != PreviewPhase::Unaffected);
-    entries.sort_by_key(|entry| {
-        let urgency = PHASES.iter().position(|(phase, _)| *phase == entry.phase);
-        (urgency, destroys(entry) == 0)
-    });
+    entries.sort_by_key(|entry| (result(entry).0, destroys(entry) == 0));
     entries
+}
+
+/// The rank of a preview's result, the most urgent first, and its labels in a sentence and in the table.
+pub(super) fn result(entry: &WorkspacePreview) -> (u8, &'static str, &'static str) {
+    match entry.phase {
+        PreviewPhase::Denied => (0, "denied", "**Denied**"),
+        PreviewPhase::Failed => (1, "failed", "**Failed**"),
+        PreviewPhase::Planned if entry.is_provisional() => (3, "provisional", "Provisional"),
+        PreviewPhase::Planned => (2, "with changes", "Planned"),
+        PreviewPhase::Waiting if Caveat::NotPlanned.applies_to(entry) => (4, "not planned", "Not planned"),
+        PreviewPhase::Waiting => (5, "waiting", "Waiting"),
+        PreviewPhase::Pending => (6, "pending", "Pending"),
+        PreviewPhase::Skipped => (7, "skipped", "Skipped"),
+        PreviewPhase::NoChanges => (8, "without changes", "No changes"),
+        PreviewPhase::Unaffected => (9, "unaffected", "Unaffected"),
+    }
 }
 
 /// The number of resource instances that the plan destroys or replaces.
@@ -109,14 +115,13 @@ pub(super) fn headline(entries: &[&WorkspacePreview]) -> String {
 
 fn describe(entries: &[&WorkspacePreview], detail: impl Fn(&[&WorkspacePreview]) -> String) -> String {
     let mut parts = Vec::new();
-    for (phase, label) in PHASES {
-        let group = Vec::from_iter(entries.iter().copied().filter(|entry| entry.phase == phase));
+    for group in entries.chunk_by(|first, second| result(first) == result(second)) {
+        let (_, label, _) = result(group[0]);
         let subject = match (group.len(), parts.is_empty()) {
-            (0, _) => continue,
             (length, true) => count(length, "Workspace"),
             (length, false) => length.to_string(),
         };
-        parts.push(format!("{subject} {label}{}", detail(&group)));
+        parts.push(format!("{subject} {label}{}", detail(group)));
     }
     let total = entries.iter().map(|entry| destroys(entry));
     match total.fold(0, usize::saturating_add) {

@@ -82,9 +82,22 @@ fn a_summary_leads_with_destructions_and_omits_diagnostics() {
           - `aws_db_instance.main`
           - and 1 more
 
+        #### Review
+
+        ```shell
+        kubectl ashlar plan db app -n team --pull-request 12
+        kubectl ashlar approve app -n team --pull-request 12
+        ```
+
+        An approval counts after the merge if the plan is still the same.
+
         #### Policy rules
 
         - `db` **is denied**: Rule `prod/data` matches `aws_db_instance.main`: Databases must stay.
+
+        #### Errors
+
+        - `dns` failed with `InvalidConfiguration`. To see the error, run `kubectl ashlar plan dns -n team --pull-request 12`.
 
         #### Workspaces
 
@@ -97,10 +110,6 @@ fn a_summary_leads_with_destructions_and_omits_diagnostics() {
         | `app` | Planned | `+1 ~2 -0`, 1 output | `ab12ab12ab12` | Needs 1 approval (0 of 1) |
         | `cache` | Waiting |  |  |  |
 
-        #### Errors
-
-        - `dns` failed with `InvalidConfiguration`. To see the error, run `kubectl ashlar plan dns -n team --pull-request 12`.
-
         #### Notes
 
         - `app`: The branch conflicts with main.
@@ -108,16 +117,7 @@ fn a_summary_leads_with_destructions_and_omits_diagnostics() {
 
         #### Not covered
 
-        - Workspaces that are possibly affected, because they depend on outputs that may change: `web`.
-
-        #### Review
-
-        ```shell
-        kubectl ashlar plan db app -n team --pull-request 12
-        kubectl ashlar approve app -n team --pull-request 12
-        ```
-
-        An approval counts after the merge if the plan is still the same.
+        - Workspaces that are possibly affected, because they depend on outputs that may change (see `spec.pullRequests.upstreamOutputs: Planned`): `web`.
     "#]]
     .assert_eq(&fixture.render());
 }
@@ -146,8 +146,30 @@ fn a_detailed_comment_adds_errors_and_diffs() {
 
         #### Destructions
 
-        - `app` destroys or replaces **1 resource**
-          - `kiln_pot.b`
+        - **Destroy** `kiln_pot.b` in `app`
+
+        #### Review
+
+        ```shell
+        kubectl ashlar plan app web -n team --pull-request 12
+        kubectl ashlar approve app web -n team --pull-request 12
+        ```
+
+        An approval counts after the merge if the plan is still the same.
+
+        #### Errors
+
+        `dns` failed with `InvalidConfiguration`.
+
+        ```text
+        Unsupported argument (main.tf line 3)
+        ```
+
+        #### Changes
+
+        - **Update** `kiln_pot.a` in `app` (`size`)
+
+        Not all changes are listed for `web`.
 
         #### Workspaces
 
@@ -159,28 +181,9 @@ fn a_detailed_comment_adds_errors_and_diffs() {
         | `app` | Planned | `+0 ~1 -1` | `ab12ab12ab12` | Needs 1 approval (0 of 1) |
         | `web` | Planned | `+1 ~0 -0` | `ab12ab12ab12` | Needs 1 approval (0 of 1) |
 
-        #### Errors
-
-        `dns` failed with `InvalidConfiguration`.
-
-        ```text
-        Unsupported argument (main.tf line 3)
-        ```
-
-        #### Review
-
-        ```shell
-        kubectl ashlar plan app web -n team --pull-request 12
-        kubectl ashlar approve app web -n team --pull-request 12
-        ```
-
-        An approval counts after the merge if the plan is still the same.
-
         <details><summary>Diff of <code>app</code></summary>
 
         ```diff
-        Ashlar will perform the following actions:
-
           # kiln_pot.b will be destroyed
         -   resource "kiln_pot" "b" {
         -       size = 1 -> null
@@ -190,8 +193,6 @@ fn a_detailed_comment_adds_errors_and_diffs() {
         !   resource "kiln_pot" "a" {
         !       size = 1 -> 2
             }
-
-        Plan: 0 to add, 1 to change, 1 to destroy.
 
         Provisioner local-exec (main.tf line 2) runs before destroying:
           kiln_pot.b
@@ -236,6 +237,13 @@ fn outcomes_precede_the_reviewed_summary() {
         | `db` | Waiting | The Workspace has not fetched the merge yet. |
         | `app` | Applied | The reviewed plan was applied. |
 
+        #### Review the plan after the merge
+
+        ```shell
+        kubectl ashlar plan web -n team
+        kubectl ashlar approve web -n team
+        ```
+
         ### Before the merge
 
         Preview of commit `0123456789ab` for 3 of 3 Workspaces in namespace `team`.
@@ -247,13 +255,6 @@ fn outcomes_precede_the_reviewed_summary() {
         | `app` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
         | `db` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
         | `web` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
-
-        #### Review the plan after the merge
-
-        ```shell
-        kubectl ashlar plan web -n team
-        kubectl ashlar approve web -n team
-        ```
     "#]]
     .assert_eq(&fixture.render());
 }

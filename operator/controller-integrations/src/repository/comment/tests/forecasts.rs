@@ -3,10 +3,11 @@
 use ashlar_api::{
     ChangeSet, MergeOutcome, MergePhase,
     ObstacleEffect::{Delay, Deny, NeedsApproval},
-    PullRequestState, WorkspacePreview,
+    PROVISIONAL_PREFIX, PreviewPhase, PullRequestState, WorkspacePreview,
 };
 
-use super::{Fixture, Forecast, needs_approvals, obstacle, planned};
+use super::{super::summarize, Fixture, Forecast, entry, needs_approvals, obstacle, planned};
+use crate::repository::caveat::Caveat;
 
 #[test]
 fn a_row_says_what_the_merge_does_and_approval_is_offered_only_if_needed() {
@@ -83,4 +84,34 @@ fn each_workspace_has_its_own_commands_after_the_merge() {
             "{text}"
         );
     }
+}
+
+#[test]
+fn the_limits_of_a_chain_are_named_and_only_final_plans_can_be_approved() {
+    let (mut db, mut web) = (planned("db", "+1 ~0 -0", 0), entry("web", PreviewPhase::Waiting));
+    db.plan.as_mut().unwrap().digest = format!("{PROVISIONAL_PREFIX}abc");
+    web.message = Some("Its dependency failed.".to_owned());
+    Caveat::NotPlanned.add_to(&mut web);
+    let mut fixture = Fixture::new([db, planned("net", "+1 ~0 -0", 0), web]);
+    fixture.omissions.dependents = vec!["far".to_owned()];
+    fixture.omissions.exceeds_limit = true;
+    let text = fixture.render();
+    for expected in [
+        "| `db` | Provisional | `+1 ~0 -0` |  | Planned again after its dependencies |",
+        "| `web` | Not planned |",
+        "- `web`: Its dependency failed.",
+        "ashlar plan net db -n",
+        "ashlar approve net -n",
+        "stopped at 50 dependents",
+    ] {
+        assert!(text.contains(expected), "{text}");
+    }
+    assert_eq!(
+        summarize(
+            Vec::from_iter(&fixture.status.workspaces),
+            &fixture.omissions,
+            true
+        ),
+        "1 Workspace with changes (net), 1 provisional (db), 1 not planned (web); stopped at 50 dependents; not covered (far)"
+    );
 }

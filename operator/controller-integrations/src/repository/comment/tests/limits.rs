@@ -5,10 +5,8 @@ use ashlar_api::{PlanReview, PreviewPhase};
 use super::{super::MAX_BYTES, Fixture, planned};
 
 fn resource(name: &str, sign: char, bytes: usize) -> String {
-    format!(
-        "  # pot.{name} is planned\n  {sign} resource {{\n      {sign} data = \"{}\"\n    }}\n\n",
-        "x".repeat(bytes)
-    )
+    let data = format!("data = \"{}\"", "x".repeat(bytes));
+    super::resource(&format!("pot.{name}"), sign, &[&data])
 }
 
 #[test]
@@ -16,7 +14,7 @@ fn diffs_share_the_space_and_destructions_have_priority() {
     let mut fixture = Fixture::new(["a", "b", "small"].map(|name| planned(name, "+1 ~0 -1", 1)));
     for name in ["a", "b"] {
         let mut text = resource("huge", '-', 2 * MAX_BYTES);
-        text += &resource(name, '+', 100).repeat(10_000);
+        text.extend((0..1000).map(|index| resource(&format!("{name}{index}"), '+', 100)));
         text += &resource("last", '-', 100);
         fixture.add_diff(name, &PlanReview::default(), &text);
     }
@@ -29,17 +27,17 @@ fn diffs_share_the_space_and_destructions_have_priority() {
     );
 
     let count = |pattern: &str| text.matches(pattern).count();
-    let (first, second) = (count("# pot.a "), count("# pot.b "));
+    let (first, second) = (count("# pot.a"), count("# pot.b"));
     assert!(first > 100 && first.abs_diff(second) < 5, "{first} and {second}");
     assert_eq!(
         [count("# pot.last "), count("# pot.small "), count("# pot.huge ")],
         [2, 1, 0]
     );
     assert_eq!(count("resource {\n"), count("\n    }\n"));
-    assert!(text.find("# pot.last ") < text.find("# pot.a "));
+    assert!(text.find("# pot.last ") < text.find("# pot.a"));
     let omission = format!(
         "1 resource to destroy or replace, {} resource changes._",
-        10_000 - first
+        1000 - first
     );
     assert!(text.contains(&omission), "{text}");
 }
@@ -50,7 +48,7 @@ fn the_summary_of_many_workspaces_has_priority_over_their_diffs() {
     let mut fixture = Fixture::new(names.iter().map(|name| planned(name, "+0 ~0 -1", 1)));
     fixture.status.workspaces[1999].phase = PreviewPhase::Denied;
     for name in &names {
-        fixture.add_diff(name, &PlanReview::default(), &resource("a", '-', 100));
+        fixture.add_diff(name, &PlanReview::default(), &resource(name, '-', 100));
     }
     let text = fixture.render();
     assert!(text.len() <= MAX_BYTES, "{}", text.len());
@@ -58,6 +56,7 @@ fn the_summary_of_many_workspaces_has_priority_over_their_diffs() {
         "1 Workspace denied, 1999 with changes; 2000 resources to destroy",
         "| `workspace-1999` | **Denied** |",
         "kubectl ashlar approve -n team --pull-request 12",
+        "| 1999 Workspaces | Planned |",
         "_No diff is shown for 2000 Workspaces._",
     ] {
         assert!(text.contains(expected), "{expected}");

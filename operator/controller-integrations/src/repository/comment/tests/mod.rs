@@ -2,26 +2,33 @@
 
 mod examples;
 mod forecasts;
+mod groups;
 mod limits;
 mod untrusted;
 
 use std::collections::BTreeMap;
 
 use ashlar_api::{
-    ApprovalProgress, Obstacle, ObstacleEffect, PlanDiff, PlanReview, PreviewPhase, PreviewPlan,
-    PullRequestStatus, Remover, WorkspacePreview,
+    ApprovalProgress, Obstacle, ObstacleEffect, PlanReview, PreviewPhase, PreviewPlan, PullRequestStatus,
+    Remover, WorkspacePreview,
 };
 use serde_json::json;
 
-use super::{Forecast, Omissions, Report, render};
+use super::{Extract, Extracts, Forecast, Omissions, Report, render};
 
 const MARKER: &str = "<!-- ashlar:team/infra -->";
+/// The sign, the verb of the heading, and the action in the JSON.
+const ACTIONS: [(char, &str, &str); 3] = [
+    ('+', "created", "create"),
+    ('~', "updated in-place", "update"),
+    ('-', "destroyed", "delete"),
+];
 
 #[derive(Default)]
 struct Fixture {
     status: PullRequestStatus,
     is_detailed: bool,
-    diffs: BTreeMap<String, PlanDiff>,
+    extracts: Extracts,
     forecasts: BTreeMap<String, Forecast>,
     omissions: Omissions,
 }
@@ -41,8 +48,14 @@ impl Fixture {
 
     fn add_diff(&mut self, name: &str, review: &PlanReview, text: &str) {
         self.is_detailed = true;
-        self.diffs
-            .insert(name.to_owned(), review.prepend_to(text, json!({})));
+        let changes = text.lines().filter_map(|line| {
+            let (address, verb) = line.strip_prefix("  # ")?.split_once(" will be ")?;
+            let (_, _, action) = ACTIONS.iter().find(|known| known.1 == verb)?;
+            Some(json!({"address": address, "change": {"actions": [action]}}))
+        });
+        let diff = review.prepend_to(text, json!({"resource_changes": Vec::from_iter(changes)}));
+        self.extracts
+            .insert(name.to_owned(), Extract::of(diff, true).unwrap().into());
     }
 
     fn render(&self) -> String {
@@ -53,11 +66,18 @@ impl Fixture {
             number: 12,
             status: &self.status,
             is_detailed: self.is_detailed,
-            diffs: &self.diffs,
+            extracts: &self.extracts,
             forecasts: &self.forecasts,
             omissions: &self.omissions,
         })
     }
+}
+
+/// The diff of one object.
+fn resource(address: &str, sign: char, attributes: &[&str]) -> String {
+    let (_, verb, _) = ACTIONS.iter().find(|known| known.0 == sign).unwrap();
+    let lines = attributes.join(&format!("\n      {sign} "));
+    format!("  # {address} will be {verb}\n  {sign} resource {{\n      {sign} {lines}\n    }}\n\n")
 }
 
 fn entry(name: &str, phase: PreviewPhase) -> WorkspacePreview {

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::{
     super::{MAX_BYTES, summarize},
-    Fixture, MARKER,
+    Fixture, MARKER, resource,
 };
 
 /// Separated by commas.
@@ -120,7 +120,18 @@ impl Random {
                 ..Default::default()
             };
             fixture.forecasts.insert(entry.name.clone(), forecast);
-            fixture.add_diff(&entry.name, &review, &self.texts(200).concat());
+            let (mut diff, usual) = (String::new(), self.text());
+            for index in 0..self.pick(&[0, 0, 0, 0, 1, 12]) {
+                let address = format!("pot.a[{:?}]", format!("{index}{}", self.text()));
+                let attribute = if index % 6 == 0 {
+                    self.text()
+                } else {
+                    usual.clone()
+                };
+                let sign = self.pick(&['~', '~', '~', '-']);
+                diff += &resource(&address, sign, &[&format!("{attribute:?} = {DIAGNOSTIC}")]);
+            }
+            fixture.add_diff(&entry.name, &review, &(diff + &self.texts(200).concat()));
         }
         fixture.is_detailed = self.pick(&[true, true, false]);
         fixture
@@ -164,8 +175,8 @@ fn check(text: &str) -> Result<(), String> {
     for line in body.lines() {
         require(!line.starts_with('/'), "quick action", line)?;
         require(!line.contains("<!--"), "HTML comment", line)?;
-        let summary = line.strip_prefix("<details><summary>Diff of <code>");
-        let summary = summary.and_then(|rest| rest.strip_suffix("</code></summary>"));
+        let summary = line.strip_prefix("<details><summary>");
+        let summary = summary.and_then(|rest| rest.strip_suffix("</summary>"));
         match (line, summary) {
             ("```", _) if in_fence => in_fence = false,
             _ if in_fence => {
@@ -177,6 +188,7 @@ fn check(text: &str) -> Result<(), String> {
             ("```diff" | "```text" | "```shell", _) => in_fence = true,
             ("</details>", _) if in_details => in_details = false,
             (_, Some(name)) if !in_details => {
+                let name = name.replacen("Diff of <code>", "", 1).replacen("</code>", "", 1);
                 require(!name.contains(['<', '>', '&', '@', '#']), "HTML", line)?;
                 in_details = true;
             }

@@ -1,0 +1,159 @@
+//! The sections of a comment that list the changes. They show attributes only if the comment has diffs.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::WorkspacePreview;
+use ashlar_review::Action;
+
+use super::{
+    budget::Section,
+    extract::{Extract, Extracts, MAX_ADDRESSES},
+    markdown::{code, count, list},
+    repeats::{combine, names},
+    rows::Row,
+    tally::destroys,
+};
+
+/// A Workspace with more rows of destructions gets one item, so that it does not displace the others.
+const MAX_DESTRUCTIONS: usize = 20;
+const MAX_OUTLIERS: usize = 5;
+const MAX_UNUSUAL_LINES: usize = 3;
+const MAX_EXPANDED: usize = 10;
+const MAX_COLLAPSED: usize = 100;
+
+pub(super) struct Changes {
+    pub(super) destructions: Section,
+    pub(super) outliers: Section,
+    pub(super) others: [Section; 3],
+}
+
+pub(super) fn sections(
+    entries: &[&WorkspacePreview],
+    extracts: &Extracts,
+    rows: &[Row<'_>],
+    is_detailed: bool,
+) -> Changes {
+    let render = |row: &Row<'_>| item(row, is_detailed);
+    let (destructive, rest) =
+        rows.split_at(rows.partition_point(|row| row.first().action.section().is_destructive()));
+    let (outliers, rest) = rest.split_at(rest.partition_point(|row| row.is_outlier).min(MAX_OUTLIERS));
+    let (expanded, rest) = rest.split_at(rest.len().min(MAX_EXPANDED));
+    let (collapsed, omitted) = rest.split_at(rest.len().min(MAX_COLLAPSED));
+
+    let (mut summarized, mut incomplete) = (Vec::new(), BTreeSet::new());
+    for entry in entries {
+        let extract = extracts.get(&entry.name);
+        if destroys(entry) > 0 && !extract.is_some_and(|extract| lists_destructions(extract, entry)) {
+            summarized.push(*entry);
+        }
+        if entry.plan.is_some() && !extract.is_some_and(|extract| extract.is_complete) {
+            incomplete.insert(entry.name.as_str());
+        }
+    }
+    incomplete.extend(omitted.iter().flat_map(|row| row.workspaces.iter().copied()));
+    let notice = (!incomplete.is_empty() && !rows.is_empty()).then(|| {
+        format!(
+            "Not all changes are listed for {}.\n",
+            names(&Vec::from_iter(incomplete))
+        )
+    });
+    let covered = BTreeSet::from_iter(summarized.iter().map(|entry| entry.name.as_str()));
+    let destructive = destructive
+        .iter()
+        .filter(|row| row.is_outlier || !row.workspaces.iter().all(|name| covered.contains(name)));
+    Changes {
+        destructions: Section::new(
+            "#### Destructions\n\n",
+            summaries(&summarized).into_iter().chain(destructive.map(render)),
+        ),
+        outliers: Section::new(
+            "#### Unlike the other changes of their block\n\n",
+            outliers.iter().map(render),
+        ),
+        others: [
+            Section::new("#### Changes\n\n", expanded.iter().map(render)),
+            Section::new("", collapsed.iter().map(render)).collapsed("More changes"),
+            Section::new("", notice),
+        ],
+    }
+}
+
+fn lists_destructions(extract: &Extract, entry: &WorkspacePreview) -> bool {
+    let changes = extract
+        .changes
+        .iter()
+        .filter(|change| change.action.section().is_destructive());
+    let counts = Vec::from_iter(changes.map(|change| change.count));
+    counts.len() <= MAX_DESTRUCTIONS && counts.iter().sum::<usize>() >= destroys(entry)
+}
+
+/// The destructions as the status lists them.
+fn summaries(entries: &[&WorkspacePreview]) -> Vec<String> {
+    let keyed = entries
+        .iter()
+        .map(|entry| ((destroys(entry), &entry.destructions), entry.name.as_str()));
+    let items = combine(keyed)
+        .into_iter()
+        .map(|((total, addresses), workspaces)| {
+            let verb = match workspaces.len() {
+                1 => "destroys or replaces",
+                _ => "each destroy or replace",
+            };
+            let mut text = format!(
+                "- {} {verb} **{}**\n",
+                names(&workspaces),
+                count(total, "resource")
+            );
+            let addresses = addresses.iter().map(|address| code(address));
+            let shown = Vec::from_iter(addresses.filter(|span| !span.is_empty()).take(MAX_ADDRESSES));
+            text.extend(shown.iter().map(|address| format!("  - {address}\n")));
+            if !shown.is_empty() && total > shown.len() {
+                text += &format!("  - and {} more\n", total - shown.len());
+            }
+            text
+        });
+    items.collect()
+}
+
+fn item(row: &Row<'_>, is_detailed: bool) -> String {
+    let first = row.first();
+    let has_same_objects = row
+        .changes()
+        .all(|change| (change.count, &change.addresses) == (first.count, &first.addresses));
+    let subject = match &first.addresses[..] {
+        [address] if has_same_objects => address,
+        _ => &first.block,
+    };
+    let mut text = format!("- **{}** {subject} in {}", first.label, names(&row.workspaces));
+    if row.count() > 1 {
+        text += &format!(": {} {}", row.count(), likeness(row));
+    }
+    if is_detailed && !first.detail.is_empty() {
+        text += &format!(" ({})", code(&first.detail));
+    }
+    text += "\n";
+    if first.count > 1 && has_same_objects && (row.is_outlier || first.action.section().is_destructive()) {
+        let shown = first.addresses.join(", ");
+        text += &match first.count - first.addresses.len() {
+            0 => format!("  - {shown}\n"),
+            others => format!("  - {shown} and {others} more\n"),
+        };
+    }
+    if is_detailed && !row.unusual.is_empty() {
+        text += &format!(
+            "  - {}\n",
+            list(&row.unusual, MAX_UNUSUAL_LINES, |line| code(line))
+        );
+    }
+    text
+}
+
+fn likeness(row: &Row<'_>) -> &'static str {
+    match (row.is_varying(), row.changes().any(|change| change.is_masked)) {
+        _ if row.first().action == Action::Destroy => "objects",
+        (false, false) => "identical",
+        (false, true) => "identical except for masked values",
+        (true, false) => "with different values",
+        (true, true) => "with different and masked values",
+    }
+}

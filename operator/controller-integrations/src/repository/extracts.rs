@@ -1,0 +1,97 @@
+//! Reads the diffs for a comment, and caches their extracts, so that an update of the comment reads only new diffs.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_api::{Plan, PlanDiff, PlanRef, PlanSpec, PullRequestStatus};
+use kube::Api;
+
+use super::comment::{Extract, Extracts, affected};
+
+/// The number of diffs that one comment uses.
+const MAX_DIFFS: usize = 500;
+/// The limits of one diff: its Plan objects, and its size after decompression.
+const MAX_PARTS: i32 = 8;
+const MAX_DIFF_BYTES: usize = 32 << 20;
+/// Bounds the extracts of one comment, and the cache of one Repository.
+const MAX_EXTRACT_BYTES: usize = 16 << 20;
+
+/// By the diff's checksum, and whether the extract has values. `None` for a diff that is too large or invalid.
+type Cached = BTreeMap<(String, bool), Option<Arc<Extract>>>;
+
+#[derive(Default)]
+pub(super) struct ExtractCache {
+    /// The extracts of each pull request's latest comment.
+    requests: BTreeMap<i64, Cached>,
+}
+
+impl ExtractCache {
+    pub(super) fn retain(&mut self, is_needed: impl Fn(i64) -> bool) {
+        self.requests.retain(|number, _| is_needed(*number));
+    }
+
+    /// Reads the most urgent diffs first. Omits those that are missing, modified or beyond the limits.
+    pub(super) async fn read(
+        &mut self,
+        api: &Api<Plan>,
+        number: i64,
+        status: &PullRequestStatus,
+        is_detailed: bool,
+    ) -> kube::Result<Extracts> {
+        let mut earlier = self.requests.remove(&number).unwrap_or_default();
+        let (mut current, mut extracts, mut bytes) = (Cached::new(), Extracts::new(), 0);
+        for entry in affected(&status.workspaces) {
+            let Some(plan) = &entry.plan else { continue };
+            let Some(diff) = &plan.diff else { continue };
+            if diff.parts > MAX_PARTS || current.len() >= MAX_DIFFS || bytes >= MAX_EXTRACT_BYTES {
+                continue;
+            }
+            let key = (diff.checksum.clone(), is_detailed);
+            let extract = match earlier.remove(&key) {
+                Some(extract) => extract,
+                None => match read_parts(api, diff).await? {
+                    Some(parts) => decode(diff.clone(), plan.digest.clone(), parts, is_detailed).await,
+                    None => continue,
+                },
+            };
+            if let Some(extract) = &extract {
+                bytes += extract.size();
+                extracts.insert(entry.name.clone(), extract.clone());
+            }
+            current.insert(key, extract);
+        }
+        self.requests.retain(|_, cached| {
+            bytes += cached
+                .values()
+                .flatten()
+                .map(|extract| extract.size())
+                .sum::<usize>();
+            bytes <= MAX_EXTRACT_BYTES
+        });
+        self.requests.insert(number, current);
+        Ok(extracts)
+    }
+}
+
+async fn read_parts(api: &Api<Plan>, diff: &PlanRef) -> kube::Result<Option<Vec<PlanSpec>>> {
+    let mut parts = Vec::new();
+    for name in Vec::from_iter(diff.names()) {
+        let Some(plan) = api.get_opt(&name).await? else {
+            return Ok(None);
+        };
+        parts.push(plan.spec);
+    }
+    Ok(Some(parts))
+}
+
+async fn decode(
+    diff: PlanRef,
+    digest: String,
+    parts: Vec<PlanSpec>,
+    is_detailed: bool,
+) -> Option<Arc<Extract>> {
+    let work = move || {
+        let diff = PlanDiff::unpack_within(&diff, &digest, &parts, MAX_DIFF_BYTES).ok()?;
+        Extract::of(diff, is_detailed).map(Arc::new)
+    };
+    tokio::task::spawn_blocking(work).await.ok()?
+}
