@@ -18,7 +18,7 @@ use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::testbed::{Scratch, Testbed, moto::Moto};
 
 const README_IMAGE: &str = "docs/images/review.png";
-const README_HEIGHT: u32 = 1180;
+const README_HEIGHT: u32 = 1300;
 const MAX_HEIGHT: u32 = 2400;
 
 /// Take screenshots of the console, check their accessibility, and update the image in the README.
@@ -93,7 +93,7 @@ fn capture(
             browser.emulate(width, theme)?;
             let label = format!("{name}-{device}-{theme}");
             browser.screenshot(&args.out.join(format!("{label}.png")), MAX_HEIGHT)?;
-            if label == "review-desktop-light" {
+            if label == "large-review-desktop-light" {
                 browser.screenshot(&layout::root().join(README_IMAGE), README_HEIGHT)?;
             }
             violations.extend(

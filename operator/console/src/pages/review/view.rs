@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use ashlar_api::{
-    ApprovalState, Hold, Obstacle, ObstacleEffect, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PlanKind,
-    PlanReview, Reason, RuleResult, WorkspaceKey, plugin_command,
+    ApprovalState, ChangeCause, Hold, Obstacle, ObstacleEffect, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX,
+    PlanKind, PlanReview, Reason, RuleResult, WorkspaceKey, plugin_command,
 };
 use ashlar_client::{plan, workspace};
 use ashlar_review::{ChangeList, cause_names};
@@ -190,15 +190,15 @@ impl Review<'_> {
         }
     }
 
-    /// A long list shows only its headings, except for a few destructions.
-    fn is_expanded(&self, row: &Row<'_>) -> bool {
-        let rows = self.selection.page.items.iter();
-        let destructions = rows.filter(|row| row.section().is_destructive());
-        let count: usize = match row.section().is_destructive() {
-            true => destructions.map(|row| row.members.len()).sum(),
-            false => self.selection.count,
-        };
-        self.obstacle.is_none() && count <= MAX_EXPANDED
+    /// A long list shows only its rows.
+    fn is_expanded(&self) -> bool {
+        self.obstacle.is_none() && self.selection.count <= MAX_EXPANDED
+    }
+
+    /// Omitted if the configuration causes every change.
+    fn cause(&self, row: &Row<'_>) -> Option<&'static str> {
+        let cause = row.first().cause?;
+        (cause != ChangeCause::Configuration || self.selection.causes.len() > 1).then(|| cause_names(cause).1)
     }
 
     fn is_read_only(&self) -> bool {
