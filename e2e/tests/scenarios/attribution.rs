@@ -151,7 +151,7 @@ fn a_run_names_the_commit_that_changed_its_files() -> Result<()> {
         "{runs}"
     );
 
-    let files = json!({"extra.tf": r#"resource "terraform_data" "e" {}"#});
+    let files = json!({"extra.tf.json": r#"{"resource":{"terraform_data":{"e":{}}}}"#});
     edit(&team, "author", json!({"source": {"extraFiles": files}}))?;
     assert_eq!(attribution(&team, 5)?, json!({"authors": ["author"]}));
 
