@@ -177,6 +177,12 @@ fn upgrade_v11_minimal_plans_and_their_jobs_keep_their_effect() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow: run `cargo xtask e2e long upgrade`"]
+fn upgrade_v11_authors_previews_of_dependents_and_held_messages_keep_their_effect() -> Result<()> {
+    run("v11/change-reviews", operator::change_reviews::check)
+}
+
+#[test]
 fn upgrade_v11_local_plan_with_destroy_actions_and_child_imports_applies() -> Result<()> {
     run("v11", local::check_lifecycle_plan)
 }

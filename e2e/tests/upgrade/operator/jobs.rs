@@ -7,14 +7,14 @@ use serde_json::{Value, json};
 
 use crate::{
     compare::assert_second_release,
-    support::{installation::NAMESPACE, job, poll, text},
+    support::{decode, installation::NAMESPACE, job, poll, text},
     upgrade::Upgrade,
 };
 
 pub(super) const QUEUED: [&str; 2] = ["job-to-plan", "job-to-apply"];
 
 /// Starts the Jobs that had no Pod. No operator is running yet, so their reports answer the recorded requests.
-pub(super) fn start_queued(upgrade: &Upgrade, workspaces: [&str; 2]) -> Result<JobRunner> {
+pub(super) fn start_queued<const N: usize>(upgrade: &Upgrade, workspaces: [&str; N]) -> Result<JobRunner> {
     for name in workspaces {
         grant_access(
             upgrade,
@@ -26,6 +26,16 @@ pub(super) fn start_queued(upgrade: &Upgrade, workspaces: [&str; 2]) -> Result<J
         job::wait_for_entry(upgrade.cluster, name, "report", "AwaitingConfirmation")?;
     }
     Ok(runner)
+}
+
+/// Confirms a Job's run and returns its final report. The operator would discard the run, because the restore has changed
+/// `status.nextRunAt`.
+pub(super) fn finish_queued(upgrade: &Upgrade, name: &str) -> Result<String> {
+    let cluster = upgrade.cluster;
+    let secret = text(&recorded_secret(upgrade, name)?["metadata"]["name"])?;
+    cluster.patch_object("secret", secret, &json!({"stringData": {"confirmed": "true"}}))?;
+    let report = decode(&job::wait_for_entry(cluster, name, "report", "Finished")?["data"]["report"])?;
+    Ok(String::from_utf8_lossy(&report).into_owned())
 }
 
 pub(super) fn check_finished(upgrade: &Upgrade) -> Result<()> {

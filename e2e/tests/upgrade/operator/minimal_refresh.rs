@@ -3,12 +3,11 @@
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use serde_json::json;
 
 use super::{fleet::record_of, jobs};
 use crate::{
     restore::restore,
-    support::{Build, decode, installation::Installation, interface::crd, job, text, user::REVIEWER},
+    support::{Build, installation::Installation, interface::crd, job, text, user::REVIEWER},
     upgrade::Upgrade,
 };
 
@@ -43,14 +42,9 @@ fn check_review(upgrade: &Upgrade) -> Result<()> {
     Ok(())
 }
 
-/// The test confirms the runs. The operator would discard them, because the restore has changed `status.nextRunAt`.
 fn check_requests(upgrade: &Upgrade) -> Result<()> {
-    let cluster = upgrade.cluster;
     for (name, expected) in QUEUED {
-        let secret = text(&jobs::recorded_secret(upgrade, name)?["metadata"]["name"])?;
-        cluster.patch_object("secret", secret, &json!({"stringData": {"confirmed": "true"}}))?;
-        let report = decode(&job::wait_for_entry(cluster, name, "report", "Finished")?["data"]["report"])?;
-        let report = String::from_utf8_lossy(&report);
+        let report = jobs::finish_queued(upgrade, name)?;
         assert!(report.contains(expected), "{name}: {report}");
     }
     Ok(())

@@ -62,6 +62,8 @@ enum Case {
     Gitops,
     /// A minimal plan, the hashes of provider arguments, and the optional fields of the requests and reports of Jobs.
     MinimalRefresh,
+    /// The authors of plans, the previews of dependents, and messages that wait for a summary.
+    ChangeReviews,
 }
 
 fn main() -> Result<()> {
@@ -94,6 +96,7 @@ fn main() -> Result<()> {
             Case::Safeguards => operator::safeguards::record,
             Case::Gitops => operator::gitops::record,
             Case::MinimalRefresh => operator::minimal_refresh::record,
+            Case::ChangeReviews => operator::change_reviews::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

@@ -1,10 +1,12 @@
 //! Jobs whose result the operator has not seen, and Jobs that have not started.
 
 use anyhow::Result;
+use ashlar_e2e::JobRunner;
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
 
 use super::{create_workspace, encrypted, manual, plans::git_source, release_again, secret_variables};
-use crate::support::{git::GitServer, installation::Installation, job, poll};
+use crate::support::{KillOnDrop, git::GitServer, installation::Installation, job, poll};
 
 /// The Workspace whose Job plans, and the Workspace whose Job applies.
 type Workspaces = [&'static str; 2];
@@ -49,19 +51,30 @@ pub(super) fn wait_until_created(cluster: &Installation, workspaces: &[&str]) ->
     })
 }
 
-pub(super) fn wait_for_entry(
+/// Starts the Jobs, and lets the operator confirm their runs. They continue when the runner receives `SIGCONT`.
+pub(super) fn pause_after_confirmation(
     cluster: &Installation,
-    workspaces: Workspaces,
-    key: &str,
-    text: &str,
-) -> Result<()> {
-    workspaces
-        .iter()
-        .try_for_each(|name| job::wait_for_entry(cluster, name, key, text).map(drop))
+    operator: &KillOnDrop,
+    workspaces: &[&str],
+) -> Result<JobRunner> {
+    let signal = |signal| kill_process(Pid::from_child(&operator.0), signal);
+    let wait_for_entry = |key, text| {
+        workspaces
+            .iter()
+            .try_for_each(|name| job::wait_for_entry(cluster, name, key, text).map(drop))
+    };
+    signal(Signal::STOP)?;
+    let runner = cluster.start_job_runner()?;
+    wait_for_entry("report", "AwaitingConfirmation")?;
+    runner.signal(Signal::STOP);
+    block_new_pods(cluster)?;
+    signal(Signal::CONT)?;
+    wait_for_entry("confirmed", "")?;
+    Ok(runner)
 }
 
 /// Prevents later Jobs from starting.
-pub(super) fn block_new_pods(cluster: &Installation) -> Result<()> {
+fn block_new_pods(cluster: &Installation) -> Result<()> {
     cluster.kubectl(&["create", "quota", "pods", "--hard=pods=0"])?;
     poll("the quota is in effect", || {
         Ok(cluster.get("quota", "pods")?["status"]["used"]

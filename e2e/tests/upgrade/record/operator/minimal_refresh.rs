@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::Result;
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use serde_json::json;
 
 use super::{KINDS, create_workspace, jobs, manual, release_again};
@@ -29,20 +29,13 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     cluster.install_crd(&crd(build)?)?;
     cluster.install_chart(&["jobs.mode=optional".to_owned()])?;
     let operator = cluster.start_operator()?;
-    let signal = |signal| kill_process(Pid::from_child(&operator.0), signal);
     prepare(&cluster)?;
 
     // The operator confirms the first Job's run, but never sees its result.
     let in_job = json!({"execution": {"mode": "Job"}, "approval": {"policy": "Manual"}});
     release_again(&cluster, "job-planned", in_job.clone())?;
     jobs::wait_until_created(&cluster, &["job-planned"])?;
-    signal(Signal::STOP)?;
-    let runner = cluster.start_job_runner()?;
-    job::wait_for_entry(&cluster, "job-planned", "report", "AwaitingConfirmation")?;
-    runner.signal(Signal::STOP);
-    jobs::block_new_pods(&cluster)?;
-    signal(Signal::CONT)?;
-    job::wait_for_entry(&cluster, "job-planned", "confirmed", "")?;
+    let runner = jobs::pause_after_confirmation(&cluster, &operator, &["job-planned"])?;
     release_again(&cluster, "job-to-plan", in_job)?;
     cluster.kubectl(&["delete", "workspace", "job-to-destroy", "--wait=false"])?;
     jobs::wait_until_created(&cluster, &["job-to-plan", "job-to-destroy"])?;

@@ -1,5 +1,6 @@
 //! Records what the operator stores for approvals, Operations, Jobs and the features that depend on a state's history.
 
+pub(crate) mod change_reviews;
 pub(crate) mod fleet;
 pub(crate) mod gitops;
 pub(crate) mod holds;
@@ -17,7 +18,7 @@ mod states;
 use std::path::Path;
 
 use anyhow::Result;
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::Signal;
 use serde_json::{Value, json};
 
 use crate::{
@@ -45,7 +46,6 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     cluster.install_crd(&crd(build)?)?;
     cluster.install_chart(&Infrastructure::chart_values())?;
     let operator = cluster.start_operator()?;
-    let signal = |signal| kill_process(Pid::from_child(&operator.0), signal);
     create_secret(&cluster, "inputs", "password=from-secret")?;
     create_secret(
         &cluster,
@@ -60,13 +60,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
 
     // The operator and the Jobs take turns, so that the operator confirms their runs but never sees the results.
     jobs::request(&cluster, jobs::FINISHED)?;
-    signal(Signal::STOP)?;
-    let runner = cluster.start_job_runner()?;
-    jobs::wait_for_entry(&cluster, jobs::FINISHED, "report", "AwaitingConfirmation")?;
-    runner.signal(Signal::STOP);
-    jobs::block_new_pods(&cluster)?;
-    signal(Signal::CONT)?;
-    jobs::wait_for_entry(&cluster, jobs::FINISHED, "confirmed", "")?;
+    let runner = jobs::pause_after_confirmation(&cluster, &operator, &jobs::FINISHED)?;
     jobs::request(&cluster, jobs::QUEUED)?;
     interruptions::start_apply(&cluster, "interrupted")?;
     drop(operator);
