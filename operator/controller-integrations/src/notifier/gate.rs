@@ -1,6 +1,8 @@
 //! Whether a Workspace's latest plan awaits approval or is denied, and what makes that condition the same as an earlier one. Pure.
 
-use ashlar_api::{ApprovalState, NotifierEvent, PlanStatus, Reason, RuleEffect, Standing, WorkspaceStatus};
+use ashlar_api::{
+    ApprovalState, NotifierEvent, PlanStatus, Reason, RuleEffect, RuleResult, Standing, WorkspaceStatus,
+};
 use serde_json::json;
 
 use super::{
@@ -26,6 +28,7 @@ pub(super) struct StoppedPlan {
     pub(super) changes: u32,
     /// Covers the rules that deny the plan. Zero if it awaits approval.
     pub(super) denial: u32,
+    has_denying_rule: bool,
     is_periodic: bool,
 }
 
@@ -42,6 +45,8 @@ impl Gate {
             // The edit may be an approval.
             _ if generation != Some(status.observed_generation) => Self::Unknown,
             (Some(Reason::AwaitingApproval), _) => Self::Closed(StoppedPlan::awaiting(status, plan)),
+            // `Ready` still describes an earlier evaluation of the rules.
+            (Some(PolicyDenied), _) if denying_rules(plan).next().is_none() => Self::Unknown,
             (Some(veto @ (PolicyDenied | PolicyInconclusive | ApprovalRejected)), _) => denied(veto),
             // A Workspace that only reports drift stays ready.
             (Some(Reason::DriftDetected), Some(ApprovalState::Denied)) => denied(PolicyDenied),
@@ -82,16 +87,15 @@ impl StoppedPlan {
                 Vec::from_iter(rejections.map(|rejection| &rejection.plan_approval)),
             ])),
             denial: 0,
+            has_denying_rule: denying_rules(plan).next().is_some(),
             is_periodic: plan.cause.as_deref() == Some("DriftCheck"),
         }
     }
 
     fn denied(status: &WorkspaceStatus, plan: &PlanStatus, reason: Reason) -> Self {
         let is_rejected = reason == Reason::ApprovalRejected;
-        let results = plan.rules.iter().flat_map(|rules| &rules.results);
-        let rules = results
-            .filter(|result| result.effect == RuleEffect::Deny && !is_rejected)
-            .map(|result| (&result.policy, &result.rule));
+        let rules = denying_rules(plan).filter(|_| !is_rejected);
+        let rules = rules.map(|result| (&result.policy, &result.rule));
         Self {
             event: NotifierEvent::Denied,
             reason,
@@ -103,7 +107,7 @@ impl StoppedPlan {
 
     pub(super) fn is_reported(&self, record: &Record, is_chat: bool) -> bool {
         if record.gate == self.hash {
-            return [0, self.denial].contains(&record.gate_denial);
+            return !self.has_denying_rule || [0, self.denial].contains(&record.gate_denial);
         }
         // A program that approves plans needs each new digest.
         let can_last = self.event == NotifierEvent::Denied || (is_chat && self.is_periodic);
@@ -113,4 +117,9 @@ impl StoppedPlan {
     pub(super) fn record(&self, record: &mut Record) {
         (record.gate, record.gate_changes, record.gate_denial) = (self.hash, self.changes, self.denial);
     }
+}
+
+fn denying_rules(plan: &PlanStatus) -> impl Iterator<Item = &RuleResult> {
+    let results = plan.rules.iter().flat_map(|rules| &rules.results);
+    results.filter(|result| result.effect == RuleEffect::Deny)
 }

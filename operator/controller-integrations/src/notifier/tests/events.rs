@@ -101,6 +101,20 @@ fn a_denial_is_sent_again_only_if_it_differs() {
 }
 
 #[test]
+fn a_lifted_denial_is_not_sent_while_ready_still_shows_it() {
+    for (digest, reason) in [
+        ("a", "PolicyDenied"),
+        ("b", "PolicyDenied"),
+        ("a", "PolicyInconclusive"),
+    ] {
+        check(&[
+            (denied("a", "one", "a.a"), 9, "Denied/PolicyDenied"),
+            (awaiting(digest).ready("False", reason), 9, ""),
+        ]);
+    }
+}
+
+#[test]
 fn only_a_webhook_gets_each_digest_of_a_lasting_request() {
     let mut checked = awaiting("b");
     checked.status.plan.as_mut().unwrap().cause = Some("DriftCheck".to_owned());

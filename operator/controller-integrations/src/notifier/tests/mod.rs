@@ -119,7 +119,10 @@ impl App {
     }
 
     fn pending(self, digest: &str, reason: &str) -> Self {
-        self.planned(digest, Standing::Pending).ready("False", reason)
+        let mut app = self.planned(digest, Standing::Pending);
+        let rules = json!({"seal": "", "results": [{"rule": "r", "effect": "Deny", "message": ""}]});
+        app.status.plan.as_mut().unwrap().rules = (reason == "PolicyDenied").then(|| parse(rules));
+        app.ready("False", reason)
     }
 
     fn with_drift(mut self, address: &str) -> Self {
