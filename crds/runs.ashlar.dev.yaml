@@ -156,8 +156,9 @@ spec:
                         type: string
                       changedFiles:
                         description: >-
-                          True if this commit is known to have changed the Workspace's files. Otherwise,
-                          it was the newest commit when they were fetched, and may be unrelated.
+                          True if this commit alone is known to have changed the Workspace's files since
+                          the previous apply. Otherwise, it was the newest commit when they were fetched,
+                          and may be unrelated.
                         type: boolean
                       id:
                         description: ID of the commit.

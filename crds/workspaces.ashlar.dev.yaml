@@ -1166,7 +1166,11 @@ spec:
                         (oldSelf.hasValue() && oldSelf.value() == self) ||
                         self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                   upstreamOutputs:
-                    description: The outputs of its dependencies with which a Workspace is previewed.
+                    description: >-
+                      Values of `outputRef` variables in previews. `Current` (default) reads them
+                      from the state. `Planned` takes them from the dependency's preview of the same pull
+                      request, so a branch chooses the values that this Workspace's providers receive.
+                      It applies to dependencies with the same namespace and Repository.
                     enum:
                     - Current
                     - Planned
@@ -2686,8 +2690,9 @@ spec:
                             type: string
                           changedFiles:
                             description: >-
-                              True if this commit is known to have changed the Workspace's files. Otherwise,
-                              it was the newest commit when they were fetched, and may be unrelated.
+                              True if this commit alone is known to have changed the Workspace's files since
+                              the previous apply. Otherwise, it was the newest commit when they were fetched,
+                              and may be unrelated.
                             type: boolean
                           id:
                             description: ID of the commit.
@@ -3250,8 +3255,9 @@ spec:
                         type: string
                       changedFiles:
                         description: >-
-                          True if this commit is known to have changed the Workspace's files. Otherwise,
-                          it was the newest commit when they were fetched, and may be unrelated.
+                          True if this commit alone is known to have changed the Workspace's files since
+                          the previous apply. Otherwise, it was the newest commit when they were fetched,
+                          and may be unrelated.
                         type: boolean
                       id:
                         description: ID of the commit.
