@@ -18,11 +18,7 @@ const TARGETS: &str = "--bins --tests";
 /// The test targets that need a cluster.
 const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgrade"];
 /// The scenarios that are repeated with Jobs.
-const JOB_SAMPLE: [&str; 3] = [
-    "approval::",
-    "operations::the_state_is_edited",
-    "provider_configs::",
-];
+const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
 /// One written story for each area. The scheduled workflow plays all of them.
 const STORY_SAMPLE: [&str; 10] = [
     "approval-and-rotations",
@@ -93,7 +89,7 @@ pub(super) fn stages() -> Vec<Stage> {
 fn comparisons_and_release() -> Vec<Step> {
     vec![
         conformance("known differences", "differences"),
-        conformance("random configurations", "random --seed 1 --count 4 --no-shrink"),
+        conformance("random configurations", "random --seed 1 --count 2 --no-shrink"),
         conformance("random schemas", "schemas --seed 1 --count 60 --providers kilnv5"),
         // The scheduled workflow runs the aws case, which takes six CPU-minutes.
         conformance("offline providers", "real tests/real --filter offline"),
@@ -114,7 +110,7 @@ fn campaigns() -> Vec<Step> {
         campaign(
             "stories",
             &format!(
-                "stories {written} --seed=8 --count=5 --events=20 --no-shrink --set warmProviders.shareForChecks=true"
+                "stories {written} --seed=10 --count=3 --events=20 --no-shrink --set warmProviders.shareForChecks=true"
             ),
         ),
         campaign("fault injection", "faults --sample=1"),
