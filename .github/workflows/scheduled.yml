@@ -25,6 +25,8 @@ jobs:
           # This also builds Argo CD and kustomize-controller. The tests with Argo CD create network namespaces.
           - name: ignored tests with Argo CD and Flux
             task: e2e long
+          - name: state edits with Jobs
+            task: e2e --jobs operations::the_state_is_edited
           - name: ignored node tests
             task: e2e node long
           - name: aws comparison
