@@ -1,77 +1,90 @@
 //! `cargo xtask record-api`: records the Rust API of a release as code that stops compiling if that API breaks.
 //!
-//! `rustdoc` describes the crates of the release, and `api` finds their exported paths. `checks` writes the code for each
-//! path, using `types`, `traits` and `functions`. The result becomes a module of the `ashlar-consumer` test.
+//! `rustdoc` describes the crates of the release, and `api` finds their exported paths. `checks` derives the assertions for
+//! each path, using `types`, `traits` and `functions`. `record` merges them into a module of the `ashlar-consumer` test.
 
 mod api;
+mod assertion;
 mod checks;
 mod functions;
 mod paths;
+mod record;
 mod rustdoc;
 mod syntax;
 #[cfg(test)]
 mod tests;
 mod traits;
+mod type_aliases;
 mod types;
 
 use std::fs;
-use std::process::Command;
+use std::path::Path;
 
-use anyhow::{Result, ensure};
-use ashlar_testkit::{layout, process};
+use anyhow::{Context, Result, ensure};
+use ashlar_testkit::layout;
 
 use api::Api;
-use checks::Detail;
+use record::{Additions, Files};
+use rustdoc::Release;
 
 const RELEASED: &str = "tools/consumer/tests/consumer/released";
 
-/// Record the Rust API of a release in the consumer test.
+/// Add the Rust API of a release to the record in the consumer test, and list the newly exported paths.
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// The abbreviated hash of the released commit.
     commit: String,
-    /// Record only names, for a release whose types and signatures a later release has changed.
-    #[arg(long)]
-    names_only: bool,
 }
 
-pub(crate) fn run(Args { commit, names_only }: &Args) -> Result<()> {
+pub(crate) fn run(Args { commit }: &Args) -> Result<()> {
     ensure!(
         commit.len() >= 7 && commit.chars().all(|digit| digit.is_ascii_hexdigit()),
         "{commit:?} is not a commit hash; `git rev-parse --short` prints the hash of a tag or branch"
     );
-    let released = layout::root().join(RELEASED);
-    let module = format!("commit_{commit}");
-    let directory = released.join(&module);
-    ensure!(
-        !directory.exists(),
-        "{RELEASED}/{module} already exists, and a recorded release must not change"
-    );
 
     let release = rustdoc::describe(commit)?;
-    let api = Api::new(&release)?;
-    let detail = if *names_only { Detail::Names } else { Detail::Full };
-    let header = format!("//! Recorded by `cargo xtask record-api` from commit {commit}. Do not edit.\n\n");
-    let mut index = header.clone();
-    let mut files = Vec::new();
-    for name in &release.public {
-        let stem = name.trim_start_matches("ashlar_");
-        index += &format!("mod {stem};\n");
-        let code = checks::of_crate(&api, name, detail)?;
-        files.push((format!("{stem}.rs"), format!("{header}{code}")));
-    }
-    files.push(("mod.rs".to_owned(), index));
+    let additions = add_release(&layout::root().join(RELEASED), commit, &release)?;
 
-    fs::create_dir_all(&directory)?;
-    for (name, text) in files {
-        fs::write(directory.join(name), text)?;
-    }
-    let parent = released.join("mod.rs");
-    fs::write(
-        &parent,
-        format!("{}mod {module};\n", fs::read_to_string(&parent)?),
-    )?;
-    process::output(Command::new("rustfmt").args(["--edition", "2024"]).arg(parent))?;
-    println!("recorded {} paths in {RELEASED}/{module}", api.exports.len());
+    print_paths("Newly exported paths", &additions.new_paths);
+    print_paths(
+        "Recorded paths with new members, traits or signatures",
+        &additions.extended_paths,
+    );
+    println!("The record in {RELEASED} covers {commit}.");
     Ok(())
+}
+
+/// Merges the release into the record in `directory`.
+fn add_release(directory: &Path, commit: &str, release: &Release) -> Result<Additions> {
+    let unreadable = || format!("cannot read the record in {}", directory.display());
+    let files = read_modules(directory).with_context(unreadable)?;
+    let mut record = record::parse::record(&files).with_context(unreadable)?;
+
+    let api = Api::new(release, &record.primary_paths())?;
+    let additions = record.merge(commit, checks::of_release(&api)?);
+
+    for (name, text) in record::render::files(&record) {
+        let path = directory.join(name);
+        fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
+    }
+    Ok(additions)
+}
+
+fn read_modules(directory: &Path) -> Result<Files> {
+    let mut files = Files::new();
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if name.ends_with(".rs") {
+            files.insert(name, fs::read_to_string(entry.path())?);
+        }
+    }
+    Ok(files)
+}
+
+fn print_paths(title: &str, paths: &[String]) {
+    println!("{title}: {}", paths.len());
+    for path in paths {
+        println!("  {path}");
+    }
 }

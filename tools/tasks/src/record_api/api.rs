@@ -107,7 +107,8 @@ pub(super) struct Api<'a> {
 }
 
 impl<'a> Api<'a> {
-    pub(super) fn new(Release { crates, public }: &'a Release) -> Result<Self> {
+    /// `recorded` holds the primary paths of earlier releases.
+    pub(super) fn new(Release { crates, public }: &'a Release, recorded: &BTreeSet<&str>) -> Result<Self> {
         let items = crates.values().flat_map(|owner| {
             let local = owner.index.values().filter(|item| item.crate_id == 0);
             local.map(move |item| Definition { owner, item })
@@ -124,7 +125,7 @@ impl<'a> Api<'a> {
             api.export_members(name, Definition { owner, item })?;
         }
         api.exports.sort_by(|(a, _), (b, _)| a.cmp(b));
-        api.choose_primary_paths();
+        api.choose_primary_paths(recorded);
         api.find_manifest_types();
         Ok(api)
     }
@@ -161,8 +162,9 @@ impl<'a> Api<'a> {
         Ok(())
     }
 
-    /// Prefers the path in the item's own crate and under its own name.
-    fn choose_primary_paths(&mut self) {
+    /// Prefers the recorded path, so that a rename does not change the text of every assertion that names the item.
+    /// For a new item, prefers the path in its own crate and under its own name.
+    fn choose_primary_paths(&mut self, recorded: &BTreeSet<&str>) {
         let mut candidates: Vec<_> = self
             .exports
             .iter()
@@ -170,6 +172,7 @@ impl<'a> Api<'a> {
             .collect();
         candidates.sort_by_key(|(path, (definition, _), name)| {
             (
+                !recorded.contains(path.as_str()),
                 !path.starts_with(&format!("{}::", definition[0])),
                 !path.ends_with(&format!("::{name}")),
             )
@@ -207,7 +210,7 @@ impl<'a> Api<'a> {
             || item.implements("clap_builder", &["Args", "Subcommand", "ValueEnum"])
     }
 
-    fn definition(&self, owner: &'a Crate, id: Id) -> Option<Definition<'a>> {
+    pub(super) fn definition(&self, owner: &'a Crate, id: Id) -> Option<Definition<'a>> {
         self.definitions.get(&key(owner, id)?).copied()
     }
 

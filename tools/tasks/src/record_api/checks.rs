@@ -1,108 +1,97 @@
-//! Writes the checks for one crate: an import of each exported path, and a block of code for each item.
-
-use std::collections::BTreeSet;
+//! Derives the assertions for each exported path, according to the kind of its item.
 
 use anyhow::{Context, Result, bail};
 use rustdoc_types::ItemEnum;
 
 use super::api::{Api, Definition};
-use super::paths::Unexported;
+use super::assertion::{Assertion, Frame};
+use super::paths::if_exported;
+use super::record::Assertions;
 use super::syntax::{Printer, Scope};
 use super::{functions, traits, types};
 
-/// How much of the API the checks fix.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Detail {
-    /// Paths, methods, associated constants, fields and variants.
-    Names,
-    /// Also signatures, field types, implemented traits, struct literals, exhaustive matches and trait implementations.
-    Full,
-}
+pub(super) fn of_release(api: &Api<'_>) -> Result<Assertions> {
+    let mut release = Assertions::new();
 
-/// The unformatted source of the module that checks the named crate.
-pub(super) fn of_crate(api: &Api<'_>, name: &str, detail: Detail) -> Result<String> {
-    let prefix = format!("{name}::");
-    let (mut imports, mut blocks) = (BTreeSet::new(), String::new());
-    for (path, item) in api.exports.iter().filter(|(path, _)| path.starts_with(&prefix)) {
-        imports.insert(format!("use {path} as _;\n"));
-        let variants: Vec<_> = item
-            .variants()
-            .iter()
-            .map(|variant| format!("{} as _", variant.name()))
-            .collect();
-        if !variants.is_empty() {
-            imports.insert(format!("use {path}::{{{}}};\n", variants.join(", ")));
-        }
-        let code = of_item(api, path, *item, detail).with_context(|| format!("cannot record {path}"))?;
-        if !code.is_empty() {
-            blocks += &format!("\n// {path}\n{}", block(&code));
-        }
+    for (path, item) in &api.exports {
+        let printer = Printer {
+            api,
+            owner: item.owner,
+            self_type: "Self",
+            elided: None,
+            substitutions: &[],
+        };
+        let assertions = of_path(printer, path, *item).with_context(|| format!("cannot record {path}"))?;
+        release.entry(path.clone()).or_default().extend(assertions);
     }
-    Ok(String::from_iter(imports) + &blocks)
+
+    Ok(release)
 }
 
-fn of_item<'a>(api: &Api<'a>, path: &str, item: Definition<'a>, detail: Detail) -> Result<String> {
-    let printer = Printer {
-        api,
-        owner: item.owner,
-        self_type: "Self",
-        elided: None,
+fn of_path<'a>(printer: Printer<'_, 'a>, path: &str, item: Definition<'a>) -> Result<Vec<Assertion>> {
+    // A type alias has no importable variants, so every path of an enum needs these assertions.
+    let imports = Frame::Variants {
+        path: path.to_owned(),
     };
-    match &item.item.inner {
-        ItemEnum::Struct(definition) => types::checks(printer, path, item, &definition.generics, detail),
-        ItemEnum::Enum(definition) => types::checks(printer, path, item, &definition.generics, detail),
-        ItemEnum::Trait(definition) => traits::checks(printer, path, item, definition, detail),
-        ItemEnum::Module(_) | ItemEnum::Macro(_) => Ok(String::new()),
-        ItemEnum::Function(function) => typed(detail, "", || {
-            functions::call(printer, &Scope::default(), path, function)
-        }),
-        ItemEnum::Constant { type_, .. } => typed(detail, "", || {
-            Ok(format!("const _: {} = {path};\n", printer.ty(type_)?))
-        }),
-        ItemEnum::Static(value) => typed(detail, "", || {
-            Ok(format!(
-                "const _: *const {} = &raw const {path};\n",
-                printer.ty(&value.type_)?
-            ))
-        }),
-        ItemEnum::TypeAlias(alias) => typed(detail, "", || {
+    let variants = item.variants().into_iter();
+    let mut assertions: Vec<_> = variants.map(|variant| imports.assert(variant.name())).collect();
+
+    match alias(printer, path, item)? {
+        Some(alias) => assertions.push(alias),
+        None => assertions.extend(of_item(printer, path, item)?),
+    }
+    Ok(assertions)
+}
+
+/// Equates a further path of a type or trait with its primary path, whose assertions then apply to both.
+fn alias<'a>(printer: Printer<'_, 'a>, path: &str, item: Definition<'a>) -> Result<Option<Assertion>> {
+    let primary = printer.api.primary_path(item.owner, item.item.id);
+    let Some(primary) = primary.filter(|primary| *primary != path) else {
+        return Ok(None);
+    };
+
+    let (keyword, generics) = match &item.item.inner {
+        ItemEnum::Struct(definition) => ("", &definition.generics),
+        ItemEnum::Enum(definition) => ("", &definition.generics),
+        ItemEnum::TypeAlias(definition) => ("", &definition.generics),
+        ItemEnum::Trait(definition) if definition.is_dyn_compatible => ("dyn ", &definition.generics),
+        _ => return Ok(None),
+    };
+
+    let scope = printer.scope(generics)?;
+    let [path, primary] = [path, primary].map(|path| format!("{keyword}{}", scope.apply(path)));
+    Ok(Some(Frame::Alias.assert(same_type(&scope, &path, &primary))))
+}
+
+fn of_item<'a>(printer: Printer<'_, 'a>, path: &str, item: Definition<'a>) -> Result<Vec<Assertion>> {
+    let assertion = match &item.item.inner {
+        ItemEnum::Struct(definition) => return types::checks(printer, path, item, &definition.generics),
+        ItemEnum::Enum(definition) => return types::checks(printer, path, item, &definition.generics),
+        ItemEnum::Trait(definition) => return traits::checks(printer, path, item, definition),
+        ItemEnum::Module(_) | ItemEnum::Macro(_) => None,
+        ItemEnum::Function(function) => {
+            if_exported(functions::call(printer, &Scope::default(), path, function))?
+        }
+        ItemEnum::Constant { type_, .. } => {
+            let ty = if_exported(printer.ty(type_))?;
+            ty.map(|ty| Frame::Constant.assert(format!("{ty} = {path}")))
+        }
+        ItemEnum::Static(value) => {
+            let ty = if_exported(printer.ty(&value.type_))?;
+            ty.map(|ty| Frame::Constant.assert(format!("*const {ty} = &raw const {path}")))
+        }
+        ItemEnum::TypeAlias(alias) => {
             let scope = printer.scope(&alias.generics)?;
-            Ok(types::same_type(&scope, path, &printer.ty(&alias.type_)?))
-        }),
+            let target = if_exported(printer.ty(&alias.type_))?;
+            target.map(|target| Frame::PLAIN_FUNCTION.assert(same_type(&scope, &scope.apply(path), &target)))
+        }
         other => bail!("unsupported kind of item: {:?}", other.item_kind()),
-    }
+    };
+    Ok(Vec::from_iter(assertion))
 }
 
-/// Returns the check that spells out types, or `name_only` if the record has no types or a type is not exported.
-pub(super) fn typed(
-    detail: Detail,
-    name_only: &str,
-    check: impl FnOnce() -> Result<String>,
-) -> Result<String> {
-    if detail == Detail::Names {
-        return Ok(name_only.to_owned());
-    }
-    check().or_else(|error| {
-        let unexported = error.downcast::<Unexported>()?;
-        Ok(format!(
-            "// Only the name is checked, because {unexported}.\n{name_only}"
-        ))
-    })
-}
-
-/// Gives items their own namespace.
-pub(super) fn block(items: &str) -> String {
-    format!("const _: () = {{\n{items}}};\n")
-}
-
-/// A function that contains the statements, or nothing if there are none.
-pub(super) fn function(name: &str, scope: &Scope, parameters: &str, statements: &str) -> String {
-    if statements.is_empty() {
-        return String::new();
-    }
-    format!(
-        "fn {name}{}({parameters}){} {{\n{statements}}}\n",
-        scope.parameters(),
-        scope.where_clause()
-    )
+/// A function that compiles only if the types are equal. `PhantomData` prevents coercions.
+fn same_type(scope: &Scope, left: &str, right: &str) -> String {
+    let signature = scope.signature(&format!("value: std::marker::PhantomData<{left}>"));
+    format!("{signature} {{ let _: std::marker::PhantomData<{right}> = value; }}")
 }

@@ -7,7 +7,8 @@ use anyhow::{Result, bail};
 use rustdoc_types::{Function, Impl, ItemEnum, Type};
 
 use super::api::Definition;
-use super::checks::{Detail, function, typed};
+use super::assertion::{Assertion, Frame};
+use super::paths::if_exported;
 use super::syntax::{Printer, Scope};
 
 /// Names the lifetimes that an `impl` header elides.
@@ -38,41 +39,48 @@ pub(super) fn members<'a>(
     printer: Printer<'_, 'a>,
     item: Definition<'a>,
     block: &'a Impl,
-    detail: Detail,
-) -> Result<String> {
+) -> Result<Vec<Assertion>> {
     let (scope, self_type) = impl_header(printer, block)?;
     let printer = Printer {
         self_type: &self_type,
         ..printer
     };
-    let mut code = String::new();
+    let statements = Frame::Statements {
+        signature: scope.signature(""),
+    };
+
+    let mut assertions = Vec::new();
     for member in item.children(&block.items) {
         let path = format!("<{self_type}>::{}", member.name());
-        let check_name = format!("name_{}", member.name().to_lowercase());
-        let name_only = function(&check_name, &scope, "", &format!("let _ = {path};\n"));
-        code += &match &member.item.inner {
-            // Without a call, the compiler cannot infer the type arguments.
+        let typed = match &member.item.inner {
+            // The name alone does not compile, because the compiler cannot infer the type arguments without a call.
             ItemEnum::Function(method) if has_type_parameters(method) => {
-                call(printer, &scope, &path, method)?
+                Some(call(printer, &scope, &path, method)?)
             }
-            ItemEnum::Function(method) => typed(detail, &name_only, || call(printer, &scope, &path, method))?,
-            ItemEnum::AssocConst { type_, .. } => typed(detail, &name_only, || {
-                let statement = format!("let _: {} = {path};\n", printer.ty(type_)?);
-                Ok(function(&check_name, &scope, "", &statement))
-            })?,
+            ItemEnum::Function(method) => if_exported(call(printer, &scope, &path, method))?,
+            ItemEnum::AssocConst { type_, .. } => {
+                let ty = if_exported(printer.ty(type_))?;
+                ty.map(|ty| statements.assert(format!("let _: {ty} = {path};")))
+            }
             other => bail!("unsupported kind of member: {:?}", other.item_kind()),
         };
+        assertions.push(typed.unwrap_or_else(|| statements.assert(format!("let _ = {path};"))));
     }
-    Ok(code)
+    Ok(assertions)
 }
 
-pub(super) fn has_type_parameters(function: &Function) -> bool {
+fn has_type_parameters(function: &Function) -> bool {
     let mut parameters = function.generics.params.iter();
     parameters.any(|parameter| !parameter.name.starts_with('\''))
 }
 
 /// A function that has the signature of `callee` and calls it by `path`. `outer` holds the generics of its `impl` block.
-pub(super) fn call(printer: Printer<'_, '_>, outer: &Scope, path: &str, callee: &Function) -> Result<String> {
+pub(super) fn call(
+    printer: Printer<'_, '_>,
+    outer: &Scope,
+    path: &str,
+    callee: &Function,
+) -> Result<Assertion> {
     let own = printer.scope(&callee.generics)?;
     let mut scope = outer.join(&own);
     let borrowed = Printer {
@@ -99,23 +107,25 @@ pub(super) fn call(printer: Printer<'_, '_>, outer: &Scope, path: &str, callee: 
         parameters.push(format!("a{index}: {}", printer.ty(ty)?));
         arguments.push(format!("a{index}"));
     }
-    Ok(format!(
-        "{} fn call_{}{}({}){output}{} {{ {path}{}({}){} }}\n",
-        qualifiers(callee),
-        path.rsplit("::").next().unwrap_or(path),
+
+    let text = format!(
+        "{}({}){output}{} {{ {path}{}({}){} }}",
         scope.parameters(),
         parameters.join(", "),
         scope.where_clause(),
         own.turbofish(),
         arguments.join(", "),
         if callee.header.is_async { ".await" } else { "" },
-    ))
+    );
+    let qualifiers = qualifiers(callee).to_owned();
+    Ok(Frame::Function { qualifiers }.assert(text))
 }
 
+/// The text before `fn`.
 pub(super) fn qualifiers(function: &Function) -> &'static str {
     match (function.header.is_const, function.header.is_async) {
-        (true, _) => "const",
-        (_, true) => "async",
+        (true, _) => "const ",
+        (_, true) => "async ",
         _ => "",
     }
 }

@@ -2,8 +2,11 @@
 
 use std::fmt;
 
+use anyhow::Result;
+
 /// Modules of other crates that are private or need no dependency of their own, each with the module that re-exports
-/// all items below it. If a new record does not compile because of such a module, add it here.
+/// all items below it. If new lines of the record do not compile because of such a module, add it here, discard those
+/// lines and record the release again.
 const REEXPORTS: &[(&str, &str)] = &[
     ("async_lock", "async_lock"),
     ("clap_builder", "clap"),
@@ -92,3 +95,11 @@ impl fmt::Display for Unexported {
 }
 
 impl std::error::Error for Unexported {}
+
+/// Returns `None` if the code would have to name a type that is not exported.
+pub(super) fn if_exported<T>(code: Result<T>) -> Result<Option<T>> {
+    match code {
+        Err(error) if error.is::<Unexported>() => Ok(None),
+        code => code.map(Some),
+    }
+}

@@ -8,7 +8,8 @@ use rustdoc_types::{
 };
 
 use super::api::Api;
-use super::paths::{Unexported, public_path};
+use super::paths::public_path;
+use super::type_aliases;
 
 /// Prints the types of one crate.
 #[derive(Clone, Copy)]
@@ -19,6 +20,8 @@ pub(super) struct Printer<'p, 'a> {
     pub(super) self_type: &'p str,
     /// The name to give to elided lifetimes.
     pub(super) elided: Option<&'p str>,
+    /// The text for each generic parameter of the type alias that is being expanded.
+    pub(super) substitutions: &'p [(&'p str, String)],
 }
 
 /// The generic parameters and `where` predicates that are in scope.
@@ -64,6 +67,11 @@ impl Scope {
         prefixed(" where ", self.predicates.join(", "))
     }
 
+    /// The signature of a function without a result, after its name: `<T>(value: T) where T: Send`.
+    pub(super) fn signature(&self, parameters: &str) -> String {
+        format!("{}({parameters}){}", self.parameters(), self.where_clause())
+    }
+
     pub(super) fn join(&self, inner: &Self) -> Self {
         Self {
             lifetimes: [self.lifetimes.as_slice(), &inner.lifetimes].concat(),
@@ -79,7 +87,8 @@ impl Printer<'_, '_> {
             Type::ResolvedPath(path) => self.path(path)?,
             Type::Generic(name) if name == "Self" => self.self_type.to_owned(),
             Type::Primitive(name) if name == "never" => "!".to_owned(),
-            Type::Generic(name) | Type::Primitive(name) => name.clone(),
+            Type::Primitive(name) => name.clone(),
+            Type::Generic(name) => self.substitute(name),
             Type::Tuple(elements) if elements.len() == 1 => format!("({},)", self.ty(&elements[0])?),
             Type::Tuple(elements) => format!("({})", self.list(elements)?),
             Type::Slice(element) => format!("[{}]", self.ty(element)?),
@@ -90,13 +99,17 @@ impl Printer<'_, '_> {
                 type_,
             } => {
                 let lifetime = self.lifetime(lifetime.as_deref().unwrap_or("'_"));
-                let lifetime = if lifetime == "'_" { "" } else { &lifetime };
-                let mutable = if *is_mutable { "mut" } else { "" };
+                let lifetime = if lifetime == "'_" {
+                    ""
+                } else {
+                    &format!("{lifetime} ")
+                };
+                let mutable = if *is_mutable { "mut " } else { "" };
                 let target = self.ty(type_)?;
                 if matches!(**type_, Type::DynTrait(_) | Type::ImplTrait(_)) && target.contains('+') {
-                    format!("&{lifetime} {mutable} ({target})")
+                    format!("&{lifetime}{mutable}({target})")
                 } else {
-                    format!("&{lifetime} {mutable} {target}")
+                    format!("&{lifetime}{mutable}{target}")
                 }
             }
             Type::DynTrait(object) => {
@@ -134,7 +147,7 @@ impl Printer<'_, '_> {
             Some(definition) => public_path(definition),
             None => match self.api.primary_path(self.owner, path.id) {
                 Some(name) => name.to_owned(),
-                None => bail!(Unexported(path.path.clone())),
+                None => return type_aliases::expand(self, path),
             },
         };
         let arguments = match path.args.as_deref() {
@@ -251,8 +264,19 @@ impl Printer<'_, '_> {
         Ok(types.collect::<Result<Vec<_>>>()?.join(", "))
     }
 
-    fn lifetime(self, name: &str) -> String {
-        self.elided.filter(|_| name == "'_").unwrap_or(name).to_owned()
+    pub(super) fn lifetime(self, name: &str) -> String {
+        match self.elided {
+            Some(elided) if name == "'_" => elided.to_owned(),
+            _ => self.substitute(name),
+        }
+    }
+
+    fn substitute(self, name: &str) -> String {
+        let substitution = self
+            .substitutions
+            .iter()
+            .find(|(parameter, _)| *parameter == name);
+        substitution.map_or(name, |(_, text)| text).to_owned()
     }
 }
 
@@ -289,7 +313,8 @@ fn angle_brackets(items: &[String]) -> String {
     }
 }
 
-fn prefixed(prefix: &str, text: String) -> String {
+/// Empty text stays empty.
+pub(super) fn prefixed(prefix: &str, text: String) -> String {
     if text.is_empty() {
         text
     } else {

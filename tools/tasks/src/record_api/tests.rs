@@ -7,9 +7,8 @@ use std::process::Command;
 use ashlar_testkit::process;
 use tempfile::TempDir;
 
-use super::api::Api;
-use super::checks::{self, Detail};
-use super::rustdoc;
+use super::record::{Additions, Files};
+use super::{add_release, read_modules, rustdoc};
 
 const RELEASE: &str = r"
 mod private {
@@ -32,7 +31,10 @@ pub use ashlar_inner::Moved;
 pub enum Shape<T> { Empty, Dot(T), Line { length: u8, /* variant field */ }, /* variant */ }
 #[non_exhaustive] pub enum Open { First, /* open variant */ }
 pub trait Draw: Send { fn draw(&self, at: &Point); fn clear(&mut self) {} /* method */ }
+#[doc(hidden)] pub use Draw as Paint;
 pub mod io { pub async fn load(_: &(dyn Fn(&str) -> u8 + Sync)) -> Option<u8> { None } }
+pub trait Source { fn get(&self) -> ashlar_inner::Outcome<'_, i8>; }
+pub fn first(_: &str) -> ashlar_inner::Outcome<'_, i16, u8> { Err(0) }
 pub type Points = Vec<Point>;
 #[macro_export] macro_rules! origin { () => { 0 } }
 
@@ -44,41 +46,61 @@ pub struct Flags { pub nested: private::Unexported, /* flag */ }
 impl clap_builder::Args for Flags {}
 ";
 
+const INTERNAL: &str = r"
+pub struct Moved { pub size: u8 }
+pub type Outcome<'a, T, E = Moved> = Result<&'a T, E>;
+";
+
+const CONSUMER: &str = "extern crate clap_builder as clap; extern crate kube_core as kube; mod released;";
+
 /// The record of [`RELEASE`], in a directory with stand-ins for kube and clap.
 struct Record(TempDir);
 
 impl Record {
-    fn new(detail: Detail) -> Self {
+    fn new() -> Self {
         let record = Self(tempfile::tempdir().unwrap());
+        fs::create_dir(record.path().join("released")).unwrap();
+
+        for (name, source) in [
+            ("kube_core", "pub trait CustomResourceExt {}"),
+            ("clap_builder", "pub trait Args {}"),
+            ("ashlar_inner", INTERNAL),
+        ] {
+            record.compile(name, source).unwrap();
+        }
+
+        record.add("1111111", RELEASE);
         record
-            .compile("kube_core", "pub trait CustomResourceExt {}")
-            .unwrap();
-        record.compile("clap_builder", "pub trait Args {}").unwrap();
-        record
-            .compile("ashlar_inner", "pub struct Moved { pub size: u8 }")
-            .unwrap();
-        fs::write(record.path().join("ashlar_api.rs"), RELEASE).unwrap();
-        let describe = |name: &str| {
-            let mut command = record.command("rustdoc", name);
-            command
-                .env("RUSTC_BOOTSTRAP", "1")
-                .args(rustdoc::FLAGS.split(' '));
-            process::output(&mut command).unwrap();
-            let path = record.path().join(format!("doc/{name}.json"));
-            (name.to_owned(), rustdoc::read(&path).unwrap())
-        };
+    }
+
+    /// Records `source` as a release, and checks that the record compiles against it.
+    fn add(&self, commit: &str, source: &str) -> Additions {
+        self.compile("ashlar_api", source).unwrap();
         let release = rustdoc::Release {
-            crates: ["ashlar_inner", "ashlar_api"].map(describe).into(),
+            crates: ["ashlar_inner", "ashlar_api"]
+                .map(|name| self.describe(name))
+                .into(),
             public: ["ashlar_api".to_owned()].into(),
         };
-        let code = checks::of_crate(&Api::new(&release).unwrap(), "ashlar_api", detail).unwrap();
-        let code = code
-            .replace("clap::", "clap_builder::")
-            .replace("kube::", "kube_core::");
-        fs::write(record.path().join("record.rs"), code).unwrap();
-        record.compile("ashlar_api", RELEASE).unwrap();
-        record.compile("consumer", "mod record;").unwrap();
-        record
+
+        let additions = add_release(&self.path().join("released"), commit, &release).unwrap();
+        self.compile("consumer", CONSUMER).unwrap();
+        additions
+    }
+
+    fn describe(&self, name: &str) -> (String, rustdoc_types::Crate) {
+        let mut command = self.command("rustdoc", name);
+        command
+            .env("RUSTC_BOOTSTRAP", "1")
+            .args(rustdoc::FLAGS.split(' '));
+        process::output(&mut command).unwrap();
+
+        let path = self.path().join(format!("doc/{name}.json"));
+        (name.to_owned(), rustdoc::read(&path).unwrap())
+    }
+
+    fn files(&self) -> Files {
+        read_modules(&self.path().join("released")).unwrap()
     }
 
     fn path(&self) -> &Path {
@@ -108,7 +130,7 @@ impl Record {
     fn check(&self, (old, new): (&str, &str)) -> anyhow::Result<String> {
         assert!(RELEASE.contains(old), "{old}");
         self.compile("ashlar_api", &RELEASE.replace(old, new)).unwrap();
-        self.compile("consumer", "mod record;")
+        self.compile("consumer", CONSUMER)
     }
 
     fn assert_accepts(&self, edits: &[(&str, &str)]) {
@@ -132,6 +154,7 @@ const REMOVED_NAMES: &[(&str, &str)] = &[
     ("fn clear", "fn reset"),
     ("LIMIT", "MAXIMUM"),
     ("OldPoint", "OtherPoint"),
+    ("as Paint", "as Sketch"),
     ("pub use compat::*;", ""),
     ("pub use ashlar_inner::Moved;", ""),
     ("pub mod io", "mod io"),
@@ -155,31 +178,79 @@ const CHANGED_TYPES: &[(&str, &str)] = &[
     ("/* private field */", "shared: std::rc::Rc<u8>"),
     ("Option<u8>", "Option<u16>"),
     ("Vec<Point>", "Box<[Point]>"),
+    ("i8>", "i8, u8>"),
+    ("i16, u8", "i32, u8"),
+    ("Dot(T)", "Dot(Box<T>)"),
+    ("pub use Draw as Paint;", "pub trait Paint: Draw {}"),
 ];
 
+const COMPATIBLE_CHANGES: &[(&str, &str)] = &[
+    ("/* private field */", "pub more: u8"),
+    ("/* open variant */", "Second"),
+    ("/* method */", "fn fill(&self) {}"),
+    ("_: &str) -> &str", "_: impl AsRef<str>) -> &str"),
+    ("/* spec field */", "pub suspend: bool"),
+    ("/* spec variant */", "Observe"),
+    ("/* flag */", "pub quiet: bool"),
+    ("Clone, Debug", "Clone, Debug, Default"),
+];
+
+/// The lines of the crate's module that `after` adds. Fails unless all other lines are those of `before`.
+fn added_lines<'a>(before: &Files, after: &'a Files) -> Vec<&'a str> {
+    let mut recorded = before["api.rs"].lines().peekable();
+    let lines = after["api.rs"].lines();
+    let added = lines.filter(|line| recorded.next_if_eq(line).is_none()).collect();
+
+    assert_eq!(recorded.next(), None, "a recorded line was changed");
+    added
+}
+
 #[test]
-fn a_full_record_rejects_breaking_changes() {
-    let record = Record::new(Detail::Full);
+fn the_record_rejects_breaking_changes() {
+    let record = Record::new();
     record.assert_rejects(REMOVED_NAMES);
     record.assert_rejects(CHANGED_TYPES);
 }
 
 #[test]
-fn a_full_record_accepts_compatible_changes_and_growing_manifests_and_flags() {
-    Record::new(Detail::Full).assert_accepts(&[
-        ("/* private field */", "pub more: u8"),
-        ("/* open variant */", "Second"),
-        ("/* method */", "fn fill(&self) {}"),
-        ("_: &str) -> &str", "_: impl AsRef<str>) -> &str"),
-        ("/* spec field */", "pub suspend: bool"),
-        ("/* spec variant */", "Observe"),
-        ("/* flag */", "pub quiet: bool"),
-    ]);
+fn the_record_accepts_compatible_changes_and_growing_manifests_and_flags() {
+    Record::new().assert_accepts(COMPATIBLE_CHANGES);
 }
 
 #[test]
-fn a_record_of_names_rejects_only_removed_names() {
-    let record = Record::new(Detail::Names);
-    record.assert_rejects(REMOVED_NAMES);
-    record.assert_accepts(CHANGED_TYPES);
+fn a_release_adds_only_its_changes_and_a_second_run_adds_nothing() {
+    let record = Record::new();
+    let before = record.files();
+
+    let mut source = RELEASE.to_owned();
+    for (old, new) in COMPATIBLE_CHANGES {
+        source = source.replace(old, new);
+    }
+    record.add("2222222", &source);
+
+    // Each change adds one assertion, and a new variant also adds an import from `Mode`, `Open` or `FormerOpen`.
+    let after = record.files();
+    let added = added_lines(&before, &after);
+    assert_eq!(added.len(), COMPATIBLE_CHANGES.len() + 3, "{added:#?}");
+
+    assert_eq!(record.add("2222222", &source), Additions::default());
+    assert_eq!(record.files(), after);
+}
+
+#[test]
+fn a_rename_adds_only_the_new_path() {
+    let record = Record::new();
+    let before = record.files();
+
+    let renamed = RELEASE.replace(
+        "pub struct Spec {",
+        "pub use Settings as Spec; pub struct Settings {",
+    );
+    let additions = record.add("2222222", &renamed);
+    assert_eq!(additions.new_paths, ["ashlar_api::Settings"]);
+    assert!(additions.extended_paths.is_empty(), "{additions:?}");
+
+    // A blank line, the import and the alias.
+    assert_eq!(added_lines(&before, &record.files()).len(), 3);
+    assert_eq!(record.add("3333333", &renamed), Additions::default());
 }

@@ -4,7 +4,8 @@ use anyhow::{Result, bail};
 use rustdoc_types::{Generics, ItemEnum, StructKind, Type, VariantKind};
 
 use super::api::Definition;
-use super::checks::{Detail, block, function, typed};
+use super::assertion::{Assertion, Frame};
+use super::paths::if_exported;
 use super::syntax::{Printer, Scope};
 use super::{functions, traits};
 
@@ -13,140 +14,130 @@ pub(super) fn checks<'a>(
     path: &str,
     item: Definition<'a>,
     generics: &Generics,
-    detail: Detail,
-) -> Result<String> {
+) -> Result<Vec<Assertion>> {
     let scope = printer.scope(generics)?;
-    if let Some(primary) = printer.api.primary_path(item.owner, item.item.id)
-        && primary != path
-    {
-        return Ok(same_type(&scope, path, &scope.apply(primary)));
-    }
     let self_type = scope.apply(path);
     let printer = Printer {
         self_type: &self_type,
         ..printer
     };
-    let frozen = detail == Detail::Full && !printer.api.may_grow(item);
-    let mut code = match item.item.inner {
-        ItemEnum::Enum(_) => variants(printer, &scope, path, item, detail, frozen)?,
-        _ => fields(printer, &scope, path, item, detail, frozen)?,
+
+    let mut assertions = match item.item.inner {
+        ItemEnum::Enum(_) => variants(printer, &scope, path, item)?,
+        _ => fields(printer, &scope, path, item)?,
     };
     for inherent in item.impls().into_iter().filter(|block| block.trait_.is_none()) {
-        let members = functions::members(printer, item, inherent, detail)?;
-        // Blocks for different type arguments can have members of the same name.
-        code += &if scope.types.is_empty() {
-            members
-        } else {
-            block(&members)
-        };
+        assertions.extend(functions::members(printer, item, inherent)?);
     }
-    if detail == Detail::Full {
-        code += &traits::implemented(printer, item)?;
-    }
-    Ok(code)
+    assertions.extend(traits::implemented(printer, item)?);
+    Ok(assertions)
 }
 
-/// Checks that an alias or re-export denotes `target`.
-pub(super) fn same_type(scope: &Scope, path: &str, target: &str) -> String {
-    let parameter = format!("value: std::marker::PhantomData<{}>", scope.apply(path));
-    let statement = format!("let _: std::marker::PhantomData<{target}> = value;\n");
-    function("same_type", scope, &parameter, &statement)
-}
-
-/// Reads each field of a struct. Also writes a literal, if the struct is `frozen` and another crate can construct it.
+/// Reads each field of a struct. Also writes a literal, if the struct may not grow and another crate can construct it.
 fn fields<'a>(
     printer: Printer<'_, 'a>,
     scope: &Scope,
     path: &str,
     item: Definition<'a>,
-    detail: Detail,
-    frozen: bool,
-) -> Result<String> {
-    let mut statements = read_fields(printer, "value", item, detail)?;
-    if frozen && is_closed(item) {
+) -> Result<Vec<Assertion>> {
+    let signature = scope.signature(&format!("value: {}", printer.self_type));
+    let frame = Frame::Statements {
+        signature: signature.clone(),
+    };
+    let statements = read_fields(printer, "value", item)?.into_iter();
+    let mut assertions: Vec<_> = statements.map(|statement| frame.assert(statement)).collect();
+
+    // The literal moves the fields, so it has its own function.
+    if is_closed(item) && !printer.api.may_grow(item) {
         let literal = constructor(path, item, |field| format!("value.{field}"));
-        statements += &format!("let _ = {literal};\n");
+        assertions.push(Frame::PLAIN_FUNCTION.assert(format!("{signature} {{ let _ = {literal}; }}")));
     }
-    Ok(function(
-        "fields",
-        scope,
-        &format!("value: {}", printer.self_type),
-        &statements,
-    ))
+    Ok(assertions)
 }
 
 /// Also reads the fields of a field whose type is not exported, because no other check names them.
-fn read_fields<'a>(
-    printer: Printer<'_, 'a>,
-    value: &str,
-    item: Definition<'a>,
-    detail: Detail,
-) -> Result<String> {
-    let mut statements = String::new();
+fn read_fields<'a>(printer: Printer<'_, 'a>, value: &str, item: Definition<'a>) -> Result<Vec<String>> {
+    let mut statements = Vec::new();
+
     for field in item.fields() {
         let place = format!("{value}.{}", field.name());
-        statements += &field_type(printer, field, &format!("&{place}"), detail)?;
+        statements.push(field_type(printer, field, &format!("&{place}"))?);
+
         if let ItemEnum::StructField(Type::ResolvedPath(ty)) = &field.item.inner
             && printer.api.primary_path(field.owner, ty.id).is_none()
             && let [inner] = field.children([&ty.id])[..]
         {
-            statements += &read_fields(printer, &place, inner, detail)?;
+            statements.extend(read_fields(printer, &place, inner)?);
         }
     }
+
     Ok(statements)
 }
 
-/// Matches each variant of an enum. The match is exhaustive if the enum is `frozen` and another crate can omit `_`.
+/// Matches the variants of an enum, and reads each of their fields.
 fn variants<'a>(
     printer: Printer<'_, 'a>,
     scope: &Scope,
     path: &str,
     item: Definition<'a>,
-    detail: Detail,
-    frozen: bool,
-) -> Result<String> {
-    let mut arms = String::new();
+) -> Result<Vec<Assertion>> {
+    let may_grow = printer.api.may_grow(item);
+    let mut patterns = Vec::new();
+    let mut statements = Vec::new();
+
     for variant in item.variants() {
         let path = format!("{path}::{}", variant.name());
-        let pattern = if is_closed(variant) && (frozen || is_unit(variant)) {
-            constructor(&path, variant, |field| format!("f_{field}"))
+
+        if is_closed(variant) && (!may_grow || is_unit(variant)) {
+            patterns.push(constructor(&path, variant, |_| "_".to_owned()));
         } else {
-            let fields = variant.fields().into_iter();
-            let fields: String = fields
-                .map(|field| format!("{0}: f_{0}, ", field.name()))
-                .collect();
-            format!("{path} {{ {fields}.. }}")
-        };
-        let mut statements = String::new();
-        for field in variant.fields() {
-            statements += &field_type(printer, field, &format!("f_{}", field.name()), detail)?;
+            patterns.push(format!("{path} {{ .. }}"));
         }
-        arms += &format!("{pattern} => {{\n{statements}}}\n");
+
+        for field in variant.fields() {
+            let pattern = format!("{path} {{ {}: field, .. }}", field.name());
+            let statement = field_type(printer, field, "field")?;
+            statements.push(format!("if let {pattern} = value {{ {statement} }}"));
+        }
     }
-    if !frozen || item.is_non_exhaustive() {
-        arms += "_ => {}\n";
+
+    if may_grow || item.is_non_exhaustive() {
+        statements.extend(
+            patterns
+                .iter()
+                .map(|pattern| format!("if let {pattern} = value {{}}")),
+        );
+    } else {
+        statements.push(exhaustive_match(patterns));
     }
-    let parameter = format!("value: &{}", printer.self_type);
-    Ok(function(
-        "variants",
-        scope,
-        &parameter,
-        &format!("match value {{\n{arms}}}\n"),
-    ))
+
+    let signature = scope.signature(&format!("value: &{}", printer.self_type));
+    let frame = Frame::Statements { signature };
+    Ok(statements
+        .into_iter()
+        .map(|statement| frame.assert(statement))
+        .collect())
+}
+
+/// Sorts the patterns, so that reordering the variants does not produce a new assertion.
+fn exhaustive_match(mut patterns: Vec<String>) -> String {
+    if patterns.is_empty() {
+        return "match *value {}".to_owned();
+    }
+
+    patterns.sort();
+    format!("match value {{ {} => {{}} }}", patterns.join(" | "))
 }
 
 /// Checks the type behind a reference to a field. A raw pointer is exact, because `Deref` coercions do not apply to it.
-fn field_type(
-    printer: Printer<'_, '_>,
-    field: Definition<'_>,
-    reference: &str,
-    detail: Detail,
-) -> Result<String> {
+fn field_type(printer: Printer<'_, '_>, field: Definition<'_>, reference: &str) -> Result<String> {
     let ItemEnum::StructField(ty) = &field.item.inner else {
         bail!("{} is not a field", field.name());
     };
-    typed(detail, &format!("let _ = {reference};\n"), || {
-        Ok(format!("let _: *const {} = {reference};\n", printer.ty(ty)?))
+
+    Ok(match if_exported(printer.ty(ty))? {
+        Some(ty) => format!("let _: *const {ty} = {reference};"),
+        None => format!("let _ = {reference};"),
     })
 }
 
@@ -173,15 +164,16 @@ fn is_unit(item: Definition<'_>) -> bool {
     }
 }
 
-/// A literal or pattern that lists all fields, in the form of the declaration.
+/// A literal or pattern that lists all fields, in the form of the declaration. Named fields are sorted.
 fn constructor(path: &str, item: Definition<'_>, value: impl Fn(&str) -> String) -> String {
-    let names: Vec<_> = item.fields().into_iter().map(Definition::name).collect();
+    let mut names: Vec<_> = item.fields().into_iter().map(Definition::name).collect();
     if is_unit(item) {
         path.to_owned()
     } else if names.first() == Some(&"0") {
         let values: Vec<_> = names.into_iter().map(value).collect();
         format!("{path}({})", values.join(", "))
     } else {
+        names.sort_unstable();
         let values: Vec<_> = names
             .into_iter()
             .map(|name| format!("{name}: {}", value(name)))
