@@ -6,5 +6,17 @@
 
 mod kubernetes;
 mod language;
+// Some exports exist only on Linux, where the releases are recorded.
+#[cfg(target_os = "linux")]
+// `cargo xtask record-api` merges the record line by line.
+#[rustfmt::skip]
+#[allow(
+    unused,
+    deprecated,
+    irrefutable_let_patterns,
+    nonstandard_style,
+    clippy::all,
+    reason = "the code is never run, and must not change when lints do"
+)]
 mod released;
 mod workflow;
