@@ -67,6 +67,16 @@ fn members_ApprovalPolicy_1(value: &ashlar_api::ApprovalPolicy) {
 fn traits_ApprovalPolicy_2(value: ashlar_api::ApprovalPolicy) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
 fn traits_ApprovalPolicy_3<'de>(value: ashlar_api::ApprovalPolicy) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::ApprovalProgress as _;
+fn members_ApprovalProgress_0(value: ashlar_api::ApprovalProgress) {
+    let _: *const i32 = &value.present;
+    let _: *const i32 = &value.required;
+    let _: *const Vec<String> = &value.groups;
+    let _: *const Vec<String> = &value.excluded_users;
+}
+fn traits_ApprovalProgress_1(value: ashlar_api::ApprovalProgress) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_ApprovalProgress_2<'de>(value: ashlar_api::ApprovalProgress) -> impl serde::de::Deserialize<'de> { value }
+
 use ashlar_api::ApprovalRequirement as _;
 fn members_ApprovalRequirement_0(value: ashlar_api::ApprovalRequirement) {
     let _: *const i32 = &value.count;
@@ -114,6 +124,19 @@ fn members_Approver_0(value: ashlar_api::Approver) {
 fn traits_Approver_1(value: ashlar_api::Approver) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_Approver_2<'de>(value: ashlar_api::Approver) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::Attribution as _;
+fn members_Attribution_0(value: ashlar_api::Attribution) {
+    let _: *const Vec<String> = &value.authors;
+    let _: *const Option<ashlar_api::Commit> = &value.commit;
+    let _: *const Vec<String> = &value.changed_inputs;
+    let _: *const Option<i64> = &value.omitted_inputs;
+}
+fn check_Attribution_1(a0: ashlar_api::Attribution) -> Option<ashlar_api::Attribution> { <ashlar_api::Attribution>::non_empty(a0) }
+fn check_Attribution_2<'this>(a0: &'this ashlar_api::Attribution) -> Option<&'this ashlar_api::Commit> { <ashlar_api::Attribution>::new_commit(a0) }
+fn check_Attribution_3(a0: &ashlar_api::Attribution) -> String { <ashlar_api::Attribution>::inputs_text(a0) }
+fn traits_Attribution_4(value: ashlar_api::Attribution) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq + std::fmt::Display { value }
+fn traits_Attribution_5<'de>(value: ashlar_api::Attribution) -> impl serde::de::Deserialize<'de> { value }
+
 use ashlar_api::AuthorshipStatus as _;
 fn members_AuthorshipStatus_0(value: ashlar_api::AuthorshipStatus) {
     let _: *const Vec<String> = &value.authors;
@@ -129,6 +152,7 @@ use ashlar_api::BackendSettings as _;
 fn members_BackendSettings_0(value: ashlar_api::BackendSettings) {
     let _: *const Vec<String> = &value.config_files;
     let _: *const std::collections::BTreeMap<String, String> = &value.config;
+    let _: *const Option<ashlar_api::BackendType> = &value.ty;
 }
 fn traits_BackendSettings_1(value: ashlar_api::BackendSettings) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_BackendSettings_2<'de>(value: ashlar_api::BackendSettings) -> impl serde::de::Deserialize<'de> { value }
@@ -142,6 +166,20 @@ fn members_BackendStatus_0(value: ashlar_api::BackendStatus) {
 }
 fn traits_BackendStatus_1(value: ashlar_api::BackendStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_BackendStatus_2<'de>(value: ashlar_api::BackendStatus) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::BackendType as _;
+use ashlar_api::BackendType::{S3 as _, Gcs as _, Azurerm as _, Http as _, Kubernetes as _, Remote as _};
+fn members_BackendType_1(value: &ashlar_api::BackendType) {
+    if let ashlar_api::BackendType::S3 = value {}
+    if let ashlar_api::BackendType::Gcs = value {}
+    if let ashlar_api::BackendType::Azurerm = value {}
+    if let ashlar_api::BackendType::Http = value {}
+    if let ashlar_api::BackendType::Kubernetes = value {}
+    if let ashlar_api::BackendType::Remote = value {}
+}
+fn check_BackendType_2(a0: ashlar_api::BackendType) -> &'static str { <ashlar_api::BackendType>::as_str(a0) }
+fn traits_BackendType_3(value: ashlar_api::BackendType) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
+fn traits_BackendType_4<'de>(value: ashlar_api::BackendType) -> impl serde::de::Deserialize<'de> { value }
 
 use ashlar_api::Basis as _;
 fn members_Basis_0(value: ashlar_api::Basis) {
@@ -209,6 +247,61 @@ fn members_ChangeStatus_0(value: ashlar_api::ChangeStatus) {
 fn traits_ChangeStatus_1(value: ashlar_api::ChangeStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_ChangeStatus_2<'de>(value: ashlar_api::ChangeStatus) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::Check as _;
+fn members_Check_0(value: ashlar_api::Check) {
+    let _: *const String = &value.image;
+    let _: *const Vec<String> = &value.command;
+    let _: *const Vec<ashlar_api::CheckSource> = &value.files_from;
+    let _: *const Vec<ashlar_api::CheckSource> = &value.env_from;
+    let _: *const Vec<i32> = &value.match_exit_codes;
+    let _: *const Option<String> = &value.timeout;
+    let _: *const bool = &value.accept_masked_values;
+}
+fn traits_Check_1(value: ashlar_api::Check) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_Check_2<'de>(value: ashlar_api::Check) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::CheckPhase as _;
+use ashlar_api::CheckPhase::{Pending as _, Passed as _, Matched as _, Inconclusive as _};
+fn members_CheckPhase_1(value: &ashlar_api::CheckPhase) {
+    if let ashlar_api::CheckPhase::Pending = value {}
+    if let ashlar_api::CheckPhase::Passed = value {}
+    if let ashlar_api::CheckPhase::Matched = value {}
+    if let ashlar_api::CheckPhase::Inconclusive = value {}
+}
+fn traits_CheckPhase_2(value: ashlar_api::CheckPhase) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
+fn traits_CheckPhase_3<'de>(value: ashlar_api::CheckPhase) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::CheckResult as _;
+fn members_CheckResult_0(value: ashlar_api::CheckResult) {
+    let _: *const String = &value.rule;
+    let _: *const Option<ashlar_api::RuleEffect> = &value.effect;
+    let _: *const String = &value.digest;
+    let _: *const ashlar_api::CheckPhase = &value.phase;
+    let _: *const String = &value.message;
+    let _: *const Option<ashlar_api::MaskedAttributes> = &value.masked;
+    let _: *const Option<ashlar_api::PlanRef> = &value.output;
+    let _: *const i32 = &value.attempts;
+    let _: *const Option<k8s_openapi::apimachinery::pkg::apis::meta::v1::Time> = &value.retry_at;
+    let _: *const String = &value.seal;
+}
+fn traits_CheckResult_1(value: ashlar_api::CheckResult) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_CheckResult_2<'de>(value: ashlar_api::CheckResult) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::CheckSource as _;
+fn members_CheckSource_0(value: ashlar_api::CheckSource) {
+    let _: *const Option<ashlar_api::CheckSourceRef> = &value.config_map_ref;
+    let _: *const Option<ashlar_api::CheckSourceRef> = &value.secret_ref;
+}
+fn traits_CheckSource_1(value: ashlar_api::CheckSource) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_CheckSource_2<'de>(value: ashlar_api::CheckSource) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::CheckSourceRef as _;
+fn members_CheckSourceRef_0(value: ashlar_api::CheckSourceRef) {
+    let _: *const String = &value.name;
+}
+fn traits_CheckSourceRef_1(value: ashlar_api::CheckSourceRef) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_CheckSourceRef_2<'de>(value: ashlar_api::CheckSourceRef) -> impl serde::de::Deserialize<'de> { value }
+
 use ashlar_api::ClusterProviderConfig as _;
 fn members_ClusterProviderConfig_0(value: ashlar_api::ClusterProviderConfig) {
     let _: *const k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta = &value.metadata;
@@ -237,6 +330,21 @@ fn members_CommentMode_1(value: &ashlar_api::CommentMode) {
 }
 fn traits_CommentMode_2(value: ashlar_api::CommentMode) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
 fn traits_CommentMode_3<'de>(value: ashlar_api::CommentMode) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::Commit as _;
+fn members_Commit_0(value: ashlar_api::Commit) {
+    let _: *const String = &value.id;
+    let _: *const Option<String> = &value.subject;
+    let _: *const Option<String> = &value.author;
+    let _: *const Option<String> = &value.url;
+    let _: *const bool = &value.changed_files;
+    let _: *const bool = &value.already_applied;
+}
+fn check_Commit_1(a0: &str, a1: &str) -> Option<ashlar_api::Commit> { <ashlar_api::Commit>::new(a0, a1) }
+fn check_Commit_2<'this>(a0: &'this ashlar_api::Commit) -> Option<&'this str> { <ashlar_api::Commit>::link(a0) }
+fn check_Commit_3(a0: &ashlar_api::Commit) -> Option<&'static str> { <ashlar_api::Commit>::caveat(a0) }
+fn traits_Commit_4(value: ashlar_api::Commit) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq + Eq + std::fmt::Display { value }
+fn traits_Commit_5<'de>(value: ashlar_api::Commit) -> impl serde::de::Deserialize<'de> { value }
 
 use ashlar_api::ConfigMapRef as _;
 fn members_ConfigMapRef_0(value: ashlar_api::ConfigMapRef) {
@@ -274,6 +382,9 @@ fn members_CredentialFile_0(value: ashlar_api::CredentialFile) {
 }
 fn traits_CredentialFile_1(value: ashlar_api::CredentialFile) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_CredentialFile_2<'de>(value: ashlar_api::CredentialFile) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::DISMISSED_WARNINGS as _;
+const _: &str = ashlar_api::DISMISSED_WARNINGS;
 
 use ashlar_api::DeferredStatus as _;
 fn members_DeferredStatus_0(value: ashlar_api::DeferredStatus) {
@@ -373,6 +484,16 @@ fn members_DriftedResource_0(value: ashlar_api::DriftedResource) {
 }
 fn traits_DriftedResource_1(value: ashlar_api::DriftedResource) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_DriftedResource_2<'de>(value: ashlar_api::DriftedResource) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::EditsStatus as _;
+fn members_EditsStatus_0(value: ashlar_api::EditsStatus) {
+    let _: *const i64 = &value.generation;
+    let _: *const String = &value.plan_hash;
+    let _: *const String = &value.other_hash;
+    let _: *const Vec<ashlar_api::SpecEdit> = &value.pending;
+}
+fn traits_EditsStatus_1(value: ashlar_api::EditsStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_EditsStatus_2<'de>(value: ashlar_api::EditsStatus) -> impl serde::de::Deserialize<'de> { value }
 
 use ashlar_api::EnvVariable as _;
 fn members_EnvVariable_0(value: ashlar_api::EnvVariable) {
@@ -488,14 +609,21 @@ fn members_GitSource_0(value: ashlar_api::GitSource) {
 fn traits_GitSource_1(value: ashlar_api::GitSource) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_GitSource_2<'de>(value: ashlar_api::GitSource) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::HANDOVER as _;
+const _: &str = ashlar_api::HANDOVER;
+
 use ashlar_api::HAS_STATE as _;
 const _: &str = ashlar_api::HAS_STATE;
+
+use ashlar_api::HCP_CUTOVER_ADVICE as _;
+const _: &str = ashlar_api::HCP_CUTOVER_ADVICE;
 
 use ashlar_api::HistoryLimits as _;
 fn members_HistoryLimits_0(value: ashlar_api::HistoryLimits) {
     let _: *const i32 = &value.plans;
     let _: *const i32 = &value.runs;
     let _: *const i32 = &value.states;
+    let _: *const Option<i32> = &value.applied_plans;
 }
 fn traits_HistoryLimits_1(value: ashlar_api::HistoryLimits) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq + Default { value }
 fn traits_HistoryLimits_2<'de>(value: ashlar_api::HistoryLimits) -> impl serde::de::Deserialize<'de> { value }
@@ -510,6 +638,11 @@ fn members_Hold_0(value: ashlar_api::Hold) {
 }
 fn traits_Hold_1(value: ashlar_api::Hold) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_Hold_2<'de>(value: ashlar_api::Hold) -> impl serde::de::Deserialize<'de> { value }
+fn check_Hold_3(a0: &str, a1: &str) -> String { <ashlar_api::Hold>::preview_request(a0, a1) }
+fn check_Hold_4<'this>(a0: &'this ashlar_api::Hold) -> impl Iterator<Item = (&'this str, &'this str)> { <ashlar_api::Hold>::rejected_previews(a0) }
+fn check_Hold_5(a0: &ashlar_api::Hold) -> bool { <ashlar_api::Hold>::is_of_preview(a0) }
+fn check_Hold_6(a0: &ashlar_api::Hold, a1: ashlar_api::Safeguards) -> bool { <ashlar_api::Hold>::is_enforced(a0, a1) }
+fn check_Hold_7(a0: &ashlar_api::Hold) -> String { <ashlar_api::Hold>::digest(a0) }
 
 use ashlar_api::HostReview as _;
 fn members_HostReview_0(value: ashlar_api::HostReview) {
@@ -528,6 +661,9 @@ fn members_HostUser_0(value: ashlar_api::HostUser) {
 }
 fn traits_HostUser_1(value: ashlar_api::HostUser) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq + Eq { value }
 fn traits_HostUser_2<'de>(value: ashlar_api::HostUser) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::ID_PLACEHOLDER as _;
+const _: &str = ashlar_api::ID_PLACEHOLDER;
 
 use ashlar_api::IgnoredApproval as _;
 fn members_IgnoredApproval_0(value: ashlar_api::IgnoredApproval) {
@@ -598,6 +734,14 @@ fn members_LockStatus_0(value: ashlar_api::LockStatus) {
 }
 fn traits_LockStatus_1(value: ashlar_api::LockStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_LockStatus_2<'de>(value: ashlar_api::LockStatus) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::MaskedAttributes as _;
+fn members_MaskedAttributes_0(value: ashlar_api::MaskedAttributes) {
+    let _: *const i64 = &value.count;
+    let _: *const Vec<String> = &value.attributes;
+}
+fn traits_MaskedAttributes_1(value: ashlar_api::MaskedAttributes) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_MaskedAttributes_2<'de>(value: ashlar_api::MaskedAttributes) -> impl serde::de::Deserialize<'de> { value }
 
 use ashlar_api::MergeOutcome as _;
 fn members_MergeOutcome_0(value: ashlar_api::MergeOutcome) {
@@ -706,6 +850,7 @@ fn members_NotifierEvent_1(value: &ashlar_api::NotifierEvent) {
 }
 fn traits_NotifierEvent_2(value: ashlar_api::NotifierEvent) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
 fn traits_NotifierEvent_3<'de>(value: ashlar_api::NotifierEvent) -> impl serde::de::Deserialize<'de> { value }
+fn traits_NotifierEvent_4(value: ashlar_api::NotifierEvent) -> impl PartialOrd + Ord { value }
 
 use ashlar_api::NotifierSpec as _;
 fn members_NotifierSpec_0(value: ashlar_api::NotifierSpec) {
@@ -751,6 +896,30 @@ fn members_ObservedInput_0(value: ashlar_api::ObservedInput) {
 }
 fn traits_ObservedInput_1(value: ashlar_api::ObservedInput) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_ObservedInput_2<'de>(value: ashlar_api::ObservedInput) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::Obstacle as _;
+fn members_Obstacle_0(value: ashlar_api::Obstacle) {
+    let _: *const ashlar_api::ObstacleEffect = &value.effect;
+    let _: *const String = &value.reason;
+    let _: *const String = &value.message;
+    let _: *const ashlar_api::Remover = &value.removed_by;
+    let _: *const String = &value.remedy;
+    let _: *const Vec<String> = &value.commands;
+    let _: *const Option<k8s_openapi::apimachinery::pkg::apis::meta::v1::Time> = &value.until;
+    let _: *const Option<ashlar_api::ApprovalProgress> = &value.approvals;
+}
+fn traits_Obstacle_1(value: ashlar_api::Obstacle) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
+fn traits_Obstacle_2<'de>(value: ashlar_api::Obstacle) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::ObstacleEffect as _;
+use ashlar_api::ObstacleEffect::{Deny as _, NeedsApproval as _, Delay as _};
+fn members_ObstacleEffect_1(value: &ashlar_api::ObstacleEffect) {
+    if let ashlar_api::ObstacleEffect::Deny = value {}
+    if let ashlar_api::ObstacleEffect::NeedsApproval = value {}
+    if let ashlar_api::ObstacleEffect::Delay = value {}
+}
+fn traits_ObstacleEffect_2(value: ashlar_api::ObstacleEffect) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
+fn traits_ObstacleEffect_3<'de>(value: ashlar_api::ObstacleEffect) -> impl serde::de::Deserialize<'de> { value }
 
 use ashlar_api::OciRef as _;
 fn members_OciRef_0(value: ashlar_api::OciRef) {
@@ -887,6 +1056,12 @@ fn members_Outputs_0(value: ashlar_api::Outputs) {
 fn traits_Outputs_1(value: ashlar_api::Outputs) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_Outputs_2<'de>(value: ashlar_api::Outputs) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::PROVISIONAL_NOTICE as _;
+const _: &str = ashlar_api::PROVISIONAL_NOTICE;
+
+use ashlar_api::PROVISIONAL_PREFIX as _;
+const _: &str = ashlar_api::PROVISIONAL_PREFIX;
+
 use ashlar_api::PULL_REQUEST_LABEL as _;
 const _: &str = ashlar_api::PULL_REQUEST_LABEL;
 
@@ -932,6 +1107,7 @@ fn check_PlanDiff_1(value: ashlar_api::PlanDiff) { let _ = ashlar_api::PlanDiff 
 fn check_PlanDiff_2(a0: &ashlar_api::PlanDiff, a1: &str, a2: &str, a3: &str) -> Result<(ashlar_api::PlanRef, Vec<ashlar_api::PlanSpec>), ashlar_api::PlanDiffError> { <ashlar_api::PlanDiff>::pack(a0, a1, a2, a3) }
 fn check_PlanDiff_3(a0: &ashlar_api::PlanRef, a1: &str, a2: &[ashlar_api::PlanSpec]) -> Result<ashlar_api::PlanDiff, ashlar_api::PlanDiffError> { <ashlar_api::PlanDiff>::unpack(a0, a1, a2) }
 fn traits_PlanDiff_4(value: ashlar_api::PlanDiff) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq { value }
+fn check_PlanDiff_5(a0: &ashlar_api::PlanRef, a1: &str, a2: &[ashlar_api::PlanSpec], a3: usize) -> Result<ashlar_api::PlanDiff, ashlar_api::PlanDiffError> { <ashlar_api::PlanDiff>::unpack_within(a0, a1, a2, a3) }
 
 use ashlar_api::PlanDiffError as _;
 use ashlar_api::PlanDiffError::{TooLarge as _, Modified as _, Encoding as _};
@@ -1012,11 +1188,13 @@ fn members_PlanReview_0(value: ashlar_api::PlanReview) {
     let _: *const Vec<String> = &value.delays;
     let _: *const Vec<ashlar_api::PlannedProvisioner> = &value.provisioners;
     let _: *const Vec<String> = &value.actions;
+    let _: *const Option<String> = &value.last_full_refresh_at;
 }
 fn check_PlanReview_1(a0: &ashlar_api::PlanReview, a1: &str, a2: serde_json::value::Value) -> ashlar_api::PlanDiff { <ashlar_api::PlanReview>::prepend_to(a0, a1, a2) }
 fn check_PlanReview_2(a0: &ashlar_api::PlanDiff) -> (Option<ashlar_api::PlanReview>, &str) { <ashlar_api::PlanReview>::split(a0) }
 fn traits_PlanReview_3(value: ashlar_api::PlanReview) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default + PartialEq + Eq + serde::Serialize + std::fmt::Display { value }
 fn traits_PlanReview_4<'de>(value: ashlar_api::PlanReview) -> impl serde::de::Deserialize<'de> where ashlar_api::PlanReview: Default { value }
+fn check_PlanReview_5(a0: impl std::fmt::Display) -> String { <ashlar_api::PlanReview>::minimal_refresh_notice(a0) }
 
 use ashlar_api::PlanSettings as _;
 fn members_PlanSettings_0(value: ashlar_api::PlanSettings) {
@@ -1027,6 +1205,7 @@ fn members_PlanSettings_0(value: ashlar_api::PlanSettings) {
     let _: *const Vec<String> = &value.exclude;
     let _: *const Vec<String> = &value.invoke;
     let _: *const bool = &value.allow_deferral;
+    let _: *const bool = &value.minimal_refresh;
 }
 fn traits_PlanSettings_1(value: ashlar_api::PlanSettings) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq + Default { value }
 fn traits_PlanSettings_2<'de>(value: ashlar_api::PlanSettings) -> impl serde::de::Deserialize<'de> { value }
@@ -1064,6 +1243,8 @@ fn members_PlanStatus_0(value: ashlar_api::PlanStatus) {
     let _: *const Vec<String> = &value.replaced;
     let _: *const Vec<ashlar_api::DeferredStatus> = &value.deferred;
     let _: *const bool = &value.deferred_again;
+    let _: *const Option<ashlar_api::Attribution> = &value.attribution;
+    let _: *const bool = &value.minimal_refresh;
 }
 fn traits_PlanStatus_1(value: ashlar_api::PlanStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_PlanStatus_2<'de>(value: ashlar_api::PlanStatus) -> impl serde::de::Deserialize<'de> { value }
@@ -1105,6 +1286,7 @@ fn members_PolicyRule_0(value: ashlar_api::PolicyRule) {
     let _: *const Option<String> = &value.expression;
     let _: *const Option<String> = &value.message;
     let _: *const Option<ashlar_api::ApprovalRequirement> = &value.require;
+    let _: *const Option<ashlar_api::Check> = &value.check;
 }
 fn traits_PolicyRule_1(value: ashlar_api::PolicyRule) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_PolicyRule_2<'de>(value: ashlar_api::PolicyRule) -> impl serde::de::Deserialize<'de> { value }
@@ -1142,6 +1324,7 @@ fn members_PreviewPlan_0(value: ashlar_api::PreviewPlan) {
 }
 fn traits_PreviewPlan_1(value: ashlar_api::PreviewPlan) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_PreviewPlan_2<'de>(value: ashlar_api::PreviewPlan) -> impl serde::de::Deserialize<'de> { value }
+fn check_PreviewPlan_3(a0: &ashlar_api::PreviewPlan) -> bool { <ashlar_api::PreviewPlan>::is_provisional(a0) }
 
 use ashlar_api::PreviewResult as _;
 use ashlar_api::PreviewResult::{Pending as _, Succeeded as _, Failed as _};
@@ -1160,10 +1343,12 @@ fn members_PreviewSettings_0(value: ashlar_api::PreviewSettings) {
     let _: *const Vec<ashlar_api::ProviderConfigRef> = &value.config_refs;
     let _: *const Vec<ashlar_api::Variable> = &value.variables;
     let _: *const Option<ashlar_api::ExecutionMode> = &value.execution_mode;
+    let _: *const Option<ashlar_api::UpstreamOutputs> = &value.upstream_outputs;
 }
 fn check_PreviewSettings_1(a0: &ashlar_api::PreviewSettings) -> bool { <ashlar_api::PreviewSettings>::has_own_identity(a0) }
 fn traits_PreviewSettings_2(value: ashlar_api::PreviewSettings) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_PreviewSettings_3<'de>(value: ashlar_api::PreviewSettings) -> impl serde::de::Deserialize<'de> { value }
+fn check_PreviewSettings_4(a0: &ashlar_api::PreviewSettings) -> bool { <ashlar_api::PreviewSettings>::uses_planned_outputs(a0) }
 
 use ashlar_api::ProgressStatus as _;
 fn members_ProgressStatus_0(value: ashlar_api::ProgressStatus) {
@@ -1313,6 +1498,12 @@ fn members_PullRequestStatus_0(value: ashlar_api::PullRequestStatus) {
 fn traits_PullRequestStatus_1(value: ashlar_api::PullRequestStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_PullRequestStatus_2<'de>(value: ashlar_api::PullRequestStatus) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::REJECTED_CHANGES as _;
+const _: &str = ashlar_api::REJECTED_CHANGES;
+
+use ashlar_api::REJECTED_STATE as _;
+const _: &str = ashlar_api::REJECTED_STATE;
+
 use ashlar_api::REQUESTED_AT as _;
 const _: &str = ashlar_api::REQUESTED_AT;
 
@@ -1397,6 +1588,21 @@ fn members_Reason_1(value: &ashlar_api::Reason) {
     if let ashlar_api::Reason::HostUnavailable = value {}
     if let ashlar_api::Reason::HostRejected = value {}
     if let ashlar_api::Reason::DeliveryFailed = value {}
+    if let ashlar_api::Reason::ReplicaMoved = value {}
+    if let ashlar_api::Reason::FilesLost = value {}
+    if let ashlar_api::Reason::BackendChanged = value {}
+    if let ashlar_api::Reason::StateInUse = value {}
+    if let ashlar_api::Reason::DeletionNotPreviewed = value {}
+    if let ashlar_api::Reason::RejectionDismissed = value {}
+    if let ashlar_api::Reason::StillDesired = value {}
+    if let ashlar_api::Reason::AwaitingHandover = value {}
+    if let ashlar_api::Reason::Resumed = value {}
+    if let ashlar_api::Reason::SuspensionRestored = value {}
+    if let ashlar_api::Reason::SuspensionInherited = value {}
+    if let ashlar_api::Reason::LossyVariables = value {}
+    if let ashlar_api::Reason::CheckPending = value {}
+    if let ashlar_api::Reason::CheckInconclusive = value {}
+    if let ashlar_api::Reason::CheckMaskedValues = value {}
 }
 fn members_Reason_2() {
     let _: &[ashlar_api::Reason] = <ashlar_api::Reason>::ALL;
@@ -1406,6 +1612,20 @@ fn check_Reason_4(a0: ashlar_api::Reason) -> &'static str { <ashlar_api::Reason>
 fn check_Reason_5(a0: &str) -> Option<ashlar_api::Reason> { <ashlar_api::Reason>::parse(a0) }
 fn traits_Reason_6(value: ashlar_api::Reason) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + PartialEq + Eq + serde::Serialize { value }
 fn traits_Reason_7<'de>(value: ashlar_api::Reason) -> impl serde::de::Deserialize<'de> { value }
+use ashlar_api::Reason::{ReplicaMoved as _, FilesLost as _, BackendChanged as _, StateInUse as _, DeletionNotPreviewed as _, RejectionDismissed as _, StillDesired as _, AwaitingHandover as _, Resumed as _, SuspensionRestored as _, SuspensionInherited as _, LossyVariables as _, CheckPending as _, CheckInconclusive as _, CheckMaskedValues as _};
+
+use ashlar_api::Remover as _;
+use ashlar_api::Remover::{Editor as _, Approver as _, StateAdmin as _, Administrator as _, Dependency as _, Operator as _};
+fn members_Remover_1(value: &ashlar_api::Remover) {
+    if let ashlar_api::Remover::Editor = value {}
+    if let ashlar_api::Remover::Approver = value {}
+    if let ashlar_api::Remover::StateAdmin = value {}
+    if let ashlar_api::Remover::Administrator = value {}
+    if let ashlar_api::Remover::Dependency = value {}
+    if let ashlar_api::Remover::Operator = value {}
+}
+fn traits_Remover_2(value: ashlar_api::Remover) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
+fn traits_Remover_3<'de>(value: ashlar_api::Remover) -> impl serde::de::Deserialize<'de> { value }
 
 use ashlar_api::ReplicaPhase as _;
 use ashlar_api::ReplicaPhase::{Current as _, Pending as _, Unreachable as _, Locked as _, Conflict as _, Invalid as _};
@@ -1439,6 +1659,7 @@ fn members_ReplicaStatus_0(value: ashlar_api::ReplicaStatus) {
     let _: *const String = &value.message;
     let _: *const Option<k8s_openapi::apimachinery::pkg::apis::meta::v1::Time> = &value.next_check_at;
     let _: *const String = &value.checked_for;
+    let _: *const Option<String> = &value.former_location;
 }
 fn traits_ReplicaStatus_1(value: ashlar_api::ReplicaStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_ReplicaStatus_2<'de>(value: ashlar_api::ReplicaStatus) -> impl serde::de::Deserialize<'de> { value }
@@ -1502,6 +1723,23 @@ fn members_RepositoryWebhook_0(value: ashlar_api::RepositoryWebhook) {
 fn traits_RepositoryWebhook_1(value: ashlar_api::RepositoryWebhook) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_RepositoryWebhook_2<'de>(value: ashlar_api::RepositoryWebhook) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::RequiredChecks as _;
+fn members_RequiredChecks_0(value: ashlar_api::RequiredChecks) {
+    let _: *const Vec<String> = &value.rules;
+    let _: *const Option<ashlar_api::MaskedAttributes> = &value.masked;
+}
+fn traits_RequiredChecks_1(value: ashlar_api::RequiredChecks) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
+fn traits_RequiredChecks_2<'de>(value: ashlar_api::RequiredChecks) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::RequiredVersion as _;
+use ashlar_api::RequiredVersion::{Enforce as _, Warn as _};
+fn members_RequiredVersion_1(value: &ashlar_api::RequiredVersion) {
+    if let ashlar_api::RequiredVersion::Enforce = value {}
+    if let ashlar_api::RequiredVersion::Warn = value {}
+}
+fn traits_RequiredVersion_2(value: ashlar_api::RequiredVersion) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
+fn traits_RequiredVersion_3<'de>(value: ashlar_api::RequiredVersion) -> impl serde::de::Deserialize<'de> { value }
+
 use ashlar_api::ReviewRequirement as _;
 fn members_ReviewRequirement_0(value: ashlar_api::ReviewRequirement) {
     let _: *const String = &value.url;
@@ -1536,6 +1774,7 @@ use ashlar_api::RulesStatus as _;
 fn members_RulesStatus_0(value: ashlar_api::RulesStatus) {
     let _: *const Vec<ashlar_api::RuleResult> = &value.results;
     let _: *const String = &value.seal;
+    let _: *const Option<ashlar_api::RequiredChecks> = &value.checks;
 }
 fn traits_RulesStatus_1(value: ashlar_api::RulesStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_RulesStatus_2<'de>(value: ashlar_api::RulesStatus) -> impl serde::de::Deserialize<'de> { value }
@@ -1629,6 +1868,7 @@ fn members_RunSpec_0(value: ashlar_api::RunSpec) {
     let _: *const Option<String> = &value.summary;
     let _: *const Option<ashlar_api::RunApproval> = &value.approval;
     let _: *const k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime = &value.requested_at;
+    let _: *const Option<ashlar_api::Attribution> = &value.attribution;
 }
 fn traits_RunSpec_1(value: ashlar_api::RunSpec) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_RunSpec_2<'de>(value: ashlar_api::RunSpec) -> impl serde::de::Deserialize<'de> { value }
@@ -1670,6 +1910,9 @@ const _: &str = ashlar_api::SETTLED;
 use ashlar_api::STATE_LOST as _;
 const _: &str = ashlar_api::STATE_LOST;
 
+use ashlar_api::SUSPENSION as _;
+const _: &str = ashlar_api::SUSPENSION;
+
 use ashlar_api::Safeguards as _;
 use ashlar_api::Safeguards::{Enabled as _, Disabled as _};
 fn members_Safeguards_1(value: &ashlar_api::Safeguards) {
@@ -1702,6 +1945,7 @@ fn members_Source_0(value: ashlar_api::Source) {
     let _: *const Option<ashlar_api::GitSource> = &value.git;
     let _: *const Option<ashlar_api::OciSource> = &value.oci;
     let _: *const Option<String> = &value.path;
+    let _: *const std::collections::BTreeMap<String, ashlar_api::FileText> = &value.extra_files;
 }
 fn check_Source_1(a0: &ashlar_api::Source) -> bool { <ashlar_api::Source>::is_fetched(a0) }
 fn traits_Source_2(value: ashlar_api::Source) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
@@ -1763,9 +2007,20 @@ fn members_SourceStatus_0(value: ashlar_api::SourceStatus) {
     let _: *const Option<String> = &value.checked_for;
     let _: *const Option<String> = &value.last_handled_reconcile_at;
     let _: *const Option<String> = &value.last_handled_upgrade;
+    let _: *const Option<ashlar_api::Commit> = &value.commit;
+    let _: *const Vec<String> = &value.destroy_settings;
 }
 fn traits_SourceStatus_1(value: ashlar_api::SourceStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_SourceStatus_2<'de>(value: ashlar_api::SourceStatus) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::SpecEdit as _;
+fn members_SpecEdit_0(value: ashlar_api::SpecEdit) {
+    let _: *const String = &value.user;
+    let _: *const i64 = &value.generation;
+    let _: *const bool = &value.partially_applied;
+}
+fn traits_SpecEdit_1(value: ashlar_api::SpecEdit) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
+fn traits_SpecEdit_2<'de>(value: ashlar_api::SpecEdit) -> impl serde::de::Deserialize<'de> { value }
 
 use ashlar_api::Standing as _;
 use ashlar_api::Standing::{Pending as _, Empty as _, Applied as _};
@@ -1841,6 +2096,15 @@ fn members_UncertainChange_0(value: ashlar_api::UncertainChange) {
 fn traits_UncertainChange_1(value: ashlar_api::UncertainChange) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq { value }
 fn traits_UncertainChange_2<'de>(value: ashlar_api::UncertainChange) -> impl serde::de::Deserialize<'de> { value }
 
+use ashlar_api::UpstreamOutputs as _;
+use ashlar_api::UpstreamOutputs::{Current as _, Planned as _};
+fn members_UpstreamOutputs_1(value: &ashlar_api::UpstreamOutputs) {
+    if let ashlar_api::UpstreamOutputs::Current = value {}
+    if let ashlar_api::UpstreamOutputs::Planned = value {}
+}
+fn traits_UpstreamOutputs_2(value: ashlar_api::UpstreamOutputs) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + serde::Serialize + PartialEq + Eq + schemars::JsonSchema { value }
+fn traits_UpstreamOutputs_3<'de>(value: ashlar_api::UpstreamOutputs) -> impl serde::de::Deserialize<'de> { value }
+
 use ashlar_api::ValidationStatus as _;
 fn members_ValidationStatus_0(value: ashlar_api::ValidationStatus) {
     let _: *const Option<i64> = &value.observed_generation;
@@ -1902,6 +2166,10 @@ fn members_Workspace_0(value: ashlar_api::Workspace) {
 fn check_Workspace_1(a0: &str, a1: ashlar_api::WorkspaceSpec) -> ashlar_api::Workspace { <ashlar_api::Workspace>::new(a0, a1) }
 fn traits_Workspace_2(value: ashlar_api::Workspace) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + schemars::JsonSchema + serde::Serialize + kube::Resource<DynamicType = (), Scope = k8s_openapi::NamespaceResourceScope> + kube::CustomResourceExt + kube::core::object::HasSpec<Spec = ashlar_api::WorkspaceSpec> + kube::core::object::HasStatus<Status = ashlar_api::WorkspaceStatus> { value }
 fn traits_Workspace_3<'de>(value: ashlar_api::Workspace) -> impl serde::de::Deserialize<'de> { value }
+fn check_Workspace_4(a0: &ashlar_api::Workspace) -> bool { <ashlar_api::Workspace>::is_handed_over(a0) }
+fn check_Workspace_5(a0: &ashlar_api::Workspace) -> ashlar_api::DeletionPolicy { <ashlar_api::Workspace>::effective_deletion_policy(a0) }
+fn check_Workspace_6<'this>(a0: &'this ashlar_api::Workspace) -> Option<&'this str> { <ashlar_api::Workspace>::recorded_suspension(a0) }
+fn check_Workspace_7(a0: &ashlar_api::Workspace) -> bool { <ashlar_api::Workspace>::is_suspended(a0) }
 
 use ashlar_api::WorkspaceKey as _;
 fn members_WorkspaceKey_0(value: ashlar_api::WorkspaceKey) {
@@ -1930,10 +2198,13 @@ fn members_WorkspacePreview_0(value: ashlar_api::WorkspacePreview) {
     let _: *const Option<i32> = &value.failures;
     let _: *const Option<k8s_openapi::apimachinery::pkg::apis::meta::v1::Time> = &value.retry_at;
     let _: *const Option<ashlar_api::MergeOutcome> = &value.outcome;
+    let _: *const Vec<ashlar_api::CheckResult> = &value.checks;
+    let _: *const Vec<ashlar_api::Obstacle> = &value.obstacles;
 }
 fn check_WorkspacePreview_1<'this>(a0: &'this ashlar_api::WorkspacePreview) -> impl Iterator<Item = &'this ashlar_api::PreviewPlan> + Clone { <ashlar_api::WorkspacePreview>::plans(a0) }
 fn traits_WorkspacePreview_2(value: ashlar_api::WorkspacePreview) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + Default + serde::Serialize + PartialEq { value }
 fn traits_WorkspacePreview_3<'de>(value: ashlar_api::WorkspacePreview) -> impl serde::de::Deserialize<'de> { value }
+fn check_WorkspacePreview_4(a0: &ashlar_api::WorkspacePreview) -> bool { <ashlar_api::WorkspacePreview>::is_provisional(a0) }
 
 use ashlar_api::WorkspaceSpec as _;
 fn members_WorkspaceSpec_0(value: ashlar_api::WorkspaceSpec) {
@@ -1965,6 +2236,7 @@ fn members_WorkspaceSpec_0(value: ashlar_api::WorkspaceSpec) {
     let _: *const Option<ashlar_api::StateSettings> = &value.state;
     let _: *const ashlar_api::PlanSettings = &value.plan;
     let _: *const Option<ashlar_api::HistoryLimits> = &value.history;
+    let _: *const Option<ashlar_api::RequiredVersion> = &value.required_version;
 }
 fn check_WorkspaceSpec_1<'this>(a0: &'this ashlar_api::WorkspaceSpec) -> Option<&'this ashlar_api::BackendSettings> { <ashlar_api::WorkspaceSpec>::backend(a0) }
 fn check_WorkspaceSpec_2<'this>(a0: &'this ashlar_api::WorkspaceSpec) -> Option<&'this ashlar_api::ReplicaSettings> { <ashlar_api::WorkspaceSpec>::replica(a0) }
@@ -2018,9 +2290,17 @@ fn members_WorkspaceStatus_0(value: ashlar_api::WorkspaceStatus) {
     let _: *const Vec<ashlar_api::ProviderVersion> = &value.providers;
     let _: *const Option<String> = &value.last_handled_provider_upgrade;
     let _: *const Option<String> = &value.last_job;
+    let _: *const Vec<ashlar_api::CheckResult> = &value.checks;
+    let _: *const Vec<ashlar_api::Obstacle> = &value.obstacles;
+    let _: *const Option<ashlar_api::EditsStatus> = &value.edits;
+    let _: *const Option<String> = &value.synced_revision;
+    let _: *const Option<k8s_openapi::apimachinery::pkg::apis::meta::v1::Time> = &value.last_full_refresh_at;
 }
 fn traits_WorkspaceStatus_1(value: ashlar_api::WorkspaceStatus) -> impl Send + Sync + Unpin + schemars::JsonSchema + Clone + std::fmt::Debug + serde::Serialize + PartialEq + Default { value }
 fn traits_WorkspaceStatus_2<'de>(value: ashlar_api::WorkspaceStatus) -> impl serde::de::Deserialize<'de> { value }
+
+use ashlar_api::approval_progress as _;
+fn check_approval_progress_0(a0: &[ashlar_api::Obstacle]) -> Option<&ashlar_api::ApprovalProgress> { ashlar_api::approval_progress(a0) }
 
 use ashlar_api::compare_plans as _;
 fn check_compare_plans_0(a0: &ashlar_api::PlanDiff, a1: &ashlar_api::PlanDiff) -> serde_json::error::Result<Vec<ashlar_api::PlanDifference>> { ashlar_api::compare_plans(a0, a1) }
@@ -2037,8 +2317,17 @@ fn check_escape_line_0(a0: &str) -> String { ashlar_api::escape_line(a0) }
 use ashlar_api::escape_message as _;
 fn check_escape_message_0(a0: &str) -> String { ashlar_api::escape_message(a0) }
 
+use ashlar_api::escape_prose as _;
+fn check_escape_prose_0(a0: &str) -> String { ashlar_api::escape_prose(a0) }
+
 use ashlar_api::parse_duration as _;
 fn check_parse_duration_0(a0: &str) -> Option<std::time::Duration> { ashlar_api::parse_duration(a0) }
+
+use ashlar_api::plugin_command as _;
+fn check_plugin_command_0(a0: &str, a1: &ashlar_api::WorkspaceKey, a2: &[&str]) -> String { ashlar_api::plugin_command(a0, a1, a2) }
+
+use ashlar_api::shell_word as _;
+fn check_shell_word_0(a0: &str) -> String { ashlar_api::shell_word(a0) }
 
 use ashlar_api::to_yaml as _;
 fn check_to_yaml_0(a0: &serde_json::value::Value) -> String { ashlar_api::to_yaml(a0) }

@@ -22,6 +22,7 @@ fn members_ActionConfig_0(value: ashlar_config::ActionConfig) {
 }
 fn check_ActionConfig_1(value: ashlar_config::ActionConfig) { let _ = ashlar_config::ActionConfig { body: value.body, count: value.count, for_each: value.for_each, header: value.header, is_provider_named: value.is_provider_named, kind: value.kind, local_provider: value.local_provider, open: value.open, provider_config: value.provider_config }; }
 fn traits_ActionConfig_2(value: ashlar_config::ActionConfig) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn check_ActionConfig_3(a0: &ashlar_config::ActionConfig, a1: &ashlar_value::schema::Block) -> bool { <ashlar_config::ActionConfig>::uses_caller(a0, a1) }
 
 use ashlar_config::ActionTrigger as _;
 fn members_ActionTrigger_0(value: ashlar_config::ActionTrigger) {
@@ -32,6 +33,11 @@ fn members_ActionTrigger_0(value: ashlar_config::ActionTrigger) {
 }
 fn check_ActionTrigger_1(value: ashlar_config::ActionTrigger) { let _ = ashlar_config::ActionTrigger { actions: value.actions, condition: value.condition, events: value.events, header: value.header }; }
 fn traits_ActionTrigger_2(value: ashlar_config::ActionTrigger) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn check_ActionTrigger_3<'this>(a0: &'this ashlar_config::ActionTrigger) -> &'this [ashlar_syntax::Expr] { <ashlar_config::ActionTrigger>::entries(a0) }
+fn check_ActionTrigger_4(a0: &ashlar_config::ActionTrigger) -> impl Iterator<Item = ashlar_config::LifecycleEvent> { <ashlar_config::ActionTrigger>::all_events(a0) }
+fn check_ActionTrigger_5(a0: &ashlar_config::ActionTrigger) -> impl Iterator<Item = ashlar_config::LifecycleEvent> { <ashlar_config::ActionTrigger>::destroy_events(a0) }
+fn check_ActionTrigger_6(a0: &ashlar_config::ActionTrigger) -> Option<ashlar_config::OnFailure> { <ashlar_config::ActionTrigger>::on_failure(a0) }
+fn check_ActionTrigger_7(a0: &ashlar_config::ActionTrigger) -> impl Iterator<Item = (std::sync::Arc<str>, std::sync::Arc<str>)> { <ashlar_config::ActionTrigger>::action_names(a0) }
 
 use ashlar_config::Ask as _;
 fn alias_Ask_0<'a>(value: std::marker::PhantomData<ashlar_config::Ask<'a>>) { let _: std::marker::PhantomData<ashlar_config::ProviderValidator<'a>> = value; }
@@ -47,6 +53,7 @@ fn check_BackendBlock_3(a0: &mut ashlar_config::BackendBlock, a1: std::sync::Arc
 fn check_BackendBlock_4(a0: &mut ashlar_config::BackendBlock, a1: &str, a2: &str) { <ashlar_config::BackendBlock>::set(a0, a1, a2) }
 fn check_BackendBlock_5(a0: &ashlar_config::BackendBlock, a1: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a2: &str, a3: Option<std::sync::Arc<dyn ashlar_funcs::FunctionContext>>, a4: &mut ashlar_diag::Sources) -> Result<std::collections::BTreeMap<std::sync::Arc<str>, ashlar_value::Value>, ashlar_diag::Diags> { <ashlar_config::BackendBlock>::evaluate(a0, a1, a2, a3, a4) }
 fn traits_BackendBlock_6(value: ashlar_config::BackendBlock) -> impl Send + Sync + Unpin { value }
+fn check_BackendBlock_7(a0: &ashlar_config::Files, a1: ashlar_value::Dialect, a2: Option<&str>, a3: &mut ashlar_diag::Sources) -> (Option<ashlar_config::BackendBlock>, ashlar_diag::Diags) { <ashlar_config::BackendBlock>::read_or(a0, a1, a2, a3) }
 
 use ashlar_config::BlockSpec as _;
 fn members_BlockSpec_0(value: ashlar_config::BlockSpec) {
@@ -78,6 +85,22 @@ fn members_DependsOn_0(value: ashlar_config::DependsOn) {
 }
 fn check_DependsOn_1(value: ashlar_config::DependsOn) { let _ = ashlar_config::DependsOn { span: value.span, subject: value.subject, traversal: value.traversal }; }
 fn traits_DependsOn_2(value: ashlar_config::DependsOn) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+
+use ashlar_config::Encryption as _;
+fn members_Encryption_0(value: ashlar_config::Encryption) {
+    let _: *const ashlar_config::EncryptionTarget = &value.state;
+    let _: *const ashlar_config::EncryptionTarget = &value.plan;
+}
+fn members_Encryption_1() {
+    let _: &str = <ashlar_config::Encryption>::VARIABLE;
+}
+fn check_Encryption_2(a0: &ashlar_config::Files, a1: &str) -> ashlar_config::Encryption { <ashlar_config::Encryption>::read(a0, a1) }
+fn traits_Encryption_3(value: ashlar_config::Encryption) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default { value }
+
+use ashlar_config::EncryptionTarget as _;
+fn check_EncryptionTarget_0(a0: &ashlar_config::EncryptionTarget) -> bool { <ashlar_config::EncryptionTarget>::is_encrypted(a0) }
+fn check_EncryptionTarget_1<'this>(a0: &'this ashlar_config::EncryptionTarget) -> Option<&'this str> { <ashlar_config::EncryptionTarget>::enforced_by(a0) }
+fn traits_EncryptionTarget_2(value: ashlar_config::EncryptionTarget) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default { value }
 
 use ashlar_config::Endpoint as _;
 fn members_Endpoint_0(value: ashlar_config::Endpoint) {
@@ -163,6 +186,26 @@ fn check_Lifecycle_2(a0: &ashlar_config::Lifecycle) -> bool { <ashlar_config::Li
 fn check_Lifecycle_3(a0: &ashlar_config::Lifecycle) -> bool { <ashlar_config::Lifecycle>::skips_destroy(a0) }
 fn traits_Lifecycle_4(value: ashlar_config::Lifecycle) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default { value }
 
+use ashlar_config::LifecycleEvent as _;
+use ashlar_config::LifecycleEvent::{BeforeCreate as _, AfterCreate as _, BeforeUpdate as _, AfterUpdate as _, BeforeDestroy as _, AfterDestroy as _};
+fn members_LifecycleEvent_1(value: &ashlar_config::LifecycleEvent) {
+    if let ashlar_config::LifecycleEvent::BeforeCreate = value {}
+    if let ashlar_config::LifecycleEvent::AfterCreate = value {}
+    if let ashlar_config::LifecycleEvent::BeforeUpdate = value {}
+    if let ashlar_config::LifecycleEvent::AfterUpdate = value {}
+    if let ashlar_config::LifecycleEvent::BeforeDestroy = value {}
+    if let ashlar_config::LifecycleEvent::AfterDestroy = value {}
+}
+fn members_LifecycleEvent_2() {
+    let _: &[ashlar_config::LifecycleEvent] = <ashlar_config::LifecycleEvent>::ALL;
+}
+fn check_LifecycleEvent_3(a0: ashlar_config::LifecycleEvent) -> &'static str { <ashlar_config::LifecycleEvent>::keyword(a0) }
+fn check_LifecycleEvent_4(a0: ashlar_config::LifecycleEvent) -> &'static str { <ashlar_config::LifecycleEvent>::json_name(a0) }
+fn check_LifecycleEvent_5(a0: ashlar_config::LifecycleEvent) -> bool { <ashlar_config::LifecycleEvent>::is_before(a0) }
+fn check_LifecycleEvent_6(a0: ashlar_config::LifecycleEvent) -> bool { <ashlar_config::LifecycleEvent>::is_destroy(a0) }
+fn check_LifecycleEvent_7(a0: ashlar_config::LifecycleEvent) -> Option<ashlar_config::TriggerEvent> { <ashlar_config::LifecycleEvent>::as_trigger_event(a0) }
+fn traits_LifecycleEvent_8(value: ashlar_config::LifecycleEvent) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + PartialEq + Eq + PartialOrd + Ord + std::hash::Hash + From<ashlar_config::TriggerEvent> { value }
+
 use ashlar_config::ListArguments as _;
 fn members_ListArguments_0(value: ashlar_config::ListArguments) {
     let _: *const Option<ashlar_syntax::Expr> = &value.limit;
@@ -172,6 +215,23 @@ fn members_ListArguments_0(value: ashlar_config::ListArguments) {
 }
 fn check_ListArguments_1(value: ashlar_config::ListArguments) { let _ = ashlar_config::ListArguments { has_config: value.has_config, include_resource: value.include_resource, limit: value.limit, open: value.open }; }
 fn traits_ListArguments_2(value: ashlar_config::ListArguments) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+
+use ashlar_config::LoadOptions as _;
+fn members_LoadOptions_0(value: ashlar_config::LoadOptions) {
+    let _: *const ashlar_value::Dialect = &value.dialect;
+    let _: *const ashlar_config::VersionCheck = &value.version_check;
+    let _: *const ashlar_config::Files = &value.queries;
+}
+fn check_LoadOptions_1(a0: ashlar_value::Dialect, a1: ashlar_config::VersionCheck) -> ashlar_config::LoadOptions { <ashlar_config::LoadOptions>::new(a0, a1) }
+fn traits_LoadOptions_2(value: ashlar_config::LoadOptions) -> impl Send + Sync + Unpin + Clone { value }
+
+use ashlar_config::LoadOutcome as _;
+fn members_LoadOutcome_0(value: ashlar_config::LoadOutcome) {
+    let _: *const ashlar_config::Tree = &value.tree;
+    let _: *const ashlar_diag::Diags = &value.diags;
+    let _: *const Vec<(ashlar_addr::Module, ashlar_syntax::Expr)> = &value.provider_expressions;
+}
+fn traits_LoadOutcome_1(value: ashlar_config::LoadOutcome) -> impl Send + Sync + Unpin { value }
 
 use ashlar_config::LoadedModule as _;
 fn members_LoadedModule_0(value: ashlar_config::LoadedModule) {
@@ -295,6 +355,20 @@ fn members_Moved_0(value: ashlar_config::Moved) {
 }
 fn check_Moved_1(value: ashlar_config::Moved) { let _ = ashlar_config::Moved { from: value.from, header: value.header, to: value.to }; }
 fn traits_Moved_2(value: ashlar_config::Moved) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+
+use ashlar_config::OnFailure as _;
+use ashlar_config::OnFailure::{Halt as _, Taint as _, Continue as _};
+fn members_OnFailure_1(value: &ashlar_config::OnFailure) {
+    if let ashlar_config::OnFailure::Halt = value {}
+    if let ashlar_config::OnFailure::Taint = value {}
+    if let ashlar_config::OnFailure::Continue = value {}
+}
+fn members_OnFailure_2() {
+    let _: &[ashlar_config::OnFailure] = <ashlar_config::OnFailure>::ALL;
+}
+fn check_OnFailure_3(a0: ashlar_config::OnFailure) -> &'static str { <ashlar_config::OnFailure>::keyword(a0) }
+fn check_OnFailure_4(a0: ashlar_config::OnFailure) -> &'static str { <ashlar_config::OnFailure>::json_name(a0) }
+fn traits_OnFailure_5(value: ashlar_config::OnFailure) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + PartialEq + Eq + PartialOrd + Ord + std::hash::Hash { value }
 
 use ashlar_config::Origin as _;
 use ashlar_config::Origin::{File as _, Shared as _, Direct as _};
@@ -471,6 +545,7 @@ fn check_Tree_10(a0: &ashlar_config::Tree) -> std::collections::BTreeMap<ashlar_
 fn check_Tree_11(a0: &ashlar_config::Tree, a1: &ashlar_addr::ConfigResource) -> Option<ashlar_addr::ProviderConfig> { <ashlar_config::Tree>::provider_of_undeclared_import(a0, a1) }
 fn check_Tree_12<'this>(a0: &'this ashlar_config::Tree, a1: &ashlar_addr::Module) -> Option<(ashlar_addr::Module, &'this ashlar_config::ModuleCall)> { <ashlar_config::Tree>::call(a0, a1) }
 fn traits_Tree_13(value: ashlar_config::Tree) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default { value }
+fn check_Tree_14<'this>(a0: &'this ashlar_config::Tree, a1: &ashlar_addr::ConfigResource) -> Vec<(&'this ashlar_addr::Module, &'this ashlar_config::Import)> { <ashlar_config::Tree>::imports_into(a0, a1) }
 
 use ashlar_config::TriggerEvent as _;
 use ashlar_config::TriggerEvent::{BeforeCreate as _, AfterCreate as _, BeforeUpdate as _, AfterUpdate as _};
@@ -506,6 +581,14 @@ fn members_ValidationTarget_1<'t>(value: &ashlar_config::ValidationTarget<'t>) {
 }
 fn traits_ValidationTarget_2<'t>(value: ashlar_config::ValidationTarget<'t>) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
 
+use ashlar_config::VersionCheck as _;
+use ashlar_config::VersionCheck::{Enforce as _, Warn as _};
+fn members_VersionCheck_1(value: &ashlar_config::VersionCheck) {
+    if let ashlar_config::VersionCheck::Enforce = value {}
+    if let ashlar_config::VersionCheck::Warn = value {}
+}
+fn traits_VersionCheck_2(value: ashlar_config::VersionCheck) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + PartialEq + Eq { value }
+
 use ashlar_config::apply_time_variables as _;
 fn check_apply_time_variables_0(a0: &ashlar_config::Module, a1: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>) -> std::collections::BTreeSet<std::sync::Arc<str>> { ashlar_config::apply_time_variables(a0, a1) }
 
@@ -536,6 +619,9 @@ fn check_cycle_error_0(a0: &[String], a1: &str) -> ashlar_diag::Diag { ashlar_co
 use ashlar_config::ephemeral_faults as _;
 fn check_ephemeral_faults_0(a0: &ashlar_value::Value, a1: &ashlar_value::schema::Block, a2: &str, a3: &ashlar_syntax::Body) -> ashlar_diag::Diags { ashlar_config::ephemeral_faults(a0, a1, a2, a3) }
 
+use ashlar_config::implemented_releases as _;
+fn check_implemented_releases_0(a0: ashlar_value::Dialect) -> String { ashlar_config::implemented_releases(a0) }
+
 use ashlar_config::import_address as _;
 fn check_import_address_0(a0: &ashlar_syntax::Traversal) -> Result<(ashlar_config::ModuleSteps, ashlar_addr::Resource, ashlar_addr::InstanceKey), ashlar_diag::Diags> { ashlar_config::import_address(a0) }
 
@@ -562,6 +648,9 @@ fn check_load_0(a0: ashlar_config::Files, a1: ashlar_value::Dialect, a2: &std::c
 
 use ashlar_config::load_query as _;
 fn check_load_query_0(a0: ashlar_config::Files, a1: ashlar_config::Files, a2: ashlar_value::Dialect, a3: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a4: &mut dyn ashlar_config::ModuleResolver, a5: &mut ashlar_diag::Sources) -> (ashlar_config::Tree, ashlar_diag::Diags) { ashlar_config::load_query(a0, a1, a2, a3, a4, a5) }
+
+use ashlar_config::load_with as _;
+fn check_load_with_0(a0: ashlar_config::Files, a1: ashlar_config::LoadOptions, a2: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a3: &mut dyn ashlar_config::ModuleResolver, a4: &mut ashlar_diag::Sources) -> ashlar_config::LoadOutcome { ashlar_config::load_with(a0, a1, a2, a3, a4) }
 
 use ashlar_config::missing_configurations as _;
 fn check_missing_configurations_0(a0: &ashlar_config::Tree) -> ashlar_diag::Diags { ashlar_config::missing_configurations(a0) }
@@ -652,6 +741,9 @@ fn check_source__clean_0(a0: &str) -> String { ashlar_config::source::clean(a0) 
 
 use ashlar_config::to_be_given_again as _;
 fn check_to_be_given_again_0(a0: &ashlar_config::Module, a1: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>) -> std::collections::BTreeSet<std::sync::Arc<str>> { ashlar_config::to_be_given_again(a0, a1) }
+
+use ashlar_config::unmet_version_constraints as _;
+fn check_unmet_version_constraints_0(a0: &ashlar_config::Module) -> impl Iterator<Item = &(ashlar_addr::Constraints, ashlar_diag::Span)> { ashlar_config::unmet_version_constraints(a0) }
 
 use ashlar_config::variables_at_apply as _;
 fn check_variables_at_apply_0(a0: &ashlar_config::Module, a1: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_value::Value>, a2: &std::collections::BTreeSet<std::sync::Arc<str>>, a3: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a4: &mut ashlar_diag::Sources) -> (std::collections::BTreeMap<std::sync::Arc<str>, ashlar_value::Value>, ashlar_diag::Diags) { ashlar_config::variables_at_apply(a0, a1, a2, a3, a4) }

@@ -11,6 +11,9 @@ fn members_EvaluationArgs_0(value: ashlar_controller::EvaluationArgs) {
 fn check_EvaluationArgs_1(a0: &ashlar_controller::EvaluationArgs) -> ashlar_runner::EvaluationSettings { <ashlar_controller::EvaluationArgs>::settings(a0) }
 fn traits_EvaluationArgs_2(value: ashlar_controller::EvaluationArgs) -> impl Send + Sync + Unpin + clap::FromArgMatches + clap::Args + Clone + std::fmt::Debug + Default { value }
 
+use ashlar_controller::FetchPlanArgs as _;
+fn traits_FetchPlanArgs_0(value: ashlar_controller::FetchPlanArgs) -> impl Send + Sync + Unpin + clap::FromArgMatches + clap::Args + Clone + std::fmt::Debug { value }
+
 use ashlar_controller::JobMode as _;
 use ashlar_controller::JobMode::{Disabled as _, Optional as _, Default as _, Required as _};
 fn members_JobMode_1(value: &ashlar_controller::JobMode) {
@@ -117,6 +120,13 @@ fn members_OperatorArgs_0(value: ashlar_controller::OperatorArgs) {
     let _: *const bool = &value.jobs.job_share_provider_secret;
     let _: *const Option<std::net::SocketAddr> = &value.jobs.job_provider_cache_address;
     let _: *const Option<String> = &value.jobs.job_provider_cache_host;
+    let _ = &value.checks;
+    let _: *const Option<String> = &value.checks.checks_namespace;
+    let _: *const Option<std::net::SocketAddr> = &value.checks.checks_address;
+    let _: *const Option<String> = &value.checks.checks_url;
+    let _: *const Option<String> = &value.checks.checks_image;
+    let _: *const u16 = &value.checks.checks_max_concurrent;
+    let _: *const String = &value.checks.checks_pod;
 }
 fn traits_OperatorArgs_1(value: ashlar_controller::OperatorArgs) -> impl Send + Sync + Unpin + clap::FromArgMatches + clap::Args + Clone + std::fmt::Debug { value }
 
@@ -130,6 +140,8 @@ fn check_Preview_5(a0: &ashlar_controller::Preview, a1: &std::path::Path) -> Res
 fn check_Preview_6(a0: &ashlar_controller::Preview, a1: &std::path::Path, a2: &mut ashlar_diag::Diags) { <ashlar_controller::Preview>::suggest_variable_files(a0, a1, a2) }
 fn check_Preview_7(a0: &ashlar_controller::Preview, a1: &str) -> String { <ashlar_controller::Preview>::redact(a0, a1) }
 fn traits_Preview_8(value: ashlar_controller::Preview) -> impl Send + Sync + Unpin { value }
+fn check_Preview_9(a0: &ashlar_controller::Preview) -> ashlar_config::VersionCheck { <ashlar_controller::Preview>::version_check(a0) }
+fn check_Preview_10(a0: &ashlar_controller::Preview, a1: &mut ashlar_plan::Plan, a2: ashlar_provider::Redactor) { <ashlar_controller::Preview>::mask(a0, a1, a2) }
 
 use ashlar_controller::PreviewError as _;
 use ashlar_controller::PreviewError::{Unresolved as _, Invalid as _};
@@ -163,6 +175,9 @@ fn members_StopOperatorArgs_0(value: ashlar_controller::StopOperatorArgs) {
     let _: *const String = &value.selector;
 }
 fn traits_StopOperatorArgs_1(value: ashlar_controller::StopOperatorArgs) -> impl Send + Sync + Unpin + clap::FromArgMatches + clap::Args + Clone + std::fmt::Debug { value }
+
+use ashlar_controller::fetch_plan as _;
+async fn check_fetch_plan_0(a0: ashlar_controller::FetchPlanArgs) -> anyhow::Result<()> { ashlar_controller::fetch_plan(a0).await }
 
 use ashlar_controller::run as _;
 async fn check_run_0(a0: ashlar_controller::OperatorArgs) -> anyhow::Result<()> { ashlar_controller::run(a0).await }

@@ -220,6 +220,9 @@ fn check_calls_0(a0: &ashlar_syntax::Expr) -> Vec<&ashlar_syntax::Expr> { ashlar
 use ashlar_eval::check_references as _;
 fn check_check_references_0(a0: &ashlar_syntax::Expr, a1: &dyn ashlar_eval::Scope) -> ashlar_diag::Diags { ashlar_eval::check_references(a0, a1) }
 
+use ashlar_eval::computed_indexes as _;
+fn check_computed_indexes_0(a0: &ashlar_syntax::Expr) -> Vec<(&ashlar_syntax::Traversal, &ashlar_syntax::Expr)> { ashlar_eval::computed_indexes(a0) }
+
 use ashlar_eval::constant as _;
 fn check_constant_0(a0: &ashlar_syntax::Expr, a1: &ashlar_value::Type, a2: &mut ashlar_diag::Diags) -> Option<ashlar_value::Value> { ashlar_eval::constant(a0, a1, a2) }
 
@@ -276,6 +279,82 @@ fn check_nested_bodies_0<'b>(a0: &'b ashlar_syntax::Body, a1: &ashlar_value::sch
 
 use ashlar_eval::only_arguments as _;
 fn check_only_arguments_0(a0: ashlar_syntax::Body) -> (Vec<ashlar_syntax::Attribute>, ashlar_diag::Diags) { ashlar_eval::only_arguments(a0) }
+
+use ashlar_eval::paths as _;
+
+use ashlar_eval::paths::Analysis as _;
+fn check_paths__Analysis_0<'a>(a0: &'a dyn ashlar_eval::paths::Resolver, a1: &'a dyn ashlar_funcs::FunctionContext, a2: &'a str) -> ashlar_eval::paths::Analysis<'a> { <ashlar_eval::paths::Analysis<'a>>::new(a0, a1, a2) }
+fn check_paths__Analysis_1<'a>(a0: ashlar_eval::paths::Analysis<'a>) -> ashlar_eval::paths::Uses { <ashlar_eval::paths::Analysis<'a>>::finish(a0) }
+fn check_paths__Analysis_2<'a>(a0: &mut ashlar_eval::paths::Analysis<'a>, a1: &ashlar_eval::paths::Values) { <ashlar_eval::paths::Analysis<'a>>::pass(a0, a1) }
+fn check_paths__Analysis_3<'a>(a0: &mut ashlar_eval::paths::Analysis<'a>, a1: &ashlar_syntax::Expr, a2: &ashlar_eval::paths::Scope<'_>) -> ashlar_eval::paths::Values { <ashlar_eval::paths::Analysis<'a>>::expr(a0, a1, a2) }
+fn check_paths__Analysis_4<'a, 'e>(a0: &mut ashlar_eval::paths::Analysis<'a>, a1: impl IntoIterator<Item = &'e ashlar_syntax::Expr>, a2: &ashlar_eval::paths::Scope<'_>) -> Vec<ashlar_eval::paths::Values> { <ashlar_eval::paths::Analysis<'a>>::all(a0, a1, a2) }
+fn check_paths__Analysis_5<'a, 's>(a0: &mut ashlar_eval::paths::Analysis<'a>, a1: Option<&ashlar_syntax::Expr>, a2: &ashlar_eval::paths::Scope<'s>) -> ashlar_eval::paths::Scope<'s> { <ashlar_eval::paths::Analysis<'a>>::instance_scope(a0, a1, a2) }
+fn traits_paths__Analysis_6<'a>(value: ashlar_eval::paths::Analysis<'a>) -> impl Unpin { value }
+
+use ashlar_eval::paths::Argument as _;
+fn members_paths__Argument_0(value: ashlar_eval::paths::Argument) {
+    let _: *const ashlar_eval::paths::Text = &value.text;
+    let _: *const bool = &value.is_command;
+    let _: *const std::rc::Rc<std::collections::BTreeSet<ashlar_eval::paths::Text>> = &value.directories;
+}
+fn check_paths__Argument_1(value: ashlar_eval::paths::Argument) { let _ = ashlar_eval::paths::Argument { directories: value.directories, is_command: value.is_command, text: value.text }; }
+fn traits_paths__Argument_2(value: ashlar_eval::paths::Argument) -> impl Unpin + std::fmt::Debug + PartialEq + Eq + PartialOrd + Ord { value }
+
+use ashlar_eval::paths::MAX_DIRECTORIES as _;
+const _: usize = ashlar_eval::paths::MAX_DIRECTORIES;
+
+use ashlar_eval::paths::Resolver as _;
+struct required_paths__Resolver_0<T>(T);
+impl<T> ashlar_eval::paths::Resolver for required_paths__Resolver_0<T> {
+    fn resolve(self: &Self, _: &mut ashlar_eval::paths::Analysis<'_>, _: &ashlar_addr::Module, _: &str, _: &str, _: &[ashlar_syntax::Step]) -> ashlar_eval::paths::Values { unreachable!() }
+}
+fn check_paths__Resolver_1(_: &dyn ashlar_eval::paths::Resolver) {}
+
+use ashlar_eval::paths::Scope as _;
+fn check_paths__Scope_0<'a>(a0: &'a ashlar_addr::Module, a1: ashlar_value::Dialect) -> ashlar_eval::paths::Scope<'a> { <ashlar_eval::paths::Scope<'a>>::new(a0, a1) }
+fn traits_paths__Scope_1<'a>(value: ashlar_eval::paths::Scope<'a>) -> impl Unpin + Clone { value }
+
+use ashlar_eval::paths::TOP as _;
+const _: &str = ashlar_eval::paths::TOP;
+
+use ashlar_eval::paths::Text as _;
+fn members_paths__Text_0(value: ashlar_eval::paths::Text) {
+    let _: *const std::sync::Arc<str> = &value.text;
+    let _: *const bool = &value.is_from_file;
+}
+fn check_paths__Text_1(value: ashlar_eval::paths::Text) { let _ = ashlar_eval::paths::Text { is_from_file: value.is_from_file, text: value.text }; }
+fn check_paths__Text_2(a0: &ashlar_eval::paths::Text) -> bool { <ashlar_eval::paths::Text>::can_leave(a0) }
+fn traits_paths__Text_3(value: ashlar_eval::paths::Text) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq + PartialOrd + Ord { value }
+
+use ashlar_eval::paths::UNKNOWN as _;
+const _: char = ashlar_eval::paths::UNKNOWN;
+
+use ashlar_eval::paths::Uses as _;
+fn members_paths__Uses_0(value: ashlar_eval::paths::Uses) {
+    let _: *const std::collections::BTreeSet<std::sync::Arc<str>> = &value.files;
+    let _: *const std::collections::BTreeSet<String> = &value.searches;
+    let _: *const std::collections::BTreeSet<ashlar_eval::paths::Argument> = &value.arguments;
+    let _: *const std::collections::BTreeSet<std::sync::Arc<str>> = &value.local_arguments;
+    let _: *const bool = &value.is_incomplete;
+}
+fn check_paths__Uses_1(value: ashlar_eval::paths::Uses) { let _ = ashlar_eval::paths::Uses { arguments: value.arguments, files: value.files, is_incomplete: value.is_incomplete, local_arguments: value.local_arguments, searches: value.searches }; }
+fn traits_paths__Uses_2(value: ashlar_eval::paths::Uses) -> impl Unpin + std::fmt::Debug + Default { value }
+
+use ashlar_eval::paths::Values as _;
+fn check_paths__Values_0(a0: &str) -> ashlar_eval::paths::Values { <ashlar_eval::paths::Values>::text(a0) }
+fn check_paths__Values_1() -> ashlar_eval::paths::Values { <ashlar_eval::paths::Values>::unknown() }
+fn check_paths__Values_2(a0: ashlar_eval::paths::Values) -> ashlar_eval::paths::Values { <ashlar_eval::paths::Values>::list(a0) }
+fn check_paths__Values_3<'a>(a0: impl IntoIterator<Item = (&'a str, ashlar_eval::paths::Values)>) -> ashlar_eval::paths::Values { <ashlar_eval::paths::Values>::object(a0) }
+fn check_paths__Values_4(a0: &ashlar_eval::paths::Values, a1: &ashlar_eval::paths::Values) -> ashlar_eval::paths::Values { <ashlar_eval::paths::Values>::map(a0, a1) }
+fn check_paths__Values_5(a0: &ashlar_value::Value, a1: bool) -> ashlar_eval::paths::Values { <ashlar_eval::paths::Values>::of_value(a0, a1) }
+fn check_paths__Values_6(a0: impl IntoIterator<Item = ashlar_eval::paths::Values>) -> ashlar_eval::paths::Values { <ashlar_eval::paths::Values>::union(a0) }
+fn traits_paths__Values_7(value: ashlar_eval::paths::Values) -> impl Unpin + Clone + std::fmt::Debug + Default { value }
+
+use ashlar_eval::paths::arguments as _;
+fn check_paths__arguments_0(a0: &ashlar_syntax::Body) -> Vec<(&str, &ashlar_syntax::Expr)> { ashlar_eval::paths::arguments(a0) }
+
+use ashlar_eval::paths::visit_body as _;
+fn check_paths__visit_body_0(a0: &mut ashlar_eval::paths::Analysis<'_>, a1: &ashlar_syntax::Body, a2: &ashlar_eval::paths::Scope<'_>, a3: bool) { ashlar_eval::paths::visit_body(a0, a1, a2, a3) }
 
 use ashlar_eval::quote as _;
 fn check_quote_0(a0: &str) -> String { ashlar_eval::quote(a0) }

@@ -159,6 +159,8 @@ fn members_FuncError_0(value: ashlar_funcs::FuncError) {
 }
 fn check_FuncError_1(value: ashlar_funcs::FuncError) { let _ = ashlar_funcs::FuncError { arg: value.arg, fault: value.fault, message: value.message }; }
 fn traits_FuncError_2(value: ashlar_funcs::FuncError) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq + std::fmt::Display + std::error::Error + From<ashlar_value::ops::OpError> + From<ashlar_value::convert::ConvertError> { value }
+fn check_FuncError_3(a0: impl Into<String>) -> ashlar_funcs::FuncError { <ashlar_funcs::FuncError>::call(a0) }
+fn check_FuncError_4(a0: usize, a1: impl Into<String>) -> ashlar_funcs::FuncError { <ashlar_funcs::FuncError>::argument(a0, a1) }
 
 use ashlar_funcs::FuncErrorKind as _;
 use ashlar_funcs::FuncErrorKind::{TooFew as _, TooMany as _, Argument as _, Call as _, Memory as _};

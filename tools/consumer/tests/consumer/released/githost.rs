@@ -36,6 +36,14 @@ async fn check_Host_12(a0: &ashlar_githost::Host, a1: &str, a2: &ashlar_githost:
 async fn check_Host_13(a0: &ashlar_githost::Host, a1: &str, a2: &str) -> Result<Option<ashlar_githost::StatusState>, ashlar_githost::HostError> { <ashlar_githost::Host>::status(a0, a1, a2).await }
 async fn check_Host_14(a0: &ashlar_githost::Host) -> Result<Vec<(i64, String)>, ashlar_githost::HostError> { <ashlar_githost::Host>::queued_commits(a0).await }
 fn traits_Host_15(value: ashlar_githost::Host) -> impl Send + Sync + Unpin { value }
+async fn check_Host_16(a0: &ashlar_githost::Host, a1: &str, a2: usize) -> Result<(Vec<ashlar_githost::Request>, bool), ashlar_githost::HostError> { <ashlar_githost::Host>::closed_requests(a0, a1, a2).await }
+async fn check_Host_17(a0: &ashlar_githost::Host, a1: i64) -> Result<Option<jiff::Timestamp>, ashlar_githost::HostError> { <ashlar_githost::Host>::reopened_at(a0, a1).await }
+async fn check_Host_18(a0: &ashlar_githost::Host, a1: &str) -> Result<Option<String>, ashlar_githost::HostError> { <ashlar_githost::Host>::branch_commit(a0, a1).await }
+async fn check_Host_19(a0: &ashlar_githost::Host, a1: &ashlar_githost::Request) -> Result<Option<String>, ashlar_githost::HostError> { <ashlar_githost::Host>::find_merge_base(a0, a1).await }
+async fn check_Host_20(a0: &ashlar_githost::Host, a1: i64, a2: &str, a3: &str) -> Result<ashlar_githost::Restoration, ashlar_githost::HostError> { <ashlar_githost::Host>::restoration(a0, a1, a2, a3).await }
+async fn check_Host_21(a0: &ashlar_githost::Host, a1: i64, a2: &str) -> Result<ashlar_githost::StatusTarget, ashlar_githost::HostError> { <ashlar_githost::Host>::status_target(a0, a1, a2).await }
+async fn check_Host_22(a0: &ashlar_githost::Host, a1: &ashlar_githost::StatusTarget, a2: &ashlar_githost::CommitStatus) -> Result<jiff::Timestamp, ashlar_githost::HostError> { <ashlar_githost::Host>::set_status_at(a0, a1, a2).await }
+async fn check_Host_23(a0: &ashlar_githost::Host, a1: &ashlar_githost::StatusTarget, a2: &str) -> Result<std::collections::BTreeMap<String, ashlar_githost::StatusState>, ashlar_githost::HostError> { <ashlar_githost::Host>::statuses(a0, a1, a2).await }
 
 use ashlar_githost::HostError as _;
 fn members_HostError_0(value: ashlar_githost::HostError) {
@@ -68,8 +76,18 @@ fn members_Request_0(value: ashlar_githost::Request) {
     let _: *const Option<String> = &value.merge_commit;
     let _: *const bool = &value.draft;
     let _: *const bool = &value.fork;
+    let _: *const Option<jiff::Timestamp> = &value.updated_at;
+    let _: *const Option<jiff::Timestamp> = &value.merged_at;
+    let _: *const Option<String> = &value.default_branch;
 }
 fn traits_Request_1(value: ashlar_githost::Request) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default + PartialEq { value }
+
+use ashlar_githost::Restoration as _;
+use ashlar_githost::Restoration::{Yes as _, No as _, Unknown as _};
+fn members_Restoration_1(value: &ashlar_githost::Restoration) {
+    match value { ashlar_githost::Restoration::No | ashlar_githost::Restoration::Unknown | ashlar_githost::Restoration::Yes => {} }
+}
+fn traits_Restoration_2(value: ashlar_githost::Restoration) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + PartialEq + Eq { value }
 
 use ashlar_githost::StatusState as _;
 use ashlar_githost::StatusState::{Pending as _, Success as _, Failure as _};
@@ -79,6 +97,14 @@ fn members_StatusState_1(value: &ashlar_githost::StatusState) {
     if let ashlar_githost::StatusState::Failure = value {}
 }
 fn traits_StatusState_2(value: ashlar_githost::StatusState) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + PartialEq + Eq { value }
+
+use ashlar_githost::StatusTarget as _;
+fn members_StatusTarget_0(value: ashlar_githost::StatusTarget) {
+    let _: *const String = &value.commit;
+    let _: *const Option<i64> = &value.pipeline;
+}
+fn check_StatusTarget_1(a0: impl Into<String>) -> ashlar_githost::StatusTarget { <ashlar_githost::StatusTarget>::commit(a0) }
+fn traits_StatusTarget_2(value: ashlar_githost::StatusTarget) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq { value }
 
 use ashlar_githost::is_same_site as _;
 fn check_is_same_site_0(a0: &str, a1: Option<&str>) -> bool { ashlar_githost::is_same_site(a0, a1) }

@@ -225,6 +225,7 @@ async fn check_Installer_29(a0: &ashlar_install::Installer, a1: &ashlar_addr::Pr
 async fn check_Installer_30(a0: &ashlar_install::Installer, a1: &ashlar_addr::Provider, a2: &ashlar_addr::Version, a3: &ashlar_install::Hashes) -> Result<ashlar_install::Installed, ashlar_install::InstallError> { <ashlar_install::Installer>::install(a0, a1, a2, a3).await }
 async fn check_Installer_31(a0: &ashlar_install::Installer, a1: &ashlar_addr::Provider, a2: &ashlar_addr::Version, a3: &ashlar_install::Platform, a4: &ashlar_install::Hashes) -> Result<ashlar_install::Installed, ashlar_install::InstallError> { <ashlar_install::Installer>::install_for(a0, a1, a2, a3, a4).await }
 fn traits_Installer_32(value: ashlar_install::Installer) -> impl Send + Sync + Unpin + Clone { value }
+fn check_Installer_33(a0: ashlar_install::Installer, a1: &str) -> ashlar_install::Installer { <ashlar_install::Installer>::with_tenant(a0, a1) }
 
 use ashlar_install::LayError as _;
 use ashlar_install::LayError::{Write as _, Read as _};

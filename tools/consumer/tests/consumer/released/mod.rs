@@ -5,6 +5,7 @@
 //! - fcf949b
 //! - 84cdd862
 //! - 33df18c0
+//! - 285c6666
 
 mod addr;
 mod api;

@@ -4,6 +4,7 @@ use ashlar_notify::Destination as _;
 fn check_Destination_0(a0: ashlar_api::NotifierType, a1: &std::collections::BTreeMap<String, Vec<u8>>) -> Result<ashlar_notify::Destination, ashlar_notify::DestinationError> { <ashlar_notify::Destination>::from_secret(a0, a1) }
 fn check_Destination_1(a0: &ashlar_notify::Destination, a1: &str, a2: &ashlar_api::Notification, a3: Option<&ashlar_api::ConsoleUrl>, a4: jiff::Timestamp) -> ashlar_notify::Request { <ashlar_notify::Destination>::request(a0, a1, a2, a3, a4) }
 fn traits_Destination_2(value: ashlar_notify::Destination) -> impl Send + Sync + Unpin { value }
+fn check_Destination_3(a0: &ashlar_notify::Destination, a1: &str, a2: &[ashlar_api::Notification], a3: Option<&ashlar_api::ConsoleUrl>) -> Option<ashlar_notify::Request> { <ashlar_notify::Destination>::summary(a0, a1, a2, a3) }
 
 use ashlar_notify::DestinationError as _;
 use ashlar_notify::DestinationError::{MissingUrl as _, InvalidUrl as _, InvalidSigningKey as _};

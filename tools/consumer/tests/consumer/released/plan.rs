@@ -18,6 +18,21 @@ fn members_CallSite_0(value: ashlar_plan::CallSite) {
 fn check_CallSite_1(value: ashlar_plan::CallSite) { let _ = ashlar_plan::CallSite { is_sensitive: value.is_sensitive, location: value.location }; }
 fn traits_CallSite_2(value: ashlar_plan::CallSite) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq { value }
 
+use ashlar_plan::Caller as _;
+fn members_Caller_0(value: ashlar_plan::Caller) {
+    let _: *const ashlar_addr::ResourceInstance = &value.resource;
+    let _: *const Option<ashlar_addr::DeposedKey> = &value.deposed;
+    let _: *const usize = &value.block;
+    let _: *const usize = &value.entry;
+    let _: *const Option<ashlar_config::LifecycleEvent> = &value.event;
+    let _: *const Option<ashlar_config::OnFailure> = &value.on_failure;
+}
+fn check_Caller_1(a0: ashlar_addr::ResourceInstance) -> ashlar_plan::Caller { <ashlar_plan::Caller>::requested(a0) }
+fn check_Caller_2(a0: &ashlar_plan::Caller) -> bool { <ashlar_plan::Caller>::is_destroyed(a0) }
+fn check_Caller_3(a0: &ashlar_plan::Caller) -> bool { <ashlar_plan::Caller>::is_before(a0) }
+fn traits_Caller_4(value: ashlar_plan::Caller) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq + PartialOrd + Ord + From<&'static ashlar_plan::Trigger> { value }
+fn traits_Caller_5(value: ashlar_plan::Trigger) -> impl From<ashlar_plan::Caller> { value }
+
 use ashlar_plan::Change as _;
 fn members_Change_0(value: ashlar_plan::Change) {
     let _: *const ashlar_addr::ResourceInstance = &value.address;
@@ -178,6 +193,8 @@ impl<T> ashlar_plan::Hooks for all_Hooks_1<T> where Self: Sync {
     fn destroy_ignores_imports(self: &Self) -> bool { unreachable!() }
     fn provider_evaluated(self: &Self, _: &ashlar_addr::ProviderConfig, _: &ashlar_value::Value) { unreachable!() }
     fn arguments_evaluated(self: &Self, _: &ashlar_value::Value) { unreachable!() }
+    fn refresh_scope(self: &Self) -> ashlar_plan::RefreshScope { unreachable!() }
+    fn refresh_finished(self: &Self, _: ashlar_plan::RefreshReport) { unreachable!() }
 }
 fn check_Hooks_2(value: impl ashlar_plan::Hooks) -> impl Sync { value }
 fn check_Hooks_3(_: &dyn ashlar_plan::Hooks) {}
@@ -238,6 +255,7 @@ fn check_Invocation_1(value: ashlar_plan::Invocation) { let _ = ashlar_plan::Inv
 fn check_Invocation_2(a0: &ashlar_plan::Invocation) -> ashlar_port::ActionInvocation { <ashlar_plan::Invocation>::invoked(a0) }
 fn check_Invocation_3(a0: &ashlar_plan::Invocation) -> bool { <ashlar_plan::Invocation>::is_before(a0) }
 fn traits_Invocation_4(value: ashlar_plan::Invocation) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq { value }
+fn check_Invocation_5(a0: &ashlar_plan::Invocation) -> Option<ashlar_plan::Caller> { <ashlar_plan::Invocation>::caller(a0) }
 
 use ashlar_plan::Line as _;
 fn alias_Line_0<'a>(value: std::marker::PhantomData<ashlar_plan::Line<'a>>) { let _: std::marker::PhantomData<ashlar_plan::StepLine<'a>> = value; }
@@ -435,6 +453,22 @@ fn members_Reason_1(value: &ashlar_plan::Reason) {
 fn check_Reason_2(a0: ashlar_plan::Reason) -> &'static str { <ashlar_plan::Reason>::as_str(a0) }
 fn traits_Reason_3(value: ashlar_plan::Reason) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + PartialEq + Eq + PartialOrd + Ord + std::hash::Hash { value }
 
+use ashlar_plan::RefreshReport as _;
+fn members_RefreshReport_0(value: ashlar_plan::RefreshReport) {
+    let _: *const usize = &value.read;
+    let _: *const bool = &value.needs_full_plan;
+}
+fn traits_RefreshReport_1(value: ashlar_plan::RefreshReport) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + PartialEq + Eq { value }
+
+use ashlar_plan::RefreshScope as _;
+use ashlar_plan::RefreshScope::{All as _, Changed as _, Referenced as _};
+fn members_RefreshScope_1(value: &ashlar_plan::RefreshScope) {
+    if let ashlar_plan::RefreshScope::All = value {}
+    if let ashlar_plan::RefreshScope::Changed = value {}
+    if let ashlar_plan::RefreshScope::Referenced = value {}
+}
+fn traits_RefreshScope_2(value: ashlar_plan::RefreshScope) -> impl Send + Sync + Unpin + Clone + Copy + std::fmt::Debug + Default + PartialEq + Eq { value }
+
 use ashlar_plan::Repetition as _;
 fn members_Repetition_0(value: ashlar_plan::Repetition) {
     let _: *const Option<ashlar_value::Value> = &value.count_index;
@@ -533,6 +567,9 @@ use ashlar_plan::actions as _;
 
 use ashlar_plan::actions::condition_holds as _;
 fn check_actions__condition_holds_0(a0: &ashlar_syntax::Expr, a1: &[ashlar_config::TriggerEvent], a2: &ashlar_plan::ModuleValues<'_>, a3: ashlar_plan::Repetition) -> Result<bool, ashlar_diag::Diags> { ashlar_plan::actions::condition_holds(a0, a1, a2, a3) }
+
+use ashlar_plan::actions::config_for_caller as _;
+fn check_actions__config_for_caller_0(a0: &ashlar_plan::Engine<'_>, a1: &ashlar_plan::ModuleValues<'_>, a2: &ashlar_addr::ActionInstance, a3: &ashlar_addr::ResourceInstance, a4: &ashlar_value::Value) -> Result<Option<ashlar_value::Value>, ashlar_diag::Diags> { ashlar_plan::actions::config_for_caller(a0, a1, a2, a3, a4) }
 
 use ashlar_plan::actions::evaluate as _;
 fn check_actions__evaluate_0(a0: &ashlar_plan::Engine<'_>, a1: &ashlar_addr::ConfigAction) -> Result<ashlar_diag::Diags, ashlar_diag::Diags> { ashlar_plan::actions::evaluate(a0, a1) }
@@ -710,6 +747,7 @@ fn members_instance__DecodedObject_0(value: ashlar_plan::instance::DecodedObject
 fn check_instance__DecodedObject_1(value: ashlar_plan::instance::DecodedObject) { let _ = ashlar_plan::instance::DecodedObject { create_before_destroy: value.create_before_destroy, dependencies: value.dependencies, identity: value.identity, private: value.private, skip_destroy: value.skip_destroy, status: value.status, value: value.value }; }
 fn check_instance__DecodedObject_2(a0: ashlar_plan::instance::DecodedObject) -> Option<ashlar_plan::instance::DecodedObject> { <ashlar_plan::instance::DecodedObject>::present(a0) }
 fn traits_instance__DecodedObject_3(value: ashlar_plan::instance::DecodedObject) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn check_instance__DecodedObject_4(a0: &ashlar_state::Object, a1: ashlar_value::Value, a2: Option<ashlar_value::Value>) -> ashlar_plan::instance::DecodedObject { <ashlar_plan::instance::DecodedObject>::from_stored(a0, a1, a2) }
 
 use ashlar_plan::instance::Instance as _;
 fn members_instance__Instance_0<'w, 'a>(value: ashlar_plan::instance::Instance<'w, 'a>) {
@@ -728,6 +766,7 @@ async fn check_instance__Instance_2<'outer>(a0: &ashlar_plan::instance::Instance
 async fn check_instance__Instance_3<'outer>(a0: &ashlar_plan::instance::Instance<'outer, 'outer>, a1: bool) -> Result<ashlar_plan::instance::data::DataOutcome, ashlar_diag::Diags> { <ashlar_plan::instance::Instance<'outer, 'outer>>::read_data(a0, a1).await }
 async fn check_instance__Instance_4<'outer>(a0: &ashlar_plan::instance::Instance<'outer, 'outer>, a1: Option<&ashlar_state::Object>, a2: Option<&ashlar_plan::Importing>, a3: Option<ashlar_plan::instance::DecodedObject>, a4: &ashlar_plan::Options, a5: Result<bool, ashlar_diag::Diags>, a6: bool) -> Result<ashlar_plan::instance::managed::Outcome, ashlar_diag::Diags> { <ashlar_plan::instance::Instance<'outer, 'outer>>::plan_managed(a0, a1, a2, a3, a4, a5, a6).await }
 fn traits_instance__Instance_5<'w, 'a>(value: ashlar_plan::instance::Instance<'w, 'a>) -> impl Send + Sync + Unpin { value }
+fn check_instance__Instance_6<'outer>(a0: &ashlar_plan::instance::Instance<'outer, 'outer>) -> bool { <ashlar_plan::instance::Instance<'outer, 'outer>>::stores_skip_destroy(a0) }
 
 use ashlar_plan::instance::Live as _;
 fn alias_instance__Live_0(value: std::marker::PhantomData<ashlar_plan::instance::Live>) { let _: std::marker::PhantomData<ashlar_plan::instance::DecodedObject> = value; }
@@ -774,6 +813,9 @@ fn check_instance__conditions__check_preconditions_0(a0: &ashlar_plan::instance:
 
 use ashlar_plan::instance::conditions::is_absent as _;
 fn check_instance__conditions__is_absent_0(a0: &ashlar_addr::InstanceKey, a1: Option<&ashlar_addr::InstanceKey>) -> bool { ashlar_plan::instance::conditions::is_absent(a0, a1) }
+
+use ashlar_plan::instance::conditions::terraform_address as _;
+fn check_instance__conditions__terraform_address_0(a0: &ashlar_diag::Diag) -> Option<&String> { ashlar_plan::instance::conditions::terraform_address(a0) }
 
 use ashlar_plan::instance::data as _;
 
@@ -1133,6 +1175,9 @@ use ashlar_plan::text as _;
 use ashlar_plan::text::Style as _;
 use ashlar_plan::text::Style::{Plain as _, Colour as _};
 fn alias_text__Style_1(value: std::marker::PhantomData<ashlar_plan::text::Style>) { let _: std::marker::PhantomData<ashlar_diag::Style> = value; }
+
+use ashlar_plan::text::display_mask as _;
+fn check_text__display_mask_0() -> ashlar_value::Marks { ashlar_plan::text::display_mask() }
 
 use ashlar_plan::text::outputs as _;
 fn check_text__outputs_0(a0: &ashlar_state::State, a1: ashlar_diag::Style) -> String { ashlar_plan::text::outputs(a0, a1) }

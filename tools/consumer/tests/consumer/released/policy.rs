@@ -14,6 +14,7 @@ fn members_Closure_0(value: ashlar_policy::Closure) {
 }
 fn check_Closure_1(a0: &ashlar_policy::Closure, a1: &str) -> String { <ashlar_policy::Closure>::describe(a0, a1) }
 fn traits_Closure_2(value: ashlar_policy::Closure) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq { value }
+fn check_Closure_3(a0: &ashlar_policy::Closure) -> Option<jiff::Timestamp> { <ashlar_policy::Closure>::opens_at(a0) }
 
 use ashlar_policy::NameKind as _;
 use ashlar_policy::NameKind::{ResourceType as _, Provider as _, Namespace as _, Attribute as _};
@@ -59,6 +60,10 @@ fn check_Rules_8(a0: &ashlar_policy::Rules) -> bool { <ashlar_policy::Rules>::re
 fn check_Rules_9(a0: &ashlar_policy::Rules, a1: &serde_json::value::Value, a2: &str, a3: &str) -> Vec<ashlar_api::RuleResult> { <ashlar_policy::Rules>::evaluate(a0, a1, a2, a3) }
 fn traits_Rules_10(value: ashlar_policy::Rules) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default + PartialEq + serde::Serialize { value }
 fn traits_Rules_11<'de>(value: ashlar_policy::Rules) -> impl serde::de::Deserialize<'de> { value }
+fn check_Rules_12(a0: &ashlar_policy::Rules) -> ashlar_policy::Rules { <ashlar_policy::Rules>::without_containers(a0) }
+fn check_Rules_13<'this>(a0: &'this ashlar_policy::Rules) -> impl Iterator<Item = (&'this str, &'this str)> { <ashlar_policy::Rules>::deny_rules(a0) }
+fn check_Rules_14<'this>(a0: &'this ashlar_policy::Rules) -> impl Iterator<Item = (String, &'this ashlar_api::PolicyRule)> { <ashlar_policy::Rules>::checks(a0) }
+fn check_Rules_15(a0: &ashlar_policy::Rules, a1: &serde_json::value::Value, a2: &str, a3: &str) -> (Vec<ashlar_api::RuleResult>, Vec<String>) { <ashlar_policy::Rules>::evaluate_with_checks(a0, a1, a2, a3) }
 
 use ashlar_policy::Shortfall as _;
 fn members_Shortfall_0(value: ashlar_policy::Shortfall) {
@@ -86,8 +91,14 @@ fn check_closure_0(a0: &[ashlar_api::ApplyWindow], a1: jiff::Timestamp) -> Resul
 use ashlar_policy::covers as _;
 fn check_covers_0(a0: &ashlar_api::PlanPolicySpec, a1: &std::collections::BTreeMap<String, String>) -> Result<bool, String> { ashlar_policy::covers(a0, a1) }
 
+use ashlar_policy::matches_any as _;
+fn check_matches_any_0(a0: &[String], a1: &str) -> bool { ashlar_policy::matches_any(a0, a1) }
+
 use ashlar_policy::needs_masked_value as _;
 fn check_needs_masked_value_0(a0: &ashlar_api::RuleResult) -> bool { ashlar_policy::needs_masked_value(a0) }
+
+use ashlar_policy::needs_unknown_value as _;
+fn check_needs_unknown_value_0(a0: &ashlar_api::RuleResult) -> bool { ashlar_policy::needs_unknown_value(a0) }
 
 use ashlar_policy::selector_warnings as _;
 fn check_selector_warnings_0(a0: &k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector, a1: &[std::collections::BTreeMap<String, String>]) -> Vec<String> { ashlar_policy::selector_warnings(a0, a1) }

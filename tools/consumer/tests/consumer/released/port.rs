@@ -39,6 +39,7 @@ fn members_AppliedObject_0(value: ashlar_port::AppliedObject) {
 }
 fn check_AppliedObject_1(value: ashlar_port::AppliedObject) { let _ = ashlar_port::AppliedObject { identity: value.identity, legacy_type_system: value.legacy_type_system, private: value.private, state: value.state }; }
 fn traits_AppliedObject_2(value: ashlar_port::AppliedObject) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn traits_AppliedObject_3(value: ashlar_port::AppliedObject) -> impl Default { value }
 
 use ashlar_port::ApplyRequest as _;
 fn members_ApplyRequest_0<'a>(value: ashlar_port::ApplyRequest<'a>) {
@@ -87,8 +88,11 @@ fn members_BackendLocation_1(value: &ashlar_port::BackendLocation) {
     if let ashlar_port::BackendLocation::Object { 0: field, .. } = value { let _: *const Box<ashlar_port::ObjectBackend> = field; }
     if let ashlar_port::BackendLocation::Basic(_) = value {}
     if let ashlar_port::BackendLocation::Object(_) = value {}
+    if let ashlar_port::BackendLocation::Hcp { 0: field, .. } = value { let _: *const Box<ashlar_port::HcpBackend> = field; }
+    if let ashlar_port::BackendLocation::Hcp(_) = value {}
 }
 fn traits_BackendLocation_2(value: ashlar_port::BackendLocation) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq { value }
+use ashlar_port::BackendLocation::{Hcp as _};
 
 use ashlar_port::CallFailure as _;
 use ashlar_port::CallFailure::{NotAsked as _, NotHeard as _};
@@ -176,6 +180,31 @@ fn members_GcsBackend_0(value: ashlar_port::GcsBackend) {
 }
 fn check_GcsBackend_1(a0: &ashlar_port::GcsBackend, a1: &str, a2: &str) -> String { <ashlar_port::GcsBackend>::object_name(a0, a1, a2) }
 fn traits_GcsBackend_2(value: ashlar_port::GcsBackend) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default + PartialEq + Eq { value }
+
+use ashlar_port::HCP_HOSTNAME as _;
+const _: &str = ashlar_port::HCP_HOSTNAME;
+
+use ashlar_port::HcpBackend as _;
+fn members_HcpBackend_0(value: ashlar_port::HcpBackend) {
+    let _: *const bool = &value.is_cloud;
+    let _: *const Option<String> = &value.hostname;
+    let _: *const Option<String> = &value.organization;
+    let _: *const Option<ashlar_port::SecretString> = &value.token;
+    let _: *const ashlar_port::HcpWorkspaces = &value.workspaces;
+    let _: *const Option<String> = &value.project;
+}
+fn traits_HcpBackend_1(value: ashlar_port::HcpBackend) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default + PartialEq + Eq { value }
+
+use ashlar_port::HcpWorkspaces as _;
+use ashlar_port::HcpWorkspaces::{Any as _, Name as _, Prefix as _, Tags as _, TagValues as _};
+fn members_HcpWorkspaces_1(value: &ashlar_port::HcpWorkspaces) {
+    if let ashlar_port::HcpWorkspaces::Name { 0: field, .. } = value { let _: *const String = field; }
+    if let ashlar_port::HcpWorkspaces::Prefix { 0: field, .. } = value { let _: *const String = field; }
+    if let ashlar_port::HcpWorkspaces::Tags { 0: field, .. } = value { let _: *const Vec<String> = field; }
+    if let ashlar_port::HcpWorkspaces::TagValues { 0: field, .. } = value { let _: *const std::collections::BTreeMap<String, String> = field; }
+    match value { ashlar_port::HcpWorkspaces::Any | ashlar_port::HcpWorkspaces::Name(_) | ashlar_port::HcpWorkspaces::Prefix(_) | ashlar_port::HcpWorkspaces::TagValues(_) | ashlar_port::HcpWorkspaces::Tags(_) => {} }
+}
+fn traits_HcpWorkspaces_2(value: ashlar_port::HcpWorkspaces) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + Default + PartialEq + Eq { value }
 
 use ashlar_port::Hearer as _;
 fn alias_Hearer_0<'a>(value: std::marker::PhantomData<ashlar_port::Hearer<'a>>) { let _: std::marker::PhantomData<ashlar_port::OutputSink<'a>> = value; }
@@ -332,6 +361,7 @@ fn members_OpenedResource_0(value: ashlar_port::OpenedResource) {
 }
 fn check_OpenedResource_1(value: ashlar_port::OpenedResource) { let _ = ashlar_port::OpenedResource { deferred: value.deferred, private: value.private, renew_at: value.renew_at, result: value.result }; }
 fn traits_OpenedResource_2(value: ashlar_port::OpenedResource) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn traits_OpenedResource_3(value: ashlar_port::OpenedResource) -> impl Default { value }
 
 use ashlar_port::Outcome as _;
 fn members_Outcome_0(value: ashlar_port::Outcome) {
@@ -346,6 +376,9 @@ fn check_OutputSink_0<'a>(value: std::marker::PhantomData<ashlar_port::OutputSin
 
 use ashlar_port::Outside as _;
 fn alias_Outside_0(value: std::marker::PhantomData<dyn ashlar_port::Outside>) { let _: std::marker::PhantomData<dyn ashlar_port::HostServices> = value; }
+
+use ashlar_port::PID_LIMIT_HINT as _;
+const _: &str = ashlar_port::PID_LIMIT_HINT;
 
 use ashlar_port::PlanRequest as _;
 fn members_PlanRequest_0<'a>(value: ashlar_port::PlanRequest<'a>) {
@@ -376,6 +409,7 @@ fn members_PlannedObject_0(value: ashlar_port::PlannedObject) {
 }
 fn check_PlannedObject_1(value: ashlar_port::PlannedObject) { let _ = ashlar_port::PlannedObject { deferred: value.deferred, identity: value.identity, legacy_type_system: value.legacy_type_system, private: value.private, requires_replace: value.requires_replace, state: value.state }; }
 fn traits_PlannedObject_2(value: ashlar_port::PlannedObject) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn traits_PlannedObject_3(value: ashlar_port::PlannedObject) -> impl Default { value }
 
 use ashlar_port::Progress as _;
 struct required_Progress_0<T>(T);
@@ -563,6 +597,7 @@ fn members_RefreshedObject_0(value: ashlar_port::RefreshedObject) {
 }
 fn check_RefreshedObject_1(value: ashlar_port::RefreshedObject) { let _ = ashlar_port::RefreshedObject { deferred: value.deferred, identity: value.identity, private: value.private, state: value.state }; }
 fn traits_RefreshedObject_2(value: ashlar_port::RefreshedObject) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn traits_RefreshedObject_3(value: ashlar_port::RefreshedObject) -> impl Default { value }
 
 use ashlar_port::RemoteStateLocation as _;
 use ashlar_port::RemoteStateLocation::{Local as _, Kubernetes as _, S3 as _, Http as _};
@@ -588,6 +623,8 @@ impl<T> ashlar_port::RemoteStateReader for all_RemoteStateReader_1<T> where Self
     fn outputs<'life0, 'life1, 'life2, 'async_trait>(self: &'life0 Self, _: &'life1 ashlar_port::RemoteStateLocation, _: &'life2 str) -> std::pin::Pin<Box<dyn Future<Output = Result<Option<std::collections::BTreeMap<std::sync::Arc<str>, ashlar_value::Value>>, String>> + Send + 'async_trait>> where Self: 'async_trait, 'life0: 'async_trait, 'life1: 'async_trait, 'life2: 'async_trait { unreachable!() }
     fn object_outputs<'life0, 'life1, 'life2, 'async_trait>(self: &'life0 Self, _: &'life1 ashlar_port::ObjectBackend, _: &'life2 str) -> std::pin::Pin<Box<dyn Future<Output = Result<Option<std::collections::BTreeMap<std::sync::Arc<str>, ashlar_value::Value>>, String>> + Send + 'async_trait>> where Self: 'async_trait, 'life0: 'async_trait, 'life1: 'async_trait, 'life2: 'async_trait { unreachable!() }
     fn unmarked_secrets(self: &Self) -> Vec<String> { unreachable!() }
+    fn hcp_outputs<'life0, 'life1, 'life2, 'async_trait>(self: &'life0 Self, _: &'life1 ashlar_port::HcpBackend, _: &'life2 str) -> std::pin::Pin<Box<dyn Future<Output = Result<Option<std::collections::BTreeMap<std::sync::Arc<str>, ashlar_value::Value>>, String>> + Send + 'async_trait>> where Self: 'async_trait, 'life0: 'async_trait, 'life1: 'async_trait, 'life2: 'async_trait { unreachable!() }
+    fn login_token(self: &Self, _: &str) -> Option<ashlar_port::SecretString> { unreachable!() }
 }
 fn check_RemoteStateReader_2(value: impl ashlar_port::RemoteStateReader) -> impl Send + Sync { value }
 fn check_RemoteStateReader_3(_: &dyn ashlar_port::RemoteStateReader) {}
@@ -736,8 +773,17 @@ fn members_WebIdentityToken_1(value: &ashlar_port::WebIdentityToken) {
 }
 fn traits_WebIdentityToken_2(value: ashlar_port::WebIdentityToken) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq { value }
 
+use ashlar_port::explain_spawn_error as _;
+fn check_explain_spawn_error_0(a0: std::io::Error) -> std::io::Error { ashlar_port::explain_spawn_error(a0) }
+
 use ashlar_port::is_outcome_known as _;
 fn check_is_outcome_known_0(a0: &[ashlar_port::ProviderDiag]) -> bool { ashlar_port::is_outcome_known(a0) }
+
+use ashlar_port::token_host as _;
+fn check_token_host_0(a0: &str) -> Option<String> { ashlar_port::token_host(a0) }
+
+use ashlar_port::token_variable as _;
+fn check_token_variable_0(a0: &str) -> String { ashlar_port::token_variable(a0) }
 
 use ashlar_port::was_heard as _;
 fn check_was_heard_0(a0: &[ashlar_port::ProviderDiag]) -> bool { ashlar_port::was_heard(a0) }

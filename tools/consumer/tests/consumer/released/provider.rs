@@ -31,6 +31,7 @@ fn check_Builtin_0(a0: ashlar_provider::UuidGenerator, a1: std::sync::Arc<dyn as
 fn check_Builtin_1(a0: ashlar_provider::Builtin, a1: ashlar_value::Dialect) -> ashlar_provider::Builtin { <ashlar_provider::Builtin>::with_dialect(a0, a1) }
 fn check_Builtin_2() -> std::sync::Arc<ashlar_value::schema::ProviderSchema> { <ashlar_provider::Builtin>::provider_schema() }
 fn traits_Builtin_3(value: ashlar_provider::Builtin) -> impl Send + Sync + Unpin + ashlar_port::Provider { value }
+fn check_Builtin_4() -> std::sync::Arc<ashlar_value::schema::ProviderSchema> { <ashlar_provider::Builtin>::provider_schema_with_store() }
 
 use ashlar_provider::CgroupLimits as _;
 fn members_CgroupLimits_0(value: ashlar_provider::CgroupLimits) {
@@ -168,6 +169,8 @@ async fn check_Plugins_11(a0: &ashlar_provider::Plugins) { <ashlar_provider::Plu
 async fn check_Plugins_12(a0: &ashlar_provider::Plugins, a1: &ashlar_addr::Provider, a2: std::sync::Arc<dyn ashlar_port::Provider>) { <ashlar_provider::Plugins>::release_unconfigured(a0, a1, a2).await }
 async fn check_Plugins_13(a0: &ashlar_provider::Plugins, a1: &ashlar_addr::Provider, a2: ashlar_provider::BlockType<'_>, a3: &ashlar_value::Value, a4: impl Future<Output = Result<std::sync::Arc<dyn ashlar_port::Provider>, ashlar_diag::Diags>>) -> Result<Vec<ashlar_port::ProviderDiag>, ashlar_diag::Diags> { <ashlar_provider::Plugins>::validate(a0, a1, a2, a3, a4).await }
 fn traits_Plugins_14(value: ashlar_provider::Plugins) -> impl Send + Sync + Unpin + ashlar_port::Providers { value }
+async fn check_Plugins_15(a0: &ashlar_provider::Plugins, a1: &ashlar_addr::Provider) -> Result<std::sync::Arc<ashlar_value::schema::ProviderSchema>, ashlar_diag::Diags> { <ashlar_provider::Plugins>::schema_in_environment(a0, a1).await }
+fn check_Plugins_16(a0: &ashlar_provider::Plugins) { <ashlar_provider::Plugins>::enable_data_store(a0) }
 
 use ashlar_provider::PoolMetrics as _;
 fn check_PoolMetrics_0(a0: &ashlar_provider::PoolMetrics) -> u64 { <ashlar_provider::PoolMetrics>::all_started(a0) }
@@ -311,6 +314,7 @@ use ashlar_provider::SidecarLocks as _;
 async fn check_SidecarLocks_0<'s>(a0: &ashlar_provider::SidecarLocks, a1: impl Iterator<Item = &'s ashlar_provider::Sidecar>) -> ashlar_provider::SidecarGuard { <ashlar_provider::SidecarLocks>::take(a0, a1).await }
 async fn check_SidecarLocks_1<'s>(a0: &ashlar_provider::SidecarLocks, a1: impl Iterator<Item = &'s ashlar_provider::Sidecar>) -> ashlar_provider::SidecarGuard { <ashlar_provider::SidecarLocks>::lock(a0, a1).await }
 fn traits_SidecarLocks_2(value: ashlar_provider::SidecarLocks) -> impl Send + Sync + Unpin + Default { value }
+fn check_SidecarLocks_3(a0: &ashlar_provider::SidecarLocks, a1: bool) -> ashlar_provider::SidecarLocks { <ashlar_provider::SidecarLocks>::with_restart(a0, a1) }
 
 use ashlar_provider::StopReason as _;
 use ashlar_provider::StopReason::{Crashed as _, Failed as _, ApplyError as _, Stopped as _, Unkept as _, Idle as _, Age as _, Memory as _, Count as _, Tenant as _, Shutdown as _};
@@ -390,6 +394,7 @@ fn check_WarmPool_7(a0: &std::sync::Arc<ashlar_provider::WarmPool>, a1: &str, a2
 async fn check_WarmPool_8(a0: std::sync::Arc<ashlar_provider::WarmPool>) { <ashlar_provider::WarmPool>::run_eviction(a0).await }
 async fn check_WarmPool_9(a0: &ashlar_provider::WarmPool) { <ashlar_provider::WarmPool>::close(a0).await }
 fn traits_WarmPool_10(value: ashlar_provider::WarmPool) -> impl Send + Sync + Unpin { value }
+fn check_WarmPool_11(a0: &ashlar_provider::WarmPool, a1: &str) { <ashlar_provider::WarmPool>::retire(a0, a1) }
 
 use ashlar_provider::container_memory_limit as _;
 fn check_container_memory_limit_0() -> Option<u64> { ashlar_provider::container_memory_limit() }

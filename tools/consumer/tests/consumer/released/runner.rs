@@ -44,6 +44,7 @@ fn check_BackendAccess_1(a0: &str) -> bool { <ashlar_runner::BackendAccess>::use
 fn check_BackendAccess_2<'this>(a0: &'this ashlar_runner::BackendAccess) -> Result<&'this ashlar_sources::BackendClient, ashlar_sources::FetchError> { <ashlar_runner::BackendAccess>::client(a0) }
 fn check_BackendAccess_3(a0: &ashlar_runner::BackendAccess, a1: &str) -> impl ashlar_sources::BackendEnvironment + use<> { <ashlar_runner::BackendAccess>::environment(a0, a1) }
 fn traits_BackendAccess_4(value: ashlar_runner::BackendAccess) -> impl Send + Sync + Unpin { value }
+fn check_BackendAccess_5(a0: ashlar_runner::BackendAccess, a1: &str) -> ashlar_runner::BackendAccess { <ashlar_runner::BackendAccess>::with_tenant(a0, a1) }
 
 use ashlar_runner::BackendClient as _;
 fn alias_BackendClient_0(value: std::marker::PhantomData<ashlar_runner::BackendClient>) { let _: std::marker::PhantomData<ashlar_sources::BackendClient> = value; }
@@ -108,6 +109,7 @@ fn check_Extensions_3<'a>(a0: ashlar_runner::Extensions<'a>, a1: bool) -> ashlar
 fn check_Extensions_4<'a>(a0: ashlar_runner::Extensions<'a>, a1: &'a ashlar_provider::Purpose) -> ashlar_runner::Extensions<'a> { <ashlar_runner::Extensions<'a>>::with_purpose(a0, a1) }
 fn traits_Extensions_5<'a>(value: ashlar_runner::Extensions<'a>) -> impl Send + Sync + Unpin + Clone + Copy { value }
 fn traits_Extensions_6<'outer>(value: ashlar_runner::Extensions<'outer>) -> impl Default { value }
+fn check_Extensions_7<'a>(a0: ashlar_runner::Extensions<'a>, a1: ashlar_config::VersionCheck) -> ashlar_runner::Extensions<'a> { <ashlar_runner::Extensions<'a>>::with_version_check(a0, a1) }
 
 use ashlar_runner::FileResults as _;
 fn traits_FileResults_0(value: ashlar_runner::FileResults) -> impl Send + Sync + Unpin + std::fmt::Debug { value }
@@ -249,6 +251,15 @@ fn members_PlanRequest_0(value: ashlar_runner::PlanRequest) {
 }
 fn check_PlanRequest_1(value: ashlar_runner::PlanRequest) { let _ = ashlar_runner::PlanRequest { confines: value.confines, env: value.env, files: value.files, folder: value.folder, generate: value.generate, held: value.held, inputs: value.inputs, modules: value.modules, options: value.options, sources: value.sources, state: value.state, upgrade: value.upgrade }; }
 fn traits_PlanRequest_2(value: ashlar_runner::PlanRequest) -> impl Send + Sync + Unpin { value }
+
+use ashlar_runner::PlanUsage as _;
+use ashlar_runner::PlanUsage::{Show as _, Apply as _, Store as _};
+fn members_PlanUsage_1(value: &ashlar_runner::PlanUsage) {
+    if let ashlar_runner::PlanUsage::Show = value {}
+    if let ashlar_runner::PlanUsage::Apply = value {}
+    if let ashlar_runner::PlanUsage::Store = value {}
+}
+fn traits_PlanUsage_2(value: ashlar_runner::PlanUsage) -> impl Send + Sync + Unpin + Clone + Copy + PartialEq + Eq { value }
 
 use ashlar_runner::Preemptible as _;
 fn traits_Preemptible_0(value: ashlar_runner::Preemptible) -> impl Send + Sync + Unpin { value }
@@ -432,6 +443,9 @@ async fn check_apply_with_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::App
 use ashlar_runner::apply_with_public_env as _;
 async fn check_apply_with_public_env_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::ApplyRequest<'_>, a2: &dyn ashlar_port::Progress, a3: &[String]) -> ashlar_runner::ApplyOutcome { ashlar_runner::apply_with_public_env(a0, a1, a2, a3).await }
 
+use ashlar_runner::are_in_public_keys as _;
+fn check_are_in_public_keys_0(a0: &str, a1: &[std::ops::Range<usize>]) -> bool { ashlar_runner::are_in_public_keys(a0, a1) }
+
 use ashlar_runner::bounded as _;
 fn check_bounded_0<T>(a0: impl FnOnce() -> T) -> T { ashlar_runner::bounded::<T>(a0) }
 
@@ -459,11 +473,20 @@ fn check_entry_names_0(a0: &std::fs::File) -> std::io::Result<impl Iterator<Item
 use ashlar_runner::evaluate_state as _;
 async fn check_evaluate_state_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::EvaluateRequest, a2: &mut ashlar_diag::Sources) -> (Option<ashlar_runner::StateEvaluator>, ashlar_diag::Diags) { ashlar_runner::evaluate_state(a0, a1, a2).await }
 
+use ashlar_runner::evaluate_state_with as _;
+async fn check_evaluate_state_with_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::EvaluateRequest, a2: ashlar_config::VersionCheck, a3: &mut ashlar_diag::Sources) -> (Option<ashlar_runner::StateEvaluator>, ashlar_diag::Diags) { ashlar_runner::evaluate_state_with(a0, a1, a2, a3).await }
+
+use ashlar_runner::is_credential_variable as _;
+fn check_is_credential_variable_0(a0: &str) -> bool { ashlar_runner::is_credential_variable(a0) }
+
 use ashlar_runner::is_limit_error as _;
 fn check_is_limit_error_0(a0: &ashlar_diag::Diag) -> bool { ashlar_runner::is_limit_error(a0) }
 
 use ashlar_runner::is_memory_shortage as _;
 fn check_is_memory_shortage_0(a0: &ashlar_diag::Diag) -> bool { ashlar_runner::is_memory_shortage(a0) }
+
+use ashlar_runner::is_secret_name as _;
+fn check_is_secret_name_0(a0: &str) -> bool { ashlar_runner::is_secret_name(a0) }
 
 use ashlar_runner::is_setting as _;
 fn check_is_setting_0(a0: &str) -> bool { ashlar_runner::is_setting(a0) }
@@ -473,6 +496,9 @@ fn check_json_fields_0(a0: &str) -> Vec<String> { ashlar_runner::json_fields(a0)
 
 use ashlar_runner::load_module as _;
 fn check_load_module_0(a0: &[(std::sync::Arc<str>, std::sync::Arc<str>)], a1: ashlar_value::Dialect, a2: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a3: &mut dyn ashlar_config::ModuleResolver, a4: &mut ashlar_diag::Sources) -> (ashlar_config::Tree, ashlar_config::Files, ashlar_diag::Diags) { ashlar_runner::load_module(a0, a1, a2, a3, a4) }
+
+use ashlar_runner::load_module_with as _;
+fn check_load_module_with_0(a0: &[(std::sync::Arc<str>, std::sync::Arc<str>)], a1: ashlar_value::Dialect, a2: ashlar_config::VersionCheck, a3: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a4: &mut dyn ashlar_config::ModuleResolver, a5: &mut ashlar_diag::Sources) -> (ashlar_config::Tree, ashlar_config::Files, ashlar_diag::Diags) { ashlar_runner::load_module_with(a0, a1, a2, a3, a4, a5) }
 
 use ashlar_runner::lock_providers as _;
 async fn check_lock_providers_0(a0: &ashlar_install::Installer, a1: &std::path::Path, a2: &ashlar_config::Tree, a3: &mut ashlar_diag::Sources, a4: &[ashlar_install::Platform], a5: &[ashlar_addr::Provider]) -> Result<Vec<ashlar_runner::LockedPackage>, ashlar_diag::Diags> { ashlar_runner::lock_providers(a0, a1, a2, a3, a4, a5).await }
@@ -492,6 +518,9 @@ fn check_open_beneath_0(a0: &std::fs::File, a1: &std::path::Path) -> std::io::Re
 use ashlar_runner::plan as _;
 async fn check_plan_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::PlanRequest, a2: &dyn ashlar_port::Progress) -> ashlar_runner::PlanOutcome { ashlar_runner::plan(a0, a1, a2).await }
 
+use ashlar_runner::plan_for as _;
+async fn check_plan_for_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::PlanRequest, a2: &dyn ashlar_port::Progress, a3: ashlar_runner::Extensions<'_>, a4: ashlar_runner::PlanUsage) -> ashlar_runner::PlanOutcome { ashlar_runner::plan_for(a0, a1, a2, a3, a4).await }
+
 use ashlar_runner::plan_for_apply as _;
 async fn check_plan_for_apply_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::PlanRequest, a2: &dyn ashlar_port::Progress) -> ashlar_runner::PlanOutcome { ashlar_runner::plan_for_apply(a0, a1, a2).await }
 
@@ -510,8 +539,14 @@ fn check_planned_inputs_0(a0: &ashlar_plan::Plan) -> std::collections::BTreeMap<
 use ashlar_runner::provider_versions as _;
 async fn check_provider_versions_0(a0: &ashlar_install::Installer, a1: &std::path::Path, a2: &ashlar_config::Tree, a3: &mut ashlar_diag::Sources) -> Result<Vec<(ashlar_addr::Provider, ashlar_addr::Version, ashlar_install::Hashes)>, ashlar_diag::Diags> { ashlar_runner::provider_versions(a0, a1, a2, a3).await }
 
+use ashlar_runner::public_key_lines as _;
+fn check_public_key_lines_0(a0: &str) -> std::collections::BTreeSet<&str> { ashlar_runner::public_key_lines(a0) }
+
 use ashlar_runner::query as _;
 async fn check_query_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::QueryRequest, a2: &mut ashlar_diag::Sources) -> ashlar_runner::QueryOutcome { ashlar_runner::query(a0, a1, a2).await }
+
+use ashlar_runner::query_with as _;
+async fn check_query_with_0(a0: &ashlar_runner::Settings, a1: ashlar_runner::QueryRequest, a2: ashlar_config::VersionCheck, a3: &mut ashlar_diag::Sources) -> ashlar_runner::QueryOutcome { ashlar_runner::query_with(a0, a1, a2, a3).await }
 
 use ashlar_runner::read_config_files as _;
 fn check_read_config_files_0(a0: &std::path::Path, a1: &str, a2: ashlar_value::Dialect) -> std::io::Result<ashlar_config::Files> { ashlar_runner::read_config_files(a0, a1, a2) }
@@ -536,6 +571,9 @@ async fn check_until_stopped_0<T>(a0: &ashlar_port::StopFlag, a1: impl Future<Ou
 
 use ashlar_runner::validate as _;
 async fn check_validate_0(a0: &ashlar_runner::Settings, a1: std::path::PathBuf, a2: ashlar_config::Files, a3: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a4: Option<ashlar_runner::ModuleInstaller>, a5: ashlar_value::Dialect, a6: &mut ashlar_diag::Sources) -> ashlar_runner::ValidateOutcome { ashlar_runner::validate(a0, a1, a2, a3, a4, a5, a6).await }
+
+use ashlar_runner::validate_with as _;
+async fn check_validate_with_0(a0: &ashlar_runner::Settings, a1: std::path::PathBuf, a2: ashlar_config::Files, a3: &std::collections::BTreeMap<std::sync::Arc<str>, ashlar_config::Input>, a4: Option<ashlar_runner::ModuleInstaller>, a5: ashlar_config::LoadOptions, a6: &mut ashlar_diag::Sources) -> ashlar_runner::ValidateOutcome { ashlar_runner::validate_with(a0, a1, a2, a3, a4, a5, a6).await }
 
 use ashlar_runner::versions_of as _;
 async fn check_versions_of_0(a0: &ashlar_install::Installer, a1: &std::path::Path, a2: &ashlar_config::Tree, a3: &mut ashlar_diag::Sources) -> Result<Vec<(ashlar_addr::Provider, ashlar_addr::Version, ashlar_install::Hashes)>, ashlar_diag::Diags> { ashlar_runner::versions_of(a0, a1, a2, a3).await }

@@ -33,6 +33,8 @@ async fn check_BackendClient_3(a0: &ashlar_sources::BackendClient, a1: &ashlar_p
 async fn check_BackendClient_4(a0: &ashlar_sources::BackendClient, a1: &ashlar_port::ObjectBackend, a2: &str, a3: &dyn ashlar_sources::BackendEnvironment, a4: &[u8], a5: Option<&ashlar_sources::ObjectVersion>) -> Result<ashlar_sources::WriteOutcome, ashlar_sources::FetchError> { <ashlar_sources::BackendClient>::write_object(a0, a1, a2, a3, a4, a5).await }
 fn check_BackendClient_5(a0: ashlar_sources::Limits, a1: ashlar_sources::EgressPolicy) -> Result<ashlar_sources::BackendClient, ashlar_sources::FetchError> { <ashlar_sources::BackendClient>::new(a0, a1) }
 fn traits_BackendClient_6(value: ashlar_sources::BackendClient) -> impl Send + Sync + Unpin { value }
+async fn check_BackendClient_7<'a>(a0: &'a ashlar_sources::BackendClient, a1: &'a ashlar_sources::HcpState) -> Result<ashlar_sources::HcpWorkspace<'a>, ashlar_sources::FetchError> { <ashlar_sources::BackendClient>::open_hcp(a0, a1).await }
+fn check_BackendClient_8(a0: ashlar_sources::BackendClient, a1: &str) -> ashlar_sources::BackendClient { <ashlar_sources::BackendClient>::with_tenant(a0, a1) }
 
 use ashlar_sources::BackendEnvironment as _;
 struct required_BackendEnvironment_0<T>(T);
@@ -43,6 +45,13 @@ impl<T> ashlar_sources::BackendEnvironment for required_BackendEnvironment_0<T> 
 }
 fn check_BackendEnvironment_1(value: impl ashlar_sources::BackendEnvironment) -> impl Send + Sync { value }
 fn check_BackendEnvironment_2(_: &dyn ashlar_sources::BackendEnvironment) {}
+struct all_BackendEnvironment_3<T>(T);
+impl<T> ashlar_sources::BackendEnvironment for all_BackendEnvironment_3<T> where Self: Send + Sync {
+    fn variable(self: &Self, _: &str) -> Option<String> { unreachable!() }
+    fn token(self: &Self, _: &str) -> Option<ashlar_port::SecretString> { unreachable!() }
+    fn read_file(self: &Self, _: &str, _: Option<&str>) -> Result<Option<String>, String> { unreachable!() }
+    fn has_home(self: &Self) -> bool { unreachable!() }
+}
 
 use ashlar_sources::BackendLock as _;
 fn members_BackendLock_0(value: ashlar_sources::BackendLock) {
@@ -68,6 +77,15 @@ async fn check_Client_8(a0: &ashlar_sources::Client, a1: &ashlar_sources::Endpoi
 fn check_Client_9(a0: &ashlar_sources::Client, a1: std::time::Duration) -> ashlar_sources::Client { <ashlar_sources::Client>::with_time(a0, a1) }
 fn traits_Client_10(value: ashlar_sources::Client) -> impl Send + Sync + Unpin + Clone { value }
 
+use ashlar_sources::CommitMetadata as _;
+fn members_CommitMetadata_0(value: ashlar_sources::CommitMetadata) {
+    let _: *const Option<String> = &value.subject;
+    let _: *const Option<String> = &value.author;
+    let _: *const Option<String> = &value.parent;
+}
+fn traits_CommitMetadata_1(value: ashlar_sources::CommitMetadata) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq + serde::Serialize { value }
+fn traits_CommitMetadata_2<'de>(value: ashlar_sources::CommitMetadata) -> impl serde::de::Deserialize<'de> { value }
+
 use ashlar_sources::Content as _;
 fn members_Content_0(value: ashlar_sources::Content) {
     let _: *const std::path::PathBuf = &value.folder;
@@ -75,6 +93,8 @@ fn members_Content_0(value: ashlar_sources::Content) {
     let _: *const String = &value.revision;
 }
 fn traits_Content_1(value: ashlar_sources::Content) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug { value }
+fn check_Content_2<'this>(a0: &'this ashlar_sources::Content) -> Option<&'this std::sync::Arc<ashlar_sources::CommitMetadata>> { <ashlar_sources::Content>::commit(a0) }
+fn check_Content_3(a0: ashlar_sources::Content, a1: Option<std::sync::Arc<ashlar_sources::CommitMetadata>>) -> ashlar_sources::Content { <ashlar_sources::Content>::with_commit(a0, a1) }
 
 use ashlar_sources::Credentials as _;
 fn members_Credentials_0(value: ashlar_sources::Credentials) {
@@ -139,6 +159,14 @@ fn check_FetchError_1(value: ashlar_sources::FetchError) { let _ = ashlar_source
 fn check_FetchError_2(a0: &ashlar_sources::FetchError) -> bool { <ashlar_sources::FetchError>::is_transient(a0) }
 fn check_FetchError_3(a0: &ashlar_sources::FetchError) -> bool { <ashlar_sources::FetchError>::is_passing(a0) }
 fn traits_FetchError_4(value: ashlar_sources::FetchError) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq + Eq + std::error::Error + std::fmt::Display { value }
+fn check_FetchError_5(a0: ashlar_sources::FetchErrorKind, a1: impl Into<String>) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::new(a0, a1) }
+fn check_FetchError_6(a0: impl Into<String>) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::invalid(a0) }
+fn check_FetchError_7(a0: impl Into<String>) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::absent(a0) }
+fn check_FetchError_8(a0: impl Into<String>) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::denied(a0) }
+fn check_FetchError_9(a0: impl Into<String>) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::unreachable(a0) }
+fn check_FetchError_10(a0: impl Into<String>) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::refused(a0) }
+fn check_FetchError_11(a0: impl Into<String>) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::changed(a0) }
+fn check_FetchError_12(a0: &str, a1: &std::io::Error) -> ashlar_sources::FetchError { <ashlar_sources::FetchError>::local(a0, a1) }
 
 use ashlar_sources::FetchErrorKind as _;
 use ashlar_sources::FetchErrorKind::{Asked as _, Absent as _, Denied as _, Unreachable as _, Refused as _, Changed as _, Local as _};
@@ -183,6 +211,19 @@ fn members_GitSource_0(value: ashlar_sources::GitSource) {
 fn check_GitSource_1(value: ashlar_sources::GitSource) { let _ = ashlar_sources::GitSource { reference: value.reference, submodules: value.submodules, url: value.url }; }
 fn check_GitSource_2(a0: impl Into<String>, a1: ashlar_sources::Reference) -> ashlar_sources::GitSource { <ashlar_sources::GitSource>::new(a0, a1) }
 fn traits_GitSource_3(value: ashlar_sources::GitSource) -> impl Send + Sync + Unpin + Clone + PartialEq + Eq + std::fmt::Debug { value }
+
+use ashlar_sources::HcpState as _;
+fn check_HcpState_0(a0: &ashlar_port::HcpBackend, a1: &str, a2: &dyn ashlar_sources::BackendEnvironment) -> Result<ashlar_sources::HcpState, ashlar_sources::FetchError> { <ashlar_sources::HcpState>::locate(a0, a1, a2) }
+fn check_HcpState_1(a0: ashlar_sources::HcpState, a1: impl FnOnce(&str) -> Option<ashlar_port::SecretString>) -> ashlar_sources::HcpState { <ashlar_sources::HcpState>::or_token(a0, a1) }
+fn traits_HcpState_2(value: ashlar_sources::HcpState) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + std::fmt::Display { value }
+
+use ashlar_sources::HcpWorkspace as _;
+fn check_HcpWorkspace_0<'outer, 'this>(a0: &'this ashlar_sources::HcpWorkspace<'outer>) -> &'this str { <ashlar_sources::HcpWorkspace<'outer>>::name(a0) }
+fn check_HcpWorkspace_1<'outer>(a0: &ashlar_sources::HcpWorkspace<'outer>) -> bool { <ashlar_sources::HcpWorkspace<'outer>>::executes_remotely(a0) }
+async fn check_HcpWorkspace_2<'outer>(a0: &ashlar_sources::HcpWorkspace<'outer>) -> Result<(), ashlar_sources::FetchError> { <ashlar_sources::HcpWorkspace<'outer>>::check_tags(a0).await }
+fn check_HcpWorkspace_3<'outer>(a0: &ashlar_sources::HcpWorkspace<'outer>) -> Result<Option<ashlar_sources::BackendLock>, ashlar_sources::FetchError> { <ashlar_sources::HcpWorkspace<'outer>>::lock(a0) }
+async fn check_HcpWorkspace_4<'outer>(a0: &ashlar_sources::HcpWorkspace<'outer>) -> Result<Option<Vec<u8>>, ashlar_sources::FetchError> { <ashlar_sources::HcpWorkspace<'outer>>::read(a0).await }
+fn traits_HcpWorkspace_5<'a>(value: ashlar_sources::HcpWorkspace<'a>) -> impl Send + Sync + Unpin { value }
 
 use ashlar_sources::Keyring as _;
 fn check_Keyring_0(a0: &mut ashlar_sources::Keyring, a1: &str, a2: ashlar_sources::Credentials) { <ashlar_sources::Keyring>::add(a0, a1, a2) }

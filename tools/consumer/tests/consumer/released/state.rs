@@ -162,6 +162,9 @@ fn check_encode_journal_object_0(a0: &ashlar_addr::ResourceInstance, a1: Option<
 use ashlar_state::encode_object as _;
 fn check_encode_object_0(a0: &ashlar_value::Value, a1: &ashlar_value::schema::Schema, a2: ashlar_state::ObjectMetadata<'_>) -> Result<ashlar_state::Object, ashlar_diag::Diags> { ashlar_state::encode_object(a0, a1, a2) }
 
+use ashlar_state::encryption_error as _;
+fn check_encryption_error_0(a0: &[u8]) -> Option<&'static str> { ashlar_state::encryption_error(a0) }
+
 use ashlar_state::instances as _;
 fn check_instances_0(a0: &ashlar_state::State) -> impl Iterator<Item = ashlar_addr::ResourceInstance> { ashlar_state::instances(a0) }
 
@@ -176,6 +179,12 @@ fn check_outcome_from_state_0(a0: &ashlar_state::State, a1: &ashlar_port::Subjec
 
 use ashlar_state::outcome_object as _;
 fn check_outcome_object_0(a0: &ashlar_addr::ResourceInstance, a1: Option<ashlar_addr::DeposedKey>, a2: &ashlar_addr::ProviderConfig, a3: &ashlar_state::Object) -> Result<Vec<u8>, ashlar_diag::Diags> { ashlar_state::outcome_object(a0, a1, a2, a3) }
+
+use ashlar_state::portable_file as _;
+fn check_portable_file_0<'a>(a0: &'a [u8], a1: &ashlar_state::State) -> Result<std::borrow::Cow<'a, [u8]>, ashlar_diag::Diags> { ashlar_state::portable_file(a0, a1) }
+
+use ashlar_state::portable_state as _;
+fn check_portable_state_0(a0: &ashlar_state::State) -> ashlar_state::State { ashlar_state::portable_state(a0) }
 
 use ashlar_state::read as _;
 fn check_read_0(a0: &[u8]) -> Result<ashlar_state::State, ashlar_diag::Diags> { ashlar_state::read(a0) }

@@ -209,6 +209,9 @@ async fn check_kube__KubeStore_14(a0: ashlar_store::kube::KubeStore) -> Result<(
 async fn check_kube__KubeStore_15(a0: ashlar_store::kube::KubeStore, a1: &[ashlar_port::Intent]) -> Result<(), ashlar_diag::Diags> { <ashlar_store::kube::KubeStore>::close_retained(a0, a1).await }
 async fn check_kube__KubeStore_16(a0: ashlar_store::kube::KubeStore) -> Result<(), ashlar_diag::Diags> { <ashlar_store::kube::KubeStore>::delete(a0).await }
 fn traits_kube__KubeStore_17(value: ashlar_store::kube::KubeStore) -> impl Send + Sync + Unpin + ashlar_port::RunStore { value }
+async fn check_kube__KubeStore_18(a0: &ashlar_store::kube::KubeStore) -> bool { <ashlar_store::kube::KubeStore>::has_operations(a0).await }
+async fn check_kube__KubeStore_19(a0: &ashlar_store::kube::KubeStore) -> Option<String> { <ashlar_store::kube::KubeStore>::stored_record(a0).await }
+async fn check_kube__KubeStore_20(a0: &ashlar_store::kube::KubeStore, a1: String) -> Result<(), ashlar_diag::Diags> { <ashlar_store::kube::KubeStore>::replace_record(a0, a1).await }
 
 use ashlar_store::kube::Lock as _;
 fn check_kube__Lock_0<'this>(a0: &'this ashlar_store::kube::Lock) -> Option<&'this ashlar_store::kube::Holder> { <ashlar_store::kube::Lock>::taken_from(a0) }
@@ -258,6 +261,13 @@ async fn check_kube__PlanStore_7(a0: &ashlar_store::kube::PlanStore, a1: &str) -
 async fn check_kube__PlanStore_8(a0: &ashlar_store::kube::PlanStore, a1: &str) -> Result<Option<Vec<u8>>, ashlar_diag::Diags> { <ashlar_store::kube::PlanStore>::load_if_intact(a0, a1).await }
 async fn check_kube__PlanStore_9(a0: &ashlar_store::kube::PlanStore, a1: &[&str]) -> Result<(), ashlar_diag::Diags> { <ashlar_store::kube::PlanStore>::retain(a0, a1).await }
 fn traits_kube__PlanStore_10(value: ashlar_store::kube::PlanStore) -> impl Send + Sync + Unpin { value }
+fn check_kube__PlanStore_11(a0: &kube::Client, a1: ashlar_store::kube::WorkspaceKeys, a2: &ashlar_store::kube::Slot) -> ashlar_store::kube::PlanStore { <ashlar_store::kube::PlanStore>::of_state(a0, a1, a2) }
+async fn check_kube__PlanStore_12(a0: ashlar_store::kube::PlanStore, a1: &ashlar_store::kube::Slot) -> Result<ashlar_store::kube::PlanStore, ashlar_diag::Diags> { <ashlar_store::kube::PlanStore>::owned_by_state(a0, a1).await }
+fn check_kube__PlanStore_13(a0: ashlar_store::kube::PlanStore, a1: Option<&str>) -> ashlar_store::kube::PlanStore { <ashlar_store::kube::PlanStore>::exports(a0, a1) }
+fn check_kube__PlanStore_14(a0: ashlar_store::kube::PlanStore, a1: k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference) -> ashlar_store::kube::PlanStore { <ashlar_store::kube::PlanStore>::owned_by(a0, a1) }
+async fn check_kube__PlanStore_15(a0: ashlar_store::kube::PlanStore, a1: &ashlar_store::kube::Slot, a2: &str) -> Result<(), ashlar_diag::Diags> { <ashlar_store::kube::PlanStore>::restore_owner(a0, a1, a2).await }
+async fn check_kube__PlanStore_16(a0: &ashlar_store::kube::PlanStore, a1: &str) -> Result<bool, ashlar_diag::Diags> { <ashlar_store::kube::PlanStore>::contains(a0, a1).await }
+async fn check_kube__PlanStore_17(a0: &ashlar_store::kube::PlanStore, a1: &str) -> Result<Option<Vec<u8>>, ashlar_diag::Diags> { <ashlar_store::kube::PlanStore>::load_compressed_if_intact(a0, a1).await }
 
 use ashlar_store::kube::Presence as _;
 async fn check_kube__Presence_0(a0: &kube::Client, a1: &str, a2: &str) -> Result<ashlar_store::kube::Presence, ashlar_diag::Diags> { <ashlar_store::kube::Presence>::announce(a0, a1, a2).await }
@@ -289,6 +299,8 @@ fn check_kube__Slot_8(a0: ashlar_store::kube::Slot, a1: u64) -> ashlar_store::ku
 fn check_kube__Slot_9(a0: ashlar_store::kube::Slot, a1: ashlar_store::kube::Keyring) -> ashlar_store::kube::Slot { <ashlar_store::kube::Slot>::with_keyring(a0, a1) }
 fn check_kube__Slot_10(a0: &ashlar_store::kube::Slot) -> String { <ashlar_store::kube::Slot>::moved_keys(a0) }
 fn traits_kube__Slot_11(value: ashlar_store::kube::Slot) -> impl Send + Sync + Unpin + Clone + std::fmt::Debug + PartialEq { value }
+fn check_kube__Slot_12(a0: &str) -> String { <ashlar_store::kube::Slot>::secret_prefix(a0) }
+fn check_kube__Slot_13(a0: &ashlar_store::kube::Slot) -> String { <ashlar_store::kube::Slot>::workspace_option(a0) }
 
 use ashlar_store::kube::SpareKeys as _;
 fn check_kube__SpareKeys_0(value: std::marker::PhantomData<ashlar_store::kube::SpareKeys>) { let _: std::marker::PhantomData<std::collections::BTreeMap<String, Vec<u8>>> = value; }
@@ -334,6 +346,8 @@ fn check_kube__WorkspaceKeys_0<'this>(a0: &'this ashlar_store::kube::WorkspaceKe
 fn check_kube__WorkspaceKeys_1(a0: &ashlar_store::kube::WorkspaceKeys, a1: &[u8]) -> String { <ashlar_store::kube::WorkspaceKeys>::keyed_hash(a0, a1) }
 fn traits_kube__WorkspaceKeys_2(value: ashlar_store::kube::WorkspaceKeys) -> impl Send + Sync + Unpin + Clone + serde::Serialize + std::fmt::Debug { value }
 fn traits_kube__WorkspaceKeys_3<'de>(value: ashlar_store::kube::WorkspaceKeys) -> impl serde::de::Deserialize<'de> { value }
+fn check_kube__WorkspaceKeys_4(a0: &ashlar_store::kube::WorkspaceKeys, a1: &str, a2: &[u8]) -> Option<Vec<u8>> { <ashlar_store::kube::WorkspaceKeys>::encrypt(a0, a1, a2) }
+fn check_kube__WorkspaceKeys_5(a0: &ashlar_store::kube::WorkspaceKeys, a1: &str, a2: &[u8]) -> Option<Vec<u8>> { <ashlar_store::kube::WorkspaceKeys>::decrypt(a0, a1, a2) }
 
 use ashlar_store::kube::acquire as _;
 async fn check_kube__acquire_0(a0: &kube::Client, a1: &ashlar_store::kube::Slot, a2: &ashlar_store::kube::Presence, a3: ashlar_store::LockInfo, a4: ashlar_port::StopFlag) -> Result<ashlar_store::kube::LockAttempt, ashlar_diag::Diags> { ashlar_store::kube::acquire(a0, a1, a2, a3, a4).await }
@@ -388,6 +402,9 @@ async fn check_kube__owner_of_0(a0: &kube::Client, a1: &ashlar_store::kube::Slot
 
 use ashlar_store::kube::peek as _;
 async fn check_kube__peek_0(a0: &kube::Client, a1: &ashlar_store::kube::Slot) -> Result<ashlar_store::Recovered, ashlar_diag::Diags> { ashlar_store::kube::peek(a0, a1).await }
+
+use ashlar_store::kube::peek_replica_record as _;
+async fn check_kube__peek_replica_record_0(a0: &kube::Client, a1: &ashlar_store::kube::Slot) -> Result<Option<String>, ashlar_diag::Diags> { ashlar_store::kube::peek_replica_record(a0, a1).await }
 
 use ashlar_store::kube::pull as _;
 async fn check_kube__pull_0(a0: &kube::Client, a1: &ashlar_store::kube::Slot) -> Result<ashlar_store::PulledState, ashlar_diag::Diags> { ashlar_store::kube::pull(a0, a1).await }
