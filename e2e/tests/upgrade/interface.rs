@@ -12,7 +12,7 @@ use crate::{
         Build, copy_files,
         installation::Installation,
         interface::{command_line, crd, parse_yaml, render},
-        items, list_files, members, read, temporary_directory, text,
+        items, list_files, members, production, read, temporary_directory, text,
     },
 };
 
@@ -105,7 +105,11 @@ pub(crate) fn check_chart(build: &Build, fixture: &Path) -> Result<()> {
         fixture.join("default-values.yaml"),
         reused.path().join("values.yaml"),
     )?;
-    for name in ["default", "all"] {
+    let has_production_values = fixture.join(production::VALUES_FILE).exists();
+    for name in ["default", "all"]
+        .into_iter()
+        .chain(has_production_values.then_some("production"))
+    {
         check_rendered(build, &chart, fixture, name).with_context(|| format!("{name}-values.yaml"))?;
         check_rendered(build, reused.path(), fixture, name)
             .with_context(|| format!("{name}-values.yaml with --reuse-values"))?;
@@ -151,6 +155,11 @@ fn comparable(mut object: Value) -> Value {
                 for part in ["failurePolicy", "matchConditions", "paramKind"] {
                     object["spec"][part] = Value::Null;
                 }
+            }
+        }
+        "MutatingAdmissionPolicy" => {
+            for part in ["matchConditions", "variables", "mutations"] {
+                object["spec"][part] = Value::Null;
             }
         }
         "ValidatingAdmissionPolicyBinding" => object["spec"]["paramRef"] = Value::Null,

@@ -1,18 +1,14 @@
-//! Restores recorded objects into the etcd of the test's own control plane.
+//! Restores recorded objects into the etcd of the control plane that the test has to itself.
 //!
 //! The API server assigns a new UID to every object that it creates, but plan encryption, digests and owner references
 //! depend on the recorded UIDs.
 
 use std::{
     collections::BTreeSet,
-    io::{Read, Write},
-    net::TcpStream,
     path::{Path, PathBuf},
-    time::Duration,
 };
 
-use anyhow::{Context, Result, ensure};
-use base64::{Engine, prelude::BASE64_STANDARD};
+use anyhow::{Context, Result};
 use jiff::{SignedDuration, Timestamp};
 use serde_json::{Value, json};
 
@@ -75,12 +71,24 @@ pub(crate) fn is_custom(object: &Value) -> bool {
 
 /// Restores the objects of a fixture, and returns them.
 pub(crate) fn restore(installation: &Installation, fixture: &Path) -> Result<Vec<Value>> {
-    let settings = read_json(&installation.cluster.directory().join("cluster.json"))?;
-    let etcd = format!("127.0.0.1:{}", settings["ports"]["etcd"]);
+    restore_over(installation, fixture, &[])
+}
+
+/// Like [`restore`], for objects whose owners may be among the `existing` ones.
+pub(crate) fn restore_over(
+    installation: &Installation,
+    fixture: &Path,
+    existing: &[Value],
+) -> Result<Vec<Value>> {
+    let etcd = installation.cluster().storage();
     let mirror = installation.build.mirror()?.to_string_lossy();
     let recorded = read_objects(fixture)?;
     let mut objects = Vec::from_iter(&recorded);
-    let mut restored = BTreeSet::new();
+    let mut restored = BTreeSet::from_iter(
+        existing
+            .iter()
+            .map(|object| object["metadata"]["uid"].to_string()),
+    );
     while !objects.is_empty() {
         // Owners come first, or the garbage collector would delete their dependents.
         let next = objects.iter().position(|object| {
@@ -88,8 +96,7 @@ pub(crate) fn restore(installation: &Installation, fixture: &Path) -> Result<Vec
                 .all(|owner| restored.contains(&owner["uid"].to_string()))
         });
         let object = objects.remove(next.context("the fixture lacks the owner of an object")?);
-        put(
-            &etcd,
+        etcd.put(
             &key(object)?,
             &object.to_string().replace(MIRROR_PLACEHOLDER, &mirror),
         )?;
@@ -110,24 +117,4 @@ fn key(object: &Value) -> Result<String> {
         "/registry/{}",
         Vec::from_iter(segments.into_iter().flatten()).join("/")
     ))
-}
-
-/// Writes one object through etcd's JSON gateway. The API server reads JSON for built-in kinds too.
-fn put(etcd: &str, key: &str, object: &str) -> Result<()> {
-    let body =
-        json!({"key": BASE64_STANDARD.encode(key), "value": BASE64_STANDARD.encode(object)}).to_string();
-    let mut stream = TcpStream::connect(etcd)?;
-    stream.set_read_timeout(Some(Duration::from_secs(60)))?;
-    write!(
-        stream,
-        "POST /v3/kv/put HTTP/1.1\r\nHost: {etcd}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}",
-        body.len()
-    )?;
-    let mut response = String::new();
-    stream.read_to_string(&mut response)?;
-    ensure!(
-        response.starts_with("HTTP/1.1 200"),
-        "etcd rejected {key}: {response}"
-    );
-    Ok(())
 }

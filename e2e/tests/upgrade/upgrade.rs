@@ -50,6 +50,10 @@ impl<'a> Upgrade<'a> {
         })
     }
 
+    pub(crate) fn objects(&self) -> &[Value] {
+        &self.objects
+    }
+
     pub(crate) fn recorded(&self, resource: &str, name: &str) -> Result<Value> {
         self.recorded_list(resource)
             .find(|object| object["metadata"]["name"] == name)

@@ -2,31 +2,24 @@
 
 use std::path::Path;
 
-use anyhow::{Context, Result};
-use ashlar_e2e::{Bench, Namespace};
-use ashlar_testkit::process;
+use anyhow::{Result, ensure};
 
-use crate::support::{Build, members, read_json, text};
+use crate::support::{Build, installation::Installation, members, read_json, text};
 
-pub(crate) fn check(_: &Build, fixture: &Path) -> Result<()> {
-    let bench = Bench::open()?;
-    let namespace = Namespace::without_release(&bench, "upgrade-name")?;
-    namespace.kubectl(&["create", "--filename", &fixture.to_string_lossy()])?;
+pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
+    let cluster = Installation::without_chart(build)?;
+    cluster.kubectl(&["create", "--filename", &fixture.to_string_lossy()])?;
     let state = |command: &str| {
-        let line = format!(
-            "state {command} --namespace {} --workspace prod_eu --suffix app",
-            namespace.name
-        );
-        process::output(bench.cli().args(line.split(' ')))
+        let line = format!("{command} --workspace prod_eu --suffix app");
+        cluster.state_command(&Vec::from_iter(line.split(' ')))
     };
     assert_eq!(state("list")?.trim(), "terraform_data.a");
     state("mv terraform_data.a terraform_data.b")?;
     assert_eq!(state("list")?.trim(), "terraform_data.b");
 
     let recorded = read_json(fixture)?;
-    let secret = namespace
-        .get("secret", text(&recorded["metadata"]["name"])?)?
-        .context("the state Secret is gone")?;
+    let secret = cluster.get("secret", text(&recorded["metadata"]["name"])?)?;
+    ensure!(!secret.is_null(), "the state Secret is gone");
     assert_ne!(secret["data"], recorded["data"]);
     for (label, value) in members(&recorded["metadata"]["labels"]) {
         assert_eq!(secret["metadata"]["labels"][label], *value);

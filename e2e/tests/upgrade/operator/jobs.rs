@@ -95,7 +95,7 @@ fn grant_access(upgrade: &Upgrade, secret: &str) -> Result<()> {
 }
 
 /// A Run has the name of its Job, so the apply was not repeated by another one.
-fn check_applied_by_recorded_job(upgrade: &Upgrade, name: &str) -> Result<()> {
+pub(super) fn check_applied_by_recorded_job(upgrade: &Upgrade, name: &str) -> Result<()> {
     upgrade.check_stored_plan_applied(name)?;
     let run = upgrade.apply_run(&upgrade.recorded_digest(name)?)?;
     let job = text(&run["metadata"]["name"])?;

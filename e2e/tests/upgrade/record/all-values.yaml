@@ -30,6 +30,7 @@ sources:
   cache: {existingClaim: sources, sizeLimit: 2Gi}
   limits: {cacheMiB: 1001, packageMiB: 102, unpackedMiB: 503, files: 1004, gitMiB: 105, timeoutSeconds: 106}
 requireFence: false
+requireStateEncryption: true
 allowLocalExec: true
 sidecars:
   registry.terraform.io/hashicorp/random:

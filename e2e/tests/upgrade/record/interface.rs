@@ -30,7 +30,12 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
         &serde_saphyr::from_str(ALL_VALUES)?,
         "",
     )?;
-    for (name, values) in [("default", defaults.as_str()), ("all", ALL_VALUES)] {
+    let production = read(&build.chart().join("values-production.yaml"))?;
+    for (name, values) in [
+        ("default", defaults.as_str()),
+        ("all", ALL_VALUES),
+        ("production", &production),
+    ] {
         let file = output.join(format!("{name}-values.yaml"));
         write(&file, values)?;
         write(

@@ -5,6 +5,7 @@
 use std::{fs, os::unix::fs::PermissionsExt, path::Path, process::Stdio};
 
 use anyhow::{Context, Result};
+use ashlar_testkit::layout;
 use base64::{Engine, prelude::BASE64_STANDARD};
 use serde_json::{Value, json};
 
@@ -15,7 +16,7 @@ use crate::{
         Build, KillOnDrop,
         directory::Directory,
         git::{GitServer, LOCAL_ADDRESS},
-        list_files, poll, read, write, write_json,
+        list_files, poll, read, read_json, text, write, write_json,
     },
 };
 
@@ -71,6 +72,22 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     // The hash of the time provider depends on how it was built.
     fs::remove_file(directory.path.join(".terraform.lock.hcl"))?;
     save("interrupted", &directory, json!({}))
+}
+
+/// Records a saved plan of the module with which the format v11 was first recorded.
+pub(crate) fn record_lifecycle_plan(build: &Build, output: &Path) -> Result<()> {
+    let first = read_json(&layout::root().join("tests/upgrade/v11/lifecycle-plan.json"))?;
+    let directory = Directory::new(build)?;
+    for name in ["main.tf", "child/main.tf"] {
+        write(&directory.path.join(name), text(&first["files"][name]["text"])?)?;
+    }
+
+    directory.run("apply -auto-approve -var release=1 -var secret=first")?;
+    let digest = directory.plan_digest("plan -var secret=second -out saved.plan")?;
+    fs::remove_file(directory.path.join("actions.log"))?;
+
+    let fixture = json!({"digest": digest, "files": snapshot(&directory.path)?, "state": directory.state()?});
+    write_json(&output.join("lifecycle-plan.json"), &fixture)
 }
 
 fn snapshot(directory: &Path) -> Result<Value> {

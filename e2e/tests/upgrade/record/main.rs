@@ -8,6 +8,7 @@ mod objects;
 mod operator;
 #[path = "../support/mod.rs"]
 mod support;
+mod workspace_name;
 
 use std::{fs, path::PathBuf};
 
@@ -66,6 +67,12 @@ enum Case {
     ChangeReviews,
     /// A PlanPolicy with a check, the result of a check, and the exported plan of an unfinished one.
     Checks,
+    /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
+    Production,
+    /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
+    Lifecycle,
+    /// The state Secret of a Terraform workspace whose name is not a DNS label.
+    WorkspaceName,
 }
 
 fn main() -> Result<()> {
@@ -100,6 +107,9 @@ fn main() -> Result<()> {
             Case::MinimalRefresh => operator::minimal_refresh::record,
             Case::ChangeReviews => operator::change_reviews::record,
             Case::Checks => operator::checks::record,
+            Case::Production => operator::production::record,
+            Case::Lifecycle => local::record_lifecycle_plan,
+            Case::WorkspaceName => workspace_name::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

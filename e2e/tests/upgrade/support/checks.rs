@@ -19,5 +19,5 @@ pub(crate) fn install(build: &Build) -> Result<Installation<'_>> {
 
 /// Runs the Pods of checks. Without a runner, every check remains pending.
 pub(crate) fn start_runner(cluster: &Installation) -> Result<JobRunner> {
-    JobRunner::start(&cluster.build.binary, &cluster.cluster.kubeconfig(), NAMESPACE)
+    JobRunner::start(&cluster.build.binary, &cluster.cluster().kubeconfig(), NAMESPACE)
 }

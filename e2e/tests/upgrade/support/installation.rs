@@ -1,20 +1,20 @@
-//! A private control plane with the chart installed.
+//! A control plane with the chart installed.
 //!
-//! The upgrade test replaces the CRD and writes to etcd, so it never shares a control plane with other tests.
+//! The upgrade tests replace the CRDs, write to etcd and use the same namespace, so each borrows a whole control plane.
 
 use std::{fs::File, path::Path};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{JobRunner, Reader, condition};
 use ashlar_testkit::{
-    cluster::Cluster,
+    cluster::{Cluster, pool::Borrowed},
     process,
     release::{self, Release},
 };
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::{Build, KillOnDrop, items, poll, summarize_state, temporary_directory, text, write};
+use super::{Build, KillOnDrop, items, poll, read, summarize_state, temporary_directory, text, write};
 
 /// Stored plans are bound to their namespace, so all fixtures use this one.
 pub(crate) const NAMESPACE: &str = "upgrade";
@@ -22,33 +22,34 @@ pub(crate) const NAMESPACE: &str = "upgrade";
 pub(crate) struct Installation<'a> {
     pub(crate) build: &'a Build,
     reader: Reader,
-    pub(crate) cluster: Cluster,
+    borrowed: Borrowed,
     release: Release,
     directory: TempDir,
 }
 
 impl<'a> Installation<'a> {
-    /// Starts a control plane and installs the build's chart without the CRD.
+    /// Borrows a control plane and installs the build's chart without the CRD.
     pub(crate) fn new(build: &'a Build) -> Result<Self> {
         let installation = Self::without_chart(build)?;
         installation.install_chart(&[])?;
         Ok(installation)
     }
 
-    /// Starts a control plane that has only the namespace.
+    /// Borrows a control plane, and creates only the namespace.
     pub(crate) fn without_chart(build: &'a Build) -> Result<Self> {
         let directory = temporary_directory()?;
         let helm = build.tools.path("ASHLAR_HELM")?.to_owned();
-        let cluster = Cluster::up(&directory.path().join("cluster"), &build.tools)?;
+        let borrowed = Borrowed::take(&build.tools)?;
+        let kubeconfig = borrowed.cluster.kubeconfig();
         let release = Release {
             helm,
-            kubeconfig: cluster.kubeconfig(),
+            kubeconfig: kubeconfig.clone(),
             namespace: NAMESPACE.to_owned(),
         };
         let installation = Self {
             build,
-            reader: Reader::start(&cluster.kubeconfig())?,
-            cluster,
+            reader: Reader::start(&kubeconfig)?,
+            borrowed,
             release,
             directory,
         };
@@ -56,21 +57,40 @@ impl<'a> Installation<'a> {
         Ok(installation)
     }
 
+    pub(crate) fn cluster(&self) -> &Cluster {
+        &self.borrowed.cluster
+    }
+
     /// Installs the build's chart without the CRD, and with additional values (`name=value`).
     pub(crate) fn install_chart(&self, additional: &[String]) -> Result<()> {
+        self.install_chart_with(None, additional)
+    }
+
+    /// Like [`Self::install_chart`], with a values file.
+    pub(crate) fn install_chart_with(&self, file: Option<&Path>, additional: &[String]) -> Result<()> {
         let values = [
             "crds.install=false".to_owned(),
             "sources.permittedNetworks={127.0.0.0/8}".to_owned(),
             format!("providerMirrors={{{}}}", self.build.mirror()?.display()),
         ];
         let mut helm = self.release.install(&[&values, additional].concat());
+        if let Some(file) = file {
+            helm.arg("--values").arg(file);
+        }
         process::output(helm.current_dir(&self.build.source)).map(drop)
     }
 
-    /// Creates or updates the CRDs in a YAML text.
+    /// Creates or updates the CRDs in a YAML text, unless they are the last ones that this control plane received.
     pub(crate) fn install_crd(&self, yaml: &str) -> Result<()> {
+        let installed = self.cluster().directory().join("installed-crds.yaml");
+        if read(&installed).is_ok_and(|text| text == yaml) {
+            return Ok(());
+        }
+
+        write(&installed, "")?;
         self.submit(&["apply", "--server-side"], yaml)?;
-        release::wait_for_crds(&self.cluster.kubeconfig())
+        release::wait_for_crds(&self.cluster().kubeconfig())?;
+        write(&installed, yaml)
     }
 
     /// Starts the operator with the chart's settings and ServiceAccount.
@@ -88,7 +108,7 @@ impl<'a> Installation<'a> {
 
     /// Runs the Pods of Jobs with the build's binary.
     pub(crate) fn start_job_runner(&self) -> Result<JobRunner> {
-        JobRunner::start(&self.build.binary, &self.cluster.kubeconfig(), NAMESPACE)
+        JobRunner::start(&self.build.binary, &self.cluster().kubeconfig(), NAMESPACE)
     }
 
     fn path(&self) -> &Path {
@@ -97,7 +117,7 @@ impl<'a> Installation<'a> {
 
     pub(crate) fn kubectl(&self, arguments: &[&str]) -> Result<String> {
         process::output(
-            self.cluster
+            self.cluster()
                 .kubectl()
                 .args(["--namespace", NAMESPACE])
                 .args(arguments),
@@ -244,7 +264,7 @@ impl<'a> Installation<'a> {
                 .args(arguments)
                 .args(["--namespace", NAMESPACE])
                 .current_dir(self.path())
-                .env("KUBECONFIG", self.cluster.kubeconfig()),
+                .env("KUBECONFIG", self.cluster().kubeconfig()),
         )
     }
 }

@@ -25,6 +25,7 @@ pub(crate) fn render(build: &Build, chart: &Path, values: &Path) -> Result<Strin
             .args([
                 "--namespace=ashlar-system",
                 "--set=crds.install=false",
+                "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy",
                 "--values",
             ])
             .arg(values),

@@ -9,6 +9,7 @@ pub(crate) mod infrastructure;
 pub(crate) mod installation;
 pub(crate) mod interface;
 pub(crate) mod job;
+pub(crate) mod production;
 pub(crate) mod pull_request;
 pub(crate) mod user;
 

@@ -34,7 +34,7 @@ impl User<'_> {
                 .args(arguments.split(' '))
                 .args(["--namespace", NAMESPACE])
                 .args(self.flags())
-                .env("KUBECONFIG", self.cluster.cluster.kubeconfig()),
+                .env("KUBECONFIG", self.cluster.cluster().kubeconfig()),
         )
     }
 
@@ -54,6 +54,19 @@ impl User<'_> {
         self.cluster
             .submit(&[&["create"], self.flags().as_slice()].concat(), &manifest)
             .map(drop)
+    }
+
+    /// Returns the object that [`Self::create`] would store.
+    pub(crate) fn dry_run(&self, kind: &str, name: &str, spec: &Value) -> Result<Value> {
+        let arguments = [
+            &["create", "--dry-run=server", "-o=json"],
+            self.flags().as_slice(),
+        ]
+        .concat();
+        let stored = self
+            .cluster
+            .submit(&arguments, &manifest(kind, &json!({"name": name}), spec))?;
+        Ok(serde_json::from_str(&stored)?)
     }
 
     /// Changes the spec of a Workspace, and names this user as its author.

@@ -4,7 +4,9 @@
 //! [`Cluster`] that started them is dropped or its process dies, unless [`Cluster::detach`] was called.
 
 mod api;
+mod etcd;
 mod pki;
+pub mod pool;
 mod program;
 pub mod quota;
 mod startup;
@@ -18,6 +20,7 @@ use anyhow::{Context, Result, ensure};
 use serde::{Deserialize, Serialize};
 
 pub use api::Api;
+pub use etcd::Etcd;
 pub use program::Program;
 
 use crate::process::{self, ExitHook};
@@ -27,7 +30,7 @@ const SETTINGS: &str = "cluster.json";
 /// The API server writes an audit log if this file exists.
 const AUDIT_POLICY: &str = "audit-policy.json";
 /// Further flags of the API server, one on each line.
-const OIDC_FLAGS: &str = "oidc-flags";
+const MORE_FLAGS: &str = "api-server-flags";
 /// The address of the `kubernetes` Service.
 pub const SERVICE_ADDRESS: &str = "10.96.0.1";
 
@@ -286,7 +289,16 @@ impl Cluster {
             "--oidc-issuer-url={url}\n--oidc-client-id={client_id}\n--oidc-username-claim=email\n--oidc-ca-file={}\n",
             self.certificate_authority().display()
         );
-        fs::write(self.directory.join(OIDC_FLAGS), flags)?;
+        self.restart_with_flags(&flags)
+    }
+
+    /// Restarts the API server as one of several. It then establishes a new CRD only after five seconds.
+    pub fn imitate_high_availability(&self) -> Result<()> {
+        self.restart_with_flags("--apiserver-count=2\n")
+    }
+
+    fn restart_with_flags(&self, lines: &str) -> Result<()> {
+        fs::write(self.directory.join(MORE_FLAGS), lines)?;
         self.restart_api_server()
     }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-use super::{AUDIT_POLICY, Cluster, OIDC_FLAGS};
+use super::{AUDIT_POLICY, Cluster, MORE_FLAGS};
 use crate::process::{self, Process};
 
 /// The API server waits for open watches before it exits.
@@ -203,7 +203,7 @@ impl Cluster {
         ] {
             command.arg(flag).arg(pki.join(file));
         }
-        if let Ok(flags) = fs::read_to_string(self.directory.join(OIDC_FLAGS)) {
+        if let Ok(flags) = fs::read_to_string(self.directory.join(MORE_FLAGS)) {
             command.args(flags.lines());
         }
         let audit_policy = self.directory.join(AUDIT_POLICY);

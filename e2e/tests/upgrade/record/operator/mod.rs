@@ -10,6 +10,7 @@ mod jobs;
 pub(crate) mod minimal_refresh;
 pub(crate) mod notifier;
 mod plans;
+pub(crate) mod production;
 pub(crate) mod pull_request;
 pub(crate) mod replica;
 pub(crate) mod reviews;

@@ -1,0 +1,51 @@
+# Values for docs/production.md. README.md describes each one. Set `image.repository` and `image.tag` too.
+
+# The replicas divide the Workspaces between them. If one replica fails, the other takes over.
+replicaCount: 2
+
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+  limits: {memory: 1Gi}
+
+identity:
+  # Each Workspace acts as a ServiceAccount of its namespace, and exchanges that account's token for cloud credentials.
+  serviceAccounts: required
+  # `kubectl ashlar onboard` generates an account with this name.
+  allowedNames: [terraform]
+
+jobs:
+  # Each plan and apply gets its own Pod in the Workspace's namespace, and continues while the operator restarts.
+  # The operator can create Jobs as any ServiceAccount in the namespaces that it watches. See docs/jobs.md.
+  mode: required
+  # Jobs copy providers from the operator, instead of downloading them for every run.
+  providerCache: {enabled: true}
+  # Enough for a small stack with one `aws` provider. A Workspace can set its own in `spec.execution.resources`.
+  resources:
+    requests: {cpu: 100m, memory: 768Mi}
+    limits: {memory: 2Gi}
+
+# The API server rejects a new Workspace without `spec.state.encryption`. Each team supplies its own key.
+requireStateEncryption: true
+
+providers:
+  # A provider runs with the Workspace's credentials before anyone approves the plan. List the providers that you trust.
+  allowed: [hashicorp/aws, hashicorp/random]
+
+approvals:
+  # A plan with changes needs the approval of a user who is not its author. If an author is unknown, two users must approve.
+  twoPerson: true
+  # Records who edits each Workspace. It needs Kubernetes 1.36, or the MutatingAdmissionPolicy feature in 1.34 or 1.35.
+  recordAuthor: true
+  # List CI systems and shared accounts that are not ServiceAccounts. If one is missing, a person can make a change through
+  # that account and then approve the change alone.
+  automationUsers: []
+
+# These objects need the Prometheus Operator. Replace both labels with those that your Prometheus selects.
+metrics:
+  port: 8080
+  serviceMonitor:
+    enabled: true
+    labels: {release: prometheus}
+  prometheusRule:
+    enabled: true
+    labels: {release: prometheus}
