@@ -124,13 +124,7 @@ fn check_rendered(build: &Build, chart: &Path, fixture: &Path, name: &str) -> Re
         &fixture.join(format!("{name}-values.yaml")),
     )?)?;
     let rendered = read(&fixture.join(format!("{name}-rendered.yaml")))?;
-    // These lines change with the chart's version.
-    let versioned = ["helm.sh/chart:", "app.kubernetes.io/version:", "image: ashlar:"];
-    let lines: Vec<_> = rendered
-        .lines()
-        .filter(|line| !versioned.iter().any(|key| line.contains(key)))
-        .collect();
-    for recorded in parse_yaml(&lines.join("\n"))? {
+    for recorded in parse_yaml(&with_current_version(&rendered)?)? {
         let recorded = comparable(recorded);
         let current = comparable(find_object(&objects, &recorded)?.clone());
         ensure_contains(&recorded, &current, text(&recorded["kind"])?)?;
@@ -140,8 +134,29 @@ fn check_rendered(build: &Build, chart: &Path, fixture: &Path, name: &str) -> Re
     Ok(())
 }
 
-/// Removes the prose, dashboard panels and admission rules, which no value controls. Expands the Pod template of Jobs,
-/// so that it can gain fields.
+/// Replaces the released version in the chart's labels and its default image.
+fn with_current_version(rendered: &str) -> Result<String> {
+    const LABEL: &str = "app.kubernetes.io/version: \"";
+    let (released, _) = rendered
+        .split_once(LABEL)
+        .and_then(|(_, rest)| rest.split_once('"'))
+        .context("the recorded objects have no version label")?;
+
+    let mut text = rendered.to_owned();
+    for prefix in [
+        LABEL,
+        "app.kubernetes.io/version: ",
+        "helm.sh/chart: ashlar-",
+        "ashlar:",
+    ] {
+        let current = format!("{prefix}{}", env!("CARGO_PKG_VERSION"));
+        text = text.replace(&format!("{prefix}{released}"), &current);
+    }
+    Ok(text)
+}
+
+/// Removes the prose, the dashboard panels and the expressions of admission policies, which may be rewritten. Scenarios
+/// test the effect of those expressions. Expands the Pod template of Jobs, so that it can gain fields.
 fn comparable(mut object: Value) -> Value {
     match object["kind"].as_str().unwrap_or_default() {
         "ConfigMap" => object["data"] = Value::Null,
