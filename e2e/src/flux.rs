@@ -1,5 +1,7 @@
 //! Flux's controllers as processes, for the sources and Kustomizations of one namespace. They have the administrator's
-//! permissions. Only ignored tests may use them, because they are slow to build.
+//! permissions. CI does not build them, so only ignored tests may use them.
+//!
+//! They need a private control plane. Their CRDs, and the finalizers that remain when they stop, would affect other tests.
 
 use std::{
     fs::File,
@@ -10,7 +12,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use ashlar_testkit::{
-    process::{self, tail},
+    process::tail,
     release,
     tools::{self, Group},
 };
@@ -32,18 +34,6 @@ pub struct Flux {
 }
 
 impl Flux {
-    /// Flux's CRDs are shared by the whole cluster, so a scenario holds this lock while it uses them.
-    pub fn lock() -> Result<File> {
-        process::lock(&tool("KUBECONFIG")?.with_file_name("flux.lock"), "Flux")
-    }
-
-    /// Removes the CRDs, which an earlier test may have left.
-    pub fn uninstall(namespace: &Namespace) -> Result<()> {
-        let definitions = tool("ASHLAR_FLUX_DEFINITIONS")?.display().to_string();
-        let line = ["delete", "--ignore-not-found", "--wait", "-f", &definitions];
-        namespace.bench.kubectl(&line).map(drop)
-    }
-
     /// Installs the CRDs of the sources, and starts source-controller.
     pub fn start(namespace: &Namespace) -> Result<Self> {
         Ok(Self {
@@ -60,6 +50,7 @@ impl Flux {
 }
 
 fn source_controller(namespace: &Namespace) -> Result<Controller> {
+    namespace.bench.private_cluster()?;
     install_crds(namespace, &tool("ASHLAR_FLUX_DEFINITIONS")?)?;
     let directory = temporary_directory()?;
     let ports: Vec<TcpListener> = (0..3)

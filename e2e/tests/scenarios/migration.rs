@@ -79,17 +79,6 @@ fn block(marker: &str) -> Result<String> {
     Ok(found.context(marker.to_owned())?.to_owned())
 }
 
-/// Must be dropped while Flux runs, because its finalizer would block another scenario from removing the CRDs.
-struct DeleteRepositories<'a>(&'a Namespace);
-
-impl Drop for DeleteRepositories<'_> {
-    fn drop(&mut self) {
-        let _ = self
-            .0
-            .kubectl(&["delete", "gitrepositories", "--all", "--timeout=60s"]);
-    }
-}
-
 /// The parts of tofu-controller's CRD that the plugin depends on.
 fn install_crd(namespace: &Namespace) -> Result<()> {
     let name = "terraforms.infra.contrib.fluxcd.io";
@@ -135,7 +124,7 @@ fn apply_as_tofu_controller<'a>(
 #[test]
 #[ignore = "builds source-controller: run `cargo xtask e2e long`"]
 fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
-    let bench = Bench::open()?;
+    let bench = Bench::private("flux")?;
     let (namespace, hosts) = (Namespace::new(&bench, "migrate")?, Hosts::start()?);
     let shell = apply_as_tofu_controller(&namespace, "terraform", "network", "default")?;
     // A Workspace of this name has another suffix by default.
@@ -161,9 +150,7 @@ fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
         -o 'jsonpath={.items[*].spec}{.items[*].data}'";
     let before = shell.run(snapshot)?;
 
-    let _exclusive = Flux::lock()?;
     let _flux = Flux::start(&namespace)?;
-    let _cleanup = DeleteRepositories(&namespace);
     hosts.commit(
         "infra",
         &[("live/main.tf", MODULE), ("envs/prod.tfvars", "prefix = \"b\"")],

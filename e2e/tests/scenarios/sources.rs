@@ -223,11 +223,9 @@ fn set_artifact(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
 #[test]
 #[ignore = "builds source-controller: run `cargo xtask e2e long`"]
 fn flux_sources_are_watched_and_their_artifacts_verified() -> Result<()> {
-    let _exclusive = Flux::lock()?;
-    let bench = Bench::open()?;
+    let bench = Bench::private("flux")?;
     let namespace = Namespace::new(&bench, "flux")?;
     let hosts = Hosts::start()?;
-    Flux::uninstall(&namespace)?;
     let _operator = Operator::start(&namespace, &[])?;
     let first = hosts.commit(
         "pots",

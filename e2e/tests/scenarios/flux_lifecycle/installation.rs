@@ -21,11 +21,11 @@ pub(crate) struct Installation<Case> {
 
 impl<Case: Copy + Sync> Installation<Case> {
     /// Creates a namespace for each named case, and starts an operator that watches them.
-    pub(crate) fn start(prefix: &str, all: &[(&'static str, Case)]) -> Result<Self> {
-        let (bench, filter) = (Bench::open()?, env::var("ASHLAR_E2E_CASE").unwrap_or_default());
+    pub(crate) fn start(bench: &Bench, prefix: &str, all: &[(&'static str, Case)]) -> Result<Self> {
+        let filter = env::var("ASHLAR_E2E_CASE").unwrap_or_default();
         let (mut cases, mut names, mut worlds) = (Vec::new(), Vec::new(), Vec::new());
         for &(name, case) in all.iter().filter(|(name, _)| name.contains(filter.as_str())) {
-            let namespace = Namespace::without_release(&bench, name)?;
+            let namespace = Namespace::without_release(bench, name)?;
             names.push(namespace.name.clone());
             worlds.push(namespace.world.path().display().to_string());
             cases.push((
@@ -42,7 +42,7 @@ impl<Case: Copy + Sync> Installation<Case> {
             format!("writableFolders={{{}}}", worlds.join(",")),
             "identity.serviceAccounts=optional".to_owned(),
         ];
-        let namespace = Namespace::with_values(&bench, prefix, &values)?;
+        let namespace = Namespace::with_values(bench, prefix, &values)?;
         Ok(Self {
             operator: Operator::start(&namespace, &[])?,
             namespace,

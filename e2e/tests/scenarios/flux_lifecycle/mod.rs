@@ -9,7 +9,7 @@ mod repository;
 pub(crate) mod tenant;
 
 use anyhow::{Result, anyhow};
-use ashlar_e2e::{Flux, Hosts};
+use ashlar_e2e::{Bench, Flux, Hosts};
 use serde_json::json;
 
 use self::{
@@ -82,18 +82,16 @@ const CASES: &[(&str, Case)] = &[
 #[test]
 #[ignore = "builds kustomize-controller; run `cargo xtask e2e long`"]
 fn long_flux_applies_and_destroys_only_as_intended() -> Result<()> {
-    let _exclusive = Flux::lock()?;
-    let (installation, hosts) = (Installation::start("flux-system", CASES)?, Hosts::start()?);
+    let installation = Installation::start(&Bench::private("flux")?, "flux-system", CASES)?;
+    let hosts = Hosts::start()?;
     let namespace = &installation.namespace;
     let _flux = Flux::with_kustomize_controller(namespace)?;
     let failures = installation.run(|tenant, case| {
         let repository = Repository::new(tenant, namespace, &hosts);
         case(&repository).map_err(|error| anyhow!("{error:#}\n{}", repository.describe().unwrap_or_default()))
     });
-    // Without their controller, the finalizers of the sources would block a later removal of the CRDs.
-    let cleanup = namespace.kubectl(&["delete", "gitrepositories", "--all", "--timeout=120s"]);
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    cleanup.map(drop)
+    Ok(())
 }
 
 /// Flux treats any invalid field as immutable. With `force`, it deletes the Workspace and waits until it is gone.

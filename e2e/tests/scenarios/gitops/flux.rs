@@ -17,8 +17,7 @@ fn example(path: &str) -> Result<String> {
 #[test]
 #[ignore = "builds kustomize-controller; run `cargo xtask e2e long`"]
 fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
-    let _exclusive = Flux::lock()?;
-    let bench = Bench::open()?;
+    let bench = Bench::private("flux")?;
     let (namespace, hosts) = (Namespace::new(&bench, "gitops")?, Hosts::start()?);
     let _controllers = (
         Flux::with_kustomize_controller(&namespace)?,

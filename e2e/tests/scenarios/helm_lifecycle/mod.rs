@@ -3,6 +3,7 @@
 mod release;
 
 use anyhow::{Result, anyhow, ensure};
+use ashlar_e2e::Bench;
 use ashlar_testkit::cluster::quota;
 
 use self::release::Release;
@@ -58,8 +59,8 @@ const CASES: &[(&str, Case)] = &[
 
 #[test]
 #[ignore = "runs helm about fifty times; run `cargo xtask e2e long`"]
-fn long_helm_applies_and_destroys_only_as_intended() -> Result<()> {
-    let installation = Installation::start("helm-system", CASES)?;
+fn helm_applies_and_destroys_only_as_intended() -> Result<()> {
+    let installation = Installation::start(&Bench::open()?, "helm-system", CASES)?;
     let failures = installation.run(|tenant, case| {
         remove_quota(tenant)?;
         let release = Release::new(tenant, "platform");

@@ -30,7 +30,7 @@ pub(crate) enum Variant {
     UnreadableApplications,
     /// Argo CD tracks objects by a label, and not by its annotation.
     LabelTracking,
-    /// The case installs the chart and starts the operator.
+    /// The case installs the chart and starts the operator. Argo CD sees the CRDs before they are established.
     WithoutChart,
 }
 
@@ -64,6 +64,9 @@ impl Installation {
         }
         symlink(logs, scratch.cluster().join("logs"))?;
         let cluster = Cluster::up_strict(&scratch.cluster(), &tools)?;
+        if variant == Variant::WithoutChart {
+            cluster.imitate_high_availability()?;
+        }
 
         let mut values = kiln::chart_values(&tools, &worlds)?.to_vec();
         values.push("identity.serviceAccounts=optional".to_owned());

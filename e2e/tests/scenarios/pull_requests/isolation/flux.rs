@@ -31,8 +31,7 @@ output "files" {
 #[test]
 #[ignore = "builds source-controller: run `cargo xtask e2e long`"]
 fn an_approval_survives_the_merge_although_flux_omits_files() -> Result<()> {
-    let _exclusive = Flux::lock()?;
-    let bench = Bench::open()?;
+    let bench = Bench::private("flux")?;
     let fixture = Fixture::start(
         &bench,
         "preview-flux",
@@ -48,7 +47,7 @@ fn an_approval_survives_the_merge_although_flux_omits_files() -> Result<()> {
     commit(host, DEFAULT_BRANCH, &files)?;
     push_link(host, "app/README.md", "../README.md")?;
     let _flux = Flux::start(namespace)?;
-    let _source = GitRepository::create(namespace, host)?;
+    create_source(namespace, host)?;
     let source = json!({"git": null, "sourceRef": {"kind": "GitRepository", "name": SOURCE}});
     fixture.create_workspace(APP, APP, json!({"source": source}))?;
     fixture.apply_pending(APP)?;
@@ -70,27 +69,13 @@ fn an_approval_survives_the_merge_although_flux_omits_files() -> Result<()> {
     fixture.wait_comment(number, &["merged and applied"]).map(drop)
 }
 
-/// Deletes the object while source-controller still runs. Its finalizer would block the scenario that removes Flux's CRDs.
-struct GitRepository<'a>(&'a Namespace);
-
-impl<'a> GitRepository<'a> {
-    fn create(namespace: &'a Namespace, host: &Gitea) -> Result<Self> {
-        create_git_secret(namespace, SOURCE, host)?;
-        let object = json!({
-            "apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository", "metadata": {"name": SOURCE},
-            "spec": {"url": host.url(), "ref": {"branch": DEFAULT_BRANCH}, "secretRef": {"name": SOURCE}, "interval": "2s"},
-        });
-        namespace.apply(&object.to_string())?;
-        Ok(Self(namespace))
-    }
-}
-
-impl Drop for GitRepository<'_> {
-    fn drop(&mut self) {
-        let kind = "gitrepositories.source.toolkit.fluxcd.io";
-        // An error here must not hide the scenario's own.
-        let _ = self.0.kubectl(&["delete", kind, SOURCE, "--timeout=60s"]);
-    }
+fn create_source(namespace: &Namespace, host: &Gitea) -> Result<()> {
+    create_git_secret(namespace, SOURCE, host)?;
+    let object = json!({
+        "apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository", "metadata": {"name": SOURCE},
+        "spec": {"url": host.url(), "ref": {"branch": DEFAULT_BRANCH}, "secretRef": {"name": SOURCE}, "interval": "2s"},
+    });
+    namespace.apply(&object.to_string())
 }
 
 /// Adds a symbolic link to the default branch.
