@@ -105,7 +105,7 @@ impl JobChecker {
     async fn tick(self: Arc<Self>) {
         loop {
             tokio::time::sleep(TICK).await;
-            self.triggers.fire_timers(Timestamp::now());
+            self.triggers.fire_timers(ashlar_clock::now());
             // After an error, each waiting check reports it when its timer fires.
             self.triggers
                 .notify(self.jobs.offer_slots().await.unwrap_or_default());
@@ -134,7 +134,7 @@ impl JobChecker {
         {
             return Step {
                 result: results::delayed(request, rule, &error.cause),
-                poll_at: Timestamp::now().checked_add(SOURCE_RETRY).ok(),
+                poll_at: ashlar_clock::now().checked_add(SOURCE_RETRY).ok(),
                 is_version_unknown: true,
                 ..Step::default()
             };
@@ -144,7 +144,7 @@ impl JobChecker {
             .find(&request.recorded)
             .unwrap_or_else(|| results::pending(request, rule));
         result.output = result.output.filter(|_| request.diff.is_some());
-        if !results::is_due(&result, Timestamp::now()) {
+        if !results::is_due(&result, ashlar_clock::now()) {
             let poll_at = result.retry_at.as_ref().map(|time| time.0);
             return Step {
                 result: identity.seal(result),
@@ -166,7 +166,7 @@ impl JobChecker {
             Ok(attempt) => self.advance_attempt(attempt).await,
             Err(error) => Report::inconclusive(error.cause.clone()),
         };
-        results::update(&mut result, &report.observation, rule, Timestamp::now());
+        results::update(&mut result, &report.observation, rule, ashlar_clock::now());
         if let (Ok(attempt), Some(pod), Some(diff)) = (&attempt, &report.pod, &request.diff) {
             let outputs = Outputs::new(&self.client, &request.scope, scope_id);
             match outputs.publish(attempt, diff, &self.jobs.pods.api, pod).await {
@@ -182,7 +182,7 @@ impl JobChecker {
         Step {
             result: identity.seal(result),
             job: Some(name),
-            poll_at: Timestamp::now().checked_add(report.poll_after).ok(),
+            poll_at: ashlar_clock::now().checked_add(report.poll_after).ok(),
             is_export_missing: matches!(report.observation, Observation::ExportMissing),
             is_version_unknown: false,
         }

@@ -132,7 +132,7 @@ impl Jobs {
             return self.claim(attempt).await;
         }
         if let Some(job) = self.jobs.get(attempt.name, Read::Live).await? {
-            self.queue.lock().serve(attempt.name, Timestamp::now());
+            self.queue.lock().serve(attempt.name, ashlar_clock::now());
             return self.observe(attempt, &job).await;
         }
         match exports.contains(attempt.digest).await {
@@ -152,7 +152,7 @@ impl Jobs {
             return Ok(None);
         };
         let secret = secrets.get(attempt.name, Read::Cached).await?;
-        let (pods, now) = (self.pods.list(Read::Cached).await?, Timestamp::now());
+        let (pods, now) = (self.pods.list(Read::Cached).await?, ashlar_clock::now());
         let is_running = secret.is_some_and(|secret| belongs_to(&secret.metadata, &job))
             && pod_of(&job, &pods)
                 .is_some_and(|pod| verdict::of_pod(attempt.check, &job, pod, now).is_none());
@@ -168,8 +168,8 @@ impl Jobs {
         let pods = Vec::from_iter(pods.into_iter().map(Arc::new));
         let pod = pod_of(job, &pods);
         let verdict = match pod {
-            Some(pod) => verdict::of_pod(attempt.check, job, pod, Timestamp::now()),
-            None => verdict::without_pod(attempt.check, job, &creation, Timestamp::now()),
+            Some(pod) => verdict::of_pod(attempt.check, job, pod, ashlar_clock::now()),
+            None => verdict::without_pod(attempt.check, job, &creation, ashlar_clock::now()),
         };
         if let Some(verdict) = verdict {
             return Ok(Report {
@@ -190,7 +190,7 @@ impl Jobs {
     async fn claim(&self, attempt: &Attempt<'_>) -> kube::Result<Report> {
         self.queue
             .lock()
-            .enter(attempt.name, attempt.scope_id, attempt.scope, Timestamp::now());
+            .enter(attempt.name, attempt.scope_id, attempt.scope, ashlar_clock::now());
         if !self.has_turn(attempt, Read::Cached).await? {
             return Ok(Observation::Queued.into());
         }
@@ -205,7 +205,7 @@ impl Jobs {
             Err(error) => self.failure("create the check's Job", &error),
         };
         if !matches!(report.observation, Observation::Queued) {
-            self.queue.lock().serve(attempt.name, Timestamp::now());
+            self.queue.lock().serve(attempt.name, ashlar_clock::now());
         }
         Ok(report)
     }
@@ -274,7 +274,7 @@ impl Jobs {
             return Ok(Vec::new());
         }
         let load = self.load(Read::Cached).await?;
-        Ok(self.queue.lock().offer(&load, Timestamp::now()))
+        Ok(self.queue.lock().offer(&load, ashlar_clock::now()))
     }
 
     async fn has_turn(&self, attempt: &Attempt<'_>, read: Read) -> kube::Result<bool> {

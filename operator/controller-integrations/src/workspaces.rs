@@ -6,9 +6,9 @@ use std::{
 };
 
 use ashlar_api::Workspace;
+use ashlar_clock::Instant;
 use ashlar_controller_reconciler::cluster::{custom, index::ObjectKey, outline};
 use kube::{ResourceExt, api::ListParams};
-use tokio::time::Instant;
 
 use crate::task::Task;
 

@@ -204,7 +204,7 @@ impl Collector for WorkspaceGauges {
         if summaries.is_empty() {
             return Ok(());
         }
-        let now = Timestamp::now();
+        let now = ashlar_clock::now();
         for gauge in GAUGES {
             let mut family = encoder.encode_descriptor(gauge.name, gauge.help, None, MetricType::Gauge)?;
             for ((namespace, name), summary) in summaries.iter() {

@@ -7,7 +7,7 @@ use ashlar_port::HostServices;
 use async_trait::async_trait;
 
 pub(crate) fn timestamp() -> String {
-    jiff::Timestamp::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
+    ashlar_clock::now().strftime("%Y-%m-%dT%H:%M:%SZ").to_string()
 }
 
 /// Supplies the engine with real time and randomness.
@@ -30,7 +30,7 @@ impl HostServices for SystemHost {
     }
 
     fn unix_ms(&self) -> u64 {
-        u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or_default()
+        u64::try_from(ashlar_clock::now().as_millisecond()).unwrap_or_default()
     }
 
     fn uuid(&self) -> String {

@@ -63,7 +63,7 @@ pub async fn fetch_plan(ticket: &Path, output: &Path) -> anyhow::Result<()> {
     let invalid = || anyhow!("{} is not a ticket for this version of Ashlar", ticket.display());
     let ticket: Ticket = serde_json::from_slice(&bytes).map_err(|_| invalid())?;
     let claims: Claims = serde_json::from_str(&ticket.claims).map_err(|_| invalid())?;
-    let compressed = download(&ticket, retry_period(claims.expires_at, Timestamp::now()))
+    let compressed = download(&ticket, retry_period(claims.expires_at, ashlar_clock::now()))
         .await
         .with_context(|| format!("failed to fetch the plan from {}", ticket.url))?;
     File::create(output)

@@ -62,7 +62,7 @@ impl Endpoint {
 
     pub(super) async fn respond(&self, body: &[u8]) -> Result<Bytes, Rejection> {
         let redemption = Redemption::authenticate(&self.key, body).ok_or(Rejection::NotAuthentic)?;
-        if redemption.claims.expires_at <= Timestamp::now() {
+        if redemption.claims.expires_at <= ashlar_clock::now() {
             return Err(Rejection::Expired);
         }
         let Ok(Ok(permit)) = timeout(MAX_WAIT, self.transfers.clone().acquire_owned()).await else {

@@ -74,7 +74,7 @@ async fn run(task: &Task, notifier: Notifier) {
             () = task.stopped() => break,
             () = worker.attempt_ended() => {}
             () = changes.changed() => {}
-            () = tokio::time::sleep(delay) => {}
+            () = ashlar_clock::sleep(delay) => {}
         }
     }
     worker.stop().await;

@@ -54,7 +54,7 @@ impl<'a> Worker<'a> {
     pub(super) async fn new(task: &'a Task, notifier: Notifier) -> Self {
         let Notifier { metadata, spec, .. } = notifier;
         let used_secret = read_secret(task, &spec).await.ok();
-        let now = Timestamp::now();
+        let now = ashlar_clock::now();
         let created_at = metadata.creation_timestamp.map_or(now, |time| time.0);
         // A restarted container has the same replica ID, but does not know how its predecessor's attempt ended.
         let id = format!("{}/{}", task.context().options.replica, now.as_microsecond());
@@ -80,7 +80,7 @@ impl<'a> Worker<'a> {
             return Ok(None);
         };
         let mut status = notifier.status.clone().unwrap_or_default();
-        self.sender.record(&mut status, Timestamp::now());
+        self.sender.record(&mut status, ashlar_clock::now());
         if self.spec.suspend {
             let message = "No messages are sent. Set spec.suspend to false to resume.";
             self.describe(&mut status, Some(&Problem::new(Reason::Suspended, message)));
@@ -99,7 +99,7 @@ impl<'a> Worker<'a> {
         let refreshed = self.selection.refresh(self.task, &status.workspaces).await;
         // Only the Workspaces show whether a chat message is outdated, or part of a summary.
         let can_send = destination.is_ok() && (refreshed.is_ok() || self.spec.ty == NotifierType::Webhook);
-        let now = Timestamp::now();
+        let now = ashlar_clock::now();
         let (observe_at, selection_problem) = match refreshed {
             Ok(()) => self.observe(&mut status, now),
             Err(error) => (
@@ -118,7 +118,7 @@ impl<'a> Worker<'a> {
         self.selection.note_written(&status.workspaces);
         self.has_open_attempt = self.sender.has_claim(&status);
 
-        let now = Timestamp::now();
+        let now = ashlar_clock::now();
         if let Ok(destination) = &destination
             && let Some(messages @ [first, ..]) = self.sender.start(&status, now)
         {
@@ -183,7 +183,7 @@ impl<'a> Worker<'a> {
         let health = problem
             .or(failure.as_ref())
             .map_or(Ok("The Notifier is ready to send messages."), Err);
-        status.conditions = conditions(&status.conditions, health, self.generation, Timestamp::now());
+        status.conditions = conditions(&status.conditions, health, self.generation, ashlar_clock::now());
         status.observed_generation = self.generation;
     }
 
@@ -201,7 +201,7 @@ impl<'a> Worker<'a> {
         }
         self.attempt = None;
         self.has_open_attempt = true;
-        self.sender.finish(outcome, Timestamp::now());
+        self.sender.finish(outcome, ashlar_clock::now());
     }
 
     /// Finishes and records the attempt in progress, so that the next task does not repeat it.
@@ -229,7 +229,7 @@ impl<'a> Worker<'a> {
             return Ok(());
         };
         let mut status = notifier.status.clone().unwrap_or_default();
-        self.sender.record(&mut status, Timestamp::now());
+        self.sender.record(&mut status, ashlar_clock::now());
         write(self.task, notifier, &status).await
     }
 }

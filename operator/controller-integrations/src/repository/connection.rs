@@ -3,12 +3,12 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{Reason, Repository, RepositorySpec};
+use ashlar_clock::Instant;
 use ashlar_controller_model::{inputs::ObjectData, time::spec_duration};
 use ashlar_controller_reconciler::policy::Problem;
 use ashlar_githost::{Host, HostError, HostErrorKind};
 use ashlar_sources::ApiClient;
 use jiff::Timestamp;
-use tokio::time::Instant;
 
 use crate::task::Task;
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use ashlar_api::Reason;
+use ashlar_clock::Instant;
 use ashlar_controller_reconciler::policy::Problem;
 use ashlar_githost::{HostError, HostErrorKind};
-use tokio::time::Instant;
 
 use super::connection::host_problem;
 

@@ -9,6 +9,7 @@ use ashlar_api::{
     Obstacle, ObstacleEffect, PreviewPhase, PullRequest, PullRequestStatus, Reason, Remover, Workspace,
     WorkspacePreview,
 };
+use ashlar_clock::Instant;
 use ashlar_controller_reconciler::{
     cluster::{approvals, index::ObjectKey, output_states::OutputStates},
     workspace::{
@@ -19,7 +20,6 @@ use ashlar_controller_reconciler::{
 use ashlar_policy::Review;
 use jiff::Timestamp;
 use kube::ResourceExt;
-use tokio::time::Instant;
 
 use super::{
     basis::{is_complete, recorded_drift},
@@ -72,7 +72,7 @@ impl Forecasts {
                     .extend((is_open && entry.is_provisional()).then(provisional));
             }
         }
-        let (context, now) = (task.context(), Timestamp::now());
+        let (context, now) = (task.context(), ashlar_clock::now());
         let mut previewed = Vec::new();
         let mut by_workspace = BTreeMap::<&str, Vec<&WorkspacePreview>>::new();
         for tracked in store.open() {

@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, Workspace};
+use ashlar_clock::Instant;
 use ashlar_controller_model::{
     message::api_error,
     pull_request::{commit_of, named_branch, owner_uid, status_context, target_context},
@@ -16,7 +17,7 @@ use ashlar_sources::ApiClient;
 use async_trait::async_trait;
 use kube::{Client, ResourceExt};
 use parking_lot::Mutex;
-use tokio::time::{Instant, timeout};
+use tokio::time::timeout;
 
 use super::{
     background::Background,

@@ -4,10 +4,10 @@
 //! therefore ends only at an update that precedes a merge that the Workspace has applied.
 
 use ashlar_api::PullRequestState;
+use ashlar_clock::Instant;
 use ashlar_githost::{HostError, Request};
 use async_trait::async_trait;
 use jiff::Timestamp;
-use tokio::time::Instant;
 
 /// A longer listing is assumed to contain such a merge.
 const MAX_PAGES: usize = 100;

@@ -59,6 +59,7 @@ pub mod webhook;
 use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_api::Repository;
+use ashlar_clock::{Instant, sleep_until};
 use ashlar_controller_model::message::api_error;
 use ashlar_controller_reconciler::{
     cluster::{custom, index::ObjectKey},
@@ -66,7 +67,6 @@ use ashlar_controller_reconciler::{
 };
 use futures::{FutureExt, future::BoxFuture};
 use kube::ResourceExt;
-use tokio::time::{Instant, sleep_until};
 
 pub use self::gate::GateReader;
 use self::{

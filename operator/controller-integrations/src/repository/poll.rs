@@ -3,9 +3,9 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use ashlar_api::{ForkPolicy, PullRequestSettings, PullRequestState, Repository};
+use ashlar_clock::Instant;
 use ashlar_githost::{Host, HostError, HostErrorKind, Request};
 use jiff::Timestamp;
-use tokio::time::Instant;
 
 use super::{
     connection::Connection,
@@ -240,6 +240,6 @@ async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut Tracked) -> 
     let listed = Vec::from_iter(requirements.flat_map(|requirement| &requirement.users));
     reviews.sort_by_key(|review| !listed.contains(&&review.user.id));
     reviews.truncate(MAX_REVIEWS);
-    (tracked.status.reviews, tracked.reviews_read_at) = (reviews, Some(Timestamp::now()));
+    (tracked.status.reviews, tracked.reviews_read_at) = (reviews, Some(ashlar_clock::now()));
     Ok(())
 }

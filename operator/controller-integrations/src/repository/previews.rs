@@ -8,6 +8,7 @@ use std::{
 use ashlar_api::{
     Approval, Operation, OperationPhase, OperationType, PreviewPhase, Reason, Repository, WorkspacePreview,
 };
+use ashlar_clock::Instant;
 use ashlar_controller_model::{preview::PreviewInfo, workspace_ref::WorkspaceRef};
 use ashlar_controller_reconciler::{
     cluster::{
@@ -21,7 +22,7 @@ use futures::FutureExt;
 use jiff::Timestamp;
 use kube::ResourceExt;
 use serde_json::json;
-use tokio::{sync::watch, task::JoinSet, time::Instant};
+use tokio::{sync::watch, task::JoinSet};
 use tracing::Instrument;
 
 use super::{
@@ -148,7 +149,7 @@ impl Previews {
         );
         coverage::update(task, &repository.spec.url, targets, store).await;
         self.cancel_outdated(store).await;
-        let (now, mut next_retry) = (Timestamp::now(), None::<Timestamp>);
+        let (now, mut next_retry) = (ashlar_clock::now(), None::<Timestamp>);
         let (downloads, states) = (self.downloads.for_step(), OutputStates::default());
         for (tracked, listing) in store.open_mut().zip(&listings) {
             let verdict = judge(
@@ -247,7 +248,7 @@ impl Previews {
                 && active.is_some_and(|active| active.cancel.is_some() && active.basis == entry.basis)
             {
                 let outputs = evaluation.planned_outputs().cloned();
-                entry::record(entry, evaluation, &allow, Timestamp::now());
+                entry::record(entry, evaluation, &allow, ashlar_clock::now());
                 if let Some(outputs) = outputs {
                     self.outputs.entry(number).or_default().insert(entry, outputs);
                 }

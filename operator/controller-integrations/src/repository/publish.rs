@@ -3,8 +3,8 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{GitProvider, MergePhase, PreviewPhase, PreviewResult, PullRequestState, Repository};
+use ashlar_clock::Instant;
 use ashlar_githost::{CommitStatus, Host, HostError, HostErrorKind};
-use tokio::time::Instant;
 
 use super::{
     check_state::is_in_progress,

@@ -226,7 +226,7 @@ impl<'a> Reporter<'a> {
 
     /// Records the intent with a conditional write, so that no two replicas or attempts create a comment at the same time.
     async fn claim(&self, tracked: &mut Tracked) -> Result<(), Failure> {
-        let (report, now) = (&mut tracked.status.report, Timestamp::now());
+        let (report, now) = (&mut tracked.status.report, ashlar_clock::now());
         let claimed_at = report.comment_claimed_at.as_ref();
         let age = claimed_at.map(|time| now.duration_since(time.0));
         if let Some(age) = age.filter(|age| age.abs() < CLAIM_DURATION) {

@@ -36,7 +36,7 @@ pub(super) async fn update(task: &Task, repository: &Repository, health: &Health
     let path = webhook::path(&task.namespace, &task.name);
     let after = RepositoryStatus {
         observed_generation: generation,
-        conditions: conditions(&before.conditions, readiness, generation, Timestamp::now()),
+        conditions: conditions(&before.conditions, readiness, generation, ashlar_clock::now()),
         warnings: warnings(task, repository, health),
         webhook_path: spec.webhook.is_some().then_some(path),
         last_event_at: before.last_event_at.clone(),

@@ -10,6 +10,7 @@ use ashlar_api::{
     ApprovalDecision, PULL_REQUEST_LABEL, Plan, PreviewResult, PullRequest, PullRequestSpec,
     PullRequestState, PullRequestStatus, Repository, Run, WorkspacePreview,
 };
+use ashlar_clock::Instant;
 use ashlar_controller_model::{
     field_manager::post_params,
     pull_request::{mac, owner_uid, verified},
@@ -28,7 +29,6 @@ use kube::{
     api::{DeleteParams, ListParams},
 };
 use serde::{Serialize, de::DeserializeOwned};
-use tokio::time::Instant;
 
 use super::{failure::HostFailure, merged::is_followed, omissions::Omissions};
 use crate::task::Task;
@@ -300,7 +300,7 @@ impl Store {
         active: &BTreeSet<i64>,
     ) -> kube::Result<()> {
         let limit = usize::try_from(repository.spec.pull_requests.max_open).unwrap_or(0);
-        for number in self.expired(limit, Timestamp::now()) {
+        for number in self.expired(limit, ashlar_clock::now()) {
             self.remove(task, number).await?;
         }
         for (number, tracked) in &mut self.requests {

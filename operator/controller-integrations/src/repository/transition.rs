@@ -107,7 +107,8 @@ impl Recorder<'_> {
         if change.outdates_status {
             status.report.status_hash = None;
         }
-        status.closed_at = (request.state != PullRequestState::Open).then(|| status_time(Timestamp::now()));
+        status.closed_at =
+            (request.state != PullRequestState::Open).then(|| status_time(ashlar_clock::now()));
         status.title = format!("{:.MAX_TITLE_CHARS$}", escape_line(&request.title));
         status.url = format!("{:.1000}", escape_line(&request.url));
         (status.repository_url, status.api_url) = (self.spec.url.clone(), self.spec.api_url.clone());

@@ -208,7 +208,7 @@ impl Receiver {
     /// Wakes the Repository's task through its status, and asks Workspaces of its own namespace to fetch.
     async fn act(&self, repository: &Repository, hint: &Hint) -> Result<(), String> {
         let (context, namespace) = (&self.services.context, repository.namespace().unwrap_or_default());
-        let patch = Patch::Merge(json!({"status": {"lastEventAt": MicroTime(Timestamp::now())}}));
+        let patch = Patch::Merge(json!({"status": {"lastEventAt": MicroTime(ashlar_clock::now())}}));
         let api = Api::<Repository>::namespaced(context.client.clone(), &namespace);
         let patched = api
             .patch_status(&repository.name_any(), &patch_params(), &patch)
@@ -222,7 +222,7 @@ impl Receiver {
             (is_new && is_pushed(&workspace, repository, &hint.pushes)).then(|| key_of(&workspace))
         };
         let pushed = custom::scan(&context.client, &namespace, None, select).await;
-        let request = push_request(&hint.token, Timestamp::now());
+        let request = push_request(&hint.token, ashlar_clock::now());
         for key in pushed.map_err(|error| api_error(&error))? {
             annotate(context, &key, CHECK_SOURCE, Some(&request))
                 .await

@@ -93,7 +93,7 @@ impl Events {
         if let Some(notifications) = &self.notifications
             && repeated.is_none()
             && notifications
-                .try_send(self.flux_event(workspace, &notice, Timestamp::now()))
+                .try_send(self.flux_event(workspace, &notice, ashlar_clock::now()))
                 .is_err()
         {
             tracing::debug!(
@@ -153,7 +153,7 @@ impl Events {
             self.client.clone(),
             object.namespace.as_deref().unwrap_or("default"),
         );
-        let now = Timestamp::now();
+        let now = ashlar_clock::now();
         if let Some(mut series) = repeated {
             series.count = series.count.saturating_add(1);
             let update = EventSeries {

@@ -1,11 +1,9 @@
 //! Reads the artifacts of Flux sources. Flux is optional and can be installed after the operator has started.
 
-use std::{
-    collections::BTreeMap,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{Commit, SourceKind, SourceRef};
+use ashlar_clock::Instant;
 use ashlar_controller_model::{inputs::InputError, source::Artifact};
 use kube::{
     Api, Client,

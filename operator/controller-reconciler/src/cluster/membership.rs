@@ -91,7 +91,7 @@ impl Membership {
             spec: Some(LeaseSpec {
                 holder_identity: Some(self.replica.clone()),
                 lease_duration_seconds: Some(LEASE_SECONDS),
-                renew_time: Some(MicroTime(Timestamp::now())),
+                renew_time: Some(MicroTime(ashlar_clock::now())),
                 ..LeaseSpec::default()
             }),
         };
@@ -104,7 +104,7 @@ impl Membership {
 
     async fn list(&mut self) -> kube::Result<BTreeSet<String>> {
         let leases = self.api.list(&ListParams::default().labels(GROUP_LABEL)).await?;
-        let (mut members, now) = (BTreeSet::new(), Timestamp::now());
+        let (mut members, now) = (BTreeSet::new(), ashlar_clock::now());
         self.version = None;
         for lease in leases {
             let spec = lease.spec.clone().unwrap_or_default();

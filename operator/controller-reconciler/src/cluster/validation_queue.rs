@@ -1,11 +1,9 @@
 //! The pending work of `manager/validation`, which watches and reconciles add to.
 
-use std::{
-    collections::BTreeMap,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{CheckPhase, CheckResult, PlanStatus, WorkspaceStatus};
+use ashlar_clock::Instant;
 use parking_lot::Mutex;
 
 use super::index::{ObjectKey, ReferenceIndex};

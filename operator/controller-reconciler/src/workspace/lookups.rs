@@ -4,9 +4,10 @@
 //! event counts from when the process has read it, so neither the API server's timestamps nor another replica's clock matter.
 //! Two events are common to many Workspaces: the poll of a source, and a push.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ashlar_api::{CHECK_SOURCE, Workspace};
+use ashlar_clock::Instant;
 use ashlar_controller_model::time::spec_duration;
 use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;

@@ -1,11 +1,9 @@
 //! Scheduling facts that are held in memory, because writing them to the status would change it constantly.
 
-use std::{
-    collections::BTreeMap,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::Workspace;
+use ashlar_clock::Instant;
 use ashlar_controller_model::{
     request::{RunId, RunKind},
     result::RunError,

@@ -142,7 +142,10 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     let WorkspaceRef {
         namespace, name, uid, ..
     } = WorkspaceRef::of(&workspace);
-    context.metrics().workspaces.observe(&workspace, Timestamp::now());
+    context
+        .metrics()
+        .workspaces
+        .observe(&workspace, ashlar_clock::now());
     context.index.set(&namespace, &name, watched_objects(&workspace));
     let mut run = context.executor.current(&namespace, &name, &uid).await?;
     let last_job = workspace
@@ -174,7 +177,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
             false => Action::await_change(),
         });
     }
-    let now = Timestamp::now();
+    let now = ashlar_clock::now();
     let memo = context.memos.update(&workspace, run.as_ref(), now);
     let mut next_poll = None;
     if let Some(check) = &run

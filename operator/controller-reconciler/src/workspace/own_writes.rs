@@ -2,11 +2,9 @@
 //!
 //! A push causes such a status write for every Workspace of the repository. Its watch event has no new information.
 
-use std::{
-    collections::BTreeMap,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, time::Duration};
 
+use ashlar_clock::Instant;
 use parking_lot::Mutex;
 
 /// An entry exists from the start of a reconcile until another one is requested.

@@ -194,7 +194,11 @@ impl<'a> Proposal<'a> {
             replaced_check_interval: None,
             unbound_digest: None,
             latest: Default::default(),
-            minimal_refresh: minimal_refresh::permit_preview(self.workspace, &self.status, Timestamp::now()),
+            minimal_refresh: minimal_refresh::permit_preview(
+                self.workspace,
+                &self.status,
+                ashlar_clock::now(),
+            ),
         };
         let mut params = PreviewParams {
             plan,
@@ -211,7 +215,7 @@ impl<'a> Proposal<'a> {
             info: RunInfo {
                 id: RunId {
                     workspace_uid: self.reference.uid.clone(),
-                    requested_at: Timestamp::now(),
+                    requested_at: ashlar_clock::now(),
                 },
                 workspace: self.reference.clone(),
                 generation: self.workspace.metadata.generation.unwrap_or_default(),

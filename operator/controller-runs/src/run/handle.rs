@@ -99,7 +99,7 @@ impl RunHandle {
 
     /// Adds a line to the log of the Run.
     pub(super) fn log(&self, line: &str) {
-        self.inner.lock().transcript.push(Timestamp::now(), line);
+        self.inner.lock().transcript.push(ashlar_clock::now(), line);
     }
 
     pub(super) fn set_diagnostics(&self, diags: &Diags, sources: &Sources, redactor: &Redactor) {
@@ -171,7 +171,7 @@ impl RunHandle {
     }
 
     pub(crate) fn finish(&self, result: RunResult) {
-        let now = Timestamp::now();
+        let now = ashlar_clock::now();
         if let Some(trace) = &self.trace {
             trace.finish(&result, now);
         }
@@ -188,14 +188,14 @@ impl RunHandle {
                 progress: ProgressStatus::default(),
                 stopping: None,
             };
-            inner.transcript.started_at = Some(Timestamp::now());
+            inner.transcript.started_at = Some(ashlar_clock::now());
             self.confirmed.notify_one();
         }
     }
 
     /// Starts a run that needs no confirmation.
     pub(super) fn begin(&self) {
-        self.inner.lock().transcript.started_at = Some(Timestamp::now());
+        self.inner.lock().transcript.started_at = Some(ashlar_clock::now());
         self.transition(RunState::Running {
             lock_id: None,
             progress: ProgressStatus::default(),
@@ -282,7 +282,7 @@ impl RunHandle {
             None => {
                 let offset = transcript
                     .started_at
-                    .map(|start| Timestamp::now().duration_since(start));
+                    .map(|start| ashlar_clock::now().duration_since(start));
                 transcript
                     .timeline
                     .start(&address, action, api_int(offset.unwrap_or_default().as_millis()));
@@ -302,7 +302,7 @@ impl RunHandle {
 
     fn measure_operation(&self, operation: &Operation<'_>) {
         if let Some(trace) = &self.trace {
-            trace.record(operation, Timestamp::now());
+            trace.record(operation, ashlar_clock::now());
         }
         let operations = &mut self.inner.lock().transcript.measurements.operations;
         let durations = operations.entry(operation.action().to_owned()).or_default();

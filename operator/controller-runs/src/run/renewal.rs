@@ -30,6 +30,6 @@ pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_i
     if let Some(sharing) = shared.sharing.as_ref().filter(|_| is_requested) {
         sharing
             .eligibility
-            .record_request(&workspace.uid, Timestamp::now());
+            .record_request(&workspace.uid, ashlar_clock::now());
     }
 }

@@ -156,7 +156,7 @@ impl RunSession {
             outcome,
             check,
             shares_next: sharing
-                .is_some_and(|sharing| !sharing.eligibility.skips_next(uid, Timestamp::now())),
+                .is_some_and(|sharing| !sharing.eligibility.skips_next(uid, ashlar_clock::now())),
         };
         if let (Some(pool), None, Some(period)) = (&shared.pool, &self.preview, retention::of_private(&run)) {
             pool.expire_after(&self.tenant(), period);

@@ -117,6 +117,9 @@ pub struct OperatorArgs {
     /// Name of this replica in state locks and events. Defaults to the host name.
     #[arg(long, env = "ASHLAR_REPLICA_ID")]
     pub replica_id: Option<String>,
+    /// For tests only: a file with a number of seconds by which to advance the operator's clock.
+    #[arg(long, hide = true, value_name = "FILE")]
+    pub test_clock: Option<PathBuf>,
     /// Log format.
     #[arg(long, env = "ASHLAR_LOG_FORMAT", value_enum, default_value_t = LogFormat::Json)]
     pub log_format: LogFormat,

@@ -69,7 +69,7 @@ use self::{
     export::Exporter,
     http::Readiness,
     lifecycle::Operator,
-    process::{clients, shutdown_signal, store_error},
+    process::{clients, follow_test_clock, shutdown_signal, store_error},
     settings::{LocalSettings, WorkRoot},
 };
 
@@ -80,6 +80,9 @@ use self::{
 pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let shutdown = shutdown_signal().context("failed to install signal handlers")?;
     // Invalid settings stop the process before it creates anything in the cluster.
+    if let Some(path) = &args.test_clock {
+        follow_test_clock(path)?;
+    }
     let work = WorkRoot::claim(&args.work_dir)?;
     let run_settings = LocalSettings::new(&args, &work)?;
     settings::report_sandbox(&args);

@@ -1,8 +1,9 @@
-//! Process-wide resources of the operator and of a Job: API clients, termination signals and the heap.
+//! Process-wide resources of the operator and of a Job: API clients, termination signals, the clock and the heap.
 
-use std::time::Duration;
+use std::{path::Path, time::Duration};
 
 use anyhow::anyhow;
+use ashlar_clock::{OffsetError, OffsetFile};
 use ashlar_controller_model::message::format_errors;
 use ashlar_diag::Diags;
 use ashlar_store::kube::{request_client, watch_client};
@@ -32,6 +33,20 @@ pub(super) fn shutdown_signal() -> std::io::Result<watch::Receiver<bool>> {
         sender.send_replace(true);
     });
     Ok(receiver)
+}
+
+/// Advances the clock as a test requests in the file at `path`, for the life of the process.
+pub(super) fn follow_test_clock(path: &Path) -> Result<(), OffsetError> {
+    let file = OffsetFile::open(path)?;
+    tracing::warn!(
+        "--test-clock is set, so locks and approvals can expire early; do not use it outside of tests"
+    );
+
+    tokio::spawn(async move {
+        let error = anyhow!(file.follow().await);
+        tracing::error!("the clock can no longer be advanced: {error:#}");
+    });
+    Ok(())
 }
 
 /// Returns the memory of finished runs to the operating system. Never returns.

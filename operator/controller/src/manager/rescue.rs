@@ -3,13 +3,10 @@
 //! The chart's admission policies stop the namespace controller until that is done. A Workspace that must be destroyed
 //! continues with the moved state, because nothing can be created in its own namespace.
 
-use std::{
-    collections::BTreeMap,
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use ashlar_api::Workspace;
+use ashlar_clock::Instant;
 use ashlar_controller_model::{
     message::{api_error, format_errors},
     workspace_ref::{Relocation, WorkspaceRef},

@@ -31,7 +31,7 @@ pub(super) async fn report(context: Arc<Context>, scopes: Vec<Scope>) {
             Ok(counts) => context.metrics().retained_states.set(counts),
             Err(error) => tracing::warn!(error = api_error(&error), "failed to count the retained states"),
         }
-        tokio::time::sleep(INTERVAL).await;
+        ashlar_clock::sleep(INTERVAL).await;
     }
 }
 

@@ -46,7 +46,7 @@ async fn stop(client: &Client, args: &StopOperatorArgs) -> anyhow::Result<()> {
     let mut errors = 0;
     loop {
         match scale_down(client, args).await {
-            Ok(pods) if !pods.iter().any(|pod| may_be_running(pod, Timestamp::now())) => return Ok(()),
+            Ok(pods) if !pods.iter().any(|pod| may_be_running(pod, ashlar_clock::now())) => return Ok(()),
             Ok(_) => errors = 0,
             Err(error) => {
                 errors += 1;

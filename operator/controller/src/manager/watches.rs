@@ -235,6 +235,8 @@ impl Watches {
             .with_config(controller::Config::default().concurrency(MAX_QUEUED_RECONCILES))
             .reconcile_on(requests.map(|target| target.into_kind_unchecked(())))
             .reconcile_all_on(self.context.ownership.changes())
+            // The controller's own timers follow the system's clock.
+            .reconcile_all_on(ashlar_clock::advances())
             .graceful_shutdown_on(shutdown)
             .run(
                 move |object, context| {
@@ -371,7 +373,7 @@ impl Watches {
     async fn watch_core(self, scope: Scope, resource: ApiResource) {
         loop {
             self.watch_references(&scope, &resource).await;
-            tokio::time::sleep(DISCOVERY_INTERVAL).await;
+            ashlar_clock::sleep(DISCOVERY_INTERVAL).await;
         }
     }
 
@@ -416,7 +418,7 @@ impl Watches {
                 Ok(None) => {}
                 Err(error) => tracing::warn!(%error, "failed to discover Flux source kinds; retrying"),
             }
-            tokio::time::sleep(DISCOVERY_INTERVAL).await;
+            ashlar_clock::sleep(DISCOVERY_INTERVAL).await;
         }
     }
 

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use ashlar_clock::Instant;
 use ashlar_sources::{ApiRequest, ExchangeProgress, GitHubApp, TokenExchange};
 use http::Method;
 use jiff::Timestamp;
-use tokio::time::Instant;
 
 use super::Session;
 use crate::{action::Access, error::Result};

@@ -8,13 +8,14 @@ mod reply;
 use std::{sync::Arc, time::Duration};
 
 use ashlar_api::GitProvider;
+use ashlar_clock::Instant;
 use ashlar_sources::{ApiClient, ApiRequest, ApiResponse, GitHubApp};
 use http::Method;
 use jiff::Timestamp;
 use parking_lot::Mutex;
 use quick_cache::{Weighter, unsync::Cache};
 use serde_json::Value;
-use tokio::{sync::Mutex as AsyncMutex, time::Instant};
+use tokio::sync::Mutex as AsyncMutex;
 
 use self::app_token::AppToken;
 pub(crate) use self::reply::Reply;
@@ -115,7 +116,7 @@ impl Session {
         self.check_pause(action)?;
         let mut next_write = self.next_write.lock().await;
         self.check_pause(action)?;
-        tokio::time::sleep_until(*next_write).await;
+        ashlar_clock::sleep_until(*next_write).await;
         // The first assignment takes effect if the caller cancels the write.
         *next_write = Instant::now() + WRITE_INTERVAL;
         let reply = self.send(action, request).await;

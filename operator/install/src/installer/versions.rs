@@ -3,10 +3,11 @@
 use std::{
     collections::{BTreeSet, HashMap},
     sync::Arc,
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 use ashlar_addr::{Constraints, Provider, Version};
+use ashlar_clock::Instant;
 
 use super::{InstallEvent, Installer, run_blocking};
 use crate::{

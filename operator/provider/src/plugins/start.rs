@@ -2,9 +2,10 @@
 
 use std::{
     sync::{Arc, atomic::Ordering},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
+use ashlar_clock::Instant;
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Provider, ProviderDiag};
 use ashlar_value::Value;

@@ -6,9 +6,10 @@ use std::{
         Arc,
         atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
+use ashlar_clock::Instant;
 use ashlar_port::ProviderDiag;
 use futures::future::join_all;
 use parking_lot::Mutex;
@@ -204,7 +205,7 @@ impl WarmPool {
     /// Periodically stops the processes that exceed the limits. Never returns.
     pub async fn run_eviction(self: Arc<Self>) {
         loop {
-            tokio::time::sleep(EVICTION_INTERVAL).await;
+            ashlar_clock::sleep(EVICTION_INTERVAL).await;
             let under_pressure = tokio::task::spawn_blocking(is_under_pressure)
                 .await
                 .unwrap_or(false);

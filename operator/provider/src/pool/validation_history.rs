@@ -3,12 +3,9 @@
 //! Skipping a validation is safe because it changes nothing in a provider. Neither plugin SDK stores anything from it, and
 //! Terraform Stacks also configures a process that has not validated its configuration.
 
-use std::{
-    collections::HashMap,
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 
+use ashlar_clock::Instant;
 use parking_lot::Mutex;
 
 use super::{PoolKey, ValidationCache};

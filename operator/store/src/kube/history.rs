@@ -96,7 +96,7 @@ impl History {
                 lineage: version.state.lineage.clone(),
                 serial: version.state.serial,
                 resource_count: version.state.objects().count(),
-                archived_at: Timestamp::now().to_string(),
+                archived_at: ashlar_clock::now().to_string(),
             };
             let name = self.name(&state);
             let replaced = entries

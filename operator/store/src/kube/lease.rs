@@ -11,12 +11,10 @@ mod holder;
 mod model;
 mod renewal;
 
-use std::{
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{sync::Arc, time::Duration};
 
 use ::kube::{Api, Client};
+use ashlar_clock::Instant;
 use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
 use jiff::Timestamp;
@@ -79,7 +77,7 @@ async fn current_status(client: &Client, slot: &Slot) -> Result<LeaseStatus, Dia
     let current = send("read", slot.describe("Lease", &name), api.get_opt(&name))
         .await
         .or_diags(SUMMARY)?;
-    Ok(classify(current.as_ref(), "", Timestamp::now()))
+    Ok(classify(current.as_ref(), "", ashlar_clock::now()))
 }
 
 /// Tries once to acquire the lock. `stop` is set if the lock is lost later.
@@ -123,7 +121,7 @@ async fn try_acquire(
     let (mut attempts, mut observed, mut first_write) = (0, None, None);
     loop {
         let current = get_optional(&api, &name).await?;
-        let status = classify(current.as_ref(), &info.id, Timestamp::now());
+        let status = classify(current.as_ref(), &info.id, ashlar_clock::now());
         let version = current
             .as_ref()
             .and_then(|lease| lease.metadata.resource_version.clone());

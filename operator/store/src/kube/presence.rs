@@ -3,9 +3,10 @@
 //! A replica's lock is taken over only after its presence has also expired. Each process has a new ID, so a restarted
 //! replica does not keep the locks of its previous process alive.
 
-use std::{collections::BTreeMap, sync::Arc, time::Instant};
+use std::{collections::BTreeMap, sync::Arc};
 
 use ::kube::{Api, Client, api::ListParams};
+use ashlar_clock::Instant;
 use ashlar_diag::Diags;
 use jiff::Timestamp;
 use k8s_openapi::api::coordination::v1::{Lease, LeaseSpec};
@@ -108,7 +109,7 @@ impl Presence {
         };
         let name = format!("{PREFIX}{id}");
         let lease = get_optional(&registry.api, &name).await?;
-        Ok(lease.is_none_or(|lease| is_expired(&lease, Timestamp::now())))
+        Ok(lease.is_none_or(|lease| is_expired(&lease, ashlar_clock::now())))
     }
 }
 
@@ -137,7 +138,7 @@ async fn renew_periodically(registry: Registry, id: String) {
             tracing::debug!(%error, "failed to delete expired replica Leases");
         }
         renewals = renewals.wrapping_add(1);
-        tokio::time::sleep(delay.saturating_sub(started.elapsed())).await;
+        ashlar_clock::sleep(delay.saturating_sub(started.elapsed())).await;
     }
 }
 
@@ -166,7 +167,7 @@ impl Registry {
 
     /// Deletes the expired Leases of all replicas.
     async fn sweep(&self) -> StoreResult<()> {
-        let time = Timestamp::now();
+        let time = ashlar_clock::now();
         let object = format!("Leases in {}", self.namespace);
         let params = ListParams::default().labels(&format!("{LABEL}=true"));
         for lease in with_retries("list", &object, || self.api.list(&params)).await? {

@@ -22,7 +22,7 @@ pub(super) fn duration_seconds() -> Option<i32> {
 }
 
 pub(super) fn now() -> MicroTime {
-    MicroTime(Timestamp::now())
+    MicroTime(ashlar_clock::now())
 }
 
 /// Returns `None` for a Lease that never expires.

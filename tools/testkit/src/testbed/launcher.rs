@@ -9,6 +9,7 @@ use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
 use super::{OPERATOR_NAMESPACE, Replica, Testbed, start_proxy};
+use crate::clock::Clock;
 
 const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
 const METRICS: &str = "ASHLAR_METRICS_ADDRESS";
@@ -138,17 +139,19 @@ impl<'a> Launcher<'a> {
         self.launch(id, namespace, namespace, self.cluster_behind(relay), &addresses)
     }
 
-    /// Starts a replica behind a TLS relay, with additional environment variables. It manages `namespace`, which has its
+    /// Starts a replica behind a TLS relay, which follows `clock` if there is one. It manages `namespace`, which has its
     /// key and Leases, and `second_namespace`.
-    pub fn start_with_variables(
+    pub fn start_with_clock(
         &self,
         id: String,
         [namespace, second_namespace]: &[String; 2],
         relay: SocketAddr,
-        variables: &[(&str, String)],
+        clock: Option<&Clock>,
     ) -> Result<Replica> {
         let namespaces = format!("{namespace},{second_namespace}");
-        self.launch(id, &namespaces, namespace, self.cluster_behind(relay), variables)
+        let mut command = self.command(&id, &namespaces, namespace, self.cluster_behind(relay))?;
+        command.args(clock.map(Clock::argument));
+        self.spawn(id, command)
     }
 
     fn cluster_behind(&self, relay: SocketAddr) -> Value {
@@ -157,7 +160,6 @@ impl<'a> Launcher<'a> {
         cluster
     }
 
-    /// `namespaces` are separated by commas.
     fn launch(
         &self,
         id: String,
@@ -166,8 +168,20 @@ impl<'a> Launcher<'a> {
         cluster: Value,
         more_variables: &[(&str, String)],
     ) -> Result<Replica> {
-        let scratch = &self.testbed.scratch.path;
-        let directory = scratch.join(&id);
+        let mut command = self.command(&id, namespaces, operator_namespace, cluster)?;
+        command.envs(more_variables.iter().cloned());
+        self.spawn(id, command)
+    }
+
+    /// `namespaces` are separated by commas.
+    fn command(
+        &self,
+        id: &str,
+        namespaces: &str,
+        operator_namespace: &str,
+        cluster: Value,
+    ) -> Result<Command> {
+        let directory = self.testbed.scratch.path.join(id);
         fs::create_dir(&directory)?;
         let mut kubeconfig = self.kubeconfig.clone();
         kubeconfig["clusters"][0]["cluster"] = cluster;
@@ -178,12 +192,15 @@ impl<'a> Launcher<'a> {
             .args(self.template.get_args())
             .env_clear()
             .envs(variables.filter_map(|(name, value)| Some((name, value?))))
-            .envs(more_variables.iter().cloned())
             .env("ASHLAR_NAMESPACES", namespaces)
             .env("ASHLAR_OPERATOR_NAMESPACE", operator_namespace)
             .env("ASHLAR_WORK_DIR", directory.join("w"))
             .env("KUBECONFIG", directory.join("kubeconfig"));
-        let log = scratch.join(format!("{id}.log"));
+        Ok(command)
+    }
+
+    fn spawn(&self, id: String, command: Command) -> Result<Replica> {
+        let log = self.testbed.scratch.path.join(format!("{id}.log"));
         Replica::start(id, command, log, &self.testbed.process_group)
     }
 }

@@ -60,7 +60,7 @@ impl<T> Lists<T> {
 
     /// All objects, as they were no earlier than `since`.
     pub(super) async fn all(&self, client: &Client, since: Timestamp) -> Objects<T> {
-        let now = Timestamp::now();
+        let now = ashlar_clock::now();
         let oldest = |count: usize| {
             let seconds = i64::try_from(count / OBJECTS_PER_SECOND).unwrap_or(i64::MAX);
             since.max(now - SignedDuration::from_secs(seconds.min(MAX_REUSE_SECONDS)))
@@ -78,7 +78,7 @@ impl<T> Lists<T> {
         {
             return objects.clone();
         }
-        let started = Timestamp::now();
+        let started = ashlar_clock::now();
         let objects: Objects<T> = match self.list(client, name).await {
             Ok(list) => Ok(list.into()),
             Err(error) if is_unreadable(&error) => Ok(Vec::new().into()),

@@ -81,7 +81,7 @@ impl GitOps {
 
     /// Returns `None` if the request failed.
     pub(crate) async fn can_read(&self, client: &Client, instance: &Instance) -> Option<bool> {
-        let since = Timestamp::now() - READABLE_FOR;
+        let since = ashlar_clock::now() - READABLE_FOR;
         let named = self.applications.named(client, &instance.name, since).await;
         Some(named.ok()?.iter().any(|found| found.is_named_by(instance)))
     }
@@ -95,7 +95,7 @@ impl GitOps {
         awaited: &Awaited,
     ) -> SyncWait {
         let key = watch_key(&key_of(workspace));
-        let since = sync_wait::oldest_lookup(&workspace.metadata, Timestamp::now());
+        let since = sync_wait::oldest_lookup(&workspace.metadata, ashlar_clock::now());
         let named = self.applications.named(client, &instance.name, since).await.ok();
         let owners = argo::find_own(named.as_deref().unwrap_or_default(), instance, &key);
         let waits = owners.into_iter().map(|own| sync_wait::find(own, &key, awaited));

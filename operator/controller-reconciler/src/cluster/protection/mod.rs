@@ -22,10 +22,11 @@ use std::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 use ashlar_api::Workspace;
+use ashlar_clock::Instant;
 use ashlar_controller_model::{field_manager::patch_params, message::api_error, workspace_ref::WorkspaceRef};
 use ashlar_store::kube::peek;
 use futures::future::join_all;

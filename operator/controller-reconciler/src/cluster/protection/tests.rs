@@ -1,8 +1,9 @@
 //! Sequences of watch events, and the annotations that follow from them.
 
-use std::{collections::BTreeSet, time::Instant};
+use std::collections::BTreeSet;
 
 use ashlar_api::{FINALIZER, PlanPolicy};
+use ashlar_clock::Instant;
 use k8s_openapi::api::core::v1::Namespace;
 use kube::runtime::watcher::Event;
 use serde_json::{Value, json};

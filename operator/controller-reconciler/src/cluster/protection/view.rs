@@ -2,10 +2,11 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 use ashlar_api::{PlanPolicySpec, PolicyRule, ProviderConfigKind, ProviderConfigRef, StateStatus};
+use ashlar_clock::Instant;
 use ashlar_policy::covers;
 use kube::api::ObjectMeta;
 

@@ -1,13 +1,9 @@
 //! Keeps the view up to date. The reconciler's own watches deliver only names and versions, which would cost a request per change.
 
-use std::{
-    fmt::Debug,
-    future::ready,
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{fmt::Debug, future::ready, sync::Arc, time::Duration};
 
 use ashlar_api::{ClusterProviderConfig, PlanPolicy, ProviderConfig, Workspace};
+use ashlar_clock::Instant;
 use ashlar_controller_model::state_record::StateRecord;
 use ashlar_store::kube::StateEntry;
 use futures::StreamExt;

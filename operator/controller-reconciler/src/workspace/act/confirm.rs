@@ -52,7 +52,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
         workspace.filter(|workspace| workspace.metadata.uid.as_ref() == Some(&run.workspace.uid))?;
     let is_deleted = workspace.metadata.deletion_timestamp.is_some();
     let version = workspace.metadata.resource_version.clone();
-    let now = Timestamp::now();
+    let now = ashlar_clock::now();
     let memo = context.memos.update(&workspace, None, now);
     let uncached = Uncached::Confirmation { is_job };
     let mut snapshot = read_snapshot(context, uncached, workspace, None, &memo, now).await;

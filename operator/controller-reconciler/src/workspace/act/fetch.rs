@@ -1,7 +1,6 @@
 //! Passes a Workspace's events to its [`Lookups`](crate::workspace::lookups::Lookups).
 
-use std::time::Instant;
-
+use ashlar_clock::Instant;
 use jiff::Timestamp;
 use serde_json::json;
 
@@ -36,7 +35,9 @@ pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Insta
             && state.error.is_none()
             && matches!(memo.recheck, Recheck::NotNeeded | Recheck::Due);
         let interval = source.poll_interval.filter(|_| is_routine);
-        let time = memo.lookups.start(interval, (Instant::now(), Timestamp::now()));
+        let time = memo
+            .lookups
+            .start(interval, (Instant::now(), ashlar_clock::now()));
         (memo.recheck != Recheck::Started).then_some(time)
     })?
 }

@@ -59,7 +59,7 @@ pub(super) async fn step(
         (_, Some(wanted)) => return Ok(Some((Failed, format!("Run {wanted:?} is not in progress.")))),
         (_, None) => return Ok(Some((Succeeded, "No plan or apply is in progress.".to_owned()))),
     };
-    let now = Timestamp::now();
+    let now = ashlar_clock::now();
     begin::cancellation(&mut status, workspace, stopped, &reference.requester, now);
     // Consume the approval here, because an apply that has not begun has not consumed it.
     if let Some(plan) = status.plan.clone().filter(|_| stopped == Stopped::Apply) {

@@ -81,6 +81,6 @@ fn new_status(operation: &Operation, (phase, message): Step, digest: Option<Stri
         phase,
         message: truncate(&escape_controls(&message)),
         digest: digest.or_else(|| operation.status.as_ref()?.digest.clone()),
-        finished_at: phase.is_final().then(|| status_time(Timestamp::now())),
+        finished_at: phase.is_final().then(|| status_time(ashlar_clock::now())),
     }
 }

@@ -138,7 +138,7 @@ impl Undecodable {
             .and_then(|list| Vec::deserialize(list).ok())
             .unwrap_or_default();
         let message = format!("The operator cannot decode this Workspace: {}.", self.cause());
-        let mut conditions = Conditions::new(&before, *generation, Timestamp::now());
+        let mut conditions = Conditions::new(&before, *generation, ashlar_clock::now());
         conditions.stalled(Reason::InvalidConfiguration, &message);
         conditions.actions_unsafe(Some(
             "An Argo CD action could change variables that the operator cannot check. Use kubectl instead.",

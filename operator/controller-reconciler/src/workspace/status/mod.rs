@@ -80,7 +80,7 @@ pub(super) async fn publish(
             // An older CRD drops the warnings, which would then be new in every reconcile.
             let stored = write(context, workspace, &new).await?;
             if *decision == Decision::Idle(Idle::InSync) && differs_only_in_source(&old, &new) {
-                context.metrics().workspaces.observe(&stored, Timestamp::now());
+                context.metrics().workspaces.observe(&stored, ashlar_clock::now());
                 let (namespace, name) = (&observed.reference.namespace, &observed.reference.name);
                 context
                     .own_writes
@@ -157,7 +157,7 @@ pub(super) async fn write(
         && outdated_crd::was_pruned(status, pruned)
         && !outdated_crd::is_crd_outdated(pruned)
     {
-        outdated_crd::report(pruned, Timestamp::now());
+        outdated_crd::report(pruned, ashlar_clock::now());
         return api
             .replace_status(&workspace.name_any(), &post_params(), &stored)
             .await

@@ -32,7 +32,7 @@ pub(super) async fn update(context: &Context, workspace: &mut Workspace) -> Resu
             set_condition(context, workspace, None).await?;
             let marker = verdict::marker_key(&workspace.metadata);
             // Resuming fetches the source, even if removing the record is the only edit and the generation is the same.
-            let annotations = json!({SUSPENSION: null, marker: null, CHECK_SOURCE: Timestamp::now()});
+            let annotations = json!({SUSPENSION: null, marker: null, CHECK_SOURCE: ashlar_clock::now()});
             patch(
                 context,
                 workspace,
@@ -104,7 +104,7 @@ async fn set_condition(
 ) -> Result<(), ReconcileError> {
     let mut status = workspace.status.clone().unwrap_or_default();
     let generation = workspace.metadata.generation.unwrap_or_default();
-    let mut conditions = Conditions::new(&status.conditions, generation, Timestamp::now());
+    let mut conditions = Conditions::new(&status.conditions, generation, ashlar_clock::now());
     conditions.suspended(record);
     let conditions = conditions.finish();
     if conditions != status.conditions {

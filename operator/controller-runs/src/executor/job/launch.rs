@@ -163,7 +163,9 @@ fn claims(request: &RunRequest, secret: &Secret, account_uid: String) -> Claims 
         namespace: request.info.workspace.namespace.clone(),
         secret_name: secret.name_any(),
         secret_uid: secret.uid().unwrap_or_default(),
-        expires_at: Timestamp::now().checked_add(lifetime).unwrap_or(Timestamp::MAX),
+        expires_at: ashlar_clock::now()
+            .checked_add(lifetime)
+            .unwrap_or(Timestamp::MAX),
         // Jobs with the same storage account can already falsify each other's plans. Unlike the namespace's name, the
         // account's UID does not pass to a later tenant.
         schema_scope: account_uid,

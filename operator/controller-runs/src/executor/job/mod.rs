@@ -69,7 +69,7 @@ impl JobExecutor {
         if info.preview.is_none() && matches!(creation, PodCreation::Rejected(_)) {
             self.remove_previews(namespace).await?;
         }
-        let failure = progress::failure(&name, is_apply, &secret, &pods, &creation, Timestamp::now());
+        let failure = progress::failure(&name, is_apply, &secret, &pods, &creation, ashlar_clock::now());
         let Some(error) = failure else {
             run.pending = (!has_started).then(|| progress::pending(&name, &pods, &creation));
             run.state = progress::with_termination(run.state, &pods);
@@ -83,7 +83,7 @@ impl JobExecutor {
         let mut run = reported_run(&latest, info);
         if run.result().is_none() {
             run.state = RunState::failed(error);
-            run.transcript.finished_at = Some(Timestamp::now());
+            run.transcript.finished_at = Some(ashlar_clock::now());
         }
         Ok(Some(run))
     }
@@ -147,7 +147,7 @@ impl JobExecutor {
         // Deleting the Secret would prevent a running Job from saving the state.
         let selector = format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default());
         let pods = self.pods(namespace, &selector).await?;
-        match progress::may_be_running(&secret, &pods, Timestamp::now()) {
+        match progress::may_be_running(&secret, &pods, ashlar_clock::now()) {
             true => self.set_key(&secret, key::ORPHANED).await,
             false => self.delete(&secret).await,
         }

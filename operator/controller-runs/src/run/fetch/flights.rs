@@ -1,7 +1,8 @@
 //! Tables of limited size, through which Workspaces share work and its results.
 
-use std::{collections::BTreeMap, sync::Arc, time::Instant};
+use std::{collections::BTreeMap, sync::Arc};
 
+use ashlar_clock::Instant;
 use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 

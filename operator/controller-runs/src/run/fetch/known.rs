@@ -1,8 +1,9 @@
 //! Remembers the last load of each Workspace, so that a commit that leaves its files alone needs no other.
 
-use std::{os::unix::fs::MetadataExt, sync::Arc, time::Instant};
+use std::{os::unix::fs::MetadataExt, sync::Arc};
 
 use ashlar_api::ModulePin;
+use ashlar_clock::Instant;
 use ashlar_controller_model::{
     hash::canonical, source::FetchRequest, variables::value_parts, workspace_ref::WorkspaceRef,
 };

@@ -1,11 +1,8 @@
 //! Shares lookups and downloads among the Workspaces with the same URL, reference and credentials.
 
-use std::{
-    ops::Deref,
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{ops::Deref, sync::Arc, time::Duration};
 
+use ashlar_clock::Instant;
 use ashlar_config::{ModuleRequest, source::ModuleSource};
 use ashlar_controller_model::source::{FetchRequest, SourceLocation};
 use ashlar_sources::{CommitMetadata, Content, FetchError, Fetcher, ModuleError, Pin};

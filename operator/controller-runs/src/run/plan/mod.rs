@@ -72,7 +72,7 @@ pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunR
     // A queued check gives way to another run of its Workspace, and remains due.
     let _permit = admitted.map_err(|error| params.check.map_or(error, |_| RunError::Abandoned))?;
     if let Some(check) = params.check {
-        let delay = u64::try_from(Timestamp::now().duration_since(check.due).as_millis());
+        let delay = u64::try_from(ashlar_clock::now().duration_since(check.due).as_millis());
         session
             .handle
             .measure(|measured| measured.check_delay_ms = Some(delay.unwrap_or(0)));

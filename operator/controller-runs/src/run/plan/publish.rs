@@ -67,7 +67,7 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
     let (reference, parts) = diff.pack(&workspace.name, &plan.digest, &plan.summary.text)?;
     // Pruning first keeps the number of objects within a quota, even if the run is stopped.
     prune(session, Some(&reference)).await;
-    let now = format!("{:.6}", Timestamp::now());
+    let now = format!("{:.6}", ashlar_clock::now());
     for (name, spec) in reference.names().zip(parts) {
         let mut object = Plan::new(&name, spec);
         object.metadata.labels = Some([(WORKSPACE_LABEL.to_owned(), workspace.uid.clone())].into());

@@ -32,7 +32,11 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
         return false;
     };
     let is_eligible = check.may_share && !state.holds_lock() && inputs.sidecars.is_empty();
-    if !is_eligible || !sharing.eligibility.allows_attempt(uid, check, Timestamp::now()) {
+    if !is_eligible
+        || !sharing
+            .eligibility
+            .allows_attempt(uid, check, ashlar_clock::now())
+    {
         return false;
     }
     let identity = Identity {
@@ -74,7 +78,7 @@ pub(super) fn record_private_plan(session: &RunSession, plan: &Plan) {
         let uid = &session.workspace.uid;
         sharing
             .eligibility
-            .record_private_plan(uid, conditions_pass(plan), Timestamp::now());
+            .record_private_plan(uid, conditions_pass(plan), ashlar_clock::now());
     }
 }
 

@@ -45,7 +45,7 @@ pub(super) fn plan_status(
         } else {
             Standing::Empty
         },
-        created_at: status_time(Timestamp::now()),
+        created_at: status_time(ashlar_clock::now()),
         summary: PlanSummary {
             creates: api_int(summary.creates),
             updates: api_int(summary.updates),

@@ -146,7 +146,7 @@ impl Sharing {
             .workdirs
             .prepare(Path::new(&name), &name, &Snapshot::default());
         let group = Arc::new(Group {
-            created_at: Timestamp::now(),
+            created_at: ashlar_clock::now(),
             directory: directory.ok()?,
             credential_directory: resources.credentials.path(&name),
             name: format!("{}/{name}", identity.namespace),

@@ -55,7 +55,7 @@ impl Workdirs {
             owner,
             live: Mutex::default(),
             // Avoids the names of anything that an earlier process left behind.
-            next: AtomicU64::new(Timestamp::now().as_microsecond().cast_unsigned()),
+            next: AtomicU64::new(ashlar_clock::now().as_microsecond().cast_unsigned()),
         })
     }
 

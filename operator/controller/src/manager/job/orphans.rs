@@ -32,6 +32,6 @@ pub(in crate::manager) async fn sweep(context: Arc<Context>, api: Api<Secret>) {
                     .await;
             }
         }
-        tokio::time::sleep(INTERVAL).await;
+        ashlar_clock::sleep(INTERVAL).await;
     }
 }

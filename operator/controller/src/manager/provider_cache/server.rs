@@ -165,7 +165,7 @@ impl CacheServer {
             ))
         })?;
         let uid = secret.and_then(|secret| secret.metadata.uid);
-        if uid.as_ref() != Some(&claims.secret_uid) || claims.expires_at < Timestamp::now() {
+        if uid.as_ref() != Some(&claims.secret_uid) || claims.expires_at < ashlar_clock::now() {
             return Err(CacheMiss::Failed("the Job's run has ended".to_owned()));
         }
         Ok(permits)

@@ -9,16 +9,13 @@
 
 mod findings;
 
-use std::{
-    collections::BTreeSet,
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use ashlar_api::{
     ClusterProviderConfig, Operation, PlanApproval, PlanPolicy, ProviderConfig, ProviderConfigSpec, Reason,
     ValidationStatus, WORKSPACE_LABEL, Workspace,
 };
+use ashlar_clock::Instant;
 use ashlar_controller_model::message::api_error;
 use ashlar_controller_reconciler::{
     cluster::{
@@ -116,7 +113,13 @@ impl Validator {
         for mut policy in policies {
             let name = policy.name_any();
             let checks = self.checks(&policy, &namespaces);
-            let new = policy_status(&policy, &namespaces, checks, matches.get(&name), Timestamp::now());
+            let new = policy_status(
+                &policy,
+                &namespaces,
+                checks,
+                matches.get(&name),
+                ashlar_clock::now(),
+            );
             let old = policy.status.replace(new.clone());
             if old.as_ref() != Some(&new) {
                 let old = old.map(|old| old.validation);
@@ -290,7 +293,7 @@ impl Validator {
         K: Resource<DynamicType = ()> + Serialize,
     {
         let old = status(&mut object).take();
-        let new = findings.into_status(old.as_ref(), object.meta().generation, Timestamp::now());
+        let new = findings.into_status(old.as_ref(), object.meta().generation, ashlar_clock::now());
         if old.as_ref() == Some(&new) {
             return Ok(());
         }

@@ -35,7 +35,7 @@ pub async fn force_unlock(client: &Client, slot: &Slot, id: &str) -> Result<Unlo
     let (name, params) = (slot.lease(), write_params());
     let object = slot.describe("Lease", &name);
     let lease = get_optional(&api, &name).await.or_diags(SUMMARY)?;
-    Ok(match classify(lease.as_ref(), "", Timestamp::now()) {
+    Ok(match classify(lease.as_ref(), "", ashlar_clock::now()) {
         LeaseStatus::Free | LeaseStatus::HeldBySelf => UnlockOutcome::AlreadyFree,
         LeaseStatus::Held(holder) | LeaseStatus::Expired(holder) if holder.info.id != id => {
             UnlockOutcome::OtherLock(holder)

@@ -5,10 +5,11 @@ use std::{
         Arc,
         atomic::{AtomicBool, Ordering},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 use ::kube::Api;
+use ashlar_clock::Instant;
 use ashlar_port::StopFlag;
 use k8s_openapi::api::coordination::v1::Lease;
 use parking_lot::Mutex;
@@ -48,7 +49,7 @@ pub(in crate::kube) struct LockState {
 pub(super) async fn renew_periodically(shared: Arc<LockState>) {
     let mut delay = RENEW_INTERVAL;
     loop {
-        tokio::time::sleep(delay).await;
+        ashlar_clock::sleep(delay).await;
         delay = match shared.renew().await {
             Ok(()) => RENEW_INTERVAL,
             Err(StoreError::LockLost { .. }) => {

@@ -1,6 +1,5 @@
 //! The original or the replay of a story, with its own namespaces, operator, Git host and provider directory.
 
-mod clock;
 mod cluster;
 mod detour;
 mod host;
@@ -10,6 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anyhow::Result;
+use ashlar_testkit::clock::Clock;
 use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, OWNER, REPOSITORY, StandIn};
 use ashlar_testkit::testbed::Api;
 use ashlar_testkit::testbed::kiln::World;
@@ -22,7 +22,6 @@ use super::setup::Setup;
 use super::situation::{Situation, View};
 use crate::stories::environment::Environment;
 use crate::stories::operator::Operator;
-use clock::Clock;
 use host::Pull;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -175,14 +174,5 @@ impl<'a> Play<'a> {
     fn unique_name(&mut self, prefix: &str) -> String {
         self.serial += 1;
         format!("{prefix}-{}", self.serial)
-    }
-}
-
-impl Drop for Play<'_> {
-    /// libfaketime removes its shared memory only if the process exits by itself.
-    fn drop(&mut self) {
-        if self.clock.is_some() {
-            let _ = self.operator.stop();
-        }
     }
 }

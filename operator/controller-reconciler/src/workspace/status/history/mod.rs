@@ -35,7 +35,7 @@ fn api(context: &Context, workspace: &Workspace) -> Api<Run> {
 pub(crate) async fn begin_apply(context: &Context, workspace: &Workspace, run: &RunInfo) {
     let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
     let report = RunReport {
-        started_at: Some(status_time(Timestamp::now())),
+        started_at: Some(status_time(ashlar_clock::now())),
         ..RunReport::default()
     };
     let Some(object) = record::object(run, plan, report).filter(|object| object.spec.ty == RunType::Apply)

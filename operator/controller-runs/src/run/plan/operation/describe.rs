@@ -89,7 +89,7 @@ pub(super) fn status(
             requester: params.operation.spec.requester.clone(),
         }),
         standing: Standing::Pending,
-        created_at: status_time(Timestamp::now()),
+        created_at: status_time(ashlar_clock::now()),
         cause: None,
         summary: PlanSummary {
             moves: api_int(count("move")),

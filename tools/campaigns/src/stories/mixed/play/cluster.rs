@@ -9,7 +9,7 @@ use ashlar_testkit::process;
 use ashlar_testkit::testbed::Api;
 use serde_json::{Value, json};
 
-use super::{Clock, Play};
+use super::Play;
 use crate::stories::api::{ASHLAR, CORE, DECISION_INTERVAL};
 use crate::stories::mixed::event::Stack;
 use crate::stories::mixed::manifest::{self, DENY_LABEL, REPOSITORY};
@@ -40,10 +40,13 @@ impl Play<'_> {
     /// Returns after the operator's first request to the host's API.
     pub(super) fn start_operator(&mut self) -> Result<()> {
         let id = self.unique_name(&self.site.namespaces[0].clone());
-        let variables = self.clock.as_ref().map(Clock::variables).unwrap_or_default();
         let (launcher, requests) = (&self.environment.launcher, self.host.api_requests()?.len());
-        let replica =
-            launcher.start_with_variables(id, &self.site.namespaces, self.operator.api_relay, &variables)?;
+        let replica = launcher.start_with_clock(
+            id,
+            &self.site.namespaces,
+            self.operator.api_relay,
+            self.clock.as_ref(),
+        )?;
         self.operator.attach(replica)?;
         self.wait_for("poll the host", |play| {
             Ok(play.host.api_requests()?.len() > requests)

@@ -1,5 +1,7 @@
 //! The detours of a replay. The operator settles between their parts, so that it sees each of them.
 
+use std::time::Duration;
+
 use anyhow::{Context, Result};
 use ashlar_testkit::git_hosts::GitHost as _;
 use serde_json::json;
@@ -174,13 +176,10 @@ impl Play<'_> {
     fn advance_clock(&mut self, span: Span) -> Result<()> {
         let before = self.operator_hour()?;
         self.clock
-            .as_mut()
+            .as_ref()
             .context("only the replay has a clock")?
-            .advance(span.seconds())?;
-        self.wait_for(
-            "follow libfaketime's clock, which needs a dynamically linked binary,",
-            |play| Ok(play.operator_hour()? != before),
-        )
+            .advance(Duration::from_secs(span.seconds()))?;
+        self.wait_for("advance its clock", |play| Ok(play.operator_hour()? != before))
     }
 
     /// The date and hour of the latest renewal of a Lease.
