@@ -69,19 +69,23 @@ spec:
         variables.isApproval && request.operation == 'CREATE' &&
         !(variables.isCopy && authorizer.group('').resource('users').check('impersonate').allowed())
   validations:
+    {{- /* Rule: identity/approver */}}
     - expression: "!variables.namesApprover || variables.new.spec.approver == request.userInfo.username"
       messageExpression: "'spec.approver must be your own username, ' + request.userInfo.username"
       reason: Forbidden
+    {{- /* Rule: identity/groups */}}
     - expression: >-
         !variables.namesApprover || variables.new.spec.?groups.orValue([]).all(group, group in request.userInfo.groups)
       message: spec.groups may contain only your own groups; see kubectl auth whoami
       reason: Forbidden
+    {{- /* Rule: identity/restored-copy */}}
     - expression: >-
         !variables.isApproval || request.operation == 'CREATE' || variables.isCopy ||
         !{{ include "ashlar.isCopy" "variables.old" | indent 8 | trim }}
       message: a restored PlanApproval must remain marked as a copy; to approve a plan, create a new one
       reason: Forbidden
     # An administrator who can impersonate anyone may restore a Workspace from a backup, or remove the annotation.
+    {{- /* Rule: identity/author */}}
     - expression: >-
         variables.isApproval || variables.author == request.userInfo.username ||
         (variables.author == variables.oldAuthor && (variables.author == '' || variables.sameContent)) ||
@@ -122,15 +126,18 @@ spec:
         object.metadata.?annotations[?'ashlar.dev/original-uid'].hasValue() &&
         authorizer.group('').resource('users').check('impersonate').allowed()
   validations:
+    {{- /* Rule: identity-operations/requester */}}
     - expression: object.spec.requester == request.userInfo.username || variables.isRestore
       messageExpression: "'spec.requester must be your own username, ' + request.userInfo.username"
       reason: Forbidden
     {{- /* The approver role grants the verb preview, and the client corrects this message. Editing the message would create
     another generation of the policy, which can exceed trusted-generations and fail Operations during an upgrade. */}}
+    {{- /* Rule: identity-operations/verb */}}
     - expression: variables.workspace.check(variables.verb).allowed()
       messageExpression: >-
         'this Operation needs the verb ' + variables.verb + ' on the Workspace, which the ClusterRole {{ $name }}-state-admin grants'
       reason: Forbidden
+    {{- /* Rule: identity-operations/import */}}
     - expression: "object.spec.type != 'Resolve' || !has(object.spec.importID) || variables.workspace.check('import').allowed()"
       message: resolving a change by importing its object also needs the verb import on the Workspace
       reason: Forbidden
@@ -155,6 +162,7 @@ spec:
     resourceRules:
       - {apiGroups: [ashlar.dev], apiVersions: ["*"], resources: [workspaces], operations: [CREATE, UPDATE]}
   validations:
+    {{- /* Rule: restrict-approval/approve-verb */}}
     - expression: >-
         (request.operation == 'CREATE'
           ? object.spec.approval.policy == 'Manual' && !has(object.spec.approval.approvedPlan) &&

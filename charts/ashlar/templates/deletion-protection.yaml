@@ -14,6 +14,7 @@ spec:
       - {apiGroups: [ashlar.dev], apiVersions: ["*"], resources: [workspaces], operations: [DELETE]}
   validations:
     # In a terminating namespace, the finalizer holds the Workspace, and its status explains why.
+    {{- /* Rule: deletion-protection/protected */}}
     - expression: >-
         !oldObject.spec.?deletionProtection.orValue(false) || request.userInfo.username in {{ include "ashlar.namespaceControllers" . }}
       message: set spec.deletionProtection to false before you delete this Workspace

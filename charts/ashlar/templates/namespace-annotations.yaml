@@ -70,6 +70,7 @@ spec:
         variables.new.?ownerReferences.orValue([]) == variables.old.?ownerReferences.orValue([])
   validations:
     # The chart does not grant update. An account that has it was given more permissions on purpose.
+    {{- /* Rule: annotate-namespaces/own-annotations */}}
     - expression: >-
         (variables.sameAnnotations && variables.sameMetadata) || authorizer.requestResource.check('update').allowed()
       message: the Ashlar operator may change only its own annotations of a namespace

@@ -64,6 +64,7 @@ spec:
         false
         {{- end }}
   validations:
+    {{- /* Rule: keep-inputs/inputs */}}
     - expression: >-
         namespaceObject.status.phase != 'Terminating' ||
         !(variables.isAnnotated || variables.hasFinalizers || variables.isFirstAttempt)
@@ -116,11 +117,13 @@ spec:
       expression: >-
         {{- include "ashlar.hasCondition" (list "NamespaceDeletionContentFailure" " 1 remaining: " $bindingMessage) | nindent 8 }}
   validations:
+    {{- /* Rule: keep-states/role-binding */}}
     - expression: >-
         !variables.isTerminating || request.resource.resource == 'secrets' ||
         oldObject.metadata.name != '{{ $name }}-rescue' || variables.onlyBindingRemains
       message: {{ $bindingMessage }}
       reason: Forbidden
+    {{- /* Rule: keep-states/secrets */}}
     - expression: >-
         !variables.isTerminating || request.resource.resource != 'secrets' || !(variables.isState || variables.isPart)
       messageExpression: >-
@@ -152,6 +155,7 @@ spec:
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
   validations:
+    {{- /* Rule: namespace-deletion/blocked */}}
     - expression: >-
         has(oldObject.metadata.deletionTimestamp) || !has(oldObject.metadata.annotations) ||
         !('{{ $prefix }}/deletion-blocked' in oldObject.metadata.annotations)

@@ -57,6 +57,7 @@ spec:
       expression: >-
         {{ include "ashlar.isAutomation" (dict "user" "variables.author" "listed" $automation) }} ? 'Automation' : 'User'
   mutations:
+    {{- /* Rule: record-author/annotations */}}
     - patchType: JSONPatch
       jsonPatch:
         expression: >-

@@ -18,6 +18,7 @@ spec:
   {{- include "ashlar.ignoreOtherTests" $name | nindent 2 }}
   validations:
     # A Workspace that predates the policy remains editable, so that it can still be suspended, approved and finalized.
+    {{- /* Rule: state-encryption/active-key */}}
     - expression: >-
         object.spec.?state.?encryption.?activeKey.hasValue() ||
         (oldObject != null && !oldObject.spec.?state.?encryption.?activeKey.hasValue())
