@@ -42,8 +42,16 @@ pub(super) fn check(
         app_path(namespace, &format!("/plans/{hex}/text")),
     );
     let mut pages = Vec::from(
-        ["", "/plan", "/runs", "/resources", "/outputs", "/pull-requests"]
-            .map(|tab| app_path(namespace, tab)),
+        [
+            "",
+            "/plan",
+            "/runs",
+            "/failed-apply",
+            "/resources",
+            "/outputs",
+            "/pull-requests",
+        ]
+        .map(|tab| app_path(namespace, tab)),
     );
     pages.extend(
         ["/", "/workspaces", "/graph", "/drift", "/activity", "/events"]
@@ -69,6 +77,7 @@ pub(super) fn check(
     assert!(browser.text("main")?.contains(RESOURCE));
     assert!(!browser.has("#approve, #reject, #reconcile, #suspend")?);
     assert_eq!(fetch(browser, &text)?.0, 403);
+    check_forms_are_denied(console, browser, namespace, digest)?;
     for page in &pages {
         let (status, body) = fetch(browser, page)?;
         assert!(status == 200 && !body.contains(VALUE), "{page}: {status} {body}");
@@ -112,5 +121,28 @@ pub(super) fn check(
         &json!({"metadata": {"labels": {"probe": console.namespace.name}}}),
     )?;
     assert_eq!(settle()?, before);
+    Ok(())
+}
+
+/// The forms are valid, so only the missing permission can stop them.
+fn check_forms_are_denied(
+    console: &HostedConsole,
+    browser: &Browser,
+    namespace: &Namespace,
+    digest: &str,
+) -> Result<()> {
+    let csrf = browser.run("return document.querySelector('[name=csrf]').value")?;
+    let csrf = csrf.as_str().unwrap_or_default();
+    let form = format!("csrf={csrf}&decision=Reject&digest={digest}&action=suspend");
+
+    for target in ["/decision", "/action"] {
+        let path = app_path(namespace, target);
+        let reply = console.post(&path, &browser.cookie_header()?, &console.url(""), &form)?;
+
+        let text = reply.text();
+        assert_eq!(reply.status, 403, "{target}: {text}");
+        assert!(text.contains("You do not have access"), "{target}: {text}");
+    }
+
     Ok(())
 }

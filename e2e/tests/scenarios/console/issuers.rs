@@ -109,7 +109,7 @@ fn the_responses_of_common_issuers_are_accepted_and_an_error_names_its_field() -
 }
 
 /// Returns the response of the console's callback.
-fn sign_in(
+pub(super) fn sign_in(
     console: &HostedConsole,
     issuer: &ScriptedIssuer,
     status: u16,
@@ -144,7 +144,7 @@ fn extend(mut object: Value, members: &Value) -> Value {
     object
 }
 
-fn cookies(reply: &Reply) -> String {
+pub(super) fn cookies(reply: &Reply) -> String {
     let headers = reply.headers.iter().filter(|(name, _)| name == "set-cookie");
     Vec::from_iter(headers.filter_map(|(_, value)| value.split(';').next())).join("; ")
 }

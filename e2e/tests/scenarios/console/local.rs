@@ -1,8 +1,10 @@
 //! `kubectl ashlar ui`.
 
+use std::{fs, os::unix::process::CommandExt as _, process::Command};
+
 use anyhow::Result;
 use ashlar_e2e::{Namespace, eventually};
-use ashlar_testkit::{browser::Browser, http, local_console::LocalConsole};
+use ashlar_testkit::{browser::Browser, http, local_console::LocalConsole, skip};
 use serde_json::json;
 
 use super::{app_path, approval_form, check_page, list, open_local, start_browser};
@@ -14,9 +16,15 @@ const MARKUP: &str = "<img src=x id=injected>'</pre></textarea>";
 fn a_link_signs_in_once_and_only_on_loopback() -> Result<()> {
     let bench = ashlar_e2e::Bench::open()?;
     let mut console = LocalConsole::start(&bench.ashlar, &bench.kubeconfig, &[])?;
+    let replaced = console.new_link()?.replace(&console.url(""), "GET ");
     let line = console.new_link()?.replace(&console.url(""), "GET ");
     let send = |line: &str, headers: &[(&str, &str)]| http::send(console.port, line, headers, "");
+    let listener = format!("0100007F:{:04X} 00000000:0000 0A", console.port);
+    eventually("the console listens only on 127.0.0.1", || {
+        Ok(fs::read_to_string("/proc/net/tcp")?.contains(&listener))
+    })?;
     assert_eq!(send("GET /", &[])?.status, 401);
+    assert_eq!(send(&replaced, &[])?.status, 401);
     assert_eq!(send(&line, &[("Host", "rebound.example")])?.status, 421);
     let first = send(&line, &[])?;
     assert_eq!((first.status, send(&line, &[])?.status), (303, 401));
@@ -42,6 +50,33 @@ fn a_link_signs_in_once_and_only_on_loopback() -> Result<()> {
             "{path}"
         );
     }
+    Ok(())
+}
+
+#[test]
+fn another_user_of_the_computer_gets_no_response() -> Result<()> {
+    const ROOT: u32 = 0;
+    const NOBODY: u32 = 65534;
+
+    if !rustix::process::geteuid().is_root() {
+        skip::report("changing the user requires root");
+        return Ok(());
+    }
+
+    let bench = ashlar_e2e::Bench::open()?;
+    let console = LocalConsole::start(&bench.ashlar, &bench.kubeconfig, &[])?;
+    let script = format!(
+        r"exec 3<>/dev/tcp/127.0.0.1/{} && echo connected && printf 'GET /healthz HTTP/1.0\r\n\r\n' >&3 && cat <&3",
+        console.port
+    );
+    let request_as = |uid| -> Result<String> {
+        let mut bash = Command::new("bash");
+        bash.args(["-c", &script]).current_dir("/").uid(uid);
+        Ok(String::from_utf8(bash.output()?.stdout)?)
+    };
+
+    assert!(request_as(ROOT)?.contains("200 OK"));
+    assert_eq!(request_as(NOBODY)?, "connected\n");
     Ok(())
 }
 

@@ -10,6 +10,7 @@ mod hosted;
 mod issuers;
 mod local;
 mod plans;
+mod sessions;
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::Namespace;

@@ -71,4 +71,19 @@ mod tests {
             assert_eq!(groups.as_deref(), expected, "{claims}");
         }
     }
+
+    #[test]
+    fn the_username_and_the_groups_get_their_prefixes() {
+        let mapping = ClaimMapping {
+            username_claim: "sub".to_owned(),
+            username_prefix: "user:".to_owned(),
+            groups_claim: "roles".to_owned(),
+            groups_prefix: "group:".to_owned(),
+        };
+
+        let mapped = user(&json!({"sub": "admin", "roles": ["dev"]}), &mapping).unwrap();
+
+        assert_eq!(mapped.name, "user:admin");
+        assert_eq!(mapped.groups, ["group:dev", "system:authenticated"]);
+    }
 }

@@ -305,3 +305,67 @@ fn failed(message: impl Into<String>) -> Problem {
     Problem::new(StatusCode::UNAUTHORIZED, "The sign-in failed", message)
         .with_link("Try again", "/".to_owned())
 }
+
+#[cfg(test)]
+mod tests {
+    use std::convert::Infallible;
+
+    use axum::http::{Request, Response, header::COOKIE};
+    use clap::Parser;
+    use kube::client::Body;
+
+    use super::*;
+
+    #[derive(Parser)]
+    struct CommandLine {
+        #[command(flatten)]
+        args: HostedArgs,
+    }
+
+    /// Its sessions have no refresh token, so it never contacts the issuer.
+    fn console() -> Hosted {
+        let line =
+            "console --url=https://console.test --issuer=https://issuer.test --client-id=a --read-only";
+        let args = CommandLine::parse_from(line.split(' ')).args;
+        let api_server =
+            tower::service_fn(|_: Request<Body>| async { Ok::<_, Infallible>(Response::new(Body::empty())) });
+
+        Hosted::new(&args, Client::new(api_server, "default")).unwrap()
+    }
+
+    /// The headers of a browser that sends the session's cookie even after its `Max-Age`.
+    fn request(hosted: &Hosted, expires_at: Timestamp, ends_at: Timestamp) -> HeaderMap {
+        let session = Session {
+            user: User::default(),
+            subject: String::new(),
+            token: None,
+            refresh_token: None,
+            expires_at,
+            ends_at,
+            csrf: String::new(),
+        };
+        let cookies = hosted.store(&session).unwrap();
+        let (cookie, _) = cookies[0].to_str().unwrap().split_once(';').unwrap();
+
+        HeaderMap::from_iter([(COOKIE, HeaderValue::from_str(cookie).unwrap())])
+    }
+
+    #[tokio::test]
+    async fn a_session_ends_with_its_lifetime_or_with_a_token_that_cannot_be_refreshed() {
+        let hosted = console();
+        let past = Timestamp::now() - SignedDuration::from_hours(1);
+        let future = Timestamp::now() + SignedDuration::from_hours(1);
+
+        for (expires_at, ends_at, is_valid) in [
+            (future, future, true),
+            (future, past, false),
+            (past, future, false),
+        ] {
+            let headers = request(&hosted, expires_at, ends_at);
+
+            let visitor = hosted.visitor(&headers).await.unwrap();
+
+            assert_eq!(visitor.is_some(), is_valid, "{expires_at} {ends_at}");
+        }
+    }
+}
