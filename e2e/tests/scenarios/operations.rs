@@ -47,6 +47,36 @@ fn manifest(name: &str, mut spec: Value) -> String {
     json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Operation", "metadata": {"name": name}, "spec": spec}).to_string()
 }
 
+/// The chart's roles grant the verbs `resolve` and `import` together, so `bob` gets a role with only the first.
+fn check_import_by_resolution(team: &Team) -> Result<()> {
+    let api_version = "rbac.authorization.k8s.io/v1";
+    let role = json!({
+        "apiVersion": api_version, "kind": "Role", "metadata": {"name": "resolver"},
+        "rules": [{"apiGroups": ["ashlar.dev"], "resources": ["workspaces"], "verbs": ["resolve"]}],
+    });
+    let binding = json!({
+        "apiVersion": api_version, "kind": "RoleBinding", "metadata": {"name": "resolver"},
+        "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "resolver"},
+        "subjects": [{"kind": "User", "name": "bob"}],
+    });
+    team.namespace.apply_all([role, binding])?;
+
+    let resolve = |user: &str, field: &str, value: Value| {
+        let spec = json!({"type": "Resolve", "requester": user, "address": "kiln_pot.a", field: value});
+        team.user(user)
+            .kubectl("create --dry-run=server -f -", &manifest("resolution", spec))
+    };
+    eventually("bob may resolve a change without an import", || {
+        Ok(resolve("bob", "absent", json!(true)).is_ok())
+    })?;
+
+    assert_fails(
+        resolve("bob", "importID", json!("pot-a-1")),
+        "also needs the verb import",
+    );
+    resolve("author", "importID", json!("pot-a-1")).map(drop)
+}
+
 #[test]
 fn the_state_is_edited_and_restored_from_its_history() -> Result<()> {
     let auto = json!({"approval": {"policy": "Auto"}, "suspend": true});
@@ -127,6 +157,7 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     namespace.wait_reason(NAME, "Applied")?;
     let remove = json!({"type": "StateRemove", "requester": "author", "address": "kiln_pot.b"});
     assert_fails(bob.plugin("taint pots kiln_pot.a"), "needs the verb taint");
+    check_import_by_resolution(&team)?;
     assert_fails(
         team.user("admin")
             .kubectl("create -f -", &manifest("forged", remove.clone())),

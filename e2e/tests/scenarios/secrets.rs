@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::{
     kiln::{self, NAME},
+    team::assert_fails,
     unattended::{Unattended, pot, pots, ready},
 };
 
@@ -16,7 +17,7 @@ fn put(app: &Unattended, kind: &str, name: &str, data: &Value) -> Result<()> {
 }
 
 fn readable(app: &Unattended) -> Result<String> {
-    let kinds = "workspaces.ashlar.dev,plans.ashlar.dev,runs.ashlar.dev,events";
+    let kinds = "workspaces.ashlar.dev,plans.ashlar.dev,runs.ashlar.dev,operations.ashlar.dev,events";
     Ok(app.namespace().kubectl(&["get", kinds, "-o", "json"])? + &app.team.operator_log()?)
 }
 
@@ -206,7 +207,7 @@ fn parts_of_secrets_are_redacted_from_provider_errors() -> Result<()> {
         .world
         .faults(&json!([{"op": "read", "summary": "Refused", "detail": detail}]))?;
     app.commit(
-        &(pots("a") + "variable \"v\" {}\nprovider \"kiln\" { region = jsondecode(var.v).phrase }\n"),
+        &(pots("a b") + "variable \"v\" {}\nprovider \"kiln\" { region = jsondecode(var.v).phrase }\n"),
     )?;
     let from = |key: &str| json!({"secretKeyRef": {"name": "values", "key": key}});
     let mut env = app.namespace().workspace(NAME)?["spec"]["env"].take();
@@ -225,6 +226,8 @@ fn parts_of_secrets_are_redacted_from_provider_errors() -> Result<()> {
         message.contains("Tried (sensitive value), (sensitive value) and (sensitive value) as app."),
         "{message}"
     );
+    // The status of a failed Operation quotes the provider too.
+    assert_fails(app.operate("import", "kiln_pot.b pot-a-1"), "Refused");
     assert!(!readable(&app)?.contains("CANARY"));
     Ok(())
 }

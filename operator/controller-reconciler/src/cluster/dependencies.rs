@@ -324,4 +324,29 @@ mod tests {
             assert_eq!(serials.lag_of(&left).is_some(), expected, "{read:?}");
         }
     }
+
+    #[test]
+    fn workspaces_share_a_source_if_they_follow_one_flux_source_or_branch() {
+        let flux = |name: &str, namespace: Option<&str>| json!({"sourceRef": {"kind": "GitRepository", "name": name, "namespace": namespace}});
+        let git =
+            |branch: &str| json!({"git": {"url": "https://git.test/all.git", "ref": {"branch": branch}}});
+        let workspace = |source: &serde_json::Value| {
+            let spec: WorkspaceSpec = serde_json::from_value(json!({"source": source})).unwrap();
+            let mut workspace = Workspace::new("app", spec);
+            workspace.metadata.namespace = Some("team".to_owned());
+            workspace
+        };
+
+        for (one, other, expected) in [
+            (flux("all", None), flux("all", Some("team")), true),
+            (flux("all", None), flux("all", Some("other")), false),
+            (flux("all", None), flux("other", None), false),
+            (git("main"), git("main"), true),
+            (git("main"), git("next"), false),
+        ] {
+            let is_shared = has_same_source(&workspace(&one), &workspace(&other));
+
+            assert_eq!(is_shared, expected, "{one} {other}");
+        }
+    }
 }

@@ -49,6 +49,24 @@ async fn destroy_passes_the_gate_and_then_deletes_the_empty_state() {
 }
 
 #[tokio::test]
+async fn retain_ends_a_deletion_whose_destroy_has_failed() {
+    let fixture = deleted(json!({"deletionPolicy": "Destroy"})).await;
+    fixture.finish_plan("sha256:dd", Standing::Pending).await;
+    fixture.approve("sha256:dd").await;
+    fixture
+        .finish(Err(RunError::failed(Reason::ApplyFailed, "Denied.")))
+        .await;
+    assert_contains(fixture.held().await, "False/ApplyFailed");
+
+    fixture.edit(json!({"deletionPolicy": "Retain"}));
+    fixture.reconcile().await;
+    assert!(!deletes_state(&fixture));
+
+    fixture.finish(Ok(Outcome::Finalized)).await;
+    assert_eq!(fixture.api.get(WORKSPACE), None);
+}
+
+#[tokio::test]
 async fn the_ownerless_objects_of_a_deletion_end_with_it_but_orphaned_ones_remain() {
     let fixture = deleted(json!({})).await;
     let objects = [
