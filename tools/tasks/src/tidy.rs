@@ -1,18 +1,22 @@
 //! `cargo xtask tidy`: structure rules that the compiler and clippy do not check.
 //!
 //! The rules cover crate layering, imports, unused dependencies, uncompiled Rust files, file sizes and
-//! headers, Markdown links and machine-specific paths. Each is a pure function of the files. `tidy.allow` lists
-//! exceptions with their reasons.
+//! headers, Markdown links, machine-specific paths, the tests of each promise, and the reasons for ignoring a test.
+//! Each is a pure function of the files. `tidy.allow` lists exceptions with their reasons.
 
 mod controller;
 mod cycles;
 mod dependencies;
+mod ignored;
 mod imports;
 pub(crate) mod links;
+mod promises;
+mod rust_tests;
 mod uncompiled;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
+use std::io::{self, Write as _};
 use std::process::Command;
 
 use anyhow::{Context, Result, bail};
@@ -21,9 +25,16 @@ use serde::Deserialize;
 
 use ashlar_testkit::cargo::cargo;
 
-/// Check crate layering, imports, unused dependencies and files, file sizes and Markdown links.
+use self::promises::Coverage;
+use self::rust_tests::Sources;
+
+/// Check crate layering, imports, unused dependencies and files, file sizes, Markdown links, and that CI tests each promise.
 #[derive(clap::Args)]
-pub(crate) struct Args {}
+pub(crate) struct Args {
+    /// Instead of checking, list each guarantee, stored format and access rule with its tests.
+    #[arg(long)]
+    promises: bool,
+}
 
 /// Lowest first. A crate may depend only on its own layer and those before it.
 const LAYERS: [&str; 5] = ["foundation", "language", "engine", "application", "tools"];
@@ -37,8 +48,30 @@ const ALLOW: &str = "tools/tasks/tidy.allow";
 /// Output recorded from another program. It must stay verbatim, so most rules skip it.
 const RECORDED: &str = "tests/oracle/";
 
-pub(crate) fn run(Args {}: &Args) -> Result<()> {
-    check()
+pub(crate) fn run(args: &Args) -> Result<()> {
+    if args.promises { list_promises() } else { check() }
+}
+
+fn list_promises() -> Result<()> {
+    let members = members("Cargo.toml")?;
+    let paths = paths()?;
+    let list = coverage(&members, &files(&paths), &paths)?.to_string();
+
+    match io::stdout().write_all(list.as_bytes()) {
+        // A reader such as `head` may stop early.
+        Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
+        result => result.context("cannot print the promises"),
+    }
+}
+
+fn coverage(members: &[Member], files: &BTreeMap<String, String>, paths: &[String]) -> Result<Coverage> {
+    let test_roots = members.iter().flat_map(|member| member.test_roots.clone());
+    let sources = Sources {
+        files,
+        test_roots: &test_roots.collect(),
+    };
+
+    Coverage::read(&sources, paths)
 }
 
 /// Fails if any rule is violated. The error lists one violation per line.
@@ -61,6 +94,8 @@ pub(crate) fn check() -> Result<()> {
         }
     }
     violations.extend(missing_headers(&files));
+    violations.extend(ignored::check(&files)?);
+    violations.extend(coverage(&members, &files, &paths)?.violations());
     let allowed = parse_exceptions(&fs::read_to_string(layout::root().join(ALLOW))?)?;
     let own_lints = members.iter().filter(|member| !inherits_lints(&member.manifest));
     let violation = "its manifest lacks `[lints] workspace = true`";
@@ -86,6 +121,8 @@ struct Member {
     dependencies: Vec<Dependency>,
     /// The root file of each target, relative to the repository root.
     roots: Vec<String>,
+    /// The roots of the targets whose `#[test]` functions Cargo runs.
+    test_roots: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -112,7 +149,9 @@ fn members(manifest: &str) -> Result<Vec<Member>> {
     }
     #[derive(Deserialize)]
     struct Target {
+        name: String,
         src_path: String,
+        test: bool,
     }
     let mut command = cargo("metadata --format-version 1 --no-deps --offline --manifest-path");
     let text = process::output(command.arg(layout::root().join(manifest)))?;
@@ -125,6 +164,17 @@ fn members(manifest: &str) -> Result<Vec<Member>> {
             .as_ref()
             .and_then(|data| data.get("layer")?.as_str().map(str::to_string));
         let manifest = fs::read_to_string(&package.manifest_path)?;
+
+        let root_file = |target: &Target| links::resolve("", target.src_path.strip_prefix(&root)?);
+        let runs_tests = |target: &&Target| target.test && !has_own_harness(&manifest, &target.name);
+        let roots = package.targets.iter().filter_map(root_file).collect();
+        let test_roots = package
+            .targets
+            .iter()
+            .filter(runs_tests)
+            .filter_map(root_file)
+            .collect();
+
         Ok(Member {
             name: package.name,
             directory: package
@@ -135,14 +185,21 @@ fn members(manifest: &str) -> Result<Vec<Member>> {
             layer,
             manifest,
             dependencies: package.dependencies,
-            roots: package
-                .targets
-                .iter()
-                .filter_map(|target| links::resolve("", target.src_path.strip_prefix(&root)?))
-                .collect(),
+            roots,
+            test_roots,
         })
     };
     metadata.packages.into_iter().map(read).collect()
+}
+
+/// Whether the target has `harness = false`, which `cargo metadata` does not report.
+fn has_own_harness(manifest: &str, target: &str) -> bool {
+    let name = format!("name = \"{target}\"");
+    let has_line = |table: &str, expected: &str| table.lines().any(|line| line.trim() == expected);
+
+    manifest
+        .split("\n[")
+        .any(|table| has_line(table, &name) && has_line(table, "harness = false"))
 }
 
 /// The root files of the targets of every manifest, including manifests outside the workspace.
@@ -364,6 +421,7 @@ mod tests {
             manifest: String::new(),
             directory: String::new(),
             roots: Vec::new(),
+            test_roots: Vec::new(),
             dependencies: dependencies
                 .iter()
                 .map(|(name, kind)| Dependency {
@@ -401,6 +459,14 @@ mod tests {
         ));
         assert!(!inherits_lints("[lints]\n[dependencies]\nworkspace = true\n"));
         assert!(!inherits_lints("[package]\nedition.workspace = true\n"));
+    }
+
+    #[test]
+    fn a_harness_is_disabled_only_in_the_table_of_its_target() {
+        let manifest = "[[test]]\nname = \"a\"\n\n[[test]]\nname = \"b\"\nharness = false\n";
+
+        assert!(!has_own_harness(manifest, "a"));
+        assert!(has_own_harness(manifest, "b"));
     }
 
     #[test]
