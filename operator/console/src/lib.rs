@@ -18,6 +18,9 @@
 //! - A page reaches the cluster only through the user's `Access`, and cached data only after a check of the user's permission.
 //! - A decision names the digest that its form was rendered with. No script changes a form's fields.
 //! - Templates escape every value, and none is marked as safe.
+//!
+//! `docs/console.md` lists the access rules; add each new one there. `cargo xtask tidy` requires a test for every rule, route and
+//! variant of `Credentials`.
 
 mod args;
 mod auth;
