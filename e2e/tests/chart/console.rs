@@ -42,6 +42,7 @@ fn find<'a>(objects: &'a [Value], kind: &str) -> Result<&'a Value> {
         .with_context(|| format!("the console has no {kind}"))
 }
 
+// Guards: console service-account
 #[test]
 fn the_console_has_no_permissions_and_no_token() -> Result<()> {
     let routes = "console.ingress.enabled=true,console.httpRoute.enabled=true,console.httpRoute.parentRefs[0].name=public";
@@ -65,6 +66,7 @@ fn the_console_has_no_permissions_and_no_token() -> Result<()> {
     Ok(())
 }
 
+// Guards: console service-account
 #[test]
 fn a_read_only_console_reads_only_ashlars_kinds() -> Result<()> {
     let objects = render(&format!("{ENABLED},console.readOnly=true"))?;

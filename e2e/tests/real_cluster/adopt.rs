@@ -81,6 +81,7 @@ async fn adopt(client: &Client, source: &StateEntry, target: &Fixture) -> Result
     .await
 }
 
+// Guards: guarantee 19
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "repeats the adoption for each request: run `cargo xtask e2e long adopt::`"]
 async fn an_adoption_can_be_repeated_after_any_write() {

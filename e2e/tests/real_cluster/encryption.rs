@@ -257,6 +257,7 @@ async fn the_history_retains_the_newest_states_and_is_deleted_with_the_state() {
 }
 
 /// Records the fixture if it does not exist. It must never be recorded again.
+// Guards: format v3/encrypted-state.json
 #[tokio::test(flavor = "multi_thread")]
 async fn the_first_encrypted_format_opens() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/upgrade/v3/encrypted-state.json");

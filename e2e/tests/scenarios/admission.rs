@@ -246,6 +246,7 @@ fn auto_policy_ignores_a_leftover_approval() -> Result<()> {
     Ok(())
 }
 
+// Guards: admission identity/approver, admission identity/restored-copy
 #[test]
 fn an_administrator_can_restore_an_approval_but_it_never_counts() -> Result<()> {
     let team = Team::new("restored", &[])?;

@@ -44,6 +44,7 @@ fn secret(password: &str) -> String {
     format!("apiVersion: v1\nkind: Secret\nmetadata: {{name: login}}\nstringData: {{password: {password}}}\n")
 }
 
+// Guards: guarantee 14
 #[test]
 fn only_the_full_digest_approves_a_plan() -> Result<()> {
     let bench = Bench::open()?;
@@ -132,6 +133,7 @@ fn only_the_full_digest_approves_a_plan() -> Result<()> {
     Ok(())
 }
 
+// Guards: guarantee 2
 #[test]
 fn a_consumed_approval_covers_neither_an_equal_plan_nor_the_destroy_plan() -> Result<()> {
     let bench = Bench::open()?;

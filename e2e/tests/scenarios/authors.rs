@@ -69,6 +69,7 @@ fn start(prefix: &str, values: &[&str]) -> Result<Team> {
     Ok(team)
 }
 
+// Guards: admission record-author/annotations
 #[test]
 fn only_a_change_of_content_records_a_new_author() -> Result<()> {
     if skip_if_unsupported()? {

@@ -13,6 +13,7 @@ fn warns_about_ignored_drift(workspace: &Value) -> bool {
     warnings.contains("reverts ignored drift: kiln_pot.a (glaze)")
 }
 
+// Guards: guarantee 7
 #[test]
 fn reported_drift_stays_until_a_user_changes_something() -> Result<()> {
     let module = |size: u32| {
@@ -129,6 +130,7 @@ fn observe_mode_removes_an_output_that_the_module_no_longer_declares() -> Result
     Ok(())
 }
 
+// Guards: guarantee 8
 #[test]
 fn a_correction_leaves_ignored_attributes_alone() -> Result<()> {
     let ignore = |preserve: Option<bool>| {

@@ -77,6 +77,7 @@ fn create(namespace: &Namespace, remote: &Namespace, name: &str, mut spec: Value
     namespace.apply_all(items)
 }
 
+// Guards: guarantee 21
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
@@ -165,6 +166,7 @@ fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
     })
 }
 
+// Guards: guarantee 19, guarantee 21, admission deletion-protection/protected
 #[test]
 fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     let bench = Bench::open()?;
@@ -299,6 +301,7 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     })
 }
 
+// Guards: guarantee 32
 #[test]
 fn a_destroy_without_its_source_keeps_objects_with_destroy_false() -> Result<()> {
     let fleet = Fleet::start("unapplied-skip", &[])?;

@@ -26,6 +26,7 @@ fn wait_ready(namespace: &Namespace, what: &str) -> Result<Value> {
     })
 }
 
+// Guards: guarantee 2
 #[test]
 fn observe_mode_records_drift_and_partial_plans_are_reported() -> Result<()> {
     let bench = Bench::open()?;
@@ -98,6 +99,7 @@ fn observe_mode_records_drift_and_partial_plans_are_reported() -> Result<()> {
     Ok(())
 }
 
+// Guards: guarantee 1
 #[test]
 fn a_requested_replacement_is_applied_once() -> Result<()> {
     let bench = Bench::open()?;

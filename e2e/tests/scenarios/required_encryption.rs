@@ -9,6 +9,7 @@ fn is_rejected<T>(result: Result<T>) -> bool {
     result.is_err_and(|error| format!("{error:#}").contains("requires encrypted states"))
 }
 
+// Guards: admission state-encryption/active-key
 #[test]
 fn encryption_cannot_be_omitted_or_turned_off_but_older_workspaces_remain_editable() -> Result<()> {
     let namespace = Namespace::without_release(&Bench::private("required-encryption")?, "team")?;

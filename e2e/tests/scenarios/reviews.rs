@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::team::{ACTIVATION_DELAY, APP, Team, assert_fails};
 
+// Guards: guarantee 14
 #[test]
 fn two_people_approve_and_the_run_names_them() -> Result<()> {
     let team = Team::new("two", &[])?;
@@ -63,6 +64,7 @@ fn two_people_approve_and_the_run_names_them() -> Result<()> {
     Ok(())
 }
 
+// Guards: admission identity/approver, admission identity/groups, admission identity/author
 #[test]
 fn identities_cannot_be_forged() -> Result<()> {
     let team = Team::new("forge", &[])?;
@@ -231,6 +233,7 @@ fn approvals_expire_and_rejections_block() -> Result<()> {
     team.wait_applied(1).map(drop)
 }
 
+// Guards: admission restrict-approval/approve-verb
 #[test]
 fn the_chart_can_reserve_the_approval_field_for_approvers() -> Result<()> {
     let team = Team::new("restrict", &["approvals.restrictSpec=true"])?;

@@ -15,6 +15,7 @@ fn rule(name: &str, effect: &str, script: &str) -> Value {
     json!({"name": name, "effect": effect, "check": {"image": "scanner.test/shell", "command": ["sh", "-c", script]}})
 }
 
+// Guards: console diffs, credentials Kubeconfig
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_reviewer_sees_the_verified_output_of_checks_as_text() -> Result<()> {

@@ -14,6 +14,13 @@ use super::{
 use crate::team::{APP, User};
 
 /// One scenario, because its control plane, issuer and browser are expensive.
+// Guards: console reads, console diffs, console writes, console forms, console cookies, console session-end
+// Guards: console tokens, console read-only, credentials Token, credentials Console, route fleet::inbox
+// Guards: route fleet::workspaces, route fleet::graph, route fleet::drift, route activity::page
+// Guards: route events::stream, route run::page, route pull_request::page, route workspace::overview
+// Guards: route workspace::runs, route workspace::failed_apply, route workspace::resources
+// Guards: route workspace::outputs, route workspace::pull_requests, route review::latest, route review::page
+// Guards: route review::text, route review::decide, route actions::perform
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn two_people_sign_in_and_approve_and_others_see_only_what_rbac_allows() -> Result<()> {

@@ -51,6 +51,7 @@ fn issuers() -> [(&'static str, Value, Value); 7] {
     ]
 }
 
+// Guards: console id-token, console tokens, route hosted::finish_sign_in
 #[test]
 fn the_responses_of_common_issuers_are_accepted_and_an_error_names_its_field() -> Result<()> {
     let (bench, issuer) = (Bench::open()?, ScriptedIssuer::start()?);

@@ -12,6 +12,8 @@ use crate::team::{APP, Team};
 
 const MARKUP: &str = "<img src=x id=injected>'</pre></textarea>";
 
+// Guards: console session, console local-link, console local-user, console host, console names
+// Guards: console markup, route local::redeem
 #[test]
 fn a_link_signs_in_once_and_only_on_loopback() -> Result<()> {
     let bench = ashlar_e2e::Bench::open()?;
@@ -53,6 +55,7 @@ fn a_link_signs_in_once_and_only_on_loopback() -> Result<()> {
     Ok(())
 }
 
+// Guards: console local-user
 #[test]
 fn another_user_of_the_computer_gets_no_response() -> Result<()> {
     const ROOT: u32 = 0;
@@ -80,6 +83,7 @@ fn another_user_of_the_computer_gets_no_response() -> Result<()> {
     Ok(())
 }
 
+// Guards: console decisions, console writes, credentials Kubeconfig
 #[test]
 fn a_form_keeps_its_digest_when_the_plan_is_replaced() -> Result<()> {
     let Some(browser) = start_browser()? else {
@@ -149,6 +153,7 @@ fn a_form_keeps_its_digest_when_the_plan_is_replaced() -> Result<()> {
     Ok(())
 }
 
+// Guards: console markup, console writes
 #[test]
 fn every_page_is_accessible_live_and_shows_markup_as_text() -> Result<()> {
     let Some(browser) = start_browser()? else {

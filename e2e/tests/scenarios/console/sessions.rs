@@ -15,6 +15,8 @@ use super::{
 const SESSION_COOKIE: &str = "__Host-ashlar.0=";
 const SESSION_SECONDS: u32 = 12 * 60 * 60;
 
+// Guards: console session, console sign-in, console session-end, route hosted::finish_sign_in
+// Guards: route hosted::sign_out, route hosted::signed_out, route pages/assets.rs, route server.rs
 #[test]
 fn only_the_browser_that_signs_in_has_a_session_until_it_signs_out() -> Result<()> {
     let bench = Bench::open()?;

@@ -47,6 +47,7 @@ fn start_destroy(tenant: &Namespace, system: &Namespace) -> Result<String> {
     tenant.pending("app", "")
 }
 
+// Guards: guarantee 21, admission namespace-deletion/blocked
 #[test]
 fn a_namespace_cannot_be_deleted_while_a_destroy_could_not_finish_there() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "blocked")?;
@@ -105,6 +106,7 @@ fn a_namespace_cannot_be_deleted_while_a_destroy_could_not_finish_there() -> Res
     Ok(())
 }
 
+// Guards: admission keep-inputs/inputs
 #[test]
 fn inputs_are_kept_from_the_garbage_collector_only_in_a_terminating_namespace() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "owned")?;
@@ -166,6 +168,7 @@ fn a_namespace_without_workspaces_or_states_does_not_wait_for_the_operator() -> 
 }
 
 /// An earlier release wrote no annotations, and a chart upgrade replaces the policies before the new operator starts.
+// Guards: admission keep-states/role-binding, admission keep-states/secrets
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_operator_keeps_its_permissions_in_a_namespace_without_annotations() -> Result<()> {
@@ -238,6 +241,7 @@ fn restored_annotations_are_removed_by_the_operator_or_by_the_command_in_the_mes
     wait_namespace_gone(&tenant)
 }
 
+// Guards: admission annotate-namespaces/own-annotations
 #[test]
 fn the_operator_can_change_only_its_own_annotations_of_a_namespace() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "confined")?;

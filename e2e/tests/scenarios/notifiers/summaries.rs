@@ -12,6 +12,7 @@ fn titles(receiver: &Receiver) -> Vec<Value> {
     delivered.map(|request| request.json()["text"].take()).collect()
 }
 
+// Guards: guarantee 28, guarantee 29
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn after_an_outage_one_message_lists_the_plans_that_still_wait() -> Result<()> {

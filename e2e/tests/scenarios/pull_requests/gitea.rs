@@ -50,6 +50,7 @@ resource "kiln_pot" "main" {
 const PASSWORD: &str = "password-in-a-secret";
 const DATA: &str = "resource \"terraform_data\" \"extra\" {}\n";
 
+// Guards: guarantee 25, guarantee 26, guarantee 27
 #[test]
 fn a_shared_module_is_previewed_and_approved_once() -> Result<()> {
     const MODULE: &str = "modules/pots/main.tf";
@@ -209,6 +210,7 @@ fn check_idle_requests(fixture: &Fixture) -> Result<()> {
     Ok(())
 }
 
+// Guards: guarantee 26
 #[test]
 #[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn reports_are_inert_and_outdated_approvals_are_explained() -> Result<()> {

@@ -101,6 +101,7 @@ fn a_plan_can_be_applied_after_the_file_is_restored() {
     }
 }
 
+// Guards: format v4/file-calls
 #[test]
 fn a_plan_from_an_earlier_build_is_checked() {
     let fixture = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/upgrade/v4/file-calls");

@@ -46,6 +46,7 @@ mod tests {
 
     use super::*;
 
+    // Guards: console claims
     #[test]
     fn reserved_and_unverified_names_are_not_accepted() {
         let mapping = ClaimMapping {
@@ -72,6 +73,7 @@ mod tests {
         }
     }
 
+    // Guards: console claims
     #[test]
     fn the_username_and_the_groups_get_their_prefixes() {
         let mapping = ClaimMapping {

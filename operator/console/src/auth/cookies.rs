@@ -101,6 +101,7 @@ mod tests {
         HeaderMap::from_iter([(COOKIE, edit(&Vec::from_iter(pairs).join("; ")).parse().unwrap())])
     }
 
+    // Guards: console cookies
     #[test]
     fn a_value_is_split_and_bound_to_its_key_and_name() {
         let (jar, value) = (Jar::new(b"key", "settings"), "token".repeat(1500));

@@ -90,6 +90,7 @@ pub(super) async fn check_form(request: Request, token: &str) -> Result<Request>
 mod tests {
     use super::*;
 
+    // Guards: console forms, console host
     #[test]
     fn a_change_needs_the_consoles_own_origin() {
         for (method, headers, expected) in [

@@ -350,6 +350,7 @@ mod tests {
         HeaderMap::from_iter([(COOKIE, HeaderValue::from_str(cookie).unwrap())])
     }
 
+    // Guards: console session-end
     #[tokio::test]
     async fn a_session_ends_with_its_lifetime_or_with_a_token_that_cannot_be_refreshed() {
         let hosted = console();

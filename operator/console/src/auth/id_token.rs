@@ -145,6 +145,7 @@ mod tests {
         result.map_or_else(|error| error.to_string(), |_| "accepted".to_owned())
     }
 
+    // Guards: console id-token
     #[test]
     fn only_the_claims_that_authenticate_are_checked() {
         for (changes, expected) in [
@@ -172,6 +173,7 @@ mod tests {
         }
     }
 
+    // Guards: console id-token
     #[test]
     fn a_token_needs_the_signature_of_the_issuer() {
         for (header, key, expected) in [

@@ -102,6 +102,7 @@ pub(super) async fn authorize(
 mod tests {
     use super::*;
 
+    // Guards: console read-only
     #[test]
     fn only_reads_of_ashlars_resources_are_reviewed() {
         for (method, path, expected) in [

@@ -76,6 +76,7 @@ fn from_secret(list: &str, name: &str, key: &str) -> Value {
     json!({list: [{"name": "v", "valueFrom": {"secretKeyRef": {"name": name, "key": key}}}]})
 }
 
+// Guards: format input-digests.json
 #[test]
 fn digests_equal_those_of_the_first_release() {
     let recorded = include_str!("../../../../tests/upgrade/input-digests.json");

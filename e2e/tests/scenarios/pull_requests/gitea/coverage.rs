@@ -14,6 +14,7 @@ use crate::pull_requests::{
 const OUTPUT: &str = "stacks/net/output.tf";
 const SHARD: &str = "sharding.fluxcd.io/key";
 
+// Guards: guarantee 27
 #[test]
 #[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn a_report_covers_every_workspace_or_names_it() -> Result<()> {

@@ -12,6 +12,7 @@ use crate::{pull_requests::fixture::all_steps, team::User};
 
 const NAMES: [&str; 5] = ["retarget", "reopen", "rename", "revert", "prod"];
 
+// Guards: guarantee 26, guarantee 27
 #[test]
 #[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn decisions_belong_to_the_state() -> Result<()> {

@@ -16,6 +16,7 @@ use crate::{
 /// In dependency order, which is not the alphabetical one.
 const NAMES: [&str; 4] = [TOP, "left", "right", "bottom"];
 
+// Guards: guarantee 16
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn one_approval_applies_a_diamond_with_known_outputs() -> Result<()> {

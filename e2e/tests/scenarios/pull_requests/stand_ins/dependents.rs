@@ -15,6 +15,7 @@ const BRANCH: &str = "change";
 const MIDDLE: &str = "middle";
 const BOTTOM: &str = "bottom";
 
+// Guards: guarantee 27
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_failure_or_a_removed_output_fails_the_status_and_stops_the_chain() -> Result<()> {
@@ -88,6 +89,7 @@ fn planned_outputs_need_the_opt_in_and_an_upstream_that_will_apply() -> Result<(
     Ok(())
 }
 
+// Guards: guarantee 25
 #[test]
 #[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_chain_survives_a_push_and_restarts_and_reaches_no_real_plan() -> Result<()> {

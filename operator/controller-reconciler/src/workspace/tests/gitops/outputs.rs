@@ -82,6 +82,7 @@ fn put_syncing(fixture: &Fixture, sync: Value) {
     );
 }
 
+// Guards: guarantee 31
 #[tokio::test]
 async fn the_anchor_outlasts_a_retaining_workspace_only_for_a_next_user_or_an_orphan_deletion() {
     type Prepare = fn(&Fixture);
