@@ -26,12 +26,25 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/cache@v5
+      - id: prepare
+        uses: ./.github/actions/prepare
+      - run: .ci/run
+      # Only main saves caches. Every run can read those, and the caches of pull requests would evict them.
+      # The paths must equal those that the action restores.
+      - if: github.ref == 'refs/heads/main' && steps.prepare.outputs.missing-tools-key != ''
+        uses: actions/cache/save@v5
         with:
           path: ~/.cache/ashlar/tools
-          key: tools-${{ hashFiles('tools/testkit/src/tools/*.rs', '**/go.sum', '**/*.go') }}
-      - run: .ci/run
+          key: ${{ steps.prepare.outputs.missing-tools-key }}
+      # Cargo detects changes by modification time, so it could mistake a cached crate of Ashlar for a current one.
+      - run: cargo clean --workspace
+      - if: github.ref == 'refs/heads/main' && steps.prepare.outputs.missing-dependencies-key != ''
+        uses: actions/cache/save@v5
+        with:
+          path: |
+            /usr/local/cargo/registry
+            ~/.cache/ashlar/target/debug
+          key: ${{ steps.prepare.outputs.missing-dependencies-key }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
