@@ -12,6 +12,10 @@ use crate::{layout, process};
 /// Cargo resolves features from the selected packages. Commands that all use this selection, and filter by target
 /// instead, share one build of each dependency.
 pub const WORKSPACE: &str = "--workspace --all-features";
+/// The compiler flags of the Dockerfile, which link the binary statically.
+const IMAGE_FLAGS: &str = "-C target-feature=+crt-static -C link-arg=-Wl,-z,pack-relative-relocs";
+/// The Dockerfile's build command, without its target.
+const IMAGE_BUILD: &str = "build --release --locked --package ashlar-cli";
 /// A cold release build takes about half an hour on two cores.
 const BUILD_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 
@@ -93,11 +97,40 @@ fn build_target(selector: &str, name: &str, profile: Profile) -> Result<PathBuf>
         format!("build {name}"),
     );
     process::logged(&label, &mut cargo(&line), &layout::log(&label)?, BUILD_TIMEOUT)?;
-    // Nothing is compiled now, and the messages contain the path.
-    process::output(cargo(&line).args(["--message-format", "json"]))?
+    executable(cargo(&line), name)
+}
+
+/// A command that builds `ashlar` as the Dockerfile does: optimized and statically linked.
+pub fn image_build() -> Command {
+    // With a target, the flags do not apply to procedural macros and build scripts.
+    let mut command = cargo(&format!("{IMAGE_BUILD} --target host-tuple"));
+    command.env("RUSTFLAGS", IMAGE_FLAGS);
+    // This variable would take precedence over RUSTFLAGS.
+    command.env_remove("CARGO_ENCODED_RUSTFLAGS");
+    command
+}
+
+/// The path of the program `name`. `build` is a Cargo command that has already built it, so nothing is compiled.
+pub fn executable(mut build: Command, name: &str) -> Result<PathBuf> {
+    process::output(build.args(["--message-format", "json"]))?
         .lines()
         .filter_map(|line| serde_json::from_str::<Value>(line).ok())
         .filter(|message| message["target"]["name"] == name)
         .find_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
         .with_context(|| format!("cargo did not report the path of {name}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_image_build_matches_the_dockerfile() {
+        let dockerfile = std::fs::read_to_string(layout::root().join("Dockerfile")).unwrap();
+        let words = dockerfile.split_whitespace().filter(|word| *word != "\\");
+        let text = Vec::from_iter(words).join(" ");
+
+        let command = format!("RUSTFLAGS='{IMAGE_FLAGS}' cargo {IMAGE_BUILD} --target \"$target\" &&");
+        assert!(text.contains(&command), "the Dockerfile does not run: {command}");
+    }
 }
