@@ -56,6 +56,8 @@ const IN_PROCESS_ONLY: &[&str] = &[
 
 /// The module of the scenarios with Argo CD.
 const ARGO_CD: &str = "argo_cd";
+/// The filterset of those scenarios.
+pub(crate) const ARGO_CD_TESTS: &str = "(binary(=scenarios) & test(/^argo_cd::/))";
 
 /// The tools of all scenarios. Inside a test, their installation would show no progress.
 pub(crate) const TOOLS: [&[Group]; 2] = [&Group::DEFAULT, &[Group::KubernetesProvider, Group::Web]];
@@ -74,6 +76,33 @@ pub(crate) fn suite(targets: &str, filter: String) -> Suite {
     }
 }
 
+/// The ignored tests that match `filter`. It must exclude the node tests and the tests with Argo CD.
+pub(crate) fn ignored_suite(targets: &str, filter: String) -> Suite {
+    let mut suite = suite(targets, filter);
+    suite.tools.extend([
+        Group::Flux,
+        Group::Kustomize,
+        Group::Azurite,
+        Group::FakeGcs,
+        Group::Moto,
+        Group::Terragrunt,
+    ]);
+    suite.runs_ignored = true;
+    suite
+}
+
+/// The tests with Argo CD that match `filter`. Each starts its own control plane.
+pub(crate) fn argo_cd_suite(filter: &str) -> Suite {
+    Suite {
+        targets: "--test scenarios".to_owned(),
+        filter: format!("{ARGO_CD_TESTS} & ({filter})"),
+        runs_ignored: true,
+        tools: [argo_cd::TOOLS.as_slice(), &[Group::Providers]].concat(),
+        environment: Environment::Private,
+        ..Suite::default()
+    }
+}
+
 pub(crate) fn run(args: &Args) -> Result<()> {
     let is_long = args.name.as_deref() == Some("long");
     let filter = args.filter.as_deref();
@@ -88,13 +117,8 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 /// These tests start their own control planes, so `--dir`, `--jobs` and `--plain` do not apply to them.
 fn argo_cd_step(args: &Args) -> Step {
     let suite = Suite {
-        targets: "--test scenarios".to_owned(),
-        filter: format!("test(/^{ARGO_CD}::/) & {}", containing(args.filter.as_deref())),
-        runs_ignored: true,
-        tools: [argo_cd::TOOLS.as_slice(), &[Group::Providers]].concat(),
-        environment: Environment::Private,
         ashlar: args.ashlar.clone(),
-        ..Suite::default()
+        ..argo_cd_suite(&containing(args.filter.as_deref()))
     };
     suite.step("Argo CD")
 }
@@ -120,23 +144,10 @@ fn select(args: &Args) -> Result<Suite> {
                 ..node::suite(&containing(filter))
             });
         }
-        Some("long") => {
-            let filter = format!("{} & !test(/^{ARGO_CD}::/)", containing(filter));
-            let mut suite = suite(
-                "--test scenarios --test cli --test upgrade --test real_cluster",
-                filter,
-            );
-            suite.tools.extend([
-                Group::Flux,
-                Group::Kustomize,
-                Group::Azurite,
-                Group::FakeGcs,
-                Group::Moto,
-                Group::Terragrunt,
-            ]);
-            suite.runs_ignored = true;
-            suite
-        }
+        Some("long") => ignored_suite(
+            "--test scenarios --test cli --test upgrade --test real_cluster",
+            format!("{} & !{ARGO_CD_TESTS}", containing(filter)),
+        ),
         _ => {
             ensure!(
                 filter.is_none(),
