@@ -28,6 +28,10 @@ jobs:
     needs: check
     uses: ./.github/workflows/ci.yml
 
+  release-check:
+    needs: check
+    uses: ./.github/workflows/release-check.yml
+
   archive:
     needs: check
     strategy:
@@ -69,7 +73,7 @@ jobs:
           if-no-files-found: error
 
   push:
-    needs: [test, archive, images]
+    needs: [test, release-check, archive, images]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -2,6 +2,7 @@
 //!
 //! Each subcommand is a module with an `Args` type and a `run` function. `test`, `lint` and `e2e` are lists of steps:
 //! `step` runs them with a log each, and totals the passed, failed and skipped tests. `suite` runs Rust tests.
+//! `release_check` runs its parts as steps too, and stores their results.
 //!
 //! Tasks only run other programs and work on the repository's files. Product logic does not belong here.
 #![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
@@ -19,6 +20,7 @@ mod oracle;
 mod publish;
 mod quickstart;
 mod record_api;
+mod release_check;
 mod site;
 mod step;
 mod suite;
@@ -63,6 +65,7 @@ enum Task {
     Compare(compare::Args),
     Oracle(oracle::Args),
     Fuzz(fuzz::Args),
+    ReleaseCheck(release_check::Args),
     Dist(dist::Args),
     Notices(notices::Args),
     Publish(publish::Args),
@@ -86,6 +89,7 @@ fn main() -> ExitCode {
         Task::Compare(args) => compare::run(&args),
         Task::Oracle(args) => oracle::run(&args),
         Task::Fuzz(args) => fuzz::run(&args),
+        Task::ReleaseCheck(args) => release_check::run(&args),
         Task::Dist(args) => dist::run(&args),
         Task::Notices(args) => notices::run(&args),
         Task::Publish(args) => publish::run(&args),

@@ -3,7 +3,7 @@
 //! Steps are grouped into stages. The lanes of a stage run concurrently, and the steps of a lane run in order.
 
 mod count;
-mod report;
+pub(crate) mod report;
 
 use std::fs::{self, OpenOptions};
 use std::io::Write as _;
@@ -16,7 +16,7 @@ use anyhow::{Context, Result, anyhow, bail, ensure};
 use ashlar_testkit::process::{self, Progress};
 use ashlar_testkit::{layout, skip};
 
-use self::count::Count;
+pub(crate) use self::count::Count;
 use self::report::{Outcome, Verdict};
 use crate::supervise;
 
@@ -62,10 +62,16 @@ impl Step {
     }
 
     fn run(self) -> Result<Outcome> {
+        let label = self.name.clone();
+        self.run_as(&label)
+    }
+
+    /// Runs the step, with `label` in its progress lines.
+    pub(crate) fn run_as(self, label: &str) -> Result<Outcome> {
         let (start, log) = (Instant::now(), layout::log(&self.name)?);
         fs::write(&log, "").with_context(|| format!("cannot write {}", log.display()))?;
         let mut run = Run {
-            progress: Progress::new(&self.name),
+            progress: Progress::new(label),
             log,
             count: None,
             skips: Vec::new(),
@@ -73,7 +79,7 @@ impl Step {
         let verdict = match (self.work)(&mut run).map_err(anyhow::Error::downcast::<Skipped>) {
             Ok(()) => Verdict::Passed,
             Err(Ok(Skipped(reason))) => {
-                run.skips.push(format!("SKIPPED {}: {reason}", self.name));
+                run.skips.push(report::skip_line(&self.name, &reason));
                 Verdict::Skipped
             }
             Err(Err(error)) => {
@@ -87,12 +93,7 @@ impl Step {
                 Verdict::Failed { cause, log: run.log }
             }
         };
-        eprintln!(
-            "[{}, {} s] {}",
-            self.name,
-            start.elapsed().as_secs(),
-            verdict.label()
-        );
+        eprintln!("[{label}, {} s] {}", start.elapsed().as_secs(), verdict.label());
         Ok(Outcome {
             name: self.name.clone(),
             is_required: self.is_required,
@@ -187,7 +188,7 @@ pub(crate) fn run_all(stages: Vec<Stage>) -> Result<()> {
         }
     }
     println!("{}", report::table(&outcomes, start.elapsed()));
-    report::failures(&outcomes).map_or(Ok(()), |failures| Err(anyhow!(failures)))
+    report::failures("steps", &outcomes).map_or(Ok(()), |failures| Err(anyhow!(failures)))
 }
 
 fn run_stage(lanes: Stage) -> Result<Vec<Outcome>> {

@@ -34,7 +34,7 @@ const GIT: Prerequisite = Prerequisite {
 pub(crate) fn check(task: &str) -> Result<(), String> {
     let required: &[Prerequisite] = match task {
         "quickstart" => &[COMPILER, PYTHON],
-        "test" => &[COMPILER, PYTHON, GIT],
+        "release-check" | "test" => &[COMPILER, PYTHON, GIT],
         _ => return Ok(()),
     };
     let mut problems = Vec::from_iter(required.iter().filter_map(Prerequisite::problem));

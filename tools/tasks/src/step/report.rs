@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use super::count::Count;
 
 /// The prefixes with which nextest, the suites, Cargo and rustfmt introduce a failure, most specific first.
@@ -10,23 +12,27 @@ const FAILURE_PREFIXES: [&[&str]; 2] = [&["FAIL", "SIG", "TIMEOUT", "Diff in"], 
 /// The most lines of one cause.
 const CAUSE_LINES: usize = 12;
 
-pub(super) struct Outcome {
-    pub(super) name: String,
-    pub(super) is_required: bool,
-    pub(super) verdict: Verdict,
-    pub(super) count: Option<Count>,
-    pub(super) skips: Vec<String>,
-    pub(super) time: Duration,
+/// The result of a step.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Outcome {
+    pub(crate) name: String,
+    pub(crate) is_required: bool,
+    pub(crate) verdict: Verdict,
+    pub(crate) count: Option<Count>,
+    /// A line for the step, or for each of its tests, if this machine cannot run it.
+    pub(crate) skips: Vec<String>,
+    pub(crate) time: Duration,
 }
 
-pub(super) enum Verdict {
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Verdict {
     Passed,
     Skipped,
     Failed { cause: String, log: PathBuf },
 }
 
 impl Verdict {
-    pub(super) fn label(&self) -> &'static str {
+    pub(crate) fn label(&self) -> &'static str {
         match self {
             Self::Passed => "ok",
             Self::Skipped => "skipped",
@@ -36,6 +42,18 @@ impl Verdict {
 }
 
 impl Outcome {
+    /// The outcome of a step that did not run.
+    pub(crate) fn skipped(name: &str, reason: &str) -> Self {
+        Self {
+            name: name.to_owned(),
+            is_required: false,
+            verdict: Verdict::Skipped,
+            count: None,
+            skips: vec![skip_line(name, reason)],
+            time: Duration::ZERO,
+        }
+    }
+
     pub(super) fn stops_the_run(&self) -> bool {
         self.is_required && matches!(self.verdict, Verdict::Failed { .. })
     }
@@ -53,16 +71,29 @@ impl Outcome {
     }
 }
 
+/// The line that explains why the step `name` was skipped.
+pub(super) fn skip_line(name: &str, reason: &str) -> String {
+    format!("SKIPPED {name}: {reason}")
+}
+
 /// The table of all steps. Its last line is `N passed, N failed, N skipped`.
 pub(super) fn table(outcomes: &[Outcome], time: Duration) -> String {
+    format!(
+        "{}\nTotal time: {} s. Some steps run concurrently.\n{}",
+        rows("step", outcomes),
+        time.as_secs(),
+        totals(outcomes)
+    )
+}
+
+/// A row for each outcome, and then the reasons of the skips. `heading` is the title of the first column.
+pub(crate) fn rows(heading: &str, outcomes: &[Outcome]) -> String {
     let mut text = format!(
-        "\n{:<36} {:<7} {:>7} {:>7} {:>7} {:>8}\n",
-        "step", "result", "passed", "failed", "skipped", "time"
+        "\n{heading:<36} {:<7} {:>7} {:>7} {:>7} {:>8}\n",
+        "result", "passed", "failed", "skipped", "time"
     );
-    let mut total = Count::default();
     for outcome in outcomes {
         let count = outcome.tests();
-        total += count;
         text += &format!(
             "{:<36} {:<7} {:>7} {:>7} {:>7} {:>6} s\n",
             outcome.name,
@@ -73,20 +104,28 @@ pub(super) fn table(outcomes: &[Outcome], time: Duration) -> String {
             outcome.time.as_secs()
         );
     }
+
     for skip in outcomes.iter().flat_map(|outcome| &outcome.skips) {
         text += &format!("{skip}\n");
     }
-    text + &format!(
-        "\nTotal time: {} s. Some steps run concurrently.\n{} passed, {} failed, {} skipped",
-        time.as_secs(),
-        total.passed,
-        total.failed,
-        total.skipped
+    text
+}
+
+/// The line `N passed, N failed, N skipped`, which counts tests.
+pub(crate) fn totals(outcomes: &[Outcome]) -> String {
+    let mut total = Count::default();
+    for outcome in outcomes {
+        total += outcome.tests();
+    }
+
+    format!(
+        "{} passed, {} failed, {} skipped",
+        total.passed, total.failed, total.skipped
     )
 }
 
-/// The cause and the log of each failed step, if there is one.
-pub(super) fn failures(outcomes: &[Outcome]) -> Option<String> {
+/// The cause and the log of each failed step, if there is one. `noun` is the plural that names the steps.
+pub(crate) fn failures(noun: &str, outcomes: &[Outcome]) -> Option<String> {
     let failures = Vec::from_iter(outcomes.iter().filter_map(|outcome| {
         let Verdict::Failed { cause, log } = &outcome.verdict else {
             return None;
@@ -99,7 +138,7 @@ pub(super) fn failures(outcomes: &[Outcome]) -> Option<String> {
     }));
     (!failures.is_empty()).then(|| {
         format!(
-            "{} of {} steps failed{}",
+            "{} of {} {noun} failed{}",
             failures.len(),
             outcomes.len(),
             failures.concat()
@@ -167,9 +206,13 @@ mod tests {
 
     #[test]
     fn a_failure_ends_with_its_cause_and_its_log() {
-        assert_eq!(failures(&[outcome(Verdict::Skipped, None)]), None);
+        assert_eq!(failures("steps", &[outcome(Verdict::Skipped, None)]), None);
         assert_eq!(
-            failures(&[outcome(Verdict::Passed, None), outcome(failed(), None)]).unwrap(),
+            failures(
+                "steps",
+                &[outcome(Verdict::Passed, None), outcome(failed(), None)]
+            )
+            .unwrap(),
             "1 of 2 steps failed\n\nstep: no test ran\nThe log is in logs/step.log"
         );
     }

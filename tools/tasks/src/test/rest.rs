@@ -19,7 +19,7 @@ const TARGETS: &str = "--bins --tests";
 const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgrade"];
 /// The scenarios that are repeated with Jobs.
 const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
-/// One written story for each area. The scheduled workflow plays all of them.
+/// One written story for each area. `release-check` plays all of them.
 const STORY_SAMPLE: [&str; 10] = [
     "approval-and-rotations",
     "destroy-action-and-interruption",
@@ -91,7 +91,7 @@ fn comparisons_and_release() -> Vec<Step> {
         conformance("known differences", "differences"),
         conformance("random configurations", "random --seed 1 --count 2 --no-shrink"),
         conformance("random schemas", "schemas --seed 1 --count 60 --providers kilnv5"),
-        // The scheduled workflow runs the slower cases, which use the aws and kubernetes providers.
+        // `release-check` runs the slower cases, which use the aws and kubernetes providers.
         conformance("offline providers", "real tests/real --filter offline"),
         Step::new("release archive", release),
     ]
