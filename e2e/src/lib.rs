@@ -5,6 +5,7 @@
 //! `tests/`. They inspect the cluster with `kubectl`, and depend only on the `ashlar` binary and the chart.
 
 mod bench;
+mod chart;
 mod collector;
 mod flux;
 mod hosts;

@@ -1,7 +1,6 @@
 //! A namespace for one test, with helpers that write objects, read them and wait for them.
 
 use std::{
-    os::unix::fs::symlink,
     path::Path,
     thread::sleep,
     time::{Duration, Instant, SystemTime},
@@ -10,14 +9,12 @@ use std::{
 use anyhow::{Context, Result, bail};
 use ashlar_testkit::{
     cluster::{Api, quota},
-    layout, process,
     release::Release,
 };
 use rustix::process::Signal;
 use serde_json::Value;
-use tempfile::TempDir;
 
-use crate::{Bench, JobRunner, World, reader::Reader};
+use crate::{Bench, JobRunner, World, chart, reader::Reader};
 
 /// How long a scenario waits for one result, on a slow and busy machine.
 const TIMEOUT: Duration = Duration::from_secs(180);
@@ -28,19 +25,6 @@ const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 fn pause(end: Instant) {
     let waited = TIMEOUT.saturating_sub(end.saturating_duration_since(Instant::now()));
     sleep((waited / 5).clamp(Duration::from_millis(400), Duration::from_millis(1500)));
-}
-
-/// Links to the chart's files, except the CRDs that the control plane already has. Helm would compress them twice to store the
-/// release, which takes a third of its CPU time.
-fn chart_without_crds() -> Result<TempDir> {
-    let chart = tempfile::tempdir()?;
-    for entry in layout::root().join("charts/ashlar").read_dir()? {
-        let entry = entry?;
-        if entry.file_name() != "definitions" {
-            symlink(entry.path(), chart.path().join(entry.file_name()))?;
-        }
-    }
-    Ok(chart)
 }
 
 /// The namespace of one scenario. It remains until the control plane is removed.
@@ -54,6 +38,8 @@ pub struct Namespace {
     jobs: Option<JobRunner>,
     checks: Option<Box<Namespace>>,
     reader: Reader,
+    /// The API paths of the chart's cluster-scoped objects.
+    cluster_objects: Vec<String>,
 }
 
 impl Namespace {
@@ -70,7 +56,7 @@ impl Namespace {
     fn create(bench: &Bench, prefix: &str) -> Result<Self> {
         let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?;
         let name = format!("{prefix}-{}-{}", std::process::id(), since.subsec_nanos());
-        let reader = Reader::start(&bench.kubeconfig)?;
+        let reader = Reader::new(&bench.kubeconfig);
         let manifest =
             serde_json::json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}});
         reader.api().post("/api/v1/namespaces", &manifest)?;
@@ -81,6 +67,7 @@ impl Namespace {
             jobs: None,
             checks: None,
             reader,
+            cluster_objects: Vec::new(),
         })
     }
 
@@ -93,39 +80,38 @@ impl Namespace {
 
     /// Like [`Self::new`], with chart values (`name=value`) that override the usual ones.
     pub fn with_values(bench: &Bench, prefix: &str, more: &[String]) -> Result<Self> {
-        let mut namespace = Self::create(bench, prefix)?;
+        Self::create(bench, prefix)?.with_chart(more)
+    }
+
+    fn with_chart(mut self, more: &[String]) -> Result<Self> {
         let list = |name: &str, path: &Path| format!("{name}={{{}}}", path.display());
         // Scenarios run concurrently, so each operator watches only its own namespace.
         let values = [
-            "crds.install=false,protectNamespaces=false,rbac.aggregate=false".to_owned(),
-            format!("watchNamespaces={{{}}}", namespace.name),
+            "protectNamespaces=false,rbac.aggregate=false".to_owned(),
+            format!("watchNamespaces={{{}}}", self.name),
             "log.filter=info\\,ashlar_controller=debug".to_owned(),
             // Sources of the tests are served on loopback.
             "sources.permittedNetworks={127.0.0.0/8,::1/128}".to_owned(),
-            list("providerMirrors", &bench.mirror),
-            list("writableFolders", namespace.world.path()),
+            list("providerMirrors", &self.bench.mirror),
+            list("writableFolders", self.world.path()),
         ];
         let as_jobs = std::env::var_os("ASHLAR_E2E_JOBS")
             .map(|_| "jobs.mode=default,jobs.shareProviderSecret=true".to_owned());
         let values = [&values, as_jobs.as_slice(), more].concat();
         if values.iter().any(|value| value.starts_with("jobs.mode=")) {
-            namespace.jobs = Some(JobRunner::start(
-                &bench.ashlar,
-                &bench.kubeconfig,
-                &namespace.name,
+            self.jobs = Some(JobRunner::start(
+                &self.bench.ashlar,
+                &self.bench.kubeconfig,
+                &self.name,
             )?);
         }
-        let chart = chart_without_crds()?;
-        // Client-side validation is slow. The node and upgrade tests install the chart with it.
-        process::output(
-            namespace
-                .release()
-                .install_chart(&chart.path().to_string_lossy(), &values)
-                .arg("--disable-openapi-validation"),
-        )
-        .context("cannot install the chart")?;
-        // The quota comes last, because helm does not retry a conflict when it stores the release.
-        namespace.with_quota()
+
+        let world = self.world.path().to_string_lossy();
+        let mut unique = vec![&*world];
+        unique.extend(self.checks.as_ref().map(|checks| checks.name.as_str()));
+        self.cluster_objects =
+            chart::install(&self.bench, &self.name, &values, &unique).context("cannot install the chart")?;
+        self.with_quota()
     }
 
     /// Like [`Self::with_values`], with a second namespace in which the Pods of checks run. It enforces Pod Security `restricted`.
@@ -139,9 +125,9 @@ impl Namespace {
         checks.jobs = Some(JobRunner::start(&bench.ashlar, &bench.kubeconfig, &checks.name)?);
         let mut values = more.to_vec();
         values.push(format!("checks.namespace={}", checks.name));
-        let mut namespace = Self::with_values(bench, prefix, &values)?;
+        let mut namespace = Self::create(bench, prefix)?;
         namespace.checks = Some(Box::new(checks));
-        Ok(namespace)
+        namespace.with_chart(&values)
     }
 
     /// The namespace for checks and their files.
@@ -347,23 +333,16 @@ impl Namespace {
 }
 
 impl Drop for Namespace {
-    /// Deletes the release's admission policies, which the API server would match against every later request.
+    /// Deletes the scenario's cluster-scoped objects, which the API server and later operators would keep processing.
     ///
     /// The namespace is not deleted. No operator is left to remove the finalizers of its Workspaces, so the namespace
     /// controller would list all its resources again every few seconds.
     fn drop(&mut self) {
-        let path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies";
-        let list = self.api().get(path).unwrap_or_default();
-        for policy in list["items"].as_array().into_iter().flatten() {
-            let metadata = &policy["metadata"];
-            // Policies with parameters share an informer, which the API server would stop with the last of them.
-            if metadata["annotations"]["meta.helm.sh/release-namespace"] == self.name
-                && policy["spec"]["paramKind"].is_null()
-                && let Some(name) = metadata["name"].as_str()
-            {
-                // A policy that remains only costs time.
-                let _ = self.api().delete(&format!("{path}/{name}"));
-            }
+        let own = ["planpolicies", "clusterproviderconfigs"]
+            .map(|resource| format!("/apis/ashlar.dev/v1alpha1/{resource}/{}", self.name));
+        for path in self.cluster_objects.iter().chain(&own) {
+            // An object that remains only costs time.
+            let _ = self.api().delete(path);
         }
     }
 }

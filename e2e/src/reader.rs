@@ -1,32 +1,20 @@
 //! Reads the objects that scenarios poll. Starting kubectl for each poll would take a third of the suite's CPU time.
 
 use std::path::Path;
-use std::process::{Child, Command};
 
 use anyhow::Result;
-use ashlar_testkit::{cluster::Api, tools};
+use ashlar_testkit::cluster::Api;
 use serde_json::Value;
-use tempfile::TempDir;
 
-/// An administrator's client. Its `kubectl proxy` is killed when this is dropped.
+/// An administrator's client.
 pub struct Reader {
     api: Api,
-    proxy: Child,
-    _directory: TempDir,
 }
 
 impl Reader {
-    /// Starts the proxy.
-    pub fn start(kubeconfig: &Path) -> Result<Self> {
-        let directory = tempfile::tempdir()?;
-        let mut kubectl = Command::new(tools::kubectl()?);
-        kubectl.env("KUBECONFIG", kubeconfig);
-        let (api, proxy) = Api::start(kubectl, directory.path())?;
-        Ok(Self {
-            api,
-            proxy,
-            _directory: directory,
-        })
+    /// Reads from the control plane that has this kubeconfig.
+    pub fn new(kubeconfig: &Path) -> Self {
+        Self { api: Api::of(kubeconfig) }
     }
 
     /// The client, for other requests.
@@ -79,12 +67,5 @@ impl Reader {
             }
         }
         Ok(objects)
-    }
-}
-
-impl Drop for Reader {
-    fn drop(&mut self) {
-        let _ = self.proxy.kill();
-        let _ = self.proxy.wait();
     }
 }

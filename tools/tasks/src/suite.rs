@@ -11,6 +11,7 @@ use std::{env, thread};
 use anyhow::{Result, ensure};
 use ashlar_testkit::cargo::{self, Profile, WORKSPACE};
 use ashlar_testkit::cluster::Cluster;
+use ashlar_testkit::cluster::pool::{self, Pool};
 use ashlar_testkit::testbed::Scratch;
 use ashlar_testkit::tools::{self, Group};
 use ashlar_testkit::{layout, process, release};
@@ -21,6 +22,8 @@ use crate::supervise;
 /// The deadline of one test on a slow and busy machine.
 const TEST_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 const IGNORED_TEST_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+/// One control plane for each group of upgrade tests in `.config/nextest.toml`.
+const POOL_SIZE: usize = 2;
 
 /// What the tests of a suite run against.
 #[derive(Clone, Default)]
@@ -55,6 +58,8 @@ pub(crate) struct Suite {
     pub(crate) runs_ignored: bool,
     pub(crate) tools: Vec<Group>,
     pub(crate) environment: Environment,
+    /// Whether to start the control planes that the upgrade tests borrow. Otherwise each of them starts its own.
+    pub(crate) has_pool: bool,
     /// Whether the operator executes its runs as Jobs.
     pub(crate) uses_jobs: bool,
     /// A binary to test instead of the development build.
@@ -86,6 +91,9 @@ impl Suite {
                 .as_ref()
                 .map(|cluster| ("KUBECONFIG", cluster.kubeconfig())),
         );
+        let pool = self.start_pool()?;
+        command.envs(pool.as_ref().map(|pool| (pool::VARIABLE, pool.directory())));
+
         let count = run.tests(&command, step::TIMEOUT)?;
         let selected = usize::try_from(count.passed + count.skipped)?;
         ensure!(
@@ -146,6 +154,11 @@ impl Suite {
             Environment::Kubernetes | Environment::Scenarios { .. } => (cores * 4).min(16),
             Environment::Private | Environment::Node => 1,
         }
+    }
+
+    fn start_pool(&self) -> Result<Option<Pool>> {
+        let start = || Pool::start(POOL_SIZE, &tools::build(&[Group::Kube])?);
+        self.has_pool.then(start).transpose()
     }
 
     fn start_cluster(&self, scratch: &Scratch, ashlar: &Path) -> Result<Option<Cluster>> {

@@ -2,7 +2,7 @@
 //!
 //! - [`tools`] installs pinned programs and providers into a cache outside the repository, and [`cargo`] builds Ashlar.
 //! - [`cluster`] runs a Kubernetes control plane on loopback.
-//! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount. [`clock`] advances its time.
+//! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount. [`operator_clock`] advances its time.
 //! - [`testbed`] combines them into a cluster-wide installation with several replicas.
 //! - [`argo_cd`] runs Argo CD there, in a test that [`network`] has moved into its own network namespace.
 //! - [`job_runner`] runs the Pods of Jobs as local processes.
@@ -19,7 +19,6 @@
 pub mod argo_cd;
 pub mod browser;
 pub mod cargo;
-pub mod clock;
 pub mod cluster;
 pub mod git_hosts;
 pub mod hcp;
@@ -31,6 +30,7 @@ pub mod local_console;
 pub mod network;
 pub mod object_server;
 pub mod oidc;
+pub mod operator_clock;
 pub mod process;
 pub mod receiver;
 pub mod release;

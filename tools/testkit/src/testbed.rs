@@ -76,7 +76,7 @@ impl Testbed {
         process::output(&mut release.install(values))?;
         release::wait_for_crds(&release.kubeconfig)?;
         let process_group = ExitHook::kill_group()?;
-        let api = start_proxy(&process_group, cluster.kubectl(), &scratch.path)?;
+        let api = cluster.api();
         Ok(Self {
             replicas: Vec::new(),
             watch: Watch::start(api.clone()),

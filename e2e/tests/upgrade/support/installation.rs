@@ -48,7 +48,7 @@ impl<'a> Installation<'a> {
         };
         let installation = Self {
             build,
-            reader: Reader::start(&kubeconfig)?,
+            reader: Reader::new(&kubeconfig),
             borrowed,
             release,
             directory,

@@ -28,7 +28,14 @@ impl Api {
     /// The Workspaces of all namespaces.
     pub const WORKSPACES: &str = "/apis/ashlar.dev/v1alpha1/workspaces";
 
-    /// Starts the proxy with its files in `directory`. The caller stops the returned process.
+    /// The administrator's client for the control plane that has this kubeconfig.
+    pub fn of(kubeconfig: &Path) -> Self {
+        Self {
+            socket: kubeconfig.with_file_name("api"),
+        }
+    }
+
+    /// Starts another proxy, for example as another user, with its files in `directory`. The caller stops the returned process.
     pub fn start(mut kubectl: Command, directory: &Path) -> Result<(Self, Child)> {
         let (socket, log) = (directory.join("api"), directory.join("proxy.log"));
         let file = File::create(&log)?;

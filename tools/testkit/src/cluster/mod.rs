@@ -255,6 +255,11 @@ impl Cluster {
         command
     }
 
+    /// The administrator's client, which is much cheaper than kubectl.
+    pub fn api(&self) -> Api {
+        Api::of(&self.kubeconfig())
+    }
+
     /// The administrator's kubeconfig, with embedded credentials.
     pub fn kubeconfig(&self) -> PathBuf {
         self.directory.join("kubeconfig")

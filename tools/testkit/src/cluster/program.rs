@@ -22,6 +22,8 @@ pub enum Program {
     ApiServer,
     /// kube-controller-manager
     ControllerManager,
+    /// `kubectl proxy`, which serves [`Cluster::api`]
+    Proxy,
     /// An Ashlar operator that [`Cluster::start_operator`] started.
     Operator,
 }
@@ -30,8 +32,9 @@ impl Program {
     /// The programs of Kubernetes, in the order in which they start.
     pub const IN_ORDER: [Program; 3] = [Program::Etcd, Program::ApiServer, Program::ControllerManager];
 
-    pub(super) const STOP_ORDER: [Program; 4] = [
+    pub(super) const STOP_ORDER: [Program; 5] = [
         Program::Operator,
+        Program::Proxy,
         Program::ControllerManager,
         Program::ApiServer,
         Program::Etcd,
@@ -43,6 +46,7 @@ impl Program {
             Program::Etcd => "etcd",
             Program::ApiServer => "kube-apiserver",
             Program::ControllerManager => "kube-controller-manager",
+            Program::Proxy => "kubectl-proxy",
             Program::Operator => "ashlar",
         }
     }
@@ -79,6 +83,7 @@ impl Cluster {
             Program::Etcd => self.etcd(),
             Program::ApiServer => self.api_server(),
             Program::ControllerManager => self.controller_manager(),
+            Program::Proxy => self.proxy(),
             Program::Operator => bail!("the operator needs a command: call `start_operator`"),
         };
         self.spawn(program, command)
@@ -216,6 +221,12 @@ impl Cluster {
         command
     }
 
+    fn proxy(&self) -> Command {
+        let mut command = self.kubectl();
+        command.args(["proxy", "--unix-socket"]).arg(self.api().socket);
+        command
+    }
+
     fn controller_manager(&self) -> Command {
         let pki = self.pki();
         let mut command = go_command(&self.settings.programs.controller_manager);
@@ -228,6 +239,8 @@ impl Cluster {
             "--bind-address=127.0.0.1",
             "--leader-elect=false",
             "--use-service-account-credentials=true",
+            // This controller downloads the CRDs' schemas for each admission policy, only to report warnings in its status.
+            "--controllers=*,-validatingadmissionpolicy-status-controller",
             // For `namespace_deletion_attempts`.
             "--vmodule=namespace_controller=4",
         ]);
@@ -246,6 +259,6 @@ impl Cluster {
 /// Trades memory for CPU time, which limits the speed of the tests.
 fn go_command(program: &Path) -> Command {
     let mut command = Command::new(program);
-    command.env("GOGC", "300");
+    command.env("GOGC", "500");
     command
 }

@@ -12,7 +12,7 @@ use crate::process::{self, Progress};
 /// A start takes about 15 seconds on a slow and busy machine.
 const READY_WITHIN: Duration = Duration::from_secs(180);
 /// The programs that must run while the API server starts.
-const SERVERS: [Program; 2] = [Program::Etcd, Program::ApiServer];
+const SERVERS: [Program; 3] = [Program::Etcd, Program::Proxy, Program::ApiServer];
 
 impl Cluster {
     pub(super) fn start_all(&self) -> Result<()> {
@@ -20,11 +20,12 @@ impl Cluster {
         self.start(Program::Etcd)?;
         self.wait(&mut progress, &[Program::Etcd], Self::etcd_answers)?;
         self.start(Program::ApiServer)?;
+        self.start(Program::Proxy)?;
         self.wait(&mut progress, &SERVERS, Self::api_answers)?;
         self.start(Program::ControllerManager)?;
         // Pods and token requests fail until this account exists.
         self.wait(&mut progress, &Program::IN_ORDER, |cluster| {
-            cluster.kubectl_succeeds(&["get", "serviceaccount", "default", "-n", "default"])
+            cluster.serves("/api/v1/namespaces/default/serviceaccounts/default")
         })?;
         progress.done();
         Ok(())
@@ -50,7 +51,6 @@ impl Cluster {
     ) -> Result<()> {
         let deadline = Instant::now() + READY_WITHIN;
         loop {
-            let start = Instant::now();
             if ready(self) {
                 return Ok(());
             }
@@ -71,8 +71,7 @@ impl Cluster {
                 );
             }
             progress.tick();
-            // On a busy machine, frequent kubectl processes would take the CPU from the starting program.
-            thread::sleep((start.elapsed() * 4).clamp(Duration::from_millis(250), Duration::from_secs(2)));
+            thread::sleep(Duration::from_millis(200));
         }
     }
 
@@ -82,15 +81,11 @@ impl Cluster {
 
     /// Whether the API server reports that it is ready.
     pub fn api_answers(&self) -> bool {
-        self.kubectl_succeeds(&["get", "--raw", "/readyz"])
+        self.serves("/readyz")
     }
 
-    fn kubectl_succeeds(&self, args: &[&str]) -> bool {
-        self.kubectl()
-            .args(["--request-timeout", "5s"])
-            .args(args)
-            .output()
-            .is_ok_and(|done| done.status.success())
+    fn serves(&self, path: &str) -> bool {
+        self.api().request("GET", path, "").is_ok()
     }
 
     pub(super) fn has_port_conflict(&self) -> bool {

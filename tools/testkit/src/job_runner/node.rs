@@ -17,7 +17,7 @@ use serde_json::json;
 use tempfile::TempDir;
 
 use super::logs;
-use crate::{cluster::Api, https, tools};
+use crate::{cluster::Api, https};
 
 const NODES: &str = "/api/v1/nodes";
 
@@ -25,7 +25,6 @@ pub(super) struct Node {
     pub(super) ashlar: PathBuf,
     pub(super) api: Api,
     namespace: String,
-    proxy: Child,
     directory: TempDir,
     /// The name of the Node object, which is created for the first bound Pod.
     name: Mutex<Option<String>>,
@@ -44,14 +43,10 @@ impl Node {
     pub(super) fn start(ashlar: &Path, kubeconfig: &Path, namespace: &str) -> Result<Self> {
         // The path is short, because it holds Unix sockets.
         let directory = tempfile::Builder::new().prefix("j").tempdir_in("/tmp")?;
-        let mut kubectl = Command::new(tools::kubectl()?);
-        kubectl.env("KUBECONFIG", kubeconfig);
-        let (api, proxy) = Api::start(kubectl, directory.path())?;
         Ok(Self {
             ashlar: ashlar.to_owned(),
-            api,
+            api: Api::of(kubeconfig),
             namespace: namespace.to_owned(),
-            proxy,
             directory,
             name: Mutex::default(),
             processes: Mutex::default(),
@@ -152,7 +147,5 @@ impl Drop for Node {
         if let Some(name) = lock(&self.name).take() {
             let _ = self.api.delete(&format!("{NODES}/{name}"));
         }
-        let _ = self.proxy.kill();
-        let _ = self.proxy.wait();
     }
 }

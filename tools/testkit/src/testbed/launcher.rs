@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
 use super::{OPERATOR_NAMESPACE, Replica, Testbed, start_proxy};
-use crate::clock::Clock;
+use crate::operator_clock::Clock;
 
 const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
 const METRICS: &str = "ASHLAR_METRICS_ADDRESS";

@@ -44,6 +44,14 @@ impl KubernetesVersion {
         self.minor >= 34
     }
 
+    /// The group and version of that API, if the API server has it.
+    pub fn mutating_policy_api(self) -> Option<&'static str> {
+        if self.has_beta_mutating_policies() {
+            return Some("admissionregistration.k8s.io/v1beta1");
+        }
+        self.has_mutating_policies().then_some("admissionregistration.k8s.io/v1")
+    }
+
     /// Whether that API is beta, and so must be enabled with flags.
     pub(crate) fn has_beta_mutating_policies(self) -> bool {
         matches!(self.minor, 34 | 35)

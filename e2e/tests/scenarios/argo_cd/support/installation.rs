@@ -4,7 +4,6 @@ use std::{
     fs,
     os::unix::fs::symlink,
     path::{Path, PathBuf},
-    thread,
 };
 
 use anyhow::Result;
@@ -12,7 +11,7 @@ use ashlar_e2e::tool;
 use ashlar_testkit::{
     argo_cd::{self, ArgoCd},
     cluster::{Api, Cluster, Program},
-    process::{self, ExitHook},
+    process,
     release::Release,
     testbed::{Scratch, kiln},
     tools::{self, Group},
@@ -44,7 +43,6 @@ pub(crate) struct Installation {
     pub(super) logs: PathBuf,
     /// Has a directory for each case, in which the test provider stores its objects.
     pub(super) worlds: PathBuf,
-    _proxy: ExitHook,
     pub(super) cluster: Cluster,
     release: Release,
     ashlar: PathBuf,
@@ -90,19 +88,12 @@ impl Installation {
         let argo_cd = ArgoCd::start(&cluster, &tools, &settings)?;
         symlink(&ashlar, argo_cd.programs().join("kubectl-ashlar"))?;
 
-        let (proxy, mut kubectl) = (ExitHook::kill_group()?, cluster.kubectl());
-        proxy.add_to_group(&mut kubectl)?;
-        let (api, mut child) = Api::start(kubectl, &scratch.path)?;
-        // Reaps the proxy after its process group is killed.
-        thread::spawn(move || child.wait());
-
         let installation = Self {
             argo_cd,
-            api,
+            api: cluster.api(),
             values,
             logs: logs.to_owned(),
             worlds,
-            _proxy: proxy,
             cluster,
             release,
             ashlar,
