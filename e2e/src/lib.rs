@@ -15,9 +15,9 @@ mod private_cluster;
 mod prometheus;
 mod reader;
 mod sidecar;
-mod world;
 
 pub use ashlar_testkit::job_runner::JobRunner;
+pub use ashlar_testkit::testbed::kiln::World;
 pub use bench::{Bench, tool};
 pub use collector::Collector;
 pub use flux::{Flux, KINDS as FLUX_KINDS};
@@ -27,4 +27,3 @@ pub use operator::Operator;
 pub use prometheus::{Prometheus, promtool, scrape};
 pub use reader::Reader;
 pub use sidecar::Sidecar;
-pub use world::World;

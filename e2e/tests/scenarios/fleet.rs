@@ -1,6 +1,6 @@
 //! Several Workspaces in one namespace, whose objects have the Workspaces' names.
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 use ashlar_e2e::{Bench, Namespace, Operator};
 use serde_json::{Value, json};
 
@@ -83,16 +83,20 @@ impl Fleet {
         Ok(self.namespace.world.pots()?.join(" "))
     }
 
-    /// A field of each call of this operation, in order.
+    /// The `key` or the `region` of each call of this operation, in order.
     pub(crate) fn calls(&self, operation: &str, field: &str) -> Result<String> {
-        let log = std::fs::read_to_string(self.namespace.world.path().join("ops.jsonl"))?;
-        let entries = log
-            .lines()
-            .map(serde_json::from_str)
-            .collect::<Result<Vec<Value>, _>>()?;
-        let calls = entries
-            .iter()
-            .filter(|entry| entry["event"] == "start" && entry["op"] == operation);
-        Ok(Vec::from_iter(calls.filter_map(|entry| entry[field].as_str())).join(" "))
+        let mut calls = self.namespace.world.log()?;
+        calls.retain(|entry| entry.event == "start" && entry.op == operation);
+
+        let mut values = Vec::new();
+        for call in calls {
+            values.push(match field {
+                "key" => call.key,
+                "region" => call.region,
+                _ => bail!("unknown field {field:?}: expected key or region"),
+            });
+        }
+        values.retain(|value| !value.is_empty());
+        Ok(values.join(" "))
     }
 }

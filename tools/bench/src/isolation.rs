@@ -137,9 +137,8 @@ fn install(tools: &Tools, ashlar: &Path) -> Result<(Testbed, World)> {
     let scratch = Scratch::new()?;
     let cluster = Cluster::up(&scratch.cluster(), tools)?;
     let world = World::create(scratch.path.join("world"))?;
-    world
-        .set_faults(&["create", "read_data"].map(|call| json!({"op": call, "key": "hang", "block": true})))?;
-    let mut values = kiln::chart_values(tools, &world.0)?.to_vec();
+    world.faults(&["create", "read_data"].map(|call| json!({"op": call, "key": "hang", "block": true})))?;
+    let mut values = kiln::chart_values(tools, world.path())?.to_vec();
     values.push("sources.permittedNetworks={127.0.0.0/8}".to_owned());
     values.push("providers.installation[0].direct.exclude={forge.test/*/*}".to_owned());
     Ok((Testbed::install(scratch, cluster, tools, ashlar, &values)?, world))
@@ -218,7 +217,7 @@ fn measure_hang(
 fn complete(mut spec: Value, world: &World) -> Value {
     spec["approval"] = json!({"policy": "Auto"});
     spec["env"] = json!([
-        {"name": "KILN_DIR", "value": world.0},
+        {"name": "KILN_DIR", "value": world.path()},
         {"name": "AWS_ACCESS_KEY_ID", "value": "test-access-key"},
         {"name": "AWS_SECRET_ACCESS_KEY", "value": "test-secret-key"},
         {"name": "AWS_EC2_METADATA_DISABLED", "value": "true"},
@@ -241,7 +240,7 @@ fn time_change(testbed: &mut Testbed, world: &World, name: &str) -> Result<Strin
         let ready = testbed
             .watch
             .count(|workspace| workspace.generation > generation && workspace.is_ready());
-        if ready > 0 && world.pots()?.iter().any(|pot| pot.name == name) {
+        if ready > 0 && world.read_pots()?.iter().any(|pot| pot.name == name) {
             return Ok(mark(seconds(start.elapsed()), start.elapsed() > TARGET));
         }
         sleep(Duration::from_millis(20));

@@ -55,7 +55,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers])?;
     let scratch = Scratch::new()?;
     let world = World::create(scratch.path.join("world"))?;
-    let values = kiln::chart_values(&tools, &world.0)?;
+    let values = kiln::chart_values(&tools, world.path())?;
     let cluster = Cluster::up(&scratch.cluster(), &tools)?;
     let mut testbed = Testbed::install(scratch, cluster, &tools, &ashlar, &values)?;
     let result = test(&mut testbed, args, &world);
@@ -65,7 +65,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 fn test(testbed: &mut Testbed, args: &Args, world: &World) -> Result<()> {
     testbed.create_namespace(workload::NAMESPACE)?;
     testbed.start_replicas(REPLICAS)?;
-    let mut workload = Workload::new(&world.0, args.workspaces.into());
+    let mut workload = Workload::new(world.path(), args.workspaces.into());
     let kills = disrupt(testbed, args, &mut workload, world)?;
     // A fleet that does not converge is still checked.
     let converged = converge(testbed, &workload, &world.log_path());

@@ -44,7 +44,7 @@ fn applied(text: &str) -> KilnProject {
 }
 
 fn inject(project: &KilnProject, faults: Value) {
-    fs::write(project.path().join("world/faults.json"), faults.to_string()).unwrap();
+    project.world().faults(&faults).unwrap();
 }
 
 fn failing_actions() -> Value {
@@ -54,15 +54,13 @@ fn failing_actions() -> Value {
 /// Runs a command, checks the changes and invocations that it starts, and returns its output.
 #[track_caller]
 fn check(project: &KilnProject, command: &str, success: bool, expected: &str) -> String {
-    let log = || fs::read_to_string(project.path().join("world/ops.jsonl")).unwrap_or_default();
-    let start = log().len();
+    let start = project.world().log().unwrap().len();
     let output = project.run(command, success);
+
     let mut calls = Vec::new();
-    for line in log()[start..].lines() {
-        let entry: Value = serde_json::from_str(line).unwrap();
-        let op = entry["op"].as_str().unwrap();
-        if entry["event"] == "start" && ["create", "update", "delete", "invoke"].contains(&op) {
-            calls.push(format!("{op} {}", entry["key"].as_str().unwrap()));
+    for entry in project.world().log_from(start).unwrap() {
+        if entry.event == "start" && (entry.is_change() || entry.op == "invoke") {
+            calls.push(format!("{} {}", entry.op, entry.key));
         }
     }
     assert_eq!(calls.join(", "), expected, "{output}");

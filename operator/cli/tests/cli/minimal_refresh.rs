@@ -2,8 +2,6 @@
 //!
 //! Not recorded: the expectations come from the changelog and tests of Terraform 1.17.
 
-use std::fs;
-
 use crate::fixtures::kiln::KilnProject;
 
 fn pots(delay_ms: u8, count: u8) -> String {
@@ -59,7 +57,9 @@ fn only_updated_and_replaced_objects_are_read() {
 fn a_missing_object_is_noticed_only_if_it_changes() {
     let project = KilnProject::new(&pots(0, 1));
     project.run("apply -auto-approve", true);
-    fs::remove_dir_all(project.path().join("world/objects/kiln_pot")).unwrap();
+    for id in ["pot-base0-1", "pot-lid-base0-1"] {
+        project.world().break_pot(id).unwrap();
+    }
     let notice = "Minimal refresh:";
     assert!(check(&project, "plan -detailed-exitcode", &[]).contains(notice));
     for command in ["plan", "plan -minimal-refresh -json"] {

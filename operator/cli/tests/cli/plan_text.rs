@@ -1,6 +1,6 @@
 //! Drift, warnings and masks in the human-readable output of a plan.
 
-use std::fs;
+use serde_json::json;
 
 use crate::fixtures::{kiln::KilnProject, shell::ShellProject};
 
@@ -16,12 +16,9 @@ fn a_normal_plan_shows_only_relevant_drift() {
     let dir = KilnProject::new(&pots);
     dir.run("apply -auto-approve", true);
     for id in dir.pots() {
-        let file = dir.path().join(format!("world/objects/kiln_pot/{id}.json"));
-        fs::write(
-            &file,
-            fs::read_to_string(&file).unwrap().replace("\"old\"", "\"new\""),
-        )
-        .unwrap();
+        let mut pot = dir.world().pot(&id).unwrap();
+        pot["attributes"]["tags"] = json!({"a": "new", "b": "new"});
+        dir.world().put_pot(&id, &pot).unwrap();
     }
     assert!(!dir.run("plan", true).contains("outside of Ashlar"));
     dir.write(&format!(
@@ -44,7 +41,7 @@ fn a_normal_plan_shows_only_relevant_drift() {
 fn a_plan_shows_deleted_objects_that_it_drops() {
     let dir = KilnProject::new(&pot("p", ""));
     dir.run("apply -auto-approve", true);
-    fs::remove_file(dir.path().join("world/objects/kiln_pot/pot-p-1.json")).unwrap();
+    dir.world().break_pot("pot-p-1").unwrap();
     assert!(!dir.run("plan", true).contains("has been deleted"));
     dir.write("");
     dir.assert_prints("plan", "kiln_pot.p has been deleted");

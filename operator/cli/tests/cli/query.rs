@@ -5,7 +5,8 @@ use std::{
     process::{Command, Output},
 };
 
-use serde_json::Value as Json;
+use ashlar_testkit::testbed::kiln::World;
+use serde_json::{Value as Json, json};
 use tempfile::TempDir;
 
 use crate::fixtures::{ASHLAR, kiln::MIRROR};
@@ -34,14 +35,11 @@ impl Project {
     fn new(query: &str) -> Self {
         let root = tempfile::tempdir().unwrap();
         fs::create_dir(root.path().join("work")).unwrap();
-        let bricks = root.path().join("world/objects/kiln_brick");
-        fs::create_dir_all(&bricks).unwrap();
+        let world = World::open(root.path().join("world"));
         for (name, site) in [("b0", "north"), ("b1", "main"), ("b22", "main")] {
             let id = format!("brick-{name}-1");
-            let attributes = format!(r#"{{"id":"{id}","name":"{name}","site":"{site}","note":null}}"#);
-            let object =
-                format!(r#"{{"id":"{id}","type":"kiln_brick","name":"{name}","attributes":{attributes}}}"#);
-            fs::write(bricks.join(format!("{id}.json")), object).unwrap();
+            let attributes = json!({"id": id, "name": name, "site": site, "note": null});
+            world.put_attributes("kiln_brick", &id, &attributes).unwrap();
         }
         let dir = root.path().join("work");
         fs::write(dir.join("main.tf"), MODULE).unwrap();

@@ -2,6 +2,8 @@
 
 use std::{collections::BTreeSet, path::Path};
 
+use ashlar_testkit::testbed::kiln::World;
+
 use crate::{drive::drive, fixture::Fixture, harness::cases, mock::Script};
 
 /// An RPC that Ashlar uses.
@@ -177,12 +179,12 @@ pub(crate) fn canonical(protocol: u8, name: &str) -> &str {
 
 /// Asserts that the provider's operation log contains every name that the table lists for it.
 pub(crate) fn check_operations(fixture: &Fixture, select: impl Fn(&Rpc) -> Coverage) {
-    let recorded = std::fs::read_to_string(fixture.work_dir().join("ops.jsonl")).unwrap();
+    let recorded = World::open(fixture.work_dir()).log().unwrap();
     for rpc in CALLS {
         if let Recorded(names) = select(rpc) {
             for name in names {
                 assert!(
-                    recorded.contains(&format!(r#""op":"{name}""#)),
+                    recorded.iter().any(|entry| entry.op == *name),
                     "{}: {name} was not recorded",
                     rpc.v6
                 );

@@ -2,6 +2,9 @@
 
 use std::{fs, path::Path, time::Duration};
 
+use ashlar_testkit::testbed::kiln::World;
+use serde_json::json;
+
 use crate::{
     KILN, alive,
     setup::{
@@ -17,11 +20,8 @@ async fn a_crash_is_an_error_that_names_the_provider() {
     let workspace = Workspace::new();
     let plugins = workspace.plugins(&[KILN]);
     let provider = configured(&plugins, KILN).await;
-    fs::write(
-        workspace.work_dir().join("faults.json"),
-        r#"[{"op":"plan_create","crash":true}]"#,
-    )
-    .unwrap();
+    let faults = json!([{"op": "plan_create", "crash": true}]);
+    World::open(workspace.work_dir()).faults(&faults).unwrap();
     let settings = validated_config(&*provider, "kiln_pot", &[("name", text("a"))]).await;
     let response = plan(&*provider, "kiln_pot", &Object::absent(&settings), &settings).await;
     assert_eq!(response.diags[0].summary, "Plugin did not respond");

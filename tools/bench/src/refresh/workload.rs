@@ -107,7 +107,7 @@ impl Workload {
     pub(super) fn environment(&self) -> Vec<(&'static str, String)> {
         match &self.cloud {
             Cloud::Kiln { world, .. } => vec![
-                ("KILN_DIR", world.0.display().to_string()),
+                ("KILN_DIR", world.path().display().to_string()),
                 ("KILN_READ_MS", self.latency.as_millis().to_string()),
                 // Logging every call would slow down the plan without a refresh, and so improve the ratio.
                 ("KILN_LOG_OP", "read".to_owned()),
@@ -135,7 +135,7 @@ impl Workload {
 
     pub(super) fn chart_values(&self) -> Result<Vec<String>> {
         Ok(match &self.cloud {
-            Cloud::Kiln { world, .. } => kiln::chart_values(&self.tools, &world.0)?.into(),
+            Cloud::Kiln { world, .. } => kiln::chart_values(&self.tools, world.path())?.into(),
             Cloud::Aws(_) => vec![format!("providerMirrors={{{}}}", self.mirror()?.0.display())],
         })
     }

@@ -9,7 +9,7 @@ use super::workload::{NAMESPACE, pot_name};
 
 pub(super) fn read(testbed: &Testbed, world: &World) -> Result<Inventory> {
     let mut inventory = Inventory {
-        objects: world.pots()?,
+        objects: world.read_pots()?,
         ..Inventory::default()
     };
     let mut with_state = Vec::new();

@@ -215,7 +215,7 @@ impl<'a> Trial<'a> {
             log: self.world.log()?,
             approvals: user.approvals,
             reports: user.reports,
-            in_provider: self.world.pots()?,
+            in_provider: self.world.read_pots()?,
             in_state: pots_in(&state)?,
             desired: user.spec.pots,
             key: user.spec.key,

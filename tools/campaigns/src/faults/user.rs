@@ -53,10 +53,10 @@ impl<'a> User<'a> {
             let secret = json!({"metadata": {"name": KEY_SECRET}, "stringData": keys});
             api.post(&namespace.path(CORE, "secrets"), &secret)?;
         }
-        api.create_workspace(name, name, &spec.to_json(&world.0))?;
+        api.create_workspace(name, name, &spec.to_json(world.path()))?;
         Ok(Self {
             namespace: namespace.clone(),
-            world: World(world.0.clone()),
+            world: World::open(world.path()),
             spec,
             generation: 1,
             approved: None,
@@ -161,7 +161,7 @@ impl<'a> User<'a> {
 
     pub(super) fn edit(&mut self, change: impl FnOnce(&mut Spec)) -> Result<()> {
         change(&mut self.spec);
-        let spec = self.spec.to_json(&self.world.0);
+        let spec = self.spec.to_json(self.world.path());
         self.patch_spec(&spec).map(drop)
     }
 
@@ -213,9 +213,9 @@ impl<'a> User<'a> {
     fn resolve(&mut self, addresses: Vec<String>) -> Result<()> {
         let in_state = pots_in(&self.namespace.pull_state()?)?;
         let names = BTreeSet::from_iter(addresses.iter().map(|address| pot_name(address)));
-        for pot in self.world.pots()? {
+        for pot in self.world.read_pots()? {
             if names.contains(pot.name.as_str()) && in_state.iter().all(|stored| stored.id != pot.id) {
-                self.world.delete(&pot.id)?;
+                self.world.break_pot(&pot.id)?;
             }
         }
         let line = self.world.log()?.len();

@@ -16,6 +16,7 @@ use ashlar_runner::{
     ApplyRequest, DirectoryResolver, GracePeriods, Modules, PlanRequest, Settings, apply, load_module, plan,
 };
 use ashlar_store::file::{DEFAULT, FileStore, Workspaces};
+use ashlar_testkit::testbed::kiln::World;
 use ashlar_value::Dialect;
 use serde_json::{Value as Json, json};
 
@@ -24,15 +25,17 @@ use super::{command, facts, world};
 /// The directories and runner settings of one scenario.
 pub(crate) struct Fixture {
     pub(crate) work: PathBuf,
-    pub(super) world: PathBuf,
+    pub(super) world: World,
     /// Path of the last step's saved plan. The file is absent if that step produced no plan.
     pub(super) plan_file: PathBuf,
     pub(super) settings: Settings,
 }
 
-/// The sizes of the provider call log and the provisioner log at the start of a phase.
+/// The lengths of the logs at the start of a phase.
 pub(super) struct LogOffsets {
+    /// The provider call log, in lines.
     ops: usize,
+    /// The provisioner log, in bytes.
     log: usize,
 }
 
@@ -40,12 +43,12 @@ impl Fixture {
     pub(crate) fn new(root: &Path, settings: Settings) -> anyhow::Result<Self> {
         let fixture = Self {
             work: root.join("work"),
-            world: root.join("world"),
+            world: World::open(root.join("world")),
             plan_file: root.join("plan.ashlar"),
             settings,
         };
         std::fs::create_dir(&fixture.work)?;
-        std::fs::create_dir(&fixture.world)?;
+        std::fs::create_dir(fixture.world.path())?;
         Ok(fixture)
     }
 
@@ -70,7 +73,7 @@ impl Fixture {
             other => return Ok(Err(format!("unsupported action {other:?}"))),
         };
         let options = &step["options"];
-        let offsets = self.offsets();
+        let offsets = self.offsets()?;
         let files = self.module_files()?;
         let mut sources = Sources::new();
         let mut resolver = self.module_resolver();
@@ -162,7 +165,7 @@ impl Fixture {
         if failed || action == "plan" || options["plan_only"] == true {
             return self.finish(out);
         }
-        let offsets = self.offsets();
+        let offsets = self.offsets()?;
         let mut sources = Sources::new();
         let apply_step = json!({ "env": step["env"], "vars": options["apply_vars"] });
         let (inputs, diags) = self.inputs(&apply_step, &mut sources)?;
@@ -278,18 +281,18 @@ impl Fixture {
     }
 
     pub(super) fn environment(&self, step: &Json) -> Vec<(OsString, OsString)> {
-        let mut env: Vec<(OsString, OsString)> = vec![("KILN_DIR".into(), self.world.clone().into())];
+        let mut env: Vec<(OsString, OsString)> = vec![("KILN_DIR".into(), self.world.path().into())];
         for (name, value) in step["env"].as_object().into_iter().flatten() {
             env.push((name.into(), text_of(value).into()));
         }
         env
     }
 
-    pub(super) fn offsets(&self) -> LogOffsets {
-        LogOffsets {
-            ops: world::file_size(&self.world.join("ops.jsonl")),
-            log: world::file_size(&self.world.join("exec.log")),
-        }
+    pub(super) fn offsets(&self) -> anyhow::Result<LogOffsets> {
+        Ok(LogOffsets {
+            ops: self.world.log()?.len(),
+            log: world::file_size(&self.world.path().join("exec.log")),
+        })
     }
 
     fn module_resolver(&self) -> DirectoryResolver {
@@ -310,10 +313,10 @@ impl Fixture {
         let (_, diags) =
             ashlar_config::load(files, Dialect::Terraform, &variables, &mut resolver, &mut sources);
         if diags.has_errors() {
-            out["init"] = self.phase(1, &diags, &sources, &self.offsets())?;
+            out["init"] = self.phase(1, &diags, &sources, &self.offsets()?)?;
             return self.finish(out);
         }
-        let offsets = self.offsets();
+        let offsets = self.offsets()?;
         let argv = ["validate".to_owned(), "-json".to_owned()];
         let output = command::run(self.invocation(step), &argv).await?;
         let report = serde_json::from_str(&output.stdout)
@@ -326,7 +329,7 @@ impl Fixture {
 
     /// Runs the CLI with the step's `argv`.
     async fn command(&self, step: &Json, mut out: Json) -> anyhow::Result<Result<Json, String>> {
-        let offsets = self.offsets();
+        let offsets = self.offsets()?;
         let output = command::run(self.invocation(step), &strings(&step["argv"])).await?;
         // Human-readable output is not compared. The state and the world show the command's effects.
         out["command"] = self.phase_from_json(output.exit, json!([]), &offsets)?;
@@ -372,14 +375,14 @@ impl Fixture {
         diagnostics: Json,
         since: &LogOffsets,
     ) -> anyhow::Result<Json> {
-        let calls = world::calls(&world::lines_since(&self.world.join("ops.jsonl"), since.ops)?)?;
+        let calls = world::calls(&self.world.log_from(since.ops)?);
         let mut phase = json!({
             "exit": exit,
             "diagnostics": diagnostics,
             "ops": facts::ops(&calls),
             "before": facts::order(&calls),
         });
-        let log = world::lines_since(&self.world.join("exec.log"), since.log)?;
+        let log = world::lines_since(&self.world.path().join("exec.log"), since.log)?;
         if !log.is_empty() {
             phase["exec_log"] = log.into();
         }
@@ -409,7 +412,7 @@ impl Fixture {
                 out["workspace_states"][name] = state;
             }
         }
-        out["world"] = world::objects(&self.world)?.into();
+        out["world"] = self.world.objects()?.into();
         Ok(Ok(out))
     }
 }

@@ -3,69 +3,40 @@
 use std::path::Path;
 
 use anyhow::{Context, bail};
-use serde_json::{Map, Value as Json, json};
+use ashlar_testkit::testbed::kiln::{Entry, World};
+use serde_json::{Value as Json, json};
 
 /// Applies one entry of a step's `world` list.
-pub(super) fn edit(world: &Path, edit: &Json) -> anyhow::Result<()> {
+pub(super) fn edit(world: &World, edit: &Json) -> anyhow::Result<()> {
     let (kind, args) = edit
         .as_object()
         .and_then(|edit| edit.iter().next())
         .context("a world edit must be a non-empty object")?;
-    let path = || {
-        let id = args["id"].as_str().unwrap_or_default().replace('/', "~");
-        world
-            .join("objects")
-            .join(args["type"].as_str().unwrap_or_default())
-            .join(format!("{id}.json"))
-    };
+    let type_name = args["type"].as_str().unwrap_or_default();
+    let id = args["id"].as_str().unwrap_or_default();
+
     match kind.as_str() {
-        "faults" => std::fs::write(world.join("faults.json"), args.to_string())?,
+        "faults" => world.faults(args),
         "create" => {
-            let mut attributes = json!({ "id": args["id"], "name": args["name"] });
+            let mut attributes = json!({ "id": id, "name": args["name"] });
             merge(&mut attributes, &args["attributes"]);
-            let object = json!({
-                "id": args["id"], "type": args["type"], "name": args["name"], "attributes": attributes,
-            });
-            std::fs::create_dir_all(
-                path()
-                    .parent()
-                    .context("the object path has no parent directory")?,
-            )?;
-            std::fs::write(path(), object.to_string())?;
+            let object = json!({"id": id, "type": type_name, "name": args["name"], "attributes": attributes});
+            world.put_object(type_name, id, &object)
         }
         "set" => {
-            let mut object: Json = serde_json::from_slice(&std::fs::read(path())?)?;
+            let mut object = world.object(type_name, id)?;
             merge(&mut object["attributes"], &args["attributes"]);
-            std::fs::write(path(), object.to_string())?;
+            world.put_object(type_name, id, &object)
         }
-        "delete" => std::fs::remove_file(path())?,
+        "delete" => world.delete_object(type_name, id),
         other => bail!("unknown world edit {other:?}: expected create, set, delete or faults"),
     }
-    Ok(())
 }
 
 fn merge(into: &mut Json, from: &Json) {
     if let (Some(into), Some(from)) = (into.as_object_mut(), from.as_object()) {
         into.extend(from.iter().map(|(name, value)| (name.clone(), value.clone())));
     }
-}
-
-/// Lists the existing objects as `TYPE/ID`, sorted.
-pub(super) fn objects(world: &Path) -> anyhow::Result<Vec<Json>> {
-    let mut found = Vec::new();
-    let root = world.join("objects");
-    if root.is_dir() {
-        for kind in std::fs::read_dir(&root)? {
-            let kind = kind?;
-            for object in std::fs::read_dir(kind.path())? {
-                let name = object?.file_name().to_string_lossy().into_owned();
-                let id = name.strip_suffix(".json").unwrap_or(&name);
-                found.push(format!("{}/{id}", kind.file_name().to_string_lossy()));
-            }
-        }
-    }
-    found.sort();
-    Ok(found.into_iter().map(Json::from).collect())
 }
 
 /// The size of a file in bytes, or 0 if it does not exist.
@@ -97,79 +68,58 @@ pub(super) struct Call {
     pub(super) entry: Json,
 }
 
-/// A call's number, its fields, and the sequence numbers of its start and end.
-type Started = (Json, Map<String, Json>, u64, Option<u64>);
+/// Pairs each start in the provider's log with the end of the same call.
+pub(super) fn calls(log: &[Entry]) -> Vec<Call> {
+    let (starts, ends): (Vec<&Entry>, Vec<&Entry>) = log.iter().partition(|entry| entry.event == "start");
 
-/// Parses lines of the call log, pairing each start event with its end event.
-pub(super) fn calls(lines: &[String]) -> anyhow::Result<Vec<Call>> {
-    let mut started: Vec<Started> = Vec::new();
-    for line in lines {
-        let entry: Json = serde_json::from_str(line).context("parsing the provider call log")?;
-        let seq = entry["seq"].as_u64().unwrap_or_default();
-        if entry["event"] == "start" {
-            let fields = entry.as_object().cloned().unwrap_or_default();
-            started.push((entry["call"].clone(), fields, seq, None));
-        } else if let Some(call) = started
-            .iter_mut()
-            .find(|call| call.0 == entry["call"] && call.3.is_none())
-        {
-            call.3 = Some(seq);
-            call.1.insert("result".to_owned(), entry["result"].clone());
-            for name in ["id", "key"] {
-                if entry[name].as_str().is_some_and(|text| !text.is_empty()) {
-                    call.1.insert(name.to_owned(), entry[name].clone());
-                }
-            }
-        }
+    let mut calls = Vec::new();
+    for start in starts {
+        let end = ends.iter().find(|end| end.call == start.call);
+        calls.push(describe(start, end.copied()));
     }
-    Ok(started
-        .into_iter()
-        .map(|(_, fields, start, end)| describe(&fields, (start, end)))
-        .collect())
+    calls
 }
 
-fn describe(fields: &Map<String, Json>, span: (u64, Option<u64>)) -> Call {
-    let text = |name: &str| fields.get(name).and_then(Json::as_str).unwrap_or_default();
-    let op = text("op").to_owned();
-    let mut parts = [op.clone(), text("type").to_owned(), text("key").to_owned()];
-    if ["create", "update", "delete", "read"].contains(&op.as_str()) && !text("id").is_empty() {
-        parts[2] = text("id").to_owned();
+fn describe(start: &Entry, end: Option<&Entry>) -> Call {
+    let label = label(start, end.unwrap_or(start));
+    let result = end.map_or("none", |end| &end.result);
+    let mut entry = json!({ "call": label, "result": result });
+    if !start.region.is_empty() {
+        entry["region"] = json!(start.region);
     }
-    if op == "configure" {
-        let region = text("region");
-        parts[1] = if region.is_empty() {
-            text("provider").to_owned()
-        } else {
-            format!("{}/{region}", text("provider"))
-        };
-    }
-    let label = parts
-        .iter()
-        .filter(|part| !part.is_empty())
-        .cloned()
-        .collect::<Vec<_>>()
-        .join(" ");
-    let mut entry =
-        json!({ "call": label, "result": fields.get("result").cloned().unwrap_or_else(|| "none".into()) });
-    if !text("region").is_empty() {
-        entry["region"] = text("region").into();
-    }
-    let mut detail = fields
-        .get("detail")
-        .and_then(Json::as_object)
-        .cloned()
-        .unwrap_or_default();
+
+    let mut detail = start.detail.as_object().cloned().unwrap_or_default();
     detail.retain(|_, value| !value.is_null() && *value != "");
-    if op == "configure" {
+    if start.op == "configure" {
         detail.remove("region");
     }
     if !detail.is_empty() {
         entry["detail"] = Json::Object(detail);
     }
+
     Call {
-        op,
+        op: start.op.clone(),
         label,
-        span,
+        span: (start.seq, end.map(|end| end.seq)),
         entry,
     }
+}
+
+/// The provider may learn the object's ID and key only during the call, so the values at its end take precedence.
+fn label(start: &Entry, end: &Entry) -> String {
+    let op = start.op.as_str();
+    let id = if end.id.is_empty() { &start.id } else { &end.id };
+    let key = if end.key.is_empty() { &start.key } else { &end.key };
+
+    let subject = match op {
+        "configure" if start.region.is_empty() => start.provider.clone(),
+        "configure" => format!("{}/{}", start.provider, start.region),
+        _ => start.type_name.clone(),
+    };
+    let is_named_by_id = (start.is_change() || op == "read") && !id.is_empty();
+    let object = if is_named_by_id { id } else { key };
+
+    let mut parts = vec![op, &subject, object];
+    parts.retain(|part| !part.is_empty());
+    parts.join(" ")
 }

@@ -29,7 +29,7 @@ impl Manifest {
             "metadata": {"name": name},
             "spec": {
                 "source": kiln::source(&MODULE.replace("NAME", name)),
-                "env": [{"name": "KILN_DIR", "value": case.world.0}],
+                "env": [{"name": "KILN_DIR", "value": case.world.path()}],
                 "approval": {"policy": "Auto"},
                 "deletionPolicy": "Destroy",
                 "outputs": {"secretRef": {"name": name}, "configMapRef": {"name": name}},

@@ -66,9 +66,7 @@ impl Case {
     }
 
     pub(super) fn pots(&self) -> Result<Vec<Pot>> {
-        let mut pots = self.world.pots()?;
-        pots.sort_by(|left, right| left.id.cmp(&right.id));
-        Ok(pots)
+        self.world.read_pots()
     }
 
     fn read_snapshot(&self) -> Result<Snapshot> {

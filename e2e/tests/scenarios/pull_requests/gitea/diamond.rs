@@ -1,7 +1,7 @@
 //! Pull requests that change only the top of a diamond of Workspaces, which are previewed with planned outputs.
 
 use anyhow::{Context, Result};
-use ashlar_testkit::{git_hosts::StatusState, testbed::kiln::World};
+use ashlar_testkit::git_hosts::StatusState;
 use serde_json::{Value, json};
 
 use super::{Fixture, approve, digest, entry, merge, start, state_versions};
@@ -47,7 +47,7 @@ fn one_approval_applies_a_diamond_with_known_outputs() -> Result<()> {
         fixture.wait_comment(number, &[&format!("| `{name}` | Applied | The previewed plan")])?;
     }
     let world = &fixture.namespace.world;
-    let log = World(world.path().to_owned()).log()?;
+    let log = world.log()?;
     let updates = log.iter().filter(|line| line.op == "update");
     // Each call has a line for its start, and one for its end. The two sides may overlap.
     let order = Vec::from_iter(updates.map(|line| line.key.replace("left", "side").replace("right", "side")));

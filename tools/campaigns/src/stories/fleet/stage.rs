@@ -82,7 +82,7 @@ impl<'a> Stage<'a> {
             site: Site {
                 namespace: name.clone(),
                 urls,
-                world: world.0.clone(),
+                world: world.path().to_owned(),
             },
             operator,
             jobs: None,

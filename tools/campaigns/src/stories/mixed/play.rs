@@ -73,7 +73,7 @@ impl<'a> Play<'a> {
         let name = format!("{story}-{role:?}").to_lowercase();
         let world = World::create(environment.worlds.join(&name))?;
         let clock = (role == Role::Replay)
-            .then(|| Clock::new(world.0.join("clock")))
+            .then(|| Clock::new(world.path().join("clock")))
             .transpose()?;
         let namespaces = [name.clone(), format!("{name}-second")];
         environment.launcher.create_namespace(&name)?;
@@ -101,7 +101,7 @@ impl<'a> Play<'a> {
             site: Site {
                 namespaces,
                 url,
-                world: world.0.clone(),
+                world: world.path().to_owned(),
             },
             world,
             clock,

@@ -88,7 +88,7 @@ impl<'a> Stage<'a> {
             ),
             token: host.token(),
             receiver_url: receiver.url(&format!("/{MARKER}path")),
-            world: world.0.clone(),
+            world: world.path().to_owned(),
         };
         let mut stage = Self {
             steps: vec![Step::new(

@@ -87,7 +87,7 @@ impl<'a> Stage<'a> {
             checks: Checks::create(environment, &name)?,
             operator,
             repository: environment.git.create_repository(&name)?,
-            other: main.create_sibling(main.0.with_file_name("other"))?,
+            other: main.create_sibling(main.path().with_file_name("other"))?,
             main,
             has_policy: false,
             status: Value::Null,
@@ -143,8 +143,7 @@ impl<'a> Stage<'a> {
             _ => {}
         }
         if next.injection != old.injection {
-            self.main
-                .set_faults(&manifest::injected_faults(&next.injection))?;
+            self.main.faults(&manifest::injected_faults(&next.injection))?;
             if next.injection.pause.is_none() && self.now.view.is_paused {
                 self.now.view.is_paused = false;
                 self.wait_for_release();
@@ -184,15 +183,15 @@ impl<'a> Stage<'a> {
     }
 
     fn spec(&self, setup: &Setup) -> Value {
-        let account = &self.world(setup.credentials.account).0;
-        let mut spec = manifest::spec(&setup.spec, &self.git_url, account, &self.main.0);
+        let account = self.world(setup.credentials.account).path();
+        let mut spec = manifest::spec(&setup.spec, &self.git_url, account, self.main.path());
         spec["state"] = json!({"replica": setup.spec.has_replica.then(|| self.bucket.settings())});
         spec
     }
 
     /// The Secrets and ConfigMaps that the spec can refer to, each with the path of its collection.
     fn inputs(&self, setup: &Setup) -> [(String, Value); 4] {
-        let account = &self.world(setup.credentials.account).0;
+        let account = self.world(setup.credentials.account).path();
         manifest::inputs(account, setup.credentials.rotations)
             .map(|(resource, object)| (format!("{CORE}/namespaces/{}/{resource}", self.name), object))
     }

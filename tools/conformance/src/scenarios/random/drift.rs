@@ -1,17 +1,13 @@
 //! Generates changes outside the configuration: drift between steps, and injected failures of provider calls.
 
-use std::path::Path;
-
+use ashlar_testkit::testbed::kiln::World;
 use serde_json::{Map, Value as Json, json};
 
 use super::{
     exprs::WORDS,
     kinds::{Ty, kind},
 };
-use crate::{
-    rng::Rng,
-    scenarios::{instance_addresses, world},
-};
+use crate::{rng::Rng, scenarios::instance_addresses};
 
 /// A random attribute value, or `None` if the type is not a primitive, list or map.
 pub(super) fn value(ty: Ty, rng: &mut Rng) -> Option<Json> {
@@ -27,15 +23,15 @@ pub(super) fn value(ty: Ty, rng: &mut Rng) -> Option<Json> {
 }
 
 /// Generates world edits that modify or delete existing objects.
-pub(super) fn drift(dir: &Path, rng: &mut Rng) -> anyhow::Result<Vec<Json>> {
-    let mut objects = world::objects(dir)?;
+pub(super) fn drift(world: &World, rng: &mut Rng) -> anyhow::Result<Vec<Json>> {
+    let mut objects = world.objects()?;
     let mut edits = Vec::new();
     for _ in 0..rng.below(3) {
         if objects.is_empty() {
             break;
         }
         let object = objects.remove(rng.below(objects.len()));
-        let Some((stored_type, id)) = object.as_str().and_then(|text| text.split_once('/')) else {
+        let Some((stored_type, id)) = object.split_once('/') else {
             continue;
         };
         if rng.percent(30) {
@@ -63,7 +59,7 @@ pub(super) fn drift(dir: &Path, rng: &mut Rng) -> anyhow::Result<Vec<Json>> {
 
 /// Generates a world edit that injects errors or warnings into provider calls, selected by operation, resource type and
 /// optionally object name.
-pub(super) fn faults(dir: &Path, rng: &mut Rng) -> anyhow::Result<Json> {
+pub(super) fn faults(world: &World, rng: &mut Rng) -> anyhow::Result<Json> {
     let operations = [
         "create",
         "create",
@@ -78,7 +74,7 @@ pub(super) fn faults(dir: &Path, rng: &mut Rng) -> anyhow::Result<Json> {
         "read_data",
         "import",
     ];
-    let objects = world::objects(dir)?;
+    let objects = world.objects()?;
     let mut faults = Vec::new();
     for number in 0..1 + rng.below(2) {
         let operation = rng.pick(&operations).unwrap_or("create");
@@ -88,7 +84,7 @@ pub(super) fn faults(dir: &Path, rng: &mut Rng) -> anyhow::Result<Json> {
         // An object's ID has the form `<type>-<name>-<number>`.
         if rng.percent(70)
             && let Some(object) = objects.get(rng.below(objects.len()))
-            && let Some((stored_type, id)) = object.as_str().and_then(|text| text.split_once('/'))
+            && let Some((stored_type, id)) = object.split_once('/')
         {
             let name = id.split_once('-').and_then(|(_, rest)| rest.rsplit_once('-'));
             key = name.map_or("", |(name, _)| name).to_owned();

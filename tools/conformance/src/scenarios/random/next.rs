@@ -1,7 +1,6 @@
 //! Generates the steps of a random case.
 
-use std::path::Path;
-
+use ashlar_testkit::testbed::kiln::World;
 use serde_json::{Map, Value as Json, json};
 
 use super::{case::Step, configuration::Configuration, drift};
@@ -11,7 +10,7 @@ use crate::rng::Rng;
 pub(super) fn next_step(
     index: usize,
     config: &mut Configuration,
-    world: &Path,
+    world: &World,
     state: &Json,
     rng: &mut Rng,
 ) -> anyhow::Result<Step> {

@@ -98,13 +98,13 @@ impl Pair {
         let mut run = self.start_run()?;
         let mut case = Case::default();
         for index in 0..STEPS {
-            let world = run.theirs.0.world.clone();
+            let world = &run.theirs.0.world;
             let state = run
                 .expected
                 .last()
                 .map_or(Json::Null, |step| step["state"].clone());
             case.steps
-                .push(next_step(index, &mut config, &world, &state, &mut rng)?);
+                .push(next_step(index, &mut config, world, &state, &mut rng)?);
             if let Some(miss) = run.step(&case).await? {
                 return Ok(Outcome {
                     difference: Some((case, miss)),

@@ -43,14 +43,14 @@ impl TerraformCli {
         let action = step["action"].as_str().context("the step has no action")?;
         let mut out = json!({ "name": step["name"], "action": action });
         if first || step["files"].is_object() {
-            let since = fixture.offsets();
+            let since = fixture.offsets()?;
             let output = self.run_json(fixture, step, &["init", "-json", "-no-color", "-input=false"])?;
             if output.exit != 0 {
                 out["init"] = fixture.phase_from_json(output.exit, diagnostics(&output.events), &since)?;
                 return finish(fixture, out);
             }
         }
-        let since = fixture.offsets();
+        let since = fixture.offsets()?;
         let mut args = vec!["plan", "-json", "-no-color", "-input=false", "-out=plan.bin"];
         match action {
             "destroy" => args.push("-destroy"),
@@ -75,7 +75,7 @@ impl TerraformCli {
         if failed || action == "plan" || step["options"]["plan_only"] == true {
             return finish(fixture, out);
         }
-        let since = fixture.offsets();
+        let since = fixture.offsets()?;
         let output = self.run_json(
             fixture,
             step,

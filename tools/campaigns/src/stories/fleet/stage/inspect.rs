@@ -61,7 +61,7 @@ impl Stage<'_> {
     /// Records the final objects, and reads the state of each stack with `ashlar state pull`.
     pub(in crate::stories::fleet) fn end(&mut self) -> Result<()> {
         let mut ending = Ending::default();
-        for pot in self.world.pots()? {
+        for pot in self.world.read_pots()? {
             let attributes = self.world.attributes(&pot.id).unwrap_or_default();
             ending.objects.insert(pot.id, object(&attributes)?);
         }

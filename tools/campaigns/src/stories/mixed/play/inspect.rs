@@ -160,7 +160,7 @@ impl Play<'_> {
                 }
             }
         }
-        let pots = self.world.pots()?.into_iter();
+        let pots = self.world.read_pots()?.into_iter();
         self.facts.orphans = pots
             .filter(|pot| !managed.contains(&pot.id))
             .map(|pot| pot.name)

@@ -48,9 +48,9 @@ impl Stage<'_> {
             }
             Event::Suspend { stack } => self.patch_workspace(stack, &json!({"spec": {"suspend": true}})),
             Event::Resume { stack } => self.patch_workspace(stack, &json!({"spec": {"suspend": false}})),
-            Event::Fail { run } => self.world.set_faults(&manifest::faults(Some(run))),
+            Event::Fail { run } => self.world.faults(&manifest::faults(Some(run))),
             Event::Repair => {
-                self.world.set_faults(&manifest::faults(None))?;
+                self.world.faults(&manifest::faults(None))?;
                 self.retry()
             }
             Event::GitUp => self.retry(),
@@ -146,12 +146,12 @@ impl Stage<'_> {
     }
 
     fn change_outside(&self, stack: Stack, next: &Situation) -> Result<()> {
-        let mut pots = self.world.pots()?.into_iter();
+        let mut pots = self.world.read_pots()?.into_iter();
         let pot = pots.find(|pot| pot.name == stack.name());
         let id = pot.context("the object does not exist")?.id;
         let mut attributes = self.world.attributes(&id).context("cannot read the object")?;
         attributes["glaze"] = json!(next.objects.get(&stack));
-        self.world.put(&id, &attributes)
+        self.world.put_pot_attributes(&id, &attributes)
     }
 
     /// Requests plans, which also repeats the previews. Those of a suspended Workspace are repeated only after an edit.

@@ -97,13 +97,13 @@ impl Stage<'_> {
         }
         let newest = newest.into_iter().max_by_key(|(id, _)| (id.len(), id.clone()));
         newest
-            .map(|(id, world)| world.delete(&id).map(|()| id))
+            .map(|(id, world)| world.break_pot(&id).map(|()| id))
             .transpose()
     }
 
     /// The ID of the newest object with this value that is not in the state.
     fn unmanaged(&self, world: &World, attribute: &str, value: &str) -> Result<Option<String>> {
-        let ids = world.pots()?.into_iter().map(|pot| pot.id);
+        let ids = world.read_pots()?.into_iter().map(|pot| pot.id);
         // The provider's log cannot distinguish an Operation from the `import` block if both use one ID.
         Ok(ids
             .filter(|id| id != ADOPTED_ID)

@@ -132,7 +132,7 @@ impl Stage<'_> {
         };
         for account in [Account::Main, Account::Other] {
             let world = self.world(account);
-            for pot in world.pots()? {
+            for pot in world.read_pots()? {
                 let values = world.attributes(&pot.id).as_ref().and_then(values_of);
                 ending
                     .objects

@@ -213,9 +213,11 @@ impl Stage<'_> {
             } => {
                 let (mut attributes, id) = find(address).filter(|(old, _)| old[attribute] != **value)?;
                 attributes[attribute] = json!(value);
-                Some(world.put(&id, &attributes).map(|()| id))
+                Some(world.put_pot_attributes(&id, &attributes).map(|()| id))
             }
-            Event::OutsideDelete { address } => find(address).map(|(_, id)| world.delete(&id).map(|()| id)),
+            Event::OutsideDelete { address } => {
+                find(address).map(|(_, id)| world.break_pot(&id).map(|()| id))
+            }
             Event::OutsideCreate { address } => {
                 let id = match address.as_str() {
                     // An ID identifies one object in both accounts.
@@ -227,7 +229,7 @@ impl Stage<'_> {
                 let mut attributes = json!(new_pot(self.now.setup.head.pot_name(address)));
                 (attributes["id"], attributes["revision"], attributes["size"]) =
                     (json!(id), json!(1), json!(10));
-                Some(world.put(&id, &attributes).map(|()| id))
+                Some(world.put_pot_attributes(&id, &attributes).map(|()| id))
             }
             _ => None,
         }
