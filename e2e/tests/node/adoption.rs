@@ -5,7 +5,7 @@ use std::fs;
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
-use crate::aws::Moto;
+use crate::aws::start_moto;
 use crate::checkout::Checkout;
 use crate::environment::{get, kubectl};
 use crate::installation::Installation;
@@ -33,7 +33,7 @@ const COUNT_WRITES: &str = r#"print(len(client("s3").list_object_versions(Bucket
 #[test]
 fn a_repository_is_adopted_recovered_and_protected_from_terraform() -> Result<()> {
     let installation = Installation::new(&[])?;
-    let moto = Moto::start()?;
+    let moto = start_moto()?;
     let user = Checkout::new("repository", &moto)?;
     call_aws(&user, CREATE_BACKEND)?;
     user.run(&format!("{TERRAFORM} init {BACKEND_CONFIG}"))?;

@@ -1,13 +1,14 @@
 //! A network and a Lambda function from git, with the AWS provider against moto.
 
-use std::fs::{self, File};
-use std::net::TcpStream;
+use std::fs;
+use std::net::SocketAddr;
 use std::path::Path;
-use std::process::{Child, Command};
+use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::message;
 use ashlar_testkit::process;
+use ashlar_testkit::testbed::moto::{self, Moto};
 use serde_json::{Value, json};
 
 use crate::environment::{apply_manifest, git, kubectl, publish, variable, wait_for};
@@ -15,13 +16,14 @@ use crate::identity::apply_as_account;
 use crate::installation::Installation;
 use crate::workspace::Workspace;
 
+const MOTO_PORT: u16 = 5000;
 const BACKEND: &str = "terraform {\n  backend \"kubernetes\" { secret_suffix = \"service\" }\n}\n";
 
 #[test]
 #[ignore = "slow: run `cargo xtask e2e node long`"]
 fn long_plan_survives_a_pod_restart_and_converges() -> Result<()> {
     let installation = Installation::new(&["identity.serviceAccounts=optional"])?;
-    let moto = Moto::start()?;
+    let moto = start_moto()?;
     let url = publish("service")?;
     let env = moto
         .env()
@@ -59,7 +61,7 @@ fn long_plan_survives_a_pod_restart_and_converges() -> Result<()> {
 #[ignore = "installs the provider four times: run `cargo xtask e2e node long`"]
 fn long_jobs_assume_the_roles_of_their_namespaces() -> Result<()> {
     let _installation = Installation::new(&["identity.serviceAccounts=required,jobs.mode=optional"])?;
-    ensure_namespaces_assume_their_own_roles(&Moto::start()?, "Job")
+    ensure_namespaces_assume_their_own_roles(&start_moto()?, "Job")
 }
 
 /// The Workspaces have no static credentials.
@@ -139,90 +141,40 @@ fn ensure_terraform_plans_no_changes(url: &str, moto: &Moto) -> Result<()> {
     let clone = tempfile::tempdir()?;
     process::output(git().args(["clone", url]).arg(clone.path()))?;
     fs::write(clone.path().join("backend.tf"), BACKEND)?;
-    moto.terraform(clone.path(), "init")?;
-    moto.terraform(clone.path(), "plan -detailed-exitcode -lock-timeout=1m")
-        .map(drop)
+    terraform(moto, clone.path(), "init")?;
+    terraform(moto, clone.path(), "plan -detailed-exitcode -lock-timeout=1m").map(drop)
 }
 
-/// A mock of the AWS API on the node's address.
-pub(crate) struct Moto {
-    child: Child,
-    url: String,
+/// Starts moto on the node's address, which Pods can reach.
+pub(crate) fn start_moto() -> Result<Moto> {
+    let node = variable("ASHLAR_NODE_ADDRESS")?.parse()?;
+    let options = moto::Options {
+        address: Some(SocketAddr::new(node, MOTO_PORT)),
+        variables: &[("MOTO_EC2_LOAD_DEFAULT_AMIS", "false")],
+        log: Some(Path::new("/var/log/moto.log")),
+    };
+    Moto::start_with(Path::new(&variable("ASHLAR_MOTO")?), &options)
 }
 
-impl Moto {
-    const PORT: u16 = 5000;
+/// Runs Terraform against moto, and returns its standard output.
+pub(crate) fn terraform(moto: &Moto, directory: &Path, line: &str) -> Result<String> {
+    let output = Command::new(variable("ASHLAR_TERRAFORM")?)
+        .args(line.split(' '))
+        .current_dir(directory)
+        .env_clear()
+        .envs(moto.env())
+        .envs([("TF_CLI_ARGS", "-no-color"), ("TF_INPUT", "false")])
+        .env("HOME", directory)
+        .env("TF_CLI_CONFIG_FILE", variable("ASHLAR_CLOUD_TERRAFORM_CONFIG")?)
+        .env("KUBE_CONFIG_PATH", variable("KUBECONFIG")?)
+        .output()?;
 
-    pub(crate) fn start() -> Result<Self> {
-        let address = variable("ASHLAR_NODE_ADDRESS")?;
-        let log = File::create("/var/log/moto.log")?;
-        let child = Command::new("python3")
-            .args(["-m", "moto.server", "-H", &address, "-p", &Self::PORT.to_string()])
-            .env("PYTHONPATH", variable("ASHLAR_MOTO")?)
-            .env("MOTO_EC2_LOAD_DEFAULT_AMIS", "false")
-            .env("AWS_EC2_METADATA_DISABLED", "true")
-            .stdout(log.try_clone()?)
-            .stderr(log)
-            .spawn()?;
-        let mut moto = Self {
-            child,
-            url: format!("http://{address}:{}", Self::PORT),
-        };
-        wait_for("moto to listen", || {
-            ensure!(
-                moto.child.try_wait()?.is_none(),
-                "moto exited: see moto.log in the node's logs"
-            );
-            Ok(TcpStream::connect((address.as_str(), Self::PORT)).ok())
-        })?;
-        Ok(moto)
-    }
-
-    /// Runs Terraform against this mock, and returns its standard output.
-    pub(crate) fn terraform(&self, directory: &Path, line: &str) -> Result<String> {
-        let output = Command::new(variable("ASHLAR_TERRAFORM")?)
-            .args(line.split(' '))
-            .current_dir(directory)
-            .env_clear()
-            .envs(self.env())
-            .envs([("TF_CLI_ARGS", "-no-color"), ("TF_INPUT", "false")])
-            .env("HOME", directory)
-            .env("TF_CLI_CONFIG_FILE", variable("ASHLAR_CLOUD_TERRAFORM_CONFIG")?)
-            .env("KUBE_CONFIG_PATH", variable("KUBECONFIG")?)
-            .output()?;
-        let text = String::from_utf8(output.stdout)?;
-        ensure!(
-            output.status.success(),
-            "terraform {line}: {}\n{text}{}",
-            output.status,
-            String::from_utf8_lossy(&output.stderr)
-        );
-        Ok(text)
-    }
-
-    /// The mock's endpoints, without access keys.
-    pub(crate) fn web_identity_env(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.env()
-            .into_iter()
-            .filter(|(name, _)| !name.contains("ACCESS_KEY"))
-            // The AWS SDK ignores the general endpoint variable when it exchanges the token.
-            .chain([("AWS_ENDPOINT_URL_STS", &*self.url)])
-    }
-
-    pub(crate) fn env(&self) -> [(&str, &str); 4] {
-        [
-            ("AWS_ENDPOINT_URL", &self.url),
-            ("AWS_EC2_METADATA_DISABLED", "true"),
-            ("AWS_ACCESS_KEY_ID", "mock-key-id"),
-            ("AWS_SECRET_ACCESS_KEY", "mock-secret-key"),
-        ]
-    }
-}
-
-impl Drop for Moto {
-    fn drop(&mut self) {
-        // It may have exited already.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
+    let text = String::from_utf8(output.stdout)?;
+    ensure!(
+        output.status.success(),
+        "terraform {line}: {}\n{text}{}",
+        output.status,
+        String::from_utf8_lossy(&output.stderr)
+    );
+    Ok(text)
 }

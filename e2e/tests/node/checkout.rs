@@ -7,9 +7,9 @@ use std::process::Command;
 
 use anyhow::{Result, ensure};
 use ashlar_testkit::process;
+use ashlar_testkit::testbed::moto::Moto;
 use tempfile::TempDir;
 
-use crate::aws::Moto;
 use crate::environment::{git, publish, registry_file, variable};
 
 pub(crate) struct Checkout<'a> {

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use ashlar_e2e::{message, reason};
 use serde_json::{Value, json};
 
-use crate::aws::Moto;
+use crate::aws::start_moto;
 use crate::environment::{kubectl, wait_for};
 use crate::installation::Installation;
 use crate::workspace::Workspace;
@@ -82,7 +82,7 @@ fn long_oversized_workspaces_do_not_disturb_an_apply() -> Result<()> {
 #[ignore = "takes two minutes: run `cargo xtask e2e node long`"]
 fn long_eight_aws_workspaces_plan_in_one_gibibyte() -> Result<()> {
     let installation = Installation::new(&["resources.limits.memory=1Gi"])?;
-    let moto = Moto::start()?;
+    let moto = start_moto()?;
     let mut spec = spec(
         "provider \"aws\" { region = \"us-east-1\" }\nresource \"aws_vpc\" \"a\" { cidr_block = \"10.0.0.0/16\" }\ndata \"aws_caller_identity\" \"self\" {}",
     );

@@ -9,11 +9,12 @@ use std::process::{Command, Output};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_testkit::layout;
+use ashlar_testkit::testbed::moto::Moto;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::aws::Moto;
+use crate::aws::start_moto;
 use crate::environment::{apply_manifest, get, kubectl, variable};
 use crate::installation::Installation;
 
@@ -37,7 +38,7 @@ helm() {
 #[ignore = "starts the AWS provider in several Jobs: run `cargo xtask e2e node long`"]
 fn long_production_guide_works_as_printed() -> Result<()> {
     let mut guide = Guide::open()?;
-    let moto = Moto::start()?;
+    let moto = start_moto()?;
     define_monitoring_kinds()?;
     guide.run(ADMINISTRATOR, "helm install")?;
     guide.run(ADMINISTRATOR, "onboard")?;

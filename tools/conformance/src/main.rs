@@ -22,7 +22,6 @@ mod expressions;
 mod functions;
 mod lang;
 mod modules;
-mod moto;
 mod reference;
 mod report;
 mod rng;

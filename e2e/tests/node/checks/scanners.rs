@@ -8,11 +8,12 @@ use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 use ashlar_testkit::process;
+use ashlar_testkit::testbed::moto::Moto;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::fixture::{self, Checks, Example};
-use crate::aws::Moto;
+use crate::aws::{start_moto, terraform};
 use crate::environment::{apply_manifest, kubectl, variable};
 use crate::workspace::Workspace;
 
@@ -105,7 +106,7 @@ impl Site {
             fs::write(path, text)?;
         }
         Ok(Self {
-            moto: Moto::start()?,
+            moto: start_moto()?,
             scanners,
             directory,
             digest: Value::Null,
@@ -133,12 +134,15 @@ impl Site {
     /// Requires `phase` from both examples, and from each scanner the same findings as for Terraform's plan.
     fn compare(&mut self, acl: &str, phase: &str) -> Result<()> {
         let directory = self.directory.path().to_owned();
-        self.moto.terraform(&directory, "init")?;
-        self.moto
-            .terraform(&directory, &format!("plan -lock=false -out=saved -var=acl={acl}"))?;
+        terraform(&self.moto, &directory, "init")?;
+        terraform(
+            &self.moto,
+            &directory,
+            &format!("plan -lock=false -out=saved -var=acl={acl}"),
+        )?;
         fs::write(
             directory.join("plan.json"),
-            self.moto.terraform(&directory, "show -json saved")?,
+            terraform(&self.moto, &directory, "show -json saved")?,
         )?;
 
         let results = self.check(ROOT, acl)?;

@@ -13,13 +13,14 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use ashlar_testkit::{
     layout,
+    testbed::moto::{self, Moto},
     tools::{self, Group, Tools},
 };
 use serde_json::Value as Json;
 use tempfile::{NamedTempFile, TempDir};
 
 use super::requests::{self, Requests};
-use crate::{moto::Moto, scenarios::COMMAND_LINE};
+use crate::scenarios::COMMAND_LINE;
 
 const BUILT_IN_PROVIDER: &str = "terraform.io/builtin/terraform";
 const PLAN_FILE: &str = "comparison.tfplan";
@@ -100,11 +101,14 @@ impl Engines {
     }
 
     pub(super) fn start_moto(&self) -> Result<Moto> {
-        let settings = [
-            ("MOTO_IAM_LOAD_MANAGED_POLICIES", "true"),
-            ("MOTO_ACM_VALIDATION_WAIT", "1"),
-        ];
-        Moto::start(&self.tools, &settings)
+        let options = moto::Options {
+            variables: &[
+                ("MOTO_IAM_LOAD_MANAGED_POLICIES", "true"),
+                ("MOTO_ACM_VALIDATION_WAIT", "1"),
+            ],
+            ..moto::Options::default()
+        };
+        Moto::start_with(self.tools.path("ASHLAR_MOTO")?, &options)
     }
 }
 

@@ -14,7 +14,7 @@ use ashlar_sources::{
     StateObject,
     WriteOutcome::{Conflict, Written},
 };
-use ashlar_testkit::{process, tools::Group};
+use ashlar_testkit::{process, testbed::moto::Moto, tools::Group};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 
@@ -173,9 +173,9 @@ async fn unlock(remote: &Remote, id: &str) {
 #[test]
 fn s3_states_are_shared_with_terraform() {
     isolated(&[Group::Terraform, Group::Moto], async |_| {
-        let mut python = Command::new("python3");
-        python.env("PYTHONPATH", env::var("ASHLAR_MOTO").unwrap());
-        let (_moto, address) = start(&mut python, "-m moto.server -H 127.0.0.1 -p PORT").await;
+        let packages = env::var("ASHLAR_MOTO").unwrap();
+        let moto = Moto::start_with(Path::new(&packages), &Default::default()).unwrap();
+        let address = moto.address;
         let headers = |service: &str| {
             format!(
                 "Host: {address}\r\nAuthorization: AWS4-HMAC-SHA256 \

@@ -60,7 +60,7 @@ impl StandIn {
         let stand_in = Self {
             address: listener.local_addr()?,
             server: Arc::new(Server {
-                moto: moto.url.trim_start_matches("http://").parse()?,
+                moto: moto.address,
                 latency,
                 state: Mutex::default(),
             }),

@@ -3,10 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use ashlar_testkit::{cluster::Cluster, tools::Tools};
+use ashlar_testkit::{cluster::Cluster, testbed::moto::Moto, tools::Tools};
 
 use super::Placeholders;
-use crate::moto::Moto;
 
 /// The servers started so far.
 pub(super) struct Servers<'a> {
@@ -38,7 +37,7 @@ impl<'a> Servers<'a> {
                 placeholders.push(("@KUBECONFIG@", kubeconfig.display().to_string()));
             }
             "aws" => {
-                let moto = Moto::start(self.tools, &[])?;
+                let moto = Moto::start(self.tools)?;
                 placeholders.push(("@AWS@", moto.url.clone()));
                 self.motos.push(moto);
             }
