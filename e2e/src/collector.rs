@@ -1,14 +1,10 @@
 //! A stand-in for an OpenTelemetry collector and for Flux's notification-controller, which records posted JSON.
 
-use std::{
-    io::{BufRead, BufReader, Read, Write},
-    net::{TcpListener, TcpStream},
-    sync::{Arc, Mutex, PoisonError},
-    thread,
-};
+use std::sync::{Arc, Mutex, PoisonError};
 
-use anyhow::{Context, Result, ensure};
-use serde_json::Value;
+use anyhow::{Result, ensure};
+use ashlar_testkit::http::{Request, Response, Server};
+use serde_json::{Value, json};
 
 const TRACES_PATH: &str = "/v1/traces";
 
@@ -23,18 +19,12 @@ pub struct Collector {
 impl Collector {
     /// Starts a collector on a free port.
     pub fn start() -> Result<Self> {
-        let listener = TcpListener::bind("127.0.0.1:0")?;
-        let endpoint = format!("http://{}", listener.local_addr()?);
-        let requests = Arc::new(Mutex::new(Vec::new()));
-        let received = requests.clone();
-        thread::spawn(move || {
-            for request in listener.incoming().flatten().flat_map(|stream| receive(&stream)) {
-                received
-                    .lock()
-                    .unwrap_or_else(PoisonError::into_inner)
-                    .push(request);
-            }
-        });
+        let requests = Arc::default();
+        let received = Arc::clone(&requests);
+        let server = Server::start(move |request| receive(request, &received))?;
+
+        let endpoint = server.url();
+        server.detach();
         Ok(Self { endpoint, requests })
     }
 
@@ -55,24 +45,17 @@ impl Collector {
     }
 }
 
-fn receive(mut stream: &TcpStream) -> Result<(String, Value)> {
-    let mut reader = BufReader::new(stream);
-    let lines = reader.by_ref().lines().map_while(Result::ok);
-    let head: Vec<_> = lines.take_while(|line| !line.is_empty()).collect();
-    let header = |prefix| head.iter().find_map(|line| line.strip_prefix(prefix));
-    let (path, _) = header("POST ")
-        .and_then(|rest| rest.split_once(' '))
-        .context("not a POST")?;
-    ensure!(header("content-type: ") == Some("application/json"));
-    let mut body = vec![0; header("content-length: ").context("no length")?.parse()?];
-    reader.read_exact(&mut body)?;
-    let status = match path {
-        "/" | TRACES_PATH => "200 OK",
-        _ => "503 Service Unavailable",
+fn receive(request: Request, received: &Mutex<Vec<(String, Value)>>) -> Result<Response> {
+    ensure!(request.method == "POST", "the method is not POST");
+    ensure!(request.header("content-type") == Some("application/json"));
+    let body = serde_json::from_slice(&request.body)?;
+
+    let status = match request.target.as_str() {
+        "/" | TRACES_PATH => 200,
+        _ => 503,
     };
-    write!(
-        stream,
-        "HTTP/1.1 {status}\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{{}}"
-    )?;
-    Ok((path.to_owned(), serde_json::from_slice(&body)?))
+
+    let mut received = received.lock().unwrap_or_else(PoisonError::into_inner);
+    received.push((request.target, body));
+    Ok(Response::json(status, &json!({})))
 }

@@ -1,5 +1,7 @@
 //! A minimal HTTP/1 server and client. Each connection carries one request.
 
+mod server;
+
 use std::io::{BufRead, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
@@ -10,6 +12,8 @@ use base64::engine::general_purpose::STANDARD;
 use flate2::read::GzDecoder;
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
+
+pub use server::Server;
 
 const MAX_HEADERS: usize = 64;
 
@@ -232,7 +236,8 @@ fn read_chunks(reader: &mut impl BufRead) -> Result<Vec<u8>> {
     }
 }
 
-pub(crate) struct Response {
+/// A response that a server will send.
+pub struct Response {
     pub(crate) status: u16,
     pub(crate) headers: Vec<(&'static str, String)>,
     pub(crate) body: Vec<u8>,
@@ -247,7 +252,17 @@ impl Response {
         }
     }
 
-    pub(crate) fn json(status: u16, body: &Value) -> Self {
+    /// A response without a body or a content type.
+    pub fn empty(status: u16) -> Self {
+        Self {
+            status,
+            headers: Vec::new(),
+            body: Vec::new(),
+        }
+    }
+
+    /// A response with a JSON body.
+    pub fn json(status: u16, body: &Value) -> Self {
         Self::new(status, "application/json", body.to_string())
     }
 
@@ -257,12 +272,15 @@ impl Response {
     }
 
     pub(crate) fn encode(&self) -> Vec<u8> {
+        [self.head().as_bytes(), self.body.as_slice()].concat()
+    }
+
+    fn head(&self) -> String {
         let mut head = format!("HTTP/1.1 {} \r\n", self.status);
         for (name, value) in &self.headers {
             head += &format!("{name}: {value}\r\n");
         }
-        head += &format!("Content-Length: {}\r\nConnection: close\r\n\r\n", self.body.len());
-        [head.as_bytes(), self.body.as_slice()].concat()
+        head + &format!("Content-Length: {}\r\nConnection: close\r\n\r\n", self.body.len())
     }
 }
 

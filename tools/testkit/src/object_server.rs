@@ -3,20 +3,17 @@
 //! It serves conditional GET, HEAD, PUT and DELETE requests in path style, for any bucket and any credentials.
 
 use std::collections::BTreeMap;
-use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread;
-use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::Result;
 use sha2::{Digest as _, Sha256};
 
-const READ_TIMEOUT: Duration = Duration::from_secs(60);
+use crate::http::{self, Request, Response, Server};
 
 /// Serves until it is dropped. Each `path` has the form `bucket/key`, without percent-encoding.
 pub struct ObjectServer {
-    address: SocketAddr,
+    server: Server,
     store: Arc<Mutex<Store>>,
 }
 
@@ -25,51 +22,25 @@ struct Store {
     objects: BTreeMap<String, Vec<u8>>,
     requests: Vec<(String, String)>,
     is_unavailable: bool,
-    is_closed: bool,
-}
-
-struct Request {
-    method: String,
-    path: String,
-    if_match: Option<String>,
-    if_none_match: Option<String>,
-    body: Vec<u8>,
-}
-
-struct Response {
-    status: &'static str,
-    etag: Option<String>,
-    body: Vec<u8>,
 }
 
 impl ObjectServer {
     /// Listens on a free port.
     pub fn start() -> Result<Self> {
-        let listener = TcpListener::bind(("127.0.0.1", 0)).context("cannot start the object server")?;
-        let server = Self {
-            address: listener.local_addr()?,
-            store: Arc::default(),
-        };
-        let store = server.store.clone();
-        thread::spawn(move || {
-            let clients = listener.incoming().flatten();
-            for client in clients.take_while(|_| !lock(&store).is_closed) {
-                let store = store.clone();
-                // The client sees an error as a closed connection.
-                thread::spawn(move || serve(client, &store));
-            }
-        });
-        Ok(server)
+        let store = Arc::default();
+        let shared = Arc::clone(&store);
+        let server = Server::start(move |request| Ok(lock(&shared).answer(request)))?;
+        Ok(Self { server, store })
     }
 
     /// The address on which the server listens.
     pub fn address(&self) -> SocketAddr {
-        self.address
+        self.server.address()
     }
 
     /// The endpoint, without a trailing slash.
     pub fn url(&self) -> String {
-        format!("http://{}", self.address)
+        self.server.url()
     }
 
     /// Reads an object directly, also during an outage.
@@ -98,18 +69,12 @@ impl ObjectServer {
     }
 }
 
-impl Drop for ObjectServer {
-    fn drop(&mut self) {
-        lock(&self.store).is_closed = true;
-        // Wakes the thread that accepts connections.
-        drop(TcpStream::connect(self.address));
-    }
-}
-
 impl Store {
     fn answer(&mut self, request: Request) -> Response {
-        self.requests.push((request.method.clone(), request.path.clone()));
-        let current = self.objects.get(&request.path).map(|bytes| etag(bytes));
+        let path = http::decode(request.path().trim_start_matches('/'));
+        self.requests.push((request.method.clone(), path.clone()));
+
+        let current = self.objects.get(&path).map(|bytes| etag(bytes));
         let matches = |condition: &str| {
             current
                 .as_deref()
@@ -117,39 +82,40 @@ impl Store {
         };
         let is_read = matches!(request.method.as_str(), "GET" | "HEAD");
         let is_changed = request
-            .if_match
-            .as_deref()
+            .header("if-match")
             .is_some_and(|condition| !matches(condition));
-        let is_excluded = request.if_none_match.as_deref().is_some_and(matches);
-        let (status, body) = match request.method.as_str() {
-            _ if self.is_unavailable => return error("503 Service Unavailable", "ServiceUnavailable"),
-            _ if current.is_none() && (is_read || is_changed) => return error("404 Not Found", "NoSuchKey"),
-            _ if is_changed || (is_excluded && !is_read) => {
-                return error("412 Precondition Failed", "PreconditionFailed");
-            }
-            _ if is_excluded => ("304 Not Modified", Vec::new()),
-            _ if is_read => ("200 OK", self.objects[&request.path].clone()),
+        let is_excluded = request.header("if-none-match").is_some_and(matches);
+
+        let response = match request.method.as_str() {
+            _ if self.is_unavailable => return error(503, "ServiceUnavailable"),
+            _ if current.is_none() && (is_read || is_changed) => return error(404, "NoSuchKey"),
+            _ if is_changed || (is_excluded && !is_read) => return error(412, "PreconditionFailed"),
+            _ if is_excluded => Response::empty(304),
+            _ if is_read => Response::new(200, "application/json", self.objects[&path].clone()),
             "PUT" => {
-                self.objects.insert(request.path.clone(), request.body);
-                ("200 OK", Vec::new())
+                self.objects.insert(path.clone(), request.body);
+                Response::empty(200)
             }
             "DELETE" => {
-                self.objects.remove(&request.path);
-                ("204 No Content", Vec::new())
+                self.objects.remove(&path);
+                Response::empty(204)
             }
-            _ => return error("405 Method Not Allowed", "MethodNotAllowed"),
+            _ => return error(405, "MethodNotAllowed"),
         };
-        let etag = self.objects.get(&request.path).map(|bytes| etag(bytes));
-        Response { status, etag, body }
+
+        match self.objects.get(&path) {
+            Some(bytes) => response.with("ETag", etag(bytes)),
+            None => response,
+        }
     }
 }
 
-fn error(status: &'static str, code: &str) -> Response {
-    Response {
+fn error(status: u16, code: &str) -> Response {
+    Response::new(
         status,
-        etag: None,
-        body: format!("<Error><Code>{code}</Code></Error>").into_bytes(),
-    }
+        "application/xml",
+        format!("<Error><Code>{code}</Code></Error>"),
+    )
 }
 
 fn etag(bytes: &[u8]) -> String {
@@ -160,69 +126,11 @@ fn lock(store: &Mutex<Store>) -> MutexGuard<'_, Store> {
     store.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Answers one request, and closes the connection.
-fn serve(mut client: TcpStream, store: &Mutex<Store>) -> Result<()> {
-    client.set_read_timeout(Some(READ_TIMEOUT))?;
-    let request = read_request(&client)?;
-    let has_body = request.method != "HEAD";
-    let Response { status, etag, body } = lock(store).answer(request);
-    let etag = etag.map(|etag| format!("ETag: {etag}\r\n")).unwrap_or_default();
-    let length = body.len();
-    let mut response =
-        format!("HTTP/1.1 {status}\r\n{etag}Content-Length: {length}\r\nConnection: close\r\n\r\n")
-            .into_bytes();
-    if has_body {
-        response.extend(body);
-    }
-    Ok(client.write_all(&response)?)
-}
-
-fn read_request(client: &TcpStream) -> Result<Request> {
-    let (mut reader, mut head) = (BufReader::new(client), Vec::new());
-    while !head.ends_with(b"\r\n\r\n") {
-        ensure!(
-            reader.read_until(b'\n', &mut head)? > 0,
-            "the request is incomplete"
-        );
-    }
-    let mut headers = [httparse::EMPTY_HEADER; 64];
-    let mut parsed = httparse::Request::new(&mut headers);
-    parsed.parse(&head)?;
-    let header = |name: &str| {
-        let found = parsed
-            .headers
-            .iter()
-            .find(|header| header.name.eq_ignore_ascii_case(name))?;
-        Some(String::from_utf8_lossy(found.value).into_owned())
-    };
-    ensure!(
-        header("transfer-encoding").is_none(),
-        "chunked requests are not supported"
-    );
-    let mut body = vec![0; header("content-length").map_or(Ok(0), |length| length.parse::<usize>())?];
-    reader.read_exact(&mut body)?;
-    Ok(Request {
-        method: parsed.method.unwrap_or_default().to_owned(),
-        path: parsed.path.and_then(decode_path).context("the path is invalid")?,
-        if_match: header("if-match"),
-        if_none_match: header("if-none-match"),
-        body,
-    })
-}
-
-fn decode_path(target: &str) -> Option<String> {
-    let mut parts = target.strip_prefix('/')?.split('?').next()?.split('%');
-    let mut bytes = Vec::from(parts.next()?);
-    for part in parts {
-        let (code, rest) = part.split_at_checked(2)?;
-        bytes.push(u8::from_str_radix(code, 16).ok()?);
-        bytes.extend(rest.bytes());
-    }
-    String::from_utf8(bytes).ok()
-}
-
 #[cfg(test)]
 mod tests {
+    use std::io::Write as _;
+    use std::net::TcpStream;
+
     use super::*;
 
     const PATH: &str = "states/env:/a";

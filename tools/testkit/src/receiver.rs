@@ -1,19 +1,17 @@
 //! A stand-in for the receiver of a Notifier. It listens on loopback, records each request, and answers as a test chooses.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, bail, ensure};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
-const MAX_HEADERS: usize = 32;
-const READ_TIMEOUT: Duration = Duration::from_secs(30);
+use crate::http::{self, Response, Server};
+
 const SHA256_BLOCK_BYTES: usize = 64;
 
 /// How the receiver responds to a request that it has recorded.
@@ -84,7 +82,7 @@ impl Request {
 
 /// An HTTP server that accepts POST requests on any path, until it is dropped.
 pub struct Receiver {
-    address: SocketAddr,
+    server: Server,
     state: Arc<Mutex<State>>,
 }
 
@@ -92,39 +90,42 @@ struct State {
     requests: Vec<Request>,
     next: VecDeque<Answer>,
     otherwise: Answer,
-    is_stopped: bool,
+}
+
+impl State {
+    /// Records a request, and returns the answer for it.
+    fn record(&mut self, request: http::Request) -> Answer {
+        let answer = self.next.pop_front().unwrap_or_else(|| self.otherwise.clone());
+        let headers = request.headers.into_iter();
+        self.requests.push(Request {
+            path: request.target,
+            headers: headers
+                .map(|(name, value)| (name.to_ascii_lowercase(), value))
+                .collect(),
+            body: request.body,
+            received_at: Instant::now(),
+            answer: answer.clone(),
+        });
+        answer
+    }
 }
 
 impl Receiver {
     /// Starts one on a free port of 127.0.0.1. It answers with status 200.
     pub fn start() -> Result<Self> {
-        let listener = TcpListener::bind("127.0.0.1:0")?;
-        let receiver = Self {
-            address: listener.local_addr()?,
-            state: Arc::new(Mutex::new(State {
-                requests: Vec::new(),
-                next: VecDeque::new(),
-                otherwise: Answer::Status(200),
-                is_stopped: false,
-            })),
-        };
-        let state = receiver.state.clone();
-        thread::spawn(move || {
-            for stream in listener.incoming().flatten() {
-                if lock(&state).is_stopped {
-                    break;
-                }
-                let state = state.clone();
-                // An incomplete request, as from a killed sender, is not recorded.
-                thread::spawn(move || drop(serve(&stream, &state)));
-            }
-        });
-        Ok(receiver)
+        let state = Arc::new(Mutex::new(State {
+            requests: Vec::new(),
+            next: VecDeque::new(),
+            otherwise: Answer::Status(200),
+        }));
+        let shared = state.clone();
+        let server = Server::start(move |request| respond(request, &shared))?;
+        Ok(Self { server, state })
     }
 
     /// The URL of a path that begins with a slash.
     pub fn url(&self, path: &str) -> String {
-        format!("http://{}{path}", self.address)
+        self.server.url() + path
     }
 
     /// Queues one answer for each of the next requests.
@@ -143,70 +144,27 @@ impl Receiver {
     }
 }
 
-impl Drop for Receiver {
-    fn drop(&mut self) {
-        lock(&self.state).is_stopped = true;
-        // A connection wakes the listening thread.
-        drop(TcpStream::connect(self.address));
-    }
-}
-
 fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {
     state.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn serve(mut stream: &TcpStream, state: &Mutex<State>) -> Result<()> {
-    stream.set_read_timeout(Some(READ_TIMEOUT))?;
-    let mut request = read(stream)?;
-    let answer = {
-        let mut state = lock(state);
-        let answer = state.next.pop_front().unwrap_or_else(|| state.otherwise.clone());
-        request.answer = answer.clone();
-        state.requests.push(request);
-        answer
-    };
-    let (status, header) = match answer {
-        Answer::Status(status) => (status, String::new()),
-        Answer::RetryAfter { status, seconds } => (status, format!("Retry-After: {seconds}\r\n")),
-        Answer::Redirect(location) => (307, format!("Location: {location}\r\n")),
+fn respond(request: http::Request, state: &Mutex<State>) -> Result<Response> {
+    ensure!(request.method == "POST", "the method is not POST");
+    ensure!(
+        request.header("content-length").is_some(),
+        "the request has no length"
+    );
+
+    let answer = lock(state).record(request);
+    Ok(match answer {
+        Answer::Status(status) => Response::empty(status),
+        Answer::RetryAfter { status, seconds } => Response::empty(status).with("Retry-After", seconds),
+        Answer::Redirect(location) => Response::empty(307).with("Location", location),
         Answer::Delay(delay) => {
             thread::sleep(delay);
-            (200, String::new())
+            Response::empty(200)
         }
-        Answer::Drop => return Ok(()),
-    };
-    let response =
-        format!("HTTP/1.1 {status} Answer\r\n{header}Content-Length: 0\r\nConnection: close\r\n\r\n");
-    Ok(stream.write_all(response.as_bytes())?)
-}
-
-fn read(stream: &TcpStream) -> Result<Request> {
-    let (mut reader, mut head) = (BufReader::new(stream), String::new());
-    while !head.ends_with("\r\n\r\n") {
-        ensure!(reader.read_line(&mut head)? > 0, "the connection was closed");
-    }
-    let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
-    let mut parsed = httparse::Request::new(&mut headers);
-    parsed.parse(head.as_bytes())?;
-    ensure!(parsed.method == Some("POST"), "the method is not POST");
-    let mut headers = BTreeMap::new();
-    for header in parsed.headers.iter() {
-        headers.insert(
-            header.name.to_ascii_lowercase(),
-            str::from_utf8(header.value)?.to_owned(),
-        );
-    }
-    let length = headers
-        .get("content-length")
-        .context("the request has no length")?;
-    let mut body = vec![0; length.parse()?];
-    reader.read_exact(&mut body)?;
-    Ok(Request {
-        path: parsed.path.context("the request has no path")?.to_owned(),
-        headers,
-        body,
-        received_at: Instant::now(),
-        answer: Answer::Drop,
+        Answer::Drop => bail!("the test drops this connection"),
     })
 }
 
