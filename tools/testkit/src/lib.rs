@@ -19,6 +19,7 @@
 pub mod argo_cd;
 pub mod browser;
 pub mod cargo;
+mod clock;
 pub mod cluster;
 pub mod git_hosts;
 pub mod hcp;

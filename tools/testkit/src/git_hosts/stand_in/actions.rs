@@ -5,7 +5,8 @@ use std::mem;
 use anyhow::{Context, Result, ensure};
 
 use super::state::{Account, CommitStatus, Review, State};
-use super::{PipelineKind, StandIn, clock, webhooks};
+use super::{PipelineKind, StandIn, webhooks};
+use crate::clock;
 use crate::git_hosts::host::{
     ApiRequest, BOT, Comment, GitHost, MergeMethod, NewPullRequest, Provider, Push, Status, StatusState,
     User, Verdict,

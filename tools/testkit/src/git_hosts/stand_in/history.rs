@@ -2,10 +2,10 @@
 
 use anyhow::{Context, Result, ensure};
 
-use super::clock;
 use super::pipelines::PipelineKind;
 use super::state::{Account, Merge, Pull, State, branch_reference};
 use super::webhooks::{self, PullEvent};
+use crate::clock;
 use crate::git_hosts::host::{MergeMethod, NewPullRequest, Push};
 
 impl State {

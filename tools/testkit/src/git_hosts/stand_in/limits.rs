@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::clock;
+use crate::clock;
 
 const MINUTE: Duration = Duration::from_secs(60);
 const HOUR: Duration = Duration::from_secs(3600);

@@ -6,7 +6,6 @@
 //! They imitate only the endpoints and fields that concern pull requests. GitHub's test merges are never computed.
 
 mod actions;
-mod clock;
 mod description;
 mod github;
 mod gitlab;
@@ -33,6 +32,7 @@ pub use self::pipelines::PipelineKind;
 use self::state::State;
 use super::git::BareRepository;
 use super::host::Provider;
+use crate::clock;
 
 /// Serves until it is dropped.
 ///

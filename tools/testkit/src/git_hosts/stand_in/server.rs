@@ -9,7 +9,8 @@ use std::time::Duration;
 use anyhow::Result;
 
 use super::state::State;
-use super::{Outage, clock, github, gitlab, lock, smart_http};
+use super::{Outage, github, gitlab, lock, smart_http};
+use crate::clock;
 use crate::git_hosts::host::{ApiRequest, OWNER, REPOSITORY};
 use crate::http::{self, Request, Response};
 

@@ -7,7 +7,8 @@ use std::time::Duration;
 use anyhow::{Context, Result};
 
 use super::limits::{Limiter, Limits};
-use super::{Description, Outage, clock};
+use super::{Description, Outage};
+use crate::clock;
 use crate::git_hosts::git::BareRepository;
 use crate::git_hosts::host::{ApiRequest, DEFAULT_BRANCH, OUTSIDER, Provider, USERS, Verdict};
 use crate::http::Request;

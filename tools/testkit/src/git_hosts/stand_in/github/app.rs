@@ -9,8 +9,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
 
 use super::{error, is_repository, not_found, objects};
+use crate::clock;
 use crate::git_hosts::host::{OWNER, REPOSITORY};
-use crate::git_hosts::stand_in::clock;
 use crate::git_hosts::stand_in::state::{Account, InstallationToken, State};
 use crate::http::{Request, Response};
 

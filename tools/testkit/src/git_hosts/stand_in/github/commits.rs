@@ -4,8 +4,9 @@ use anyhow::Result;
 use serde_json::{Value, json};
 
 use super::{error, invalid, objects};
+use crate::clock;
+use crate::git_hosts::stand_in::paging;
 use crate::git_hosts::stand_in::state::{Account, CommitStatus, FORK_REFERENCES, State};
-use crate::git_hosts::stand_in::{clock, paging};
 use crate::http::{Request, Response};
 
 const STATES: [&str; 4] = ["error", "failure", "pending", "success"];

@@ -11,8 +11,9 @@ use serde_json::json;
 pub(super) use self::app::may_fetch;
 pub use self::app::{APP_BOT, APP_ID, INSTALLATION_ID};
 use super::limits::Exceeded;
+use super::paging;
 use super::state::{Account, State};
-use super::{clock, paging};
+use crate::clock;
 use crate::git_hosts::host::{OWNER, REPOSITORY};
 use crate::http::{Request, Response};
 

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::APP_BOT;
+use crate::clock::in_seconds;
 use crate::git_hosts::host::{OUTSIDER, OWNER, REPOSITORY, Verdict};
-use crate::git_hosts::stand_in::clock::in_seconds;
 use crate::git_hosts::stand_in::state::{Account, CommitStatus, Note, Pull, Review, State};
 
 pub(in crate::git_hosts::stand_in) fn user(account: Account) -> Value {

@@ -4,9 +4,10 @@ use anyhow::Result;
 use serde_json::json;
 
 use super::{error, invalid, objects};
+use crate::clock;
 use crate::git_hosts::host::{OUTSIDER, OWNER};
+use crate::git_hosts::stand_in::paging;
 use crate::git_hosts::stand_in::state::{Account, Note, Pull, State};
-use crate::git_hosts::stand_in::{clock, paging};
 use crate::http::{Request, Response};
 
 const MAX_COMMENT_CHARACTERS: usize = 65_536;

@@ -4,8 +4,9 @@ use anyhow::Result;
 use serde_json::json;
 
 use super::{bad_parameter, error, field, objects};
+use crate::clock;
+use crate::git_hosts::stand_in::paging;
 use crate::git_hosts::stand_in::state::{Account, CommitStatus, State};
-use crate::git_hosts::stand_in::{clock, paging};
 use crate::http::{Request, Response};
 
 pub(super) const STATES: [&str; 6] = ["pending", "running", "success", "failed", "canceled", "skipped"];

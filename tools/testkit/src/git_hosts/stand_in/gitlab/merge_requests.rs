@@ -7,9 +7,10 @@ use anyhow::{Result, bail};
 use serde_json::{Value, json};
 
 use super::{bad_parameter, error, field, not_found, objects};
+use crate::clock;
 use crate::git_hosts::host::{OWNER, Verdict};
+use crate::git_hosts::stand_in::paging;
 use crate::git_hosts::stand_in::state::{Account, Note, Pull, Review, State};
-use crate::git_hosts::stand_in::{clock, paging};
 use crate::http::{Request, Response};
 
 const MAX_NOTE_CHARACTERS: usize = 1_000_000;

@@ -10,8 +10,9 @@ use serde_json::json;
 
 pub(super) use self::table::operations;
 use super::limits::Exceeded;
+use super::paging;
 use super::state::{Account, State};
-use super::{clock, paging};
+use crate::clock;
 use crate::git_hosts::host::{OWNER, REPOSITORY};
 use crate::http::{Request, Response};
 

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
+use crate::clock::in_milliseconds;
 use crate::git_hosts::host::{OWNER, REPOSITORY};
-use crate::git_hosts::stand_in::clock::in_milliseconds;
 use crate::git_hosts::stand_in::state::{Account, CommitStatus, Note, Pipeline, Pull, State};
 
 pub(in crate::git_hosts::stand_in) fn user(account: Account) -> Value {

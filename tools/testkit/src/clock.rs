@@ -4,28 +4,28 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 const DAY: u64 = 86_400;
 
-pub(super) fn now() -> Duration {
+pub(crate) fn now() -> Duration {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
 }
 
 /// Whole seconds, rounded up.
-pub(super) fn seconds(duration: Duration) -> u64 {
+pub(crate) fn seconds(duration: Duration) -> u64 {
     duration.as_secs() + u64::from(duration.subsec_nanos() > 0)
 }
 
 /// RFC 3339 with whole seconds, as on GitHub.
-pub(super) fn in_seconds(time: Duration) -> String {
+pub(crate) fn in_seconds(time: Duration) -> String {
     let (year, month, day) = date(time);
     format!("{year}-{month:02}-{day:02}T{}Z", time_of_day(time))
 }
 
 /// RFC 3339 with milliseconds, as on GitLab.
-pub(super) fn in_milliseconds(time: Duration) -> String {
+pub(crate) fn in_milliseconds(time: Duration) -> String {
     in_seconds(time).replace('Z', &format!(".{:03}Z", time.subsec_millis()))
 }
 
 /// The format of the `Date` header.
-pub(super) fn http_date(time: Duration) -> String {
+pub(crate) fn http_date(time: Duration) -> String {
     const WEEKDAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
     const MONTHS: [&str; 12] = [
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
