@@ -128,12 +128,7 @@ impl Request {
 
     /// The decoded query parameters.
     pub(crate) fn query(&self) -> Vec<(String, String)> {
-        let component = |text: &str| decode(&text.replace('+', " "));
-        let pairs = self.raw_query().split('&').filter(|pair| !pair.is_empty());
-        pairs
-            .map(|pair| pair.split_once('=').unwrap_or((pair, "")))
-            .map(|(name, value)| (component(name), component(value)))
-            .collect()
+        decode_query(self.raw_query()).collect()
     }
 
     pub(crate) fn parameter(&self, name: &str) -> Option<String> {
@@ -286,6 +281,15 @@ impl Response {
 
 pub(crate) fn decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
+}
+
+/// The decoded parameters of a query without its question mark.
+pub(crate) fn decode_query(query: &str) -> impl Iterator<Item = (String, String)> {
+    let component = |text: &str| decode(&text.replace('+', " "));
+    let pairs = query.split('&').filter(|pair| !pair.is_empty());
+    pairs
+        .map(|pair| pair.split_once('=').unwrap_or((pair, "")))
+        .map(move |(name, value)| (component(name), component(value)))
 }
 
 /// The value of an `Authorization` header.

@@ -2,8 +2,10 @@
 //!
 //! - [`tools`] installs pinned programs and providers into a cache outside the repository, and [`cargo`] builds Ashlar.
 //! - [`cluster`] runs a Kubernetes control plane on loopback.
+//! - [`fake_api`] is an API server in memory, for the unit tests of the controllers.
 //! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount. [`operator_clock`] advances its time.
-//! - [`testbed`] combines them into a cluster-wide installation with several replicas.
+//! - [`testbed`] combines them into a cluster-wide installation with several replicas. It also has the remote
+//!   systems of every test: the [`World`](testbed::kiln::World) of the test provider, and [`Moto`](testbed::moto::Moto).
 //! - [`argo_cd`] runs Argo CD there, in a test that [`network`] has moved into its own network namespace.
 //! - [`job_runner`] runs the Pods of Jobs as local processes.
 //! - [`object_server`] is an S3 endpoint for states and their replicas, and [`receiver`] accepts notifications.
@@ -21,6 +23,7 @@ pub mod browser;
 pub mod cargo;
 mod clock;
 pub mod cluster;
+pub mod fake_api;
 pub mod git_hosts;
 pub mod hcp;
 pub mod http;
