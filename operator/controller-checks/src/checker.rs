@@ -301,6 +301,4 @@ fn log_cleanup(result: kube::Result<()>) {
 }
 
 #[cfg(test)]
-mod fake_cluster;
-#[cfg(test)]
 mod tests;

@@ -2,15 +2,45 @@
 
 use ashlar_api::{PlanRef, Workspace};
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_testkit::fake_api::ApiServer;
 use k8s_openapi::ByteString;
+use serde_json::Value;
 
-use super::{fake_cluster::FakeCluster, *};
+use super::*;
 
-const JOBS: &str = "checks/jobs";
-const SECRETS: &str = "checks/secrets/ashlar-check";
-const OUTPUTS: &str = "team/plans/app";
+const JOBS: &str = "jobs";
+const POD: &str = "pods/pod";
+const POLICY: &str = "configmaps/policy";
+const PLANS: &str = "namespaces/team/plans";
 
-fn checker(cluster: &FakeCluster) -> JobChecker {
+/// Paths without a namespace refer to the namespace for checks.
+fn cluster() -> ApiServer {
+    ApiServer::new("checks")
+}
+
+fn client(cluster: &ApiServer) -> Client {
+    Client::new(cluster.clone(), "default")
+}
+
+fn name(object: &Value) -> &str {
+    object["metadata"]["name"].as_str().unwrap()
+}
+
+/// The Secrets that let the Pods of Jobs start.
+fn secrets(cluster: &ApiServer) -> Vec<Value> {
+    let mut secrets = cluster.list("secrets");
+    secrets.retain(|secret| name(secret).starts_with("ashlar-check"));
+    secrets
+}
+
+/// The Plan objects that contain the output of a check.
+fn outputs(cluster: &ApiServer) -> Vec<Value> {
+    let mut plans = cluster.list(PLANS);
+    plans.retain(|plan| name(plan).starts_with("app"));
+    plans
+}
+
+fn checker(cluster: &ApiServer) -> JobChecker {
     let settings = Settings {
         namespace: "checks".to_owned(),
         image: "ashlar".to_owned(),
@@ -18,20 +48,17 @@ fn checker(cluster: &FakeCluster) -> JobChecker {
         max_concurrent: 1,
         pod: Default::default(),
     };
-    JobChecker::new(cluster.client(), OperatorKey::new([1; 32]), settings)
+    JobChecker::new(client(cluster), OperatorKey::new([1; 32]), settings)
 }
 
-fn set_policy(cluster: &FakeCluster, text: &str) {
-    cluster.put(
-        "checks/configmaps/policy",
-        json!({"metadata": {}, "data": {"main.rego": text}}),
-    );
+fn set_policy(cluster: &ApiServer, text: &str) {
+    cluster.put(POLICY, json!({"metadata": {}, "data": {"main.rego": text}}));
 }
 
-fn diff(cluster: &FakeCluster, name: &str) -> Option<PlanRef> {
+fn diff(cluster: &ApiServer, name: &str) -> Option<PlanRef> {
     let owner = json!({"apiVersion": "v1", "kind": "Workspace", "name": "app", "uid": "u"});
     cluster.put(
-        &format!("team/plans/{name}"),
+        &format!("{PLANS}/{name}"),
         json!({"metadata": {"name": name, "uid": name, "ownerReferences": [owner]}}),
     );
     Some(PlanRef {
@@ -41,10 +68,10 @@ fn diff(cluster: &FakeCluster, name: &str) -> Option<PlanRef> {
     })
 }
 
-async fn request(cluster: &FakeCluster, uid: &str) -> CheckRequest {
+async fn request(cluster: &ApiServer, uid: &str) -> CheckRequest {
     set_policy(cluster, "one");
     cluster.put(
-        "checks/secrets/token",
+        "secrets/token",
         json!({"metadata": {}, "data": {"TOKEN": "aHVudGVyMjI="}}),
     );
     let mut workspace = WorkspaceRef::of(&Workspace::new("app", Default::default()));
@@ -53,7 +80,7 @@ async fn request(cluster: &FakeCluster, uid: &str) -> CheckRequest {
         workspace,
         pull_request: None,
     };
-    let store = exports::store(&cluster.client(), &checker(cluster).key, &scope);
+    let store = exports::store(&client(cluster), &checker(cluster).key, &scope);
     store.save("digest", b"{}").await.unwrap();
     let check = json!({
         "image": "tool", "command": ["scan", "$(TOKEN)"],
@@ -74,29 +101,33 @@ async fn request(cluster: &FakeCluster, uid: &str) -> CheckRequest {
     }
 }
 
-async fn advance(cluster: &FakeCluster, request: &mut CheckRequest) -> CheckResult {
+async fn advance(cluster: &ApiServer, request: &mut CheckRequest) -> CheckResult {
     let results = checker(cluster).advance(request).await.results;
     request.recorded = serde_json::from_value(json!(results)).unwrap();
     request.recorded[0].clone()
 }
 
-async fn started() -> (FakeCluster, CheckRequest) {
-    let cluster = FakeCluster::default();
+async fn started() -> (ApiServer, CheckRequest) {
+    let cluster = cluster();
     let mut request = request(&cluster, "u").await;
     assert_eq!(advance(&cluster, &mut request).await.phase, CheckPhase::Pending);
     (cluster, request)
 }
 
-fn finish(cluster: &FakeCluster, code: i32) {
-    let job = cluster.list(JOBS)[0]["metadata"].clone();
+fn finish(cluster: &ApiServer, code: i32) {
+    let mut job = cluster.list(JOBS).remove(0);
+    let mut labels = job["spec"]["template"]["metadata"]["labels"].take();
+    let job = &job["metadata"];
+    labels["batch.kubernetes.io/job-name"] = job["name"].clone();
+
     let owner = json!({"apiVersion": "batch/v1", "kind": "Job", "name": job["name"], "uid": job["uid"]});
     let container = json!({"name": "check", "state": {"terminated": {"exitCode": code}}});
     let pod = json!({
-        "metadata": {"name": "pod", "labels": {"batch.kubernetes.io/job-name": job["name"]}, "ownerReferences": [owner]},
+        "metadata": {"name": "pod", "labels": labels, "ownerReferences": [owner]},
         "status": {"phase": if code == 0 { "Succeeded" } else { "Failed" }, "containerStatuses": [container]},
     });
-    cluster.put("checks/pods/pod", pod);
-    cluster.put("checks/pods/pod/log", json!("using hunter22\n"));
+    cluster.put(POD, pod);
+    cluster.set_log(POD, "using hunter22\n");
 }
 
 #[tokio::test]
@@ -107,17 +138,14 @@ async fn a_job_remains_until_its_result_is_recorded() {
     assert_eq!(lost.message, "Rule p/r matches: No public buckets.");
     assert_eq!(advance(&cluster, &mut request).await, lost);
     assert_eq!(advance(&cluster, &mut request).await, lost);
-    assert!(cluster.list(JOBS).is_empty() && cluster.list(SECRETS).is_empty());
-    assert_eq!(
-        cluster.list(OUTPUTS)[0]["spec"]["text"],
-        "using (sensitive value)\n"
-    );
+    assert!(cluster.list(JOBS).is_empty() && secrets(&cluster).is_empty());
+    assert_eq!(outputs(&cluster)[0]["spec"]["text"], "using (sensitive value)\n");
 }
 
 #[tokio::test]
 async fn the_tool_gets_only_its_snapshot_and_the_plan() {
     let (cluster, _) = started().await;
-    let (job, secret) = (cluster.list(JOBS).remove(0), cluster.list(SECRETS).remove(0));
+    let (job, secret) = (cluster.list(JOBS).remove(0), secrets(&cluster).remove(0));
     let pod = &job["spec"]["template"]["spec"];
     assert_eq!(pod["automountServiceAccountToken"], false);
     assert!(!pod["containers"].to_string().contains("ticket") && !job.to_string().contains("hunter22"));
@@ -161,7 +189,7 @@ async fn a_result_counts_only_for_what_was_checked() {
         for _ in 0..3 {
             assert_eq!(advance(&cluster, &mut request).await.phase, CheckPhase::Pending);
         }
-        assert_eq!((cluster.list(JOBS).len(), cluster.list(OUTPUTS).len()), (1, 0));
+        assert_eq!((cluster.list(JOBS).len(), outputs(&cluster).len()), (1, 0));
     }
 }
 
@@ -170,7 +198,7 @@ async fn a_temporary_failure_to_read_a_file_only_delays() {
     let (cluster, mut request) = started().await;
     finish(&cluster, 0);
     let passed = advance(&cluster, &mut request).await;
-    cluster.0.lock().failure = Some(("/configmaps", 503));
+    cluster.fail("configmaps", 503);
     assert_eq!(
         checker(&cluster).confirm(&request).await.results[0].phase,
         CheckPhase::Pending
@@ -178,8 +206,8 @@ async fn a_temporary_failure_to_read_a_file_only_delays() {
     let delayed = advance(&cluster, &mut request).await;
     assert_eq!(delayed.phase, CheckPhase::Pending);
     assert_eq!(advance(&cluster, &mut request).await, delayed);
-    assert_eq!((cluster.list(JOBS).len(), cluster.list(OUTPUTS).len()), (1, 1));
-    cluster.0.lock().failure = None;
+    assert_eq!((cluster.list(JOBS).len(), outputs(&cluster).len()), (1, 1));
+    cluster.allow_all();
     assert_eq!(advance(&cluster, &mut request.clone()).await, passed);
     assert!(cluster.list(JOBS).is_empty());
     set_policy(&cluster, "two");
@@ -189,16 +217,17 @@ async fn a_temporary_failure_to_read_a_file_only_delays() {
 #[tokio::test]
 async fn an_oversized_export_is_not_read() {
     let (cluster, request) = started().await;
-    for secret in cluster.0.lock().objects.values_mut() {
+    for mut secret in cluster.list("namespaces/team/secrets") {
         let Some(field) = secret.pointer_mut("/data/manifest") else {
             continue;
         };
         let bytes: ByteString = serde_json::from_value(field.take()).unwrap();
-        let mut stored: serde_json::Value = serde_json::from_slice(&bytes.0).unwrap();
+        let mut stored: Value = serde_json::from_slice(&bytes.0).unwrap();
         stored["manifest"]["chunks"] = json!(vec![stored["manifest"]["chunks"][0].clone(); 200]);
         *field = json!(ByteString(stored.to_string().into_bytes()));
+        cluster.put(&format!("namespaces/team/secrets/{}", name(&secret)), secret);
     }
-    let store = exports::store(&cluster.client(), &checker(&cluster).key, &request.scope);
+    let store = exports::store(&client(&cluster), &checker(&cluster).key, &request.scope);
     assert!(format_errors(&store.load("digest").await.unwrap_err()).contains("exceeds 64 MiB"));
     assert_eq!(store.load_compressed_if_intact("digest").await.unwrap(), None);
 }
@@ -206,50 +235,54 @@ async fn an_oversized_export_is_not_read() {
 #[tokio::test]
 async fn an_interrupted_start_is_completed() {
     let (cluster, mut request) = started().await;
-    cluster
-        .0
-        .lock()
-        .objects
-        .retain(|path, _| !path.starts_with(SECRETS));
+    cluster.remove(&format!("secrets/{}", name(&secrets(&cluster)[0])));
     advance(&cluster, &mut request).await;
-    assert_eq!(cluster.list(SECRETS).len(), 1);
+    assert_eq!(secrets(&cluster).len(), 1);
 }
 
 #[tokio::test]
 async fn replicas_share_the_limit() {
-    let cluster = FakeCluster::default();
+    let cluster = cluster();
     let (mut one, mut two) = (request(&cluster, "1").await, request(&cluster, "2").await);
-    while cluster.list(SECRETS).is_empty() {
+    while secrets(&cluster).is_empty() {
         let (first, second) = tokio::join!(advance(&cluster, &mut one), advance(&cluster, &mut two));
         assert_eq!([first.phase, second.phase], [CheckPhase::Pending; 2]);
     }
-    assert_eq!((cluster.list(JOBS).len(), cluster.list(SECRETS).len()), (1, 1));
+    assert_eq!((cluster.list(JOBS).len(), secrets(&cluster).len()), (1, 1));
     finish(&cluster, 0);
     tokio::join!(advance(&cluster, &mut one), advance(&cluster, &mut two));
-    assert_eq!(cluster.list(SECRETS).len(), 2);
+    assert_eq!(secrets(&cluster).len(), 2);
 }
 
 #[tokio::test]
 async fn failed_requests_neither_pass_a_check_nor_change_its_verdict() {
-    for (path, code, phase, text) in [
+    let namespace = ["configmaps", "secrets", "jobs", "pods"];
+    for (paths, code, phase, text) in [
         (
-            "checks/",
+            &namespace[..],
             403,
             CheckPhase::Inconclusive,
             "namespace checks exists",
         ),
-        ("/jobs", 403, CheckPhase::Inconclusive, "namespace checks exists"),
-        ("/pods", 500, CheckPhase::Pending, "is being checked"),
-        ("/log", 500, CheckPhase::Passed, "output is unavailable"),
-        ("/plans", 403, CheckPhase::Passed, "output is unavailable"),
+        (&[JOBS], 403, CheckPhase::Inconclusive, "namespace checks exists"),
+        (&["pods"], 500, CheckPhase::Pending, "is being checked"),
+        (
+            &["pods/pod/log"],
+            500,
+            CheckPhase::Passed,
+            "output is unavailable",
+        ),
+        (&[PLANS], 403, CheckPhase::Passed, "output is unavailable"),
     ] {
         let (cluster, mut request) = started().await;
         finish(&cluster, 0);
-        cluster.0.lock().failure = Some((path, code));
+        for path in paths {
+            cluster.fail(path, code);
+        }
         let result = advance(&cluster, &mut request).await;
         assert!(
             result.phase == phase && result.message.contains(text),
-            "{path}: {result:?}"
+            "{paths:?}: {result:?}"
         );
     }
 }
@@ -257,7 +290,7 @@ async fn failed_requests_neither_pass_a_check_nor_change_its_verdict() {
 #[tokio::test]
 async fn a_missing_file_is_inconclusive_until_it_is_created() {
     let (cluster, mut request) = started().await;
-    cluster.0.lock().objects.remove("checks/configmaps/policy");
+    cluster.remove(POLICY);
     let result = advance(&cluster, &mut request).await;
     assert!(result.message.contains("ConfigMap \"checks/policy\" not found"));
     assert_eq!(checker(&cluster).confirm(&request).await.results, [result]);
@@ -271,7 +304,7 @@ async fn output_follows_the_diff_and_outlasts_the_export() {
     finish(&cluster, 0);
     advance(&cluster, &mut request).await;
     let owners = || {
-        let owners = cluster.list(OUTPUTS)[0]["metadata"]["ownerReferences"].clone();
+        let owners = outputs(&cluster)[0]["metadata"]["ownerReferences"].clone();
         json!([owners[0]["name"], owners[1]["name"]])
     };
     request.diff = diff(&cluster, "diff-2");
@@ -295,9 +328,9 @@ async fn a_released_output_is_replaced_only_by_another_of_the_same_diff() {
         next.diff = diff(&cluster, next_diff);
         advance(&cluster, &mut next).await;
         finish(&cluster, 1);
-        cluster.put("checks/pods/pod/log", json!("another finding\n"));
+        cluster.set_log(POD, "another finding\n");
         assert!(advance(&cluster, &mut next).await.output.is_some());
-        assert_eq!(cluster.list(OUTPUTS).len(), expected);
+        assert_eq!(outputs(&cluster).len(), expected);
     }
 }
 
@@ -316,10 +349,10 @@ async fn a_failure_without_a_diff_explains_why_it_has_no_output() {
 #[tokio::test]
 async fn the_export_of_a_preview_is_deleted_once_its_verdict_is_recorded() {
     for (code, is_kept) in [(0, false), (1, false), (2, true)] {
-        let cluster = FakeCluster::default();
+        let cluster = cluster();
         let mut request = request(&cluster, "u").await;
         request.scope.pull_request = Some("pr".to_owned());
-        let store = exports::store(&cluster.client(), &checker(&cluster).key, &request.scope);
+        let store = exports::store(&client(&cluster), &checker(&cluster).key, &request.scope);
         store.save("digest", b"{}").await.unwrap();
         advance(&cluster, &mut request).await;
         finish(&cluster, code);

@@ -1,20 +1,15 @@
-//! Transfers between the endpoint and the client, with Secrets in memory.
+//! Transfers between the endpoint and the client, with an API server in memory.
 
-use std::{collections::BTreeMap, fs, sync::Arc, time::Duration};
+use std::{fs, time::Duration};
 
 use ashlar_controller_model::{check::CheckScope, workspace_ref::WorkspaceRef};
 use ashlar_store::kube::OperatorKey;
-use axum::{
-    Router,
-    body::Bytes,
-    extract::State,
-    http::{Method, StatusCode, Uri},
-};
+use ashlar_testkit::fake_api::ApiServer;
+use axum::{Router, body::Bytes};
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::ByteString;
 use kube::Client;
-use parking_lot::Mutex;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::{net::TcpListener, time::timeout};
 
 use super::{
@@ -27,44 +22,8 @@ use crate::exports;
 
 const PLAN: &[u8] = br#"{"canary": 1}"#;
 const DIGEST: &str = "sha256:one";
-const ATTEMPT: &str = "/api/v1/namespaces/checks/secrets/job";
-
-/// By path.
-type Secrets = Arc<Mutex<BTreeMap<String, Value>>>;
-
-async fn api(State(secrets): State<Secrets>, method: Method, uri: Uri, body: Bytes) -> (StatusCode, String) {
-    // Lets concurrent clients read before either of them writes.
-    tokio::task::yield_now().await;
-    let failure = |code: StatusCode, reason: &str| {
-        (
-            code,
-            json!({"status": "Failure", "code": code.as_u16(), "reason": reason}).to_string(),
-        )
-    };
-    let (mut secrets, mut path) = (secrets.lock(), uri.path().to_owned());
-    if matches!(method, Method::POST | Method::PUT) {
-        let mut secret: Value = serde_json::from_slice(&body).unwrap();
-        let metadata = &mut secret["metadata"];
-        if method == Method::POST {
-            path = format!("{path}/{}", metadata["name"].as_str().unwrap());
-        } else if metadata["resourceVersion"].is_string()
-            && metadata["resourceVersion"] != secrets[&path]["metadata"]["resourceVersion"]
-        {
-            return failure(StatusCode::CONFLICT, "Conflict");
-        }
-        metadata["resourceVersion"] = json!("2");
-        secrets.insert(path.clone(), secret);
-    }
-    let secret = match method {
-        Method::DELETE => secrets.remove(&path),
-        _ if path.ends_with("/secrets") => Some(json!({"metadata": {}, "items": []})),
-        _ => secrets.get(&path).cloned(),
-    };
-    match secret {
-        Some(secret) => (StatusCode::OK, secret.to_string()),
-        None => failure(StatusCode::NOT_FOUND, "NotFound"),
-    }
-}
+const ATTEMPT: &str = "secrets/job";
+const EXPORTS: &str = "namespaces/team/secrets";
 
 fn key() -> OperatorKey {
     OperatorKey::new([7; 32])
@@ -80,7 +39,7 @@ fn scope() -> CheckScope {
 }
 
 struct Cluster {
-    secrets: Secrets,
+    api: ApiServer,
     client: Client,
     url: String,
 }
@@ -88,14 +47,13 @@ struct Cluster {
 impl Cluster {
     /// Also returns the listener that tickets name.
     async fn with_plan(plan: &[u8]) -> (Self, TcpListener) {
-        let secrets = Secrets::default();
-        let server: Router = Router::new().fallback(api).with_state(secrets.clone());
-        let client = Client::new(server, "default");
+        let api = ApiServer::new("checks");
+        let client = Client::new(api.clone(), "default");
         let store = exports::store(&client, &key(), &scope());
         store.save(DIGEST, plan).await.unwrap();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/", listener.local_addr().unwrap());
-        (Self { secrets, client, url }, listener)
+        (Self { api, client, url }, listener)
     }
 
     /// Creates or replaces the attempt's Secret.
@@ -104,10 +62,9 @@ impl Cluster {
         let expires_at = Timestamp::now() + SignedDuration::from_secs(seconds);
         let ticket = Ticket::issue(&issuer, "job", scope, DIGEST, expires_at);
         let secret = json!({
-            "metadata": {"name": "job", "resourceVersion": "1"},
             "data": {TICKET_KEY: ByteString(ticket.clone())},
         });
-        self.secrets.lock().insert(ATTEMPT.to_owned(), secret);
+        self.api.put(ATTEMPT, secret);
         serde_json::from_slice(&ticket).unwrap()
     }
 
@@ -169,7 +126,7 @@ async fn a_ticket_ends_with_its_time_or_its_attempt() {
     assert_eq!(cluster.redeem(&expired, 0).await, Err(Rejection::Expired));
     let (replaced, current) = (cluster.issue(&scope(), 600), cluster.issue(&scope(), 700));
     assert_eq!(cluster.redeem(&replaced, 0).await, Err(Rejection::Expired));
-    cluster.secrets.lock().remove(ATTEMPT);
+    cluster.api.remove(ATTEMPT);
     assert_eq!(cluster.redeem(&current, 0).await, Err(Rejection::Expired));
 }
 
@@ -193,14 +150,18 @@ async fn a_ticket_gives_access_only_to_its_own_plan() {
 #[tokio::test]
 async fn an_export_without_its_chunks_is_deleted() {
     let (cluster, _listener) = Cluster::with_plan(PLAN).await;
-    cluster
-        .secrets
-        .lock()
-        .retain(|_, secret| secret["data"]["manifest"].is_string());
-    assert_eq!(cluster.secrets.lock().len(), 1);
+    for secret in cluster.api.list(EXPORTS) {
+        if !secret["data"]["manifest"].is_string() {
+            let name = secret["metadata"]["name"].as_str().unwrap();
+            cluster.api.remove(&format!("{EXPORTS}/{name}"));
+        }
+    }
+    assert_eq!(cluster.api.list(EXPORTS).len(), 1);
+
     let ticket = cluster.issue(&scope(), 600);
     assert_eq!(cluster.redeem(&ticket, 0).await, Err(Rejection::NoPlan));
-    assert_eq!(Vec::from_iter(cluster.secrets.lock().keys().cloned()), [ATTEMPT]);
+    assert!(cluster.api.list(EXPORTS).is_empty());
+    assert_eq!(cluster.api.list("secrets"), [cluster.api.get(ATTEMPT).unwrap()]);
 }
 
 #[tokio::test]

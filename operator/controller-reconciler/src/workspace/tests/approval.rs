@@ -19,7 +19,7 @@ async fn a_plan_is_applied_only_after_its_own_digest_is_approved() {
     assert_eq!((&*fixture.ready(), fixture.run_kind()), ("True/Applied", None));
     assert_eq!(fixture.status().spent_plans, [DIGEST]);
     assert_eq!(
-        fixture.api.event_reasons(),
+        fixture.event_reasons(),
         ["Planned", "AwaitingApproval", "ApprovalRefused", "Applied"]
     );
 }
@@ -47,7 +47,7 @@ async fn an_apply_is_cancelled_if_anything_changed_while_it_was_queued() {
                 begun_plan: Some(DIGEST.to_owned()),
                 ..Basis::default()
             };
-            f.api.put_state(STATE, &basis, 1);
+            f.put_state(STATE, &basis, 1);
         }),
     ];
     for (name, change) in changes {

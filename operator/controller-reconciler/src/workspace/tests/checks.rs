@@ -43,7 +43,6 @@ fn condition(fixture: &Fixture, type_: &str) -> Option<String> {
 
 fn event_count(fixture: &Fixture, reason: &str) -> usize {
     fixture
-        .api
         .event_reasons()
         .iter()
         .filter(|other| *other == reason)

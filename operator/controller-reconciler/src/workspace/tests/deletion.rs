@@ -76,8 +76,7 @@ async fn the_ownerless_objects_of_a_deletion_end_with_it_but_orphaned_ones_remai
     ];
     for resource in ["plans", "runs"] {
         for (name, created) in objects {
-            let object = json!({"metadata": {"name": name, "creationTimestamp": created}});
-            fixture.api.put(&format!("{resource}/{name}"), object);
+            fixture.api.put(&format!("{resource}/{name}"), ownerless(created));
         }
     }
     fixture.review("bob", json!({"spec": {"digest": OTHER}}));
@@ -106,12 +105,12 @@ async fn a_read_only_mode_retains_the_resources_with_a_warning() {
     let fixture = deleted(json!({"deletionPolicy": "Destroy", "mode": "Observe"})).await;
     assert!(!deletes_state(&fixture));
     fixture.finish(Ok(Outcome::Finalized)).await;
-    assert_eq!(fixture.api.event_reasons().last().unwrap(), "ResourcesRetained");
+    assert_eq!(fixture.event_reasons().last().unwrap(), "ResourcesRetained");
 
     // Releasing the state would write it.
     let fixture = deleted(json!({"deletionPolicy": "Destroy", "mode": "PlanOnly"})).await;
     assert_eq!((fixture.api.get(WORKSPACE), fixture.run_kind()), (None, None));
-    assert_eq!(fixture.api.event_reasons().last().unwrap(), "ResourcesRetained");
+    assert_eq!(fixture.event_reasons().last().unwrap(), "ResourcesRetained");
 }
 
 #[tokio::test]

@@ -224,7 +224,7 @@ async fn an_edit_is_held_although_the_queued_apply_was_stopped() {
         serial: fixture.basis().serial + 1,
         ..fixture.basis()
     };
-    fixture.api.put_state(STATE, &edited, 2);
+    fixture.put_state(STATE, &edited, 2);
     fixture
         .finish(Err(RunError::Cancelled("Stopped.".to_owned())))
         .await;

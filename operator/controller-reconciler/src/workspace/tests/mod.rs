@@ -1,10 +1,10 @@
 //! Tests of the whole reconciler, with an in-memory API server and a fake executor.
 
-mod api_server;
 mod approval;
 mod cancellation;
 mod checker;
 mod checks;
+mod cluster;
 mod deletion;
 mod executor;
 mod gitops;
@@ -36,13 +36,12 @@ use ashlar_controller_model::{
     time::status_time,
 };
 use ashlar_store::kube::OperatorKey;
+use ashlar_testkit::fake_api::ApiServer;
 use jiff::Timestamp;
+use kube::Client;
 use serde_json::{Value, json};
 
-use self::{
-    api_server::{ApiServer, BINDING},
-    checker::FakeChecker,
-};
+use self::{checker::FakeChecker, cluster::BINDING};
 use super::{
     context::{Context, Options},
     reconcile,
@@ -81,6 +80,11 @@ pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
     }
 }
 
+/// The metadata of a Plan or a Run of the Workspace, without an owner.
+fn ownerless(created: &str) -> Value {
+    json!({"metadata": {"creationTimestamp": created, "labels": {ashlar_api::WORKSPACE_LABEL: "uid"}}})
+}
+
 #[track_caller]
 fn assert_contains(text: String, part: &str) {
     assert!(text.contains(part), "{part:?} is not in {text:?}");
@@ -101,18 +105,8 @@ struct Fixture {
 impl Fixture {
     /// Reconciles a new Workspace until its first run has started.
     async fn new() -> Self {
-        let api = ApiServer::default();
+        let api = cluster::start();
         api.put(SECRET, json!({"stringData": {"password": "hunter22"}}));
-        let metadata = json!({"creationTimestamp": "2020-01-01T00:00:00Z", "generation": 1});
-        api.put(
-            "validatingadmissionpolicies/identity",
-            json!({"metadata": metadata}),
-        );
-        api.put(BINDING, json!({"metadata": metadata, "enforced": true}));
-        api.put(
-            "namespaces/team",
-            json!({"metadata": {"labels": {"tier": "prod"}}}),
-        );
         let env = json!([{"name": "DB", "valueFrom": {"secretKeyRef": {"name": "db", "key": "password"}}}]);
         let spec = json!({"source": {"inline": {"files": {"main.tf": ""}}}, "env": env});
         let metadata = json!({"name": "app", "namespace": "team", "uid": "uid", "generation": 1});
@@ -126,8 +120,8 @@ impl Fixture {
         let executor = Arc::new(FakeExecutor::default());
         let checker = Arc::new(FakeChecker::default());
         let context = Context::new(
-            api.client(),
-            api.client(),
+            Client::new(api.clone(), "team"),
+            Client::new(api.clone(), "team"),
             OperatorKey::new([1; 32]),
             executor.clone(),
             Options {
@@ -272,7 +266,7 @@ impl Fixture {
             "outcome": outcome.map(|phase| json!({"phase": phase, "message": ""})),
         });
         let object = json!({
-            "metadata": {"name": name, "namespace": "team", "creationTimestamp": "2024-01-01T00:00:00Z"},
+            "metadata": {"name": name, "namespace": "team", "uid": name, "creationTimestamp": "2024-01-01T00:00:00Z"},
             "spec": {"repository": "infra", "number": number},
             "status": {
                 "state": state, "result": "Succeeded", "message": "", "title": "", "url": "", "repositoryURL": "",
@@ -368,7 +362,7 @@ impl Fixture {
             begun_plan: Some(digest.clone()),
             ..self.basis()
         };
-        self.api.put_state(STATE, &basis, resources);
+        self.put_state(STATE, &basis, resources);
         self.finish(Ok(Outcome::Applied {
             digest,
             basis,
@@ -386,7 +380,7 @@ impl Fixture {
             begun_plan: Some(self.status().plan.unwrap().digest),
             ..self.basis()
         };
-        self.api.put_state(STATE, &basis, 1);
+        self.put_state(STATE, &basis, 1);
         self.interrupted.replace(Some(basis));
         self.finish(Err(RunError::Cancelled("Stopped.".to_owned()))).await;
     }

@@ -71,7 +71,7 @@ async fn an_optional_reference_to_a_missing_output_is_a_warning() {
     let fixture = Fixture::applied().await;
     put_neighbor(&fixture, "net", &[], &[]);
     let basis = fixture.status().plan.unwrap().basis;
-    fixture.api.put_state("secrets/tfstate-default-net", &basis, 1);
+    fixture.put_state("secrets/tfstate-default-net", &basis, 1);
     let reference = json!({"name": "net", "output": "subnte", "optional": true});
     fixture.edit(json!({"variables": [{"name": "id", "valueFrom": {"outputRef": reference}}]}));
     fixture.reconcile().await;

@@ -90,7 +90,6 @@ async fn warn_rules_hold_a_plan_only_if_they_are_inconclusive() {
     assert!(fixture.starts_apply().await);
     assert_eq!(
         fixture
-            .api
             .event_reasons()
             .iter()
             .filter(|reason| *reason == "PolicyWarning")
@@ -188,7 +187,7 @@ async fn a_held_plan_is_refreshed_before_it_is_applied() {
 #[tokio::test]
 async fn a_crd_that_drops_rule_results_is_a_failure() {
     let fixture = Fixture::pending().await;
-    fixture.api.drop_rule_results();
+    fixture.drop_rule_results();
     fixture.set_policy(rule("Deny", "true"));
     fixture.recheck().await;
     assert_contains(

@@ -144,10 +144,7 @@ async fn a_dismissal_needs_the_rejecting_user_or_the_requirement() {
         }
         fixture.reconcile().await;
         assert_eq!(fixture.status().holds.is_empty(), is_dismissed, "{users:?}");
-        let has_event = fixture
-            .api
-            .event_reasons()
-            .contains(&"RejectionDismissed".to_owned());
+        let has_event = fixture.event_reasons().contains(&"RejectionDismissed".to_owned());
         assert_eq!(has_event, is_dismissed, "{users:?}");
     }
 }
@@ -346,7 +343,7 @@ async fn a_failed_apply_of_the_previewed_plan_does_not_end_the_hold() {
             begun_plan: Some(OTHER.to_owned()),
             ..fixture.basis()
         };
-        fixture.api.put_state(STATE, &begun, 1);
+        fixture.put_state(STATE, &begun, 1);
         fixture
             .finish(Err(RunError::failed(
                 Reason::ApplyFailed,

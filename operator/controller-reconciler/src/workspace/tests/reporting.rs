@@ -15,11 +15,11 @@ async fn a_result_is_retained_until_the_status_is_written() {
         .finish(Err(RunError::failed(Reason::PlanFailed, "Timeout.")));
     fixture.api.deny("workspaces/app/status");
     assert!(reconcile(&fixture.context, "team", "app").await.is_err());
-    assert!(fixture.run_kind().is_some() && fixture.api.event_reasons().is_empty());
+    assert!(fixture.run_kind().is_some() && fixture.event_reasons().is_empty());
     fixture.api.allow_all();
     fixture.reconcile().await;
     assert_eq!((fixture.status().failures, fixture.run_kind()), (1, None));
-    assert_eq!(fixture.api.event_reasons(), ["PlanFailed"]);
+    assert_eq!(fixture.event_reasons(), ["PlanFailed"]);
 }
 
 #[tokio::test]
@@ -187,11 +187,11 @@ async fn each_wait_for_a_user_publishes_one_event() {
     ];
     for (change, reason) in cases {
         let fixture = Fixture::applied().await;
-        let before = fixture.api.event_reasons().len();
+        let before = fixture.event_reasons().len();
         change(&fixture);
         fixture.reconcile().await;
         fixture.edit(json!({"interval": "1h"}));
         fixture.reconcile().await;
-        assert_eq!(fixture.api.event_reasons()[before..], [reason]);
+        assert_eq!(fixture.event_reasons()[before..], [reason]);
     }
 }

@@ -3,7 +3,7 @@
 use super::*;
 
 fn count_events(fixture: &Fixture) -> usize {
-    let reasons = fixture.api.event_reasons();
+    let reasons = fixture.event_reasons();
     reasons.iter().filter(|reason| *reason == "SpecWarning").count()
 }
 

@@ -217,12 +217,7 @@ fn set_labels(object: &mut impl Resource, wanted: &BTreeMap<String, String>) {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::{Arc, Mutex};
-
-    use axum::{
-        Router,
-        http::{Method, StatusCode},
-    };
+    use ashlar_testkit::fake_api::ApiServer;
     use serde_json::{Value, json};
 
     use super::*;
@@ -231,19 +226,13 @@ mod tests {
     async fn adopt(may_change_owner: bool) -> Value {
         let restored =
             json!({"metadata": {"name": "out", "annotations": {OUTPUTS_OF: "app"}}, "data": {"key": "old"}});
-        let stored = Arc::new(Mutex::new(restored));
-        let shared = stored.clone();
-        let respond = move |method: Method, body: String| async move {
-            let mut object = shared.lock().unwrap();
-            if method == Method::PUT {
-                if !may_change_owner && body.contains("ownerReferences") {
-                    return (StatusCode::FORBIDDEN, "cannot change the owner".to_owned());
-                }
-                *object = serde_json::from_str(&body).unwrap();
-            }
-            (StatusCode::OK, object.to_string())
-        };
-        let client = Client::new(Router::new().fallback(respond), "team");
+        let api = ApiServer::new("team");
+        api.put("configmaps/out", restored);
+        if !may_change_owner {
+            api.deny_owner_changes("configmaps/out");
+        }
+
+        let client = Client::new(api.clone(), "team");
         let mut workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
         (workspace.namespace, workspace.uid) = ("team".to_owned(), "uid".to_owned());
         let fill = |map: &mut ConfigMap| map.data = Some([("key".to_owned(), "new".to_owned())].into());
@@ -254,7 +243,7 @@ mod tests {
             is_deleted: false,
         };
         write(&client, &publication, "out", fill).await.unwrap();
-        stored.lock().unwrap().take()
+        api.get("configmaps/out").unwrap()
     }
 
     #[tokio::test]

@@ -1,8 +1,8 @@
 //! The evidence in Applications and in the Workspace's metadata.
 
-use axum::http::StatusCode;
-
 use super::*;
+
+const NEW: &str = "namespaces/argocd/applications/new";
 
 /// The Application `infra` has removed the Workspace.
 async fn removed() -> Fixture {
@@ -124,7 +124,7 @@ async fn the_confirmation_reuses_only_a_long_list_and_never_the_own_application(
         let fixture = removed().await;
         for index in 0..count {
             let metadata = json!({"name": format!("other-{index}"), "namespace": "argocd"});
-            let key = format!("applications/other-{index}");
+            let key = format!("namespaces/argocd/applications/other-{index}");
             fixture.api.put(&key, json!({"metadata": metadata}));
         }
         assert_eq!(prune(&fixture).await, DESTROYS);
@@ -139,9 +139,10 @@ async fn the_confirmation_sees_a_handover_or_a_claim_during_its_list() {
     for metadata in [handover, written_by("argocd-controller")] {
         let fixture = removed().await;
         assert_eq!(prune(&fixture).await, DESTROYS);
+        let patch = json!({"metadata": metadata});
         fixture
             .api
-            .patch_during("applications", WORKSPACE, json!({"metadata": metadata}));
+            .before_next("applications", move |api| api.patch(WORKSPACE, &patch));
         assert!(!fixture.lock().await, "{metadata}");
     }
 }
@@ -174,7 +175,7 @@ async fn a_failed_application_counts_if_it_deploys_the_same_source_to_the_namesp
     ] {
         let fixture = removed().await;
         put_application(&fixture, "new", &[], &failed);
-        fixture.api.patch("applications/new", &patch);
+        fixture.api.patch(NEW, &patch);
         assert_contains(prune(&fixture).await, expected);
         put_application(&fixture, "new", &[], &json!({}));
         assert_eq!(outcome(&fixture).await, DESTROYS);
@@ -211,10 +212,7 @@ async fn a_cascade_waits_a_while_for_an_application_that_has_not_compared_since(
 
 #[tokio::test]
 async fn an_application_with_the_same_name_and_a_forged_status_hides_no_evidence() {
-    let forged = json!({
-        "metadata": {"name": "infra", "namespace": "tenant"},
-        "status": {"controllerNamespace": "tenant", "reconciledAt": seconds_ago(-3600)},
-    });
+    let forged = json!({"status": {"controllerNamespace": "acme", "reconciledAt": seconds_ago(-3600)}});
     let unknown = json!({"status": {"sync": {"status": "Unknown"}}});
     for (patch, metadata, expected) in [
         (unknown, json!({}), "\"argocd/infra\" cannot compare"),
@@ -223,8 +221,9 @@ async fn an_application_with_the_same_name_and_a_forged_status_hides_no_evidence
     ] {
         let fixture = removed().await;
         fixture.api.patch(APPLICATION, &patch);
-        // This one is listed first.
-        put_application(&fixture, "forged", &[extraneous("app")], &forged);
+        put_application(&fixture, "new", &[extraneous("app")], &forged);
+        // Its namespace is listed first.
+        fixture.move_object(NEW, "namespaces/acme/applications/infra");
         patch_metadata(&fixture, metadata);
         assert_contains(prune(&fixture).await, expected);
     }
@@ -232,15 +231,13 @@ async fn an_application_with_the_same_name_and_a_forged_status_hides_no_evidence
 
 #[tokio::test]
 async fn a_failed_request_delays_the_destroy_but_a_missing_kind_or_permission_does_not() {
-    for code in [StatusCode::FORBIDDEN, StatusCode::NOT_FOUND] {
+    for code in [403, 404] {
         let fixture = removed().await;
         fixture.api.fail("applications", code);
         assert_eq!(prune(&fixture).await, DESTROYS);
     }
     let fixture = removed().await;
-    fixture
-        .api
-        .fail("applications", StatusCode::INTERNAL_SERVER_ERROR);
+    fixture.api.fail("applications", 500);
     assert_contains(prune(&fixture).await, "False/Unreadable");
     fixture.api.allow_all();
     assert_eq!(outcome(&fixture).await, DESTROYS);
@@ -305,7 +302,7 @@ async fn a_destroy_waits_a_while_for_an_application_that_has_not_seen_the_revisi
     ] {
         let fixture = removed().await;
         put_application(&fixture, "new", &[], &behind);
-        fixture.api.patch("applications/new", &patch);
+        fixture.api.patch(NEW, &patch);
         assert_contains(prune_since(&fixture, seconds).await, expected);
     }
 }

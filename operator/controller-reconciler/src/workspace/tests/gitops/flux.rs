@@ -2,7 +2,8 @@
 
 use super::*;
 
-const OWN: &str = "kustomizations/infra";
+const OWN: &str = "namespaces/flux/kustomizations/infra";
+const NEW: &str = "namespaces/flux/kustomizations/new";
 
 fn inventory(workspace: &str) -> Value {
     json!({"entries": [{"id": format!("team_{workspace}_ashlar.dev_Workspace"), "v": "v1alpha1"}]})
@@ -16,7 +17,9 @@ fn put_kustomization(fixture: &Fixture, name: &str, revision: &str) {
         "spec": {"prune": true, "sourceRef": {"kind": "GitRepository", "name": "all"}},
         "status": {"inventory": inventory(name), "lastAppliedRevision": revision, "lastAttemptedRevision": revision},
     });
-    fixture.api.put(&format!("kustomizations/{name}"), object);
+    fixture
+        .api
+        .put(&format!("namespaces/flux/kustomizations/{name}"), object);
 }
 
 /// The Kustomization `infra` has removed the Workspace in revision `b`.
@@ -95,7 +98,7 @@ async fn a_destroy_waits_for_a_kustomization_that_may_take_the_workspace_over() 
     ] {
         let fixture = removed().await;
         put_kustomization(&fixture, "new", "a");
-        fixture.api.patch("kustomizations/new", &patch);
+        fixture.api.patch(NEW, &patch);
         assert_contains(prune(&fixture).await, expected);
     }
 }
@@ -151,10 +154,8 @@ async fn a_kustomization_counts_if_it_failed_to_build_or_apply_the_pruning_revis
     ] {
         let fixture = removed().await;
         put_kustomization(&fixture, "new", "a");
-        fixture
-            .api
-            .patch("kustomizations/new", &attempted(revision, "False", reason));
-        fixture.api.patch("kustomizations/new", &patch);
+        fixture.api.patch(NEW, &attempted(revision, "False", reason));
+        fixture.api.patch(NEW, &patch);
         assert_contains(prune_since(&fixture, 700).await, expected);
     }
 }
@@ -163,13 +164,9 @@ async fn a_kustomization_counts_if_it_failed_to_build_or_apply_the_pruning_revis
 async fn a_failure_still_counts_while_the_kustomization_retries() {
     let fixture = removed().await;
     put_kustomization(&fixture, "new", "a");
-    fixture
-        .api
-        .patch("kustomizations/new", &attempted("b", "False", "BuildFailed"));
+    fixture.api.patch(NEW, &attempted("b", "False", "BuildFailed"));
     assert_contains(prune_since(&fixture, 700).await, "cannot build or apply");
-    fixture
-        .api
-        .patch("kustomizations/new", &attempted("b", "Unknown", "Progressing"));
+    fixture.api.patch(NEW, &attempted("b", "Unknown", "Progressing"));
     assert_contains(outcome(&fixture).await, "nothing shows that this has changed");
     put_kustomization(&fixture, "new", "b");
     assert_eq!(outcome(&fixture).await, DESTROYS);
@@ -206,11 +203,10 @@ async fn the_removal_of_a_kustomization_waits_a_while_for_one_that_is_not_ready(
                 .patch(OWN, &json!({"metadata": {"deletionTimestamp": TERMINATING}})),
         }
         put_kustomization(&fixture, "new", "a");
-        fixture.api.patch(
-            "kustomizations/new",
-            &attempted("a", "False", "DependencyNotReady"),
-        );
-        fixture.api.patch("kustomizations/new", &patch);
+        fixture
+            .api
+            .patch(NEW, &attempted("a", "False", "DependencyNotReady"));
+        fixture.api.patch(NEW, &patch);
         assert_contains(prune_since(&fixture, seconds).await, expected);
         assert!(!is_still_desired(&fixture));
     }
@@ -233,7 +229,7 @@ async fn a_kustomization_that_applied_the_terminating_namespace_counts_until_it_
         let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": seconds_ago(0)});
         fixture
             .api
-            .patch("kustomizations/new", &json!({"status": {"conditions": [ready]}}));
+            .patch(NEW, &json!({"status": {"conditions": [ready]}}));
         assert_eq!(outcome(&fixture).await, DESTROYS);
     }
 }
@@ -249,13 +245,9 @@ async fn a_failed_kustomization_counts_after_the_removal_of_the_old_one() {
             fixture.api.remove(OWN);
         }
         put_kustomization(&fixture, "new", "a");
-        fixture
-            .api
-            .patch("kustomizations/new", &attempted("b", "False", "BuildFailed"));
+        fixture.api.patch(NEW, &attempted("b", "False", "BuildFailed"));
         assert_contains(prune_since(&fixture, 700).await, "cannot build or apply");
-        fixture
-            .api
-            .patch("kustomizations/new", &attempted("b", "Unknown", "Progressing"));
+        fixture.api.patch(NEW, &attempted("b", "Unknown", "Progressing"));
         assert_contains(outcome(&fixture).await, "nothing shows that this has changed");
     }
 }
@@ -268,7 +260,9 @@ async fn another_tenant_cannot_delay_a_cascade_with_a_target_namespace() {
         let mut object = attempted("b", "False", "BuildFailed");
         object["metadata"] = json!({"name": "new", "namespace": namespace});
         object["spec"] = json!({"targetNamespace": "team"});
-        fixture.api.put("kustomizations/new", object);
+        fixture
+            .api
+            .put(&format!("namespaces/{namespace}/kustomizations/new"), object);
         assert_contains(prune(&fixture).await, expected);
     }
 }
@@ -299,11 +293,10 @@ async fn a_cascade_ignores_failures_that_cannot_hide_a_move() {
         let fixture = removed().await;
         fixture.api.remove(OWN);
         put_kustomization(&fixture, "new", "a");
-        fixture.api.patch(
-            "kustomizations/new",
-            &attempted(revision, "False", "ReconciliationFailed"),
-        );
-        fixture.api.patch("kustomizations/new", &patch);
+        fixture
+            .api
+            .patch(NEW, &attempted(revision, "False", "ReconciliationFailed"));
+        fixture.api.patch(NEW, &patch);
         assert_contains(prune_since(&fixture, 700).await, expected);
     }
 }

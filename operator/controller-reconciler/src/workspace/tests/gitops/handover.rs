@@ -35,7 +35,7 @@ async fn a_handover_ends_only_the_deletion_of_the_workspace_with_its_uid() {
     assert!(request.history.record.handed_over);
     fixture.finish(Ok(Outcome::Finalized)).await;
     assert_eq!(fixture.api.get(WORKSPACE), None);
-    assert_eq!(fixture.api.event_reasons().last().unwrap(), "StateHandedOver");
+    assert_eq!(fixture.event_reasons().last().unwrap(), "StateHandedOver");
 }
 
 #[tokio::test]
@@ -164,7 +164,7 @@ async fn a_handover_in_a_terminating_namespace_protects_the_dependencies() {
         let mut state = moved_state("web", "team");
         let record = json!({"dependencies": ["team/app"], "handedOver": is_handed_over});
         state["metadata"]["annotations"]["ashlar.dev/record"] = json!(record.to_string());
-        fixture.api.put(MOVED_STATES, json!({"items": [state]}));
+        put_moved_state(&fixture, state);
         // This one has not adopted the state.
         put_workspace(&fixture, "web", "web");
         assert_contains(prune(&fixture).await, expected);

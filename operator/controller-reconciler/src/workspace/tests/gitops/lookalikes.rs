@@ -1,7 +1,5 @@
 //! A Workspace that looks like the successor, but has another state.
 
-use axum::http::StatusCode;
-
 use super::*;
 
 const NAMESAKE: &str = "namespaces/prod/workspaces/app";
@@ -36,10 +34,7 @@ async fn a_namesake_in_another_namespace_counts_if_it_is_desired_and_missing_or_
 
 #[tokio::test]
 async fn a_failed_request_for_a_namesake_delays_the_destroy_but_a_denied_one_does_not() {
-    for (code, expected) in [
-        (StatusCode::FORBIDDEN, DESTROYS),
-        (StatusCode::INTERNAL_SERVER_ERROR, "False/Unreadable"),
-    ] {
+    for (code, expected) in [(403, DESTROYS), (500, "False/Unreadable")] {
         let fixture = moved(desired("app")).await;
         fixture.api.fail(NAMESAKE, code);
         assert_contains(prune(&fixture).await, expected);
@@ -61,9 +56,7 @@ async fn renamed_again() -> Fixture {
     put_application(&fixture, "infra", &[extraneous("app")], &json!({}));
     patch_metadata(&fixture, json!({"creationTimestamp": CREATED}));
     // The Workspace has been renamed before, so its state has another suffix.
-    let state = fixture.api.get(STATE).unwrap();
-    fixture.api.put("secrets/tfstate-default-first", state);
-    fixture.api.remove(STATE);
+    fixture.move_object(STATE, "secrets/tfstate-default-first");
     fixture.edit(json!({"state": {"secretSuffix": "first"}}));
     put_workspace(&fixture, "store", "app");
     fixture

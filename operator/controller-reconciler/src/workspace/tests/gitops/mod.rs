@@ -16,7 +16,7 @@ use super::*;
 
 const DESTROY: &str = "sha256:dd";
 const DESTROYS: &str = "The destroy is queued.";
-const APPLICATION: &str = "applications/infra";
+const APPLICATION: &str = "namespaces/argocd/applications/infra";
 const MOVED_STATES: &str = "namespaces/system/secrets";
 const TERMINATING: &str = "2026-01-01T00:00:00Z";
 
@@ -62,7 +62,7 @@ fn extraneous(name: &str) -> Value {
 
 /// Stores an Application with these entries, and with these changes to the object.
 fn put_application(fixture: &Fixture, name: &str, entries: &[Value], patch: &Value) {
-    let key = format!("applications/{name}");
+    let key = format!("namespaces/argocd/applications/{name}");
     let object = json!({
         "metadata": {"name": name, "namespace": "argocd"},
         "spec": {
@@ -108,13 +108,15 @@ fn delete_namespace(fixture: &mut Fixture) {
     let moved = Relocation::of("system", "team", &original)
         .slot("default")
         .unwrap();
-    api.put(
-        &format!("namespaces/system/secrets/{}", moved.secret()),
-        api.get(STATE).unwrap(),
-    );
-    api.remove(STATE);
-    let others = [moved_state("gone", "team"), moved_state("former", "earlier")];
-    api.put(MOVED_STATES, json!({"items": others}));
+    fixture.move_object(STATE, &format!("{MOVED_STATES}/{}", moved.secret()));
+
+    put_moved_state(fixture, moved_state("gone", "team"));
+    put_moved_state(fixture, moved_state("former", "earlier"));
+}
+
+fn put_moved_state(fixture: &Fixture, state: Value) {
+    let name = state["metadata"]["name"].as_str().unwrap();
+    fixture.api.put(&format!("{MOVED_STATES}/{name}"), state);
 }
 
 /// The default state of this Workspace, after it has left the namespace `team` with this UID.

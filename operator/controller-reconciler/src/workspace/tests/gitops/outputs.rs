@@ -1,6 +1,5 @@
 //! The owners of output objects. The garbage collector's part is tested on a cluster.
 
-use axum::http::StatusCode;
 use sha2::{Digest, Sha256};
 
 use super::*;
@@ -109,12 +108,7 @@ async fn the_anchor_outlasts_a_retaining_workspace_only_for_a_next_user_or_an_or
         ),
         (
             "Run from during the deletion",
-            |f| {
-                f.api.put(
-                    "runs/late",
-                    json!({"metadata": {"name": "late", "creationTimestamp": TERMINATING}}),
-                )
-            },
+            |f| f.api.put("runs/late", ownerless(TERMINATING)),
             false,
         ),
         (
@@ -126,7 +120,7 @@ async fn the_anchor_outlasts_a_retaining_workspace_only_for_a_next_user_or_an_or
         ("successor", |f| put_workspace(f, "app2", "app"), true),
         (
             "orphan",
-            |f| f.api.put("runs/orphan", json!({"metadata": {}})),
+            |f| f.api.put("runs/orphan", ownerless("2020-01-01T00:00:00Z")),
             true,
         ),
     ];
@@ -149,9 +143,7 @@ async fn a_failed_request_for_the_applications_is_retried_before_the_anchor_is_r
     patch_metadata(&fixture, tracked_by("infra", "app"));
     fixture.delete();
     fixture.reconcile().await;
-    fixture
-        .api
-        .fail("applications", StatusCode::INTERNAL_SERVER_ERROR);
+    fixture.api.fail("applications", 500);
     fixture.executor.finish(Ok(Outcome::Finalized));
     let error = Box::pin(reconcile(&fixture.context, "team", "app"))
         .await

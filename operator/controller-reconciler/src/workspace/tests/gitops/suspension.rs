@@ -254,7 +254,6 @@ async fn only_a_tracked_workspace_inherits_a_suspension_and_only_once() {
             assert_eq!(field(&fixture).await, Some(true));
             assert!(
                 fixture
-                    .api
                     .event_reasons()
                     .iter()
                     .any(|reason| reason == "SuspensionInherited")
@@ -321,7 +320,7 @@ async fn a_deleted_workspace_warns_that_resuming_destroys_and_names_a_handover_f
         assert_eq!(ready.split('`').nth(1), Some(&*command), "{ready}");
         assert_contains(ready, warning);
         assert_contains(fixture.status().obstacles.remove(0).message, warning);
-        let reasons = fixture.api.event_reasons();
+        let reasons = fixture.event_reasons();
         assert_eq!(reasons.iter().filter(|reason| *reason == "Suspended").count(), 1);
     }
 }
