@@ -86,13 +86,13 @@ fn a_create_completes_across_an_upgrade() -> Result<()> {
 }
 
 #[test]
-#[ignore = "takes five minutes: run `cargo xtask e2e node long`"]
+#[ignore = "measures a create that continues for four minutes after the upgrade"]
 fn long_create_completes_across_an_upgrade() -> Result<()> {
     create_survives_an_upgrade(240)
 }
 
 #[test]
-#[ignore = "waits for the state lock to expire: run `cargo xtask e2e node long`"]
+#[ignore = "measures the expiry of a killed Job's state lock, which takes 80 seconds"]
 fn long_job_that_runs_out_of_memory_is_reported_and_loses_nothing() -> Result<()> {
     let _installation = Installation::new(&["jobs.mode=optional,evaluation.maxMemoryMiB=4096"])?;
     let mut spec = spec(GROWING, json!({"resources": {"limits": {"memory": "192Mi"}}}));

@@ -41,7 +41,7 @@ fn ensure_no_restart(installation: &Installation) -> Result<()> {
 }
 
 #[test]
-#[ignore = "takes three minutes: run `cargo xtask e2e node long`"]
+#[ignore = "measures the memory of a Pod throughout a two-minute apply"]
 fn long_oversized_workspaces_do_not_disturb_an_apply() -> Result<()> {
     let installation =
         Installation::new(&["image.tag=shell,allowLocalExec=true,resources.limits.memory=512Mi"])?;
@@ -79,7 +79,7 @@ fn long_oversized_workspaces_do_not_disturb_an_apply() -> Result<()> {
 }
 
 #[test]
-#[ignore = "takes two minutes: run `cargo xtask e2e node long`"]
+#[ignore = "needs the AWS provider in the node's registry"]
 fn long_eight_aws_workspaces_plan_in_one_gibibyte() -> Result<()> {
     let installation = Installation::new(&["resources.limits.memory=1Gi"])?;
     let moto = start_moto()?;

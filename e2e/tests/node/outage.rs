@@ -34,7 +34,7 @@ fn signal_api_server(signal: Signal) -> Result<()> {
 }
 
 #[test]
-#[ignore = "takes seven minutes: run `cargo xtask e2e node long`"]
+#[ignore = "measures an outage of the API server that outlasts the Lease"]
 fn long_create_survives_an_outage_that_is_longer_than_the_lease() -> Result<()> {
     let _installation = Installation::new(&["image.tag=shell,allowLocalExec=true,replicaCount=2"])?;
     let workspace = Workspace::create(

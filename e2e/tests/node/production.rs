@@ -35,7 +35,7 @@ helm() {
 "#;
 
 #[test]
-#[ignore = "starts the AWS provider in several Jobs: run `cargo xtask e2e node long`"]
+#[ignore = "needs the AWS provider in the node's registry"]
 fn long_production_guide_works_as_printed() -> Result<()> {
     let mut guide = Guide::open()?;
     let moto = start_moto()?;

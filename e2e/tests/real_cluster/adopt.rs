@@ -83,7 +83,6 @@ async fn adopt(client: &Client, source: &StateEntry, target: &Fixture) -> Result
 
 // Guards: guarantee 19
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "repeats the adoption for each request: run `cargo xtask e2e long adopt::`"]
 async fn an_adoption_can_be_repeated_after_any_write() {
     let rival = encrypted("r").await;
     for allowed in 0.. {
@@ -177,7 +176,6 @@ async fn the_key_can_be_in_the_targets_secret_alone() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "repeats the adoption for each request: run `cargo xtask e2e long adopt::`"]
 async fn a_paused_adoption_deletes_nothing_that_a_successor_has_written() {
     let (archived, current) = (state(8, 0), state(9, CHUNKED));
     let mut expiring_locks = 0;

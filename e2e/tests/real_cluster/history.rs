@@ -93,7 +93,6 @@ async fn readable_entries(fixture: &mut Fixture, key: &str, expected: &[u8], req
 
 // Guards: guarantee 20
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 async fn a_superseded_holder_neither_breaks_an_entry_nor_adds_one_with_its_old_key() {
     let bytes = state(1, CHUNKED);
     let current = ashlar_state::read(&bytes).unwrap();
@@ -124,7 +123,6 @@ async fn a_superseded_holder_neither_breaks_an_entry_nor_adds_one_with_its_old_k
 
 // Guards: guarantee 20
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 async fn a_superseded_rotation_does_not_outlast_its_reversal() {
     let bytes = state(1, CHUNKED);
     for number in 1.. {

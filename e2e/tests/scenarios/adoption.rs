@@ -91,7 +91,6 @@ fn wait_counted(system: &Namespace, origin: &Namespace) -> Result<()> {
 }
 
 #[test]
-#[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn an_encrypted_chunked_state_of_a_deleted_namespace_is_adopted_with_its_pins() -> Result<()> {
     let bench = Bench::open()?;
     let hosts = Hosts::start()?;
@@ -242,7 +241,6 @@ fn a_state_is_adopted_within_its_namespace_with_its_holds() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_state_in_a_terminating_namespace_can_be_unlocked() -> Result<()> {
     let bench = Bench::open()?;
     let tenant = Namespace::without_release(&bench, "locked")?;
@@ -279,7 +277,6 @@ fn a_state_in_a_terminating_namespace_can_be_unlocked() -> Result<()> {
 }
 
 #[test]
-#[ignore = "waits for the deletion of a namespace"]
 fn terraform_workspaces_that_are_not_dns_names_are_stored_read_and_adopted() -> Result<()> {
     let bench = Bench::open()?;
     let (old, new) = (

@@ -95,7 +95,6 @@ fn an_author_that_no_policy_verified_is_not_recorded() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_run_names_the_commit_that_changed_its_files() -> Result<()> {
     let (team, hosts) = (Team::new("commit", &[])?, Hosts::start()?);
     let namespace = &team.namespace;

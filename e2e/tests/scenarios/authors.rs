@@ -177,7 +177,6 @@ fn the_author_of_an_unseen_edit_cannot_approve_alone() -> Result<()> {
 
 /// Needs its own control plane, because the shared one already has the CRDs.
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_policy_is_installed_with_its_crd_and_adopted_by_an_upgrade() -> Result<()> {
     let (directory, tools) = (tempfile::tempdir()?, tools::build(&[Group::Kube, Group::Helm])?);
     let helm = tools.path("ASHLAR_HELM")?.to_owned();

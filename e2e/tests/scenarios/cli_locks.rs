@@ -84,7 +84,6 @@ fn the_operator_takes_over_the_lock_of_a_killed_command() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_lock_that_never_expires_is_released_in_a_terminating_namespace() -> Result<()> {
     let bench = Bench::open()?;
     let tenant = Namespace::without_release(&bench, "locked")?;

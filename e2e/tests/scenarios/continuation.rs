@@ -120,7 +120,6 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn an_apply_reports_its_progress_and_timeout_and_then_continues() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "timeout")?;
     let _operator = Operator::start(&namespace, &[])?;

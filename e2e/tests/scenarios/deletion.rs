@@ -79,7 +79,6 @@ fn create(namespace: &Namespace, remote: &Namespace, name: &str, mut spec: Value
 
 // Guards: guarantee 21
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "prune")?;
     let _operator = Operator::start(&namespace, &[])?;

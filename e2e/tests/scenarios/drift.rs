@@ -122,7 +122,6 @@ fn drift_is_corrected_reported_or_ignored() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_pending_plan_is_checked_at_each_interval() -> Result<()> {
     let team = Team::new("recheck", &[])?;
     let namespace = &team.namespace;

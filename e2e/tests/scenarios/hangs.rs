@@ -65,7 +65,6 @@ fn a_change_is_applied_while_the_backends_of_another_namespace_hang() -> Result<
 }
 
 #[test]
-#[ignore = "waits for a periodic check: run `cargo xtask e2e long`"]
 fn changes_and_checks_continue_while_the_providers_of_another_namespace_hang() -> Result<()> {
     let (hanging, other, operator) = start()?;
     let calls = [("resource", "create"), ("data", "read_data")];

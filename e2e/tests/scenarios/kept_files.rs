@@ -95,7 +95,6 @@ resource "terraform_data" "function" { input = data.archive_file.fn.output_md5 }
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_failed_job_keeps_its_files_until_the_state_is_deleted() -> Result<()> {
     let values = ["jobs.mode=optional", "allowLocalExec=true"].map(str::to_owned);
     let namespace = Namespace::with_values(&Bench::open()?, "kept-job", &values)?;

@@ -122,7 +122,7 @@ fn apply_as_tofu_controller<'a>(
 }
 
 #[test]
-#[ignore = "builds source-controller: run `cargo xtask e2e long`"]
+#[ignore = "needs a build of Flux's source-controller"]
 fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
     let bench = Bench::private("flux")?;
     let (namespace, hosts) = (Namespace::new(&bench, "migrate")?, Hosts::start()?);

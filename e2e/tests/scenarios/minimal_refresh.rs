@@ -121,7 +121,6 @@ fn an_edit_reads_what_it_uses_and_the_check_reads_the_rest() -> Result<()> {
 
 // Guards: guarantee 33
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn drift_a_missing_object_new_provider_inputs_and_errors_cause_a_full_refresh() -> Result<()> {
     let namespace = &Namespace::new(&Bench::open()?, "minimal-fallback")?;
     let _operator = Operator::start(namespace, &[])?;
@@ -163,7 +162,6 @@ output "guarded" {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_minimal_plan_keeps_its_digest_and_its_rejection() -> Result<()> {
     let team = Team::new("minimal-review", &[])?;
     let (namespace, bob) = (&team.namespace, team.user("bob"));
@@ -237,7 +235,6 @@ resource "kiln_pot" "other" {
 
 /// What matters is whether the object changed after it was last read, with or without the option.
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn an_unreported_change_replaces_a_minimal_plan_only_if_it_replaces_a_full_one() -> Result<()> {
     let namespace = &Namespace::new(&Bench::open()?, "minimal-unreported")?;
     let _operator = Operator::start(namespace, &[])?;

@@ -227,7 +227,6 @@ fn an_oversized_state_is_rejected_by_its_header() -> Result<()> {
 }
 
 #[test]
-#[ignore = "transfers more than a gigabyte"]
 fn large_states_take_turns_and_a_stalled_one_blocks_no_small_state_or_other_namespace() -> Result<()> {
     let (bench, server) = (Bench::open()?, BackendServer::start()?);
     let other = Namespace::without_release(&bench, "turns-other")?;

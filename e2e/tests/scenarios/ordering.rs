@@ -101,7 +101,6 @@ fn one_commit_is_applied_in_order_whichever_workspace_polls_first() -> Result<()
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_bottom_of_a_diamond_applies_once_and_does_not_wait_for_an_unaffected_suspended_side() -> Result<()> {
     let (fleet, hosts) = (Fleet::start("diamond", &[])?, Hosts::start()?);
     let body = r#"

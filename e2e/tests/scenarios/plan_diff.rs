@@ -172,7 +172,6 @@ fn history_is_pruned_and_a_failure_to_publish_does_not_block_the_plan() -> Resul
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_plan_of_ten_thousand_changes_is_complete() -> Result<()> {
     let (namespace, _operator) = start("large")?;
     namespace.apply_workspace(NAME, &module("sha256(count.index)\n  count = 10000"))?;

@@ -75,13 +75,11 @@ fn edit_concurrently(workspaces: usize, resources: &[&str]) -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn six_workspaces_are_edited_under_a_quota() -> Result<()> {
     edit_concurrently(6, &["secrets", "configmaps", "count/leases.coordination.k8s.io"])
 }
 
 #[test]
-#[ignore = "applies 160 plans; run `cargo xtask e2e long`"]
 fn long_forty_workspaces_are_edited_under_a_quota() -> Result<()> {
     let resources = [
         "secrets",

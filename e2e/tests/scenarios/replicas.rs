@@ -46,7 +46,6 @@ fn two_replicas_apply_a_plan_once() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn replicas_do_not_overwrite_each_others_status() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "quiet")?;
     let _one = Operator::start(&namespace, &["--replica-id", "one", "--allow-local-exec"])?;

@@ -189,7 +189,6 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_partial_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() -> Result<()> {
     const TIMEOUT: Duration = Duration::from_secs(40);
     let bench = Bench::open()?;

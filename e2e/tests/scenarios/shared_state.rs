@@ -106,7 +106,6 @@ fn remote_state_follows_the_consent_of_the_owner() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_job_receives_shared_outputs_from_the_operator() -> Result<()> {
     check_consent("Job")
 }

@@ -221,7 +221,7 @@ fn set_artifact(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
 }
 
 #[test]
-#[ignore = "builds source-controller: run `cargo xtask e2e long`"]
+#[ignore = "needs a build of Flux's source-controller"]
 fn flux_sources_are_watched_and_their_artifacts_verified() -> Result<()> {
     let bench = Bench::private("flux")?;
     let namespace = Namespace::new(&bench, "flux")?;

@@ -180,7 +180,6 @@ fn a_successor_keeps_the_dependents_of_an_owner_that_was_removed_without_a_hando
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn renamed_workspaces_are_destroyed_after_their_producer_is_gone() -> Result<()> {
     let fleet = Fleet::start("unapplied", &[])?;
     let namespace = &fleet.namespace;
@@ -335,7 +334,6 @@ fn a_successor_that_is_created_after_the_prune_takes_over() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_successor_with_a_pending_plan_is_destroyed_after_its_inputs_are_gone() -> Result<()> {
     let fleet = Fleet::start("pending", &[])?;
     let namespace = &fleet.namespace;

@@ -177,7 +177,6 @@ fn create_secret(team: &Team, name: &str, keys: &[&str]) -> Result<()> {
 }
 
 #[test]
-#[ignore = "needs Terragrunt and moto: run `cargo xtask e2e long terragrunt`"]
 fn a_stack_goes_from_a_trial_to_an_applied_commit() -> Result<()> {
     let team = Team::new("terragrunt", &[])?;
     let (namespace, user) = (&team.namespace, Workstation::new(&team)?);

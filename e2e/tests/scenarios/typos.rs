@@ -250,7 +250,6 @@ fn check_coverage(namespace: &Namespace, examples: &[Example<'_>]) -> Result<()>
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn every_typo_is_rejected_or_reported() -> Result<()> {
     let bench = Bench::open()?;
     let namespace =

@@ -11,7 +11,7 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_runs::executor::job::objects::{self, is_owned_by};
 use ashlar_store::kube::PlanStore;
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use k8s_openapi::api::{
     batch::v1::Job,
     core::v1::{Pod, Secret},

@@ -1,7 +1,8 @@
 //! A source that must be fetched: where it is, how to authenticate, and what is already pinned.
 
-use std::{collections::BTreeMap, sync::Arc, time::Instant};
+use std::{collections::BTreeMap, sync::Arc};
 
+use ashlar_clock::Instant;
 use ashlar_api::{Commit, Dialect, FileText, GitRef, ModulePin, OciRef};
 use ashlar_sources::{Credentials, Keyring};
 use serde::{Deserialize, Serialize};

@@ -60,7 +60,7 @@ const ARGO_CD: &str = "argo_cd";
 pub(crate) const ARGO_CD_TESTS: &str = "(binary(=scenarios) & test(/^argo_cd::/))";
 
 /// The tools of all scenarios. Inside a test, their installation would show no progress.
-pub(crate) const TOOLS: [&[Group]; 2] = [&Group::DEFAULT, &[Group::KubernetesProvider, Group::Web]];
+pub(crate) const TOOLS: [&[Group]; 2] = [&Group::DEFAULT, &[Group::KubernetesProvider, Group::Web, Group::Moto, Group::Terragrunt]];
 
 /// The tests that match `filter`, on a strict control plane and with all tools that scenarios use.
 pub(crate) fn suite(targets: &str, filter: String) -> Suite {
@@ -84,8 +84,6 @@ pub(crate) fn ignored_suite(targets: &str, filter: String) -> Suite {
         Group::Kustomize,
         Group::Azurite,
         Group::FakeGcs,
-        Group::Moto,
-        Group::Terragrunt,
     ]);
     suite.runs_ignored = true;
     suite
@@ -145,7 +143,7 @@ fn select(args: &Args) -> Result<Suite> {
             });
         }
         Some("long") => ignored_suite(
-            "--test scenarios --test cli --test upgrade --test real_cluster",
+            "--test scenarios --test cli",
             format!("{} & !{ARGO_CD_TESTS}", containing(filter)),
         ),
         _ => {
@@ -153,7 +151,11 @@ fn select(args: &Args) -> Result<Suite> {
                 filter.is_none(),
                 "give one test name, or `node` or `long` followed by one"
             );
-            suite("--test scenarios --test upgrade --test chart", containing(name))
+            Suite {
+                // A single upgrade test starts its own control plane sooner.
+                has_pool: name.is_none_or(|name| name == "upgrade"),
+                ..suite("--test scenarios --test upgrade --test chart", containing(name))
+            }
         }
     };
     if args.jobs {

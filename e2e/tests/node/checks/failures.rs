@@ -22,7 +22,7 @@ open(os.path.expanduser("~/cache"), "w")
 const FLOOD: &str = "for _ in range(100_000): print('x' * 999)\nraise SystemExit(1)";
 
 #[test]
-#[ignore = "needs the scanners: run `cargo xtask e2e node long`"]
+#[ignore = "needs images of conftest and Checkov"]
 fn long_failed_checks_block_applies_but_not_deletion() -> Result<()> {
     let _checks = Checks::install()?;
     let workspace = Workspace::named("failures");

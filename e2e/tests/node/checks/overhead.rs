@@ -16,7 +16,7 @@ use crate::workspace::Workspace;
 const SAMPLES: usize = 5;
 
 #[test]
-#[ignore = "needs the scanners: run `cargo xtask e2e node long`"]
+#[ignore = "needs images of conftest and Checkov"]
 fn long_check_overhead_is_reported() -> Result<()> {
     let _checks = Checks::install()?;
     Example::read("conftest")?.apply()?;

@@ -23,7 +23,7 @@ const CONNECTION: &str = include_str!("connection.yaml");
 const BACKEND: &str = "terraform {\n  backend \"kubernetes\" { secret_suffix = \"site\" }\n}\n";
 
 #[test]
-#[ignore = "needs the scanners: run `cargo xtask e2e node long`"]
+#[ignore = "needs images of conftest and Checkov"]
 fn long_scanners_deny_a_public_bucket_as_they_do_for_terraform() -> Result<()> {
     let _checks = Checks::install()?;
     let mut site = Site::new()?;

@@ -30,7 +30,7 @@ macro_rules! cases {
 }
 
 #[test]
-#[ignore = "builds Argo CD; run `cargo xtask e2e long argo_cd`"]
+#[ignore = "needs a build of Argo CD"]
 fn everyday_use() -> Result<()> {
     run(
         Variant::Plain,
@@ -59,7 +59,7 @@ fn everyday_use() -> Result<()> {
 }
 
 #[test]
-#[ignore = "builds Argo CD; run `cargo xtask e2e long argo_cd`"]
+#[ignore = "needs a build of Argo CD"]
 fn renames_and_moves() -> Result<()> {
     run(
         Variant::Plain,
@@ -96,7 +96,7 @@ fn renames_and_moves() -> Result<()> {
 }
 
 #[test]
-#[ignore = "builds Argo CD; run `cargo xtask e2e long argo_cd`"]
+#[ignore = "needs a build of Argo CD"]
 fn deletions() -> Result<()> {
     run(
         Variant::Plain,
@@ -132,7 +132,7 @@ fn deletions() -> Result<()> {
 }
 
 #[test]
-#[ignore = "builds Argo CD; run `cargo xtask e2e long argo_cd`"]
+#[ignore = "needs a build of Argo CD"]
 fn unreadable_applications() -> Result<()> {
     run(
         Variant::UnreadableApplications,
@@ -150,7 +150,7 @@ fn unreadable_applications() -> Result<()> {
 }
 
 #[test]
-#[ignore = "builds Argo CD; run `cargo xtask e2e long argo_cd`"]
+#[ignore = "needs a build of Argo CD"]
 fn label_tracking() -> Result<()> {
     run(
         Variant::LabelTracking,
@@ -167,7 +167,7 @@ fn label_tracking() -> Result<()> {
 }
 
 #[test]
-#[ignore = "builds Argo CD; run `cargo xtask e2e long argo_cd`"]
+#[ignore = "needs a build of Argo CD"]
 fn chart_as_an_application() -> Result<()> {
     run(Variant::WithoutChart, cases![chart::install_upgrade_and_delete])
 }

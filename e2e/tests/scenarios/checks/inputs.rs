@@ -32,7 +32,6 @@ fn no_secret_reaches_the_file_or_the_output() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_plan_from_a_job_is_masked_and_checked() -> Result<()> {
     check_canaries(&Fixture::new("job-check", &["jobs.mode=default"])?)
 }
@@ -123,7 +122,6 @@ fn create_secret(namespace: &Namespace, name: &str, data: Value) -> Result<()> {
 }
 
 #[test]
-#[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn a_plan_of_fifty_megabytes_is_checked() -> Result<()> {
     // The hashes keep the compressed plan larger than one Secret.
     let module = r#"

@@ -92,7 +92,6 @@ fn assert_ticket_is_consumed(fixture: &Fixture) -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_restart_neither_repeats_nor_skips_a_check() -> Result<()> {
     let fixture = Fixture::new("restart", &[])?;
     let cases = [("pass", "1"), ("match", r#""public-read""#)];
@@ -115,7 +114,6 @@ fn a_restart_neither_repeats_nor_skips_a_check() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_request_checks_again_but_periodic_and_empty_plans_do_not() -> Result<()> {
     let fixture = Fixture::new("again", &[])?;
     let namespace = &fixture.namespace;
@@ -143,7 +141,6 @@ fn a_request_checks_again_but_periodic_and_empty_plans_do_not() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_deletion_is_checked_unless_the_expression_skips_it() -> Result<()> {
     let fixture = Fixture::new("removal", &[])?;
     let namespace = &fixture.namespace;
@@ -170,7 +167,6 @@ fn a_deletion_is_checked_unless_the_expression_skips_it() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn checks_take_turns_and_occupy_no_worker() -> Result<()> {
     let fixture = Fixture::new(
         "turns",

@@ -70,7 +70,6 @@ fn under_deny_only_a_pass_applies_the_plan() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_other_effects_need_approvers_or_only_warn() -> Result<()> {
     let fixture = Fixture::new("effects", &[])?;
     let cases = [
@@ -133,7 +132,6 @@ fn the_other_effects_need_approvers_or_only_warn() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn an_inconclusive_check_is_retried_without_a_user() -> Result<()> {
     let fixture = Fixture::new("retry", &[])?;
     let _operator = fixture.start(&[fixture.rule("app", "Deny", "test -e $0.fixed || exit 2", json!({}))])?;
@@ -149,7 +147,6 @@ fn an_inconclusive_check_is_retried_without_a_user() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_hundred_megabytes_of_output_are_truncated() -> Result<()> {
     let fixture = Fixture::new("flood", &[])?;
     let cases = [("lines", "yes finding"), ("binary", "cat /dev/zero")];

@@ -12,7 +12,6 @@ use crate::{
 };
 
 #[test]
-#[ignore = "checks several pages with axe-core"]
 fn a_viewer_finds_who_changed_what_and_where() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());

@@ -17,7 +17,6 @@ fn rule(name: &str, effect: &str, script: &str) -> Value {
 
 // Guards: console diffs, credentials Kubeconfig
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_reviewer_sees_the_verified_output_of_checks_as_text() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());

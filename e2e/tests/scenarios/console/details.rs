@@ -112,7 +112,6 @@ fn apply_pending(team: &Team) -> Result<String> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn imports_and_masked_groups_are_labelled() -> Result<()> {
     with_pending_plan(|_, browser, open| {
         open("/plan")?;
@@ -124,7 +123,6 @@ fn imports_and_masked_groups_are_labelled() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_string_cannot_imitate_the_replacement_marker() -> Result<()> {
     with_pending_plan(|_, browser, open| {
         open("/plan")?;
@@ -135,7 +133,6 @@ fn a_string_cannot_imitate_the_replacement_marker() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_row_of_a_replacement_names_the_forcing_attribute() -> Result<()> {
     with_pending_plan(|team, browser, open| {
         let first = apply_pending(team)?;
@@ -150,7 +147,6 @@ fn the_row_of_a_replacement_names_the_forcing_attribute() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_redirect_to_a_review_retains_the_query() -> Result<()> {
     with_pending_plan(|_, browser, open| {
         open("/plan?search=imported")?;
@@ -161,7 +157,6 @@ fn the_redirect_to_a_review_retains_the_query() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_comment_of_a_rejection_is_shown_once() -> Result<()> {
     with_pending_plan(|team, browser, open| {
         open("/plan?action=import")?;
@@ -178,7 +173,6 @@ fn the_comment_of_a_rejection_is_shown_once() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn an_object_output_has_several_lines_and_a_short_type() -> Result<()> {
     with_pending_plan(|team, browser, open| {
         apply_pending(team)?;
@@ -190,7 +184,6 @@ fn an_object_output_has_several_lines_and_a_short_type() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_window_opens_in_its_own_time_zone() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "zone")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -207,7 +200,6 @@ fn a_window_opens_in_its_own_time_zone() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_missing_quote_is_one_error() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "quote")?;
     let _operator = Operator::start(&namespace, &[])?;

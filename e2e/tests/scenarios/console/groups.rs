@@ -9,7 +9,6 @@ use crate::team::{APP, Team};
 const OUTLIER: &str = r#"module.service["s17"].terraform_data.bucket["b07"]"#;
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_outlier_is_on_the_first_screen_and_groups_lead_to_every_diff() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());

@@ -22,7 +22,6 @@ use crate::team::{APP, User};
 // Guards: route workspace::outputs, route workspace::pull_requests, route review::latest, route review::page
 // Guards: route review::text, route review::decide, route actions::perform
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn two_people_sign_in_and_approve_and_others_see_only_what_rbac_allows() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());

@@ -12,7 +12,6 @@ use crate::{
 };
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn policies_decide_who_can_approve_and_a_replaced_plan_can_be_rejected() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());
@@ -83,7 +82,6 @@ fn check_excluded_author(browser: &Browser, namespace: &Namespace) -> Result<()>
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn drift_a_state_edit_and_a_destroy_are_reviewed() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());
@@ -181,7 +179,6 @@ fn check_failed_apply(browser: &Browser, console: &LocalConsole, namespace: &Nam
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn an_uncertain_change_has_two_complete_commands() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());
@@ -213,7 +210,6 @@ fn an_uncertain_change_has_two_complete_commands() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_console_and_the_plugin_explain_a_minimal_refresh() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());

@@ -6,7 +6,6 @@ use serde_json::json;
 use crate::unattended::{Unattended, pots, ready};
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn import_blocks_do_not_prevent_the_retry_of_a_destroy() -> Result<()> {
     let app = Unattended::start("imports", &pots("a b c"), json!({}))?;
     let module = pots("a b c") + "import {\n  to = kiln_pot.b\n  id = kiln_pot.a.id\n}\n";

@@ -60,7 +60,6 @@ fn a_moved_state_stays_readable_if_its_key_was_deleted_earlier() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_destroy_continues_with_the_moved_copy_and_deletes_it() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "copied")?;
     let _operator = Operator::start(&system, &[])?;

@@ -48,7 +48,6 @@ fn a_deny_rule_and_prevent_destroy_block_the_deletion_until_they_are_removed() -
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_dependent_in_another_namespace_blocks_the_deletion() -> Result<()> {
     let bench = Bench::open()?;
     let tenant = Namespace::without_release(&bench, "producer")?;

@@ -153,7 +153,6 @@ fn inputs_are_kept_from_the_garbage_collector_only_in_a_terminating_namespace() 
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_namespace_without_workspaces_or_states_does_not_wait_for_the_operator() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "emptied")?;
     let operator = Operator::start(&system, &[])?;
@@ -170,7 +169,6 @@ fn a_namespace_without_workspaces_or_states_does_not_wait_for_the_operator() -> 
 /// An earlier release wrote no annotations, and a chart upgrade replaces the policies before the new operator starts.
 // Guards: admission keep-states/role-binding, admission keep-states/secrets
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_operator_keeps_its_permissions_in_a_namespace_without_annotations() -> Result<()> {
     for has_workspace in [true, false] {
         let (tenant, system) = protected(&Bench::open()?, "unannotated")?;
@@ -274,13 +272,22 @@ fn the_operator_can_change_only_its_own_annotations_of_a_namespace() -> Result<(
 }
 
 #[test]
-#[ignore = "restarts the API server 20 times; run `cargo xtask e2e long`"]
+fn protection_holds_through_a_restart_of_the_api_server() -> Result<()> {
+    check_protection_through_restarts(1)
+}
+
+#[test]
+#[ignore = "measures the first moments after each of 20 starts of the API server"]
 fn long_protection_holds_through_api_server_restarts() -> Result<()> {
+    check_protection_through_restarts(20)
+}
+
+fn check_protection_through_restarts(restarts: usize) -> Result<()> {
     let bench = Bench::private("restarts")?;
     let (tenant, system) = protected(&bench, "restarts")?;
     let _operator = Operator::start(&system, &[])?;
     start_destroy(&tenant, &system)?;
-    for restart in 1..=20 {
+    for restart in 1..=restarts {
         bench.restart_api_server()?;
         // Any error protects the object, but only the policy's own message shows that it is active again.
         eventually("the policy denies the deletion", || {

@@ -14,7 +14,6 @@ const SKIP: &str = "lifecycle { destroy = false }";
 const PREVENT: &str = "lifecycle { prevent_destroy = true }";
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn only_an_added_setting_stops_a_destroy_from_the_last_applied_plan() -> Result<()> {
     let fleet = Fleet::start("added-settings", &[])?;
     let namespace = &fleet.namespace;
@@ -70,7 +69,6 @@ fn only_an_added_setting_stops_a_destroy_from_the_last_applied_plan() -> Result<
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_revision_that_was_only_fetched_stops_a_deletion_until_a_commit_removes_its_setting() -> Result<()> {
     let app = Unattended::start(
         "fetched-setting",

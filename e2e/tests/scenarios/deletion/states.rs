@@ -22,7 +22,6 @@ resource "kiln_pot" "a" {
 "#;
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_destroy_finishes_after_its_remote_states_were_moved_or_destroyed() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "remote")?;
     let _operator = Operator::start(&system, &[])?;
@@ -51,7 +50,6 @@ fn a_destroy_finishes_after_its_remote_states_were_moved_or_destroyed() -> Resul
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_moved_state_keeps_the_dependents_of_its_former_owner() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "former")?;
     let _operator = Operator::start(&system, &[])?;

@@ -80,7 +80,7 @@ const CASES: &[(&str, Case)] = &[
 ];
 
 #[test]
-#[ignore = "builds kustomize-controller; run `cargo xtask e2e long`"]
+#[ignore = "needs a build of Flux's kustomize-controller"]
 fn long_flux_applies_and_destroys_only_as_intended() -> Result<()> {
     let installation = Installation::start(&Bench::private("flux")?, "flux-system", CASES)?;
     let hosts = Hosts::start()?;

@@ -15,7 +15,7 @@ fn example(path: &str) -> Result<String> {
 }
 
 #[test]
-#[ignore = "builds kustomize-controller; run `cargo xtask e2e long`"]
+#[ignore = "needs a build of Flux's kustomize-controller"]
 fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
     let bench = Bench::private("flux")?;
     let (namespace, hosts) = (Namespace::new(&bench, "gitops")?, Hosts::start()?);

@@ -36,7 +36,6 @@ fn create(team: &Team, hosts: &Hosts) -> Result<String> {
 }
 
 #[test]
-#[ignore = "long: runs Terraform several times"]
 fn a_stack_with_a_cloud_block_is_adopted_without_an_edit() -> Result<()> {
     let (server, hosts) = (HcpServer::start(&[NAME])?, Hosts::start()?);
     let module = module(&server, "cloud", &format!("name = {NAME:?}"));

@@ -11,7 +11,6 @@ use crate::team::assert_fails;
 const REMOTE: &str = "backend \"remote\"";
 
 #[test]
-#[ignore = "long: runs Terraform several times"]
 fn each_selector_gives_terraform_workspace_the_value_that_terraform_gives_it() -> Result<()> {
     let server = HcpServer::start(&["a-prod", "b-prod", "c-prod", "d-prod", "e-prod", "f-prod"])?;
     let team = start_team(&server, "hcp-selectors")?;

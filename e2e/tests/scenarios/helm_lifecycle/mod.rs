@@ -59,7 +59,6 @@ const CASES: &[(&str, Case)] = &[
 
 // Guards: guarantee 2, guarantee 19
 #[test]
-#[ignore = "runs helm about fifty times; run `cargo xtask e2e long`"]
 fn helm_applies_and_destroys_only_as_intended() -> Result<()> {
     let installation = Installation::start(&Bench::open()?, "helm-system", CASES)?;
     let failures = installation.run(|tenant, case| {

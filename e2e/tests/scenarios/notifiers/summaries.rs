@@ -14,7 +14,6 @@ fn titles(receiver: &Receiver) -> Vec<Value> {
 
 // Guards: guarantee 28, guarantee 29
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn after_an_outage_one_message_lists_the_plans_that_still_wait() -> Result<()> {
     let (namespace, receiver) = (Namespace::new(&Bench::open()?, "summary")?, Receiver::start()?);
     let _operator = Operator::start(&namespace, &[])?;
@@ -88,7 +87,7 @@ fn a_lasting_denial_is_sent_once() -> Result<()> {
 }
 
 #[test]
-#[ignore = "takes minutes: run `cargo xtask e2e long`"]
+#[ignore = "measures a merge that 200 Workspaces find over a two-minute polling interval"]
 fn a_merge_that_applies_200_workspaces_sends_at_most_three_messages() -> Result<()> {
     let (namespace, receiver) = (Namespace::new(&Bench::open()?, "merge")?, Receiver::start()?);
     let hosts = Hosts::start()?;

@@ -212,7 +212,6 @@ fn check_idle_requests(fixture: &Fixture) -> Result<()> {
 
 // Guards: guarantee 26
 #[test]
-#[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn reports_are_inert_and_outdated_approvals_are_explained() -> Result<()> {
     // Without a webhook, the operator only polls.
     let fixture = start("gitea-review", json!({"comment": "Diff"}))?;

@@ -34,7 +34,6 @@ fn digest(plan: &str) -> &str {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn every_function_is_checked() {
     for (expression, edit) in [
         (r#"file("f")"#, EDIT),

@@ -9,7 +9,6 @@ use ashlar_controller_model::{
 };
 use ashlar_store::kube::OperatorKey;
 use axum::{Router, body::Bytes, extract::State, http::StatusCode, routing::post};
-use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client, ResourceExt};
 use tokio::{

@@ -6,7 +6,7 @@ use ashlar_controller_model::{check::CheckScope, workspace_ref::WorkspaceRef};
 use ashlar_store::kube::OperatorKey;
 use ashlar_testkit::fake_api::ApiServer;
 use axum::{Router, body::Bytes};
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use k8s_openapi::ByteString;
 use kube::Client;
 use serde_json::json;
@@ -59,7 +59,7 @@ impl Cluster {
     /// Creates or replaces the attempt's Secret.
     fn issue(&self, scope: &CheckScope, seconds: i64) -> Ticket {
         let issuer = Issuer::new(&key(), self.url.clone());
-        let expires_at = Timestamp::now() + SignedDuration::from_secs(seconds);
+        let expires_at = ashlar_clock::now() + SignedDuration::from_secs(seconds);
         let ticket = Ticket::issue(&issuer, "job", scope, DIGEST, expires_at);
         let secret = json!({
             "data": {TICKET_KEY: ByteString(ticket.clone())},

@@ -18,7 +18,6 @@ use ashlar_controller_reconciler::{
     },
 };
 use ashlar_policy::Review;
-use jiff::Timestamp;
 use kube::ResourceExt;
 
 use super::{

@@ -5,7 +5,6 @@ use std::{cmp::Reverse, collections::BTreeMap};
 use ashlar_api::{ForkPolicy, PullRequestSettings, PullRequestState, Repository};
 use ashlar_clock::Instant;
 use ashlar_githost::{Host, HostError, HostErrorKind, Request};
-use jiff::Timestamp;
 
 use super::{
     connection::Connection,

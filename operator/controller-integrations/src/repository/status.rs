@@ -3,7 +3,6 @@
 use ashlar_api::{Reason, Repository, RepositoryStatus};
 use ashlar_controller_model::{field_manager::patch_params, warnings::bounded};
 use ashlar_controller_reconciler::policy::Problem;
-use jiff::Timestamp;
 use kube::api::Patch;
 use serde_json::json;
 

@@ -23,7 +23,6 @@ use axum::{
     response::{IntoResponse, Response},
     routing::post,
 };
-use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
 use kube::{Api, ResourceExt, api::Patch};
 use parking_lot::Mutex;

@@ -6,7 +6,7 @@
 use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_controller_model::{field_manager::post_params, message::api_error, ownership::Ownership};
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use k8s_openapi::{
     api::coordination::v1::{Lease, LeaseSpec},
     apimachinery::pkg::apis::meta::v1::MicroTime,

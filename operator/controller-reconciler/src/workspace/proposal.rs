@@ -24,7 +24,6 @@ use ashlar_controller_model::{
 };
 use ashlar_state::State;
 use ashlar_store::kube::WorkspaceKeys;
-use jiff::Timestamp;
 
 use self::planned::OutputChanges;
 pub use self::{

@@ -23,7 +23,6 @@ use ashlar_controller_telemetry::{
 use ashlar_diag::{Diags, Sources};
 use ashlar_port::{Activity, Event, Progress, StopFlag, Task};
 use ashlar_runner::until_stopped;
-use jiff::Timestamp;
 use parking_lot::Mutex;
 use tokio::{sync::Notify, time::timeout};
 

@@ -3,7 +3,6 @@
 use std::{sync::atomic::Ordering, time::Duration};
 
 use ashlar_controller_model::request::{Cause, History, RunInfo, RunKind};
-use jiff::Timestamp;
 
 use super::{env::pool_tenant, retention::is_frequent, session::RunSession};
 

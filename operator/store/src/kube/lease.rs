@@ -17,7 +17,6 @@ use ::kube::{Api, Client};
 use ashlar_clock::Instant;
 use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
-use jiff::Timestamp;
 use k8s_openapi::api::coordination::v1::Lease;
 
 use claim::{Contender, LeaseStatus, Step, acquired, classify, next_step};

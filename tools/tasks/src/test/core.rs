@@ -60,6 +60,9 @@ const SCENARIOS: [&str; 10] = [
     "notifiers::chat_messages_contain_no_values",
 ];
 
+/// The upgrade tests of the oldest and the latest release.
+pub(super) const UPGRADES: &str = "(binary(=upgrade) & test(/upgrade_(v1|285c6666)_/))";
+
 /// The suites of recorded cases, with their directories.
 const RECORDED: [(&str, &str); 9] = [
     ("syntax", "tests/oracle/syntax"),
@@ -104,10 +107,10 @@ pub(super) fn stages() -> Vec<Stage> {
             &format!("{suite} {cases} --pending tests/oracle/pending.txt"),
         )
     }));
-    // Each of these tests starts its own control plane.
     let upgrades = Suite {
         targets: "--test upgrade".to_owned(),
-        filter: "all()".to_owned(),
+        filter: UPGRADES.to_owned(),
+        has_pool: true,
         tools: TOOLS.to_vec(),
         ..Suite::default()
     };

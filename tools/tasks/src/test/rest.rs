@@ -57,7 +57,10 @@ pub(super) fn stages() -> Vec<Stage> {
         tools: vec![Group::Providers, Group::Helm],
         ..Suite::default()
     };
-    let scenarios = e2e::suite("--test scenarios", format!("!{}", core::scenarios()));
+    let scenarios = Suite {
+        has_pool: true,
+        ..e2e::suite("--test scenarios --test upgrade", format!("!{} & !{}", core::scenarios(), core::UPGRADES))
+    };
     let with_jobs = Suite {
         uses_jobs: true,
         ..e2e::suite("--test scenarios", any("test", JOB_SAMPLE))
@@ -76,7 +79,7 @@ pub(super) fn stages() -> Vec<Stage> {
     busy.extend(comparisons_and_release());
     vec![
         vec![compilation, preparation],
-        vec![vec![scenarios.step("other scenarios")]],
+        vec![vec![scenarios.step("other upgrades and scenarios")]],
         // The node tests and the campaigns mostly wait for Pods and timers, so the steps that need the CPU run meanwhile.
         vec![
             vec![Step::new("scenarios on a node", node_tests)],

@@ -13,7 +13,6 @@ use crate::console::{app_path, open_local, start_browser};
 const FINDING: &str = "found a forbidden glaze";
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_check_blocks_the_merge_and_runs_again_before_the_apply() -> Result<()> {
     let bench = Bench::open()?;
     let host = Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?;

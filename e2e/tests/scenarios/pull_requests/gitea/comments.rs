@@ -11,7 +11,6 @@ const SERVICE: &str = include_str!("../../large_plan/service/main.tf");
 const OUTLIER: &str = r#"- **Update** `module.service["s17"].terraform_data.bucket["b07"]` in `app`"#;
 
 #[test]
-#[ignore = "applies 304 resources"]
 fn a_comment_leads_with_the_one_update_that_differs() -> Result<()> {
     let fixture = start("gitea-groups", json!({}))?;
     let (host, namespace, path) = (&fixture.host, &fixture.namespace, root("app"));
@@ -71,7 +70,6 @@ fn comment_on_shared_module(module: &str, headline: &str) -> Result<String> {
 }
 
 #[test]
-#[ignore = "starts its own Gitea"]
 fn a_shared_destruction_is_listed_once() -> Result<()> {
     let text = comment_on_shared_module("locals {}\n", "3 Workspaces with changes")?;
     assert_eq!(text.matches("`terraform_data.extra`").count(), 1, "{text}");
@@ -79,7 +77,6 @@ fn a_shared_destruction_is_listed_once() -> Result<()> {
 }
 
 #[test]
-#[ignore = "starts its own Gitea"]
 fn a_shared_error_is_printed_once() -> Result<()> {
     let text = comment_on_shared_module("output \"a\" { value = var.absent }\n", "3 Workspaces failed")?;
     assert_eq!(text.matches("main.tf line 1").count(), 1, "{text}");

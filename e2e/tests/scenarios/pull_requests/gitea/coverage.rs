@@ -16,7 +16,6 @@ const SHARD: &str = "sharding.fluxcd.io/key";
 
 // Guards: guarantee 27
 #[test]
-#[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
     let bench = Bench::open()?;
     let other = Namespace::without_release(&bench, "gitea-upstream")?;

@@ -14,7 +14,6 @@ const NAMES: [&str; 5] = ["retarget", "reopen", "rename", "revert", "prod"];
 
 // Guards: guarantee 26, guarantee 27
 #[test]
-#[ignore = "takes minutes: run `cargo xtask e2e long`"]
 fn decisions_belong_to_the_state() -> Result<()> {
     // Without a comment, a closed pull request is removed immediately.
     let fixture = start("gitea-decisions", json!({"comment": "None"}))?;

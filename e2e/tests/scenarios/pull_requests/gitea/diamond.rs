@@ -18,7 +18,6 @@ const NAMES: [&str; 4] = [TOP, "left", "right", "bottom"];
 
 // Guards: guarantee 16
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn one_approval_applies_a_diamond_with_known_outputs() -> Result<()> {
     let fixture = start_diamond("gitea-diamond")?;
     let states = state_versions(&fixture)?;
@@ -60,7 +59,6 @@ fn one_approval_applies_a_diamond_with_known_outputs() -> Result<()> {
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn replacements_from_an_unknown_output_are_shown_and_need_their_own_approvals() -> Result<()> {
     let fixture = start_diamond("gitea-unknown")?;
     let (namespace, bob) = (&fixture.namespace, fixture.user("bob", "approver")?);

@@ -10,7 +10,6 @@ use super::{
 use crate::pull_requests::fixture::{all_steps, entry};
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_success_counts_only_for_its_target() -> Result<()> {
     let fixture = start("gitea-targets", json!({"maxOpen": 1}))?;
     let mut files = Vec::from(["a", "b", "c", "stacked", "renamed"].map(|name| resource("prod", name)));

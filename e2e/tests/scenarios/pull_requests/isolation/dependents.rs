@@ -15,7 +15,6 @@ use crate::{
 };
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn an_account_that_may_not_read_an_output_gets_no_planned_value() -> Result<()> {
     let fixture = start("chain-account", "identity.serviceAccounts=optional")?;
     let namespace = &fixture.namespace;
@@ -55,7 +54,6 @@ fn an_account_that_may_not_read_an_output_gets_no_planned_value() -> Result<()> 
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn the_outputs_of_a_fork_need_the_consent_of_each_dependent() -> Result<()> {
     let fixture = start("chain-fork", "jobs.mode=optional")?;
     let reader = with_credentials(reads(&[(TOP, "glaze"), (TOP, "password")]));

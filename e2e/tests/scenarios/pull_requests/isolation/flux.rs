@@ -29,7 +29,7 @@ output "files" {
 "#;
 
 #[test]
-#[ignore = "builds source-controller: run `cargo xtask e2e long`"]
+#[ignore = "needs a build of Flux's source-controller"]
 fn an_approval_survives_the_merge_although_flux_omits_files() -> Result<()> {
     let bench = Bench::private("flux")?;
     let fixture = Fixture::start(

@@ -96,7 +96,6 @@ fn a_preview_identity_replaces_the_credentials_and_preserves_the_digest() -> Res
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_minimal_preview_says_so_and_its_approval_survives_the_merge() -> Result<()> {
     let fixture = start_gitlab("preview-minimal", &["identity.serviceAccounts=optional"])?;
     let (namespace, host) = (&fixture.namespace, &fixture.host);

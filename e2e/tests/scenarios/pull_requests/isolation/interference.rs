@@ -20,7 +20,6 @@ const HOLD: &str = "ApprovalRejected: delete kiln_pot.b";
 
 // Guards: guarantee 25
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn previews_do_not_interfere_with_their_workspace() -> Result<()> {
     let fixture = start_gitlab("interference", &[])?;
     let module = format!("{PROVIDERS}{}", pots("a"));

@@ -15,7 +15,6 @@ use crate::{
 const ORIGIN: &str = "https://ashlar.example.test";
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_comment_links_to_the_console_whose_approval_survives_the_merge() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());
@@ -91,7 +90,6 @@ fn a_comment_links_to_the_console_whose_approval_survives_the_merge() -> Result<
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_dependents_preview_can_be_approved_only_with_known_outputs() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());

@@ -17,7 +17,6 @@ const BOTTOM: &str = "bottom";
 
 // Guards: guarantee 27
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_failure_or_a_removed_output_fails_the_status_and_stops_the_chain() -> Result<()> {
     let fixture = start_chain(start_github("chain-failures", &[])?)?;
     let namespace = &fixture.namespace;
@@ -55,7 +54,6 @@ fn a_failure_or_a_removed_output_fails_the_status_and_stops_the_chain() -> Resul
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn planned_outputs_need_the_opt_in_and_an_upstream_that_will_apply() -> Result<()> {
     const PLANNED: [&str; 3] = ["Planned"; 3];
     let fixture = start_chain(start_github("chain-current", &[])?)?;
@@ -91,7 +89,6 @@ fn planned_outputs_need_the_opt_in_and_an_upstream_that_will_apply() -> Result<(
 
 // Guards: guarantee 25
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_chain_survives_a_push_and_restarts_and_reaches_no_real_plan() -> Result<()> {
     let fixture = start_chain(start_gitlab("chain-restart", &[])?)?;
     let world = &fixture.namespace.world;
@@ -134,7 +131,6 @@ fn a_chain_survives_a_push_and_restarts_and_reaches_no_real_plan() -> Result<()>
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn a_rule_that_lacks_only_an_upstream_value_does_not_fail_the_status() -> Result<()> {
     let fixture = start_chain(start_github("chain-rules", &[])?)?;
     let namespace = &fixture.namespace;

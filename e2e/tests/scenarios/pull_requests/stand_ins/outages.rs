@@ -18,7 +18,6 @@ const RATE_LIMIT: Duration = Duration::from_secs(10);
 /// After a lost response, the operator waits 25 seconds before it searches for the comment. The other failures use that time.
 // Guards: guarantee 27, guarantee 28
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn failures_of_the_host_block_no_apply_and_duplicate_no_comment() -> Result<()> {
     let fixture = start_gitlab("host-outage", &[])?;
     create_app(&fixture, json!({}))?;

@@ -66,7 +66,6 @@ fn a_push_costs_one_lookup_and_one_download() -> Result<()> {
 }
 
 #[test]
-#[ignore = "waits for two polls"]
 fn a_poll_costs_one_lookup_and_one_download() -> Result<()> {
     let fixture = start("shared-poll", "30s")?;
     // The second commit directly follows a poll, so no other is in progress.

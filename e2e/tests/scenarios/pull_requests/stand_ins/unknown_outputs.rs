@@ -32,7 +32,6 @@ output "glaze" { value = "fixed" }
 "#;
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn an_unknown_output_defers_instances_and_providers_but_not_module_sources() -> Result<()> {
     let fixture = start_github("chain-unknown", &[])?;
     let (host, namespace) = (&fixture.host, &fixture.namespace);
@@ -105,7 +104,6 @@ fn an_unknown_output_defers_instances_and_providers_but_not_module_sources() -> 
 }
 
 #[test]
-#[ignore = "slow: run `cargo xtask e2e long`"]
 fn one_approval_covers_a_chain_that_was_never_applied() -> Result<()> {
     let fixture = start_github("chain-new", &[])?;
     commit_modules(&fixture.host, &[APP])?;

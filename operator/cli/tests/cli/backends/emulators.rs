@@ -241,7 +241,7 @@ fn s3_states_are_shared_with_terraform() {
 }
 
 #[test]
-#[ignore = "building fake-gcs-server takes minutes"]
+#[ignore = "needs a build of fake-gcs-server"]
 fn gcs_states_are_shared_with_terraform() {
     isolated(&[Group::Terraform, Group::FakeGcs], async |_| {
         let options = "-scheme http -host 127.0.0.1 -port PORT -backend memory -public-host 127.0.0.1:PORT \
@@ -277,7 +277,7 @@ fn sas_token() -> String {
 }
 
 #[test]
-#[ignore = "installing Azurite takes a minute and 600 MB"]
+#[ignore = "needs Azurite"]
 fn azurerm_states_are_shared_with_terraform() {
     isolated(&[Group::Terraform, Group::Azurite], async |network| {
         let mut node = tool("ASHLAR_NODEJS");

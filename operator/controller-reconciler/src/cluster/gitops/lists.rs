@@ -150,7 +150,7 @@ mod tests {
         };
         let client = Client::new(Router::new().fallback(handler), "default");
         let lists = Lists::new("example.com/v1", "things", Value::is_object);
-        let start = Timestamp::now();
+        let start = ashlar_clock::now();
         for (since, expected) in [(start, 2), (start, 2), (Timestamp::MAX, 4)] {
             assert_eq!(lists.all(&client, since).await.unwrap().len(), 3000);
             assert_eq!(requests.load(Ordering::Relaxed), expected);
@@ -168,7 +168,7 @@ mod tests {
         };
         let client = Client::new(Router::new().fallback(handler), "default");
         let lists = Lists::new("example.com/v1", "things", Value::is_object);
-        let start = Timestamp::now();
+        let start = ashlar_clock::now();
         for (since, expected) in [(start, 1), (start, 1), (Timestamp::MAX, 2)] {
             assert!(lists.named(&client, "a", since).await.unwrap().is_empty());
             assert_eq!(requests.load(Ordering::Relaxed), expected);

@@ -14,7 +14,7 @@ pub(crate) mod sync_wait;
 pub(crate) mod tracker;
 
 use ashlar_api::Workspace;
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use kube::Client;
 
 use self::{

@@ -8,7 +8,6 @@ use std::time::Duration;
 use ashlar_api::Workspace;
 use ashlar_controller_model::request::{Precondition, RunInfo};
 use ashlar_controller_runs::executor::ExecutorError;
-use jiff::Timestamp;
 use kube::Api;
 use tokio::time::timeout;
 

@@ -1,7 +1,6 @@
 //! Passes a Workspace's events to its [`Lookups`](crate::workspace::lookups::Lookups).
 
 use ashlar_clock::Instant;
-use jiff::Timestamp;
 use serde_json::json;
 
 use crate::{

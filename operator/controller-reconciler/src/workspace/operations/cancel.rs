@@ -15,7 +15,6 @@ use ashlar_controller_model::{
     workspace_ref::WorkspaceRef,
 };
 use ashlar_store::kube::{Holder, lock_holder};
-use jiff::Timestamp;
 use kube::ResourceExt;
 
 use super::queue::{Step, phase};

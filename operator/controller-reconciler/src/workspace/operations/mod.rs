@@ -11,7 +11,6 @@ pub(super) mod queue;
 
 use ashlar_api::{Operation, OperationPhase, OperationStatus, Reason, Workspace, escape_controls};
 use ashlar_controller_model::{message::truncate, time::status_time};
-use jiff::Timestamp;
 use kube::ResourceExt;
 
 use self::queue::Step;

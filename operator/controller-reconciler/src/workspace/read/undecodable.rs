@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{FINALIZER, HANDOVER, Reason, Workspace, WorkspaceStatus};
 use ashlar_controller_model::field_manager::{patch_params, post_params};
-use jiff::Timestamp;
 use kube::{
     Api, Client,
     api::{GetParams, Patch},

@@ -22,7 +22,6 @@ use ashlar_controller_model::{
     time::status_time,
 };
 use ashlar_store::kube::{Presence, lock_holder};
-use jiff::Timestamp;
 use kube::{Api, ResourceExt};
 
 use self::{

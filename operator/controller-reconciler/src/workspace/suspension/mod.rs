@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use ashlar_api::{CHECK_SOURCE, Reason, SUSPENSION, Workspace};
 use ashlar_controller_model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
-use jiff::Timestamp;
 use kube::{Api, ResourceExt, api::Patch};
 use serde_json::{Value, json};
 

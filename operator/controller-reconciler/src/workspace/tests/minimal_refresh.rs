@@ -54,7 +54,7 @@ impl Fixture {
 #[tokio::test]
 async fn commits_applies_and_restarts_do_not_postpone_the_check() {
     let mut fixture = Fixture::applied().await;
-    let last = status_time(Timestamp::now() - Duration::from_secs(100));
+    let last = status_time(ashlar_clock::now() - Duration::from_secs(100));
     let due = status_time_after(last.0, Duration::from_secs(500));
     fixture.api.patch(
         WORKSPACE,

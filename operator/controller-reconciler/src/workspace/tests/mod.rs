@@ -235,7 +235,7 @@ impl Fixture {
     fn review(&self, user: &str, patch: Value) {
         let name = format!("review-{}", self.api.writes());
         let key = format!("planapprovals/{name}");
-        let metadata = json!({"name": name, "creationTimestamp": status_time(Timestamp::now()), "labels": {ashlar_api::WORKSPACE_LABEL: "uid"}});
+        let metadata = json!({"name": name, "creationTimestamp": status_time(ashlar_clock::now()), "labels": {ashlar_api::WORKSPACE_LABEL: "uid"}});
         self.api.put(
             &key,
             json!({"metadata": metadata, "spec": {"workspace": "app", "digest": DIGEST, "approver": user}}),

@@ -22,7 +22,6 @@ use ashlar_controller_model::{
     request::{RunInfo, RunKind},
     run_state::{Run, RunState},
 };
-use jiff::Timestamp;
 use k8s_openapi::api::core::v1::{Pod, Secret};
 use kube::{
     Api, Client, Resource, ResourceExt,

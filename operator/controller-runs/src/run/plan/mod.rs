@@ -44,7 +44,7 @@ use ashlar_controller_model::{
 };
 use ashlar_plan::Plan;
 use ashlar_runner::until_stopped;
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use tokio::time::{Instant, timeout_at};
 
 use self::{

@@ -9,7 +9,6 @@ use ashlar_controller_model::{
     field_manager::post_params,
     message::{MAX_WARNINGS, api_error, truncate},
 };
-use jiff::Timestamp;
 use kube::{
     Api, ResourceExt,
     api::{DeleteParams, ListParams},

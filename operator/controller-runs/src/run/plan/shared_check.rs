@@ -8,7 +8,6 @@ use std::time::Duration;
 use ashlar_addr::Mode;
 use ashlar_controller_model::request::PlanParams;
 use ashlar_plan::{CheckStatus, Plan};
-use jiff::Timestamp;
 
 use super::{
     create::{Variant, create},

@@ -17,7 +17,6 @@ use ashlar_plan::{
     show::{is_visible, redacted_changes},
 };
 use ashlar_store::Recovered;
-use jiff::Timestamp;
 
 pub(super) const MAX_CHANGES: usize = 50;
 pub(super) const MAX_PATHS: usize = 8;

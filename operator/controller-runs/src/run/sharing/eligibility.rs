@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn attempts_become_rarer_until_one_succeeds() {
-        let (all, now, mut attempts) = (Eligibility::default(), Timestamp::now(), Vec::new());
+        let (all, now, mut attempts) = (Eligibility::default(), ashlar_clock::now(), Vec::new());
         for check in 0..=191 {
             all.record_private_plan("a", true, now);
             if allows(&all, now) {
@@ -141,7 +141,7 @@ mod tests {
 
     #[test]
     fn a_check_is_private_once_a_day_and_while_a_condition_fails() {
-        let (all, now) = (Eligibility::default(), Timestamp::now());
+        let (all, now) = (Eligibility::default(), ashlar_clock::now());
         all.record_private_plan("a", true, now);
         assert!(allows(&all, now + MIN_SHARED_PERIOD / 2));
         all.record_attempt("a", true);

@@ -21,7 +21,6 @@ use std::{
 
 use ashlar_controller_model::bundle::Bundle;
 use ashlar_port::StopFlag;
-use jiff::Timestamp;
 use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 

@@ -16,7 +16,6 @@ use ashlar_controller_model::{
 use ashlar_install::{CacheMiss, ExportedPackage, Installer};
 use ashlar_provider::SchemaCache;
 use ashlar_runner::AllowedProviders;
-use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client};
 use parking_lot::Mutex;

@@ -30,7 +30,6 @@ use ashlar_controller_reconciler::{
     workspace::{context::Context, report_orphaned_operation},
 };
 use ashlar_policy::{covers, selects};
-use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Resource, ResourceExt, api::ListParams};
 use serde::Serialize;

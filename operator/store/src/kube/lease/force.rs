@@ -2,7 +2,6 @@
 
 use ::kube::{Api, Client};
 use ashlar_diag::Diags;
-use jiff::Timestamp;
 use k8s_openapi::api::coordination::v1::Lease;
 
 use super::{

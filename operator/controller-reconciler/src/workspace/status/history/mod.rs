@@ -15,7 +15,7 @@ use ashlar_controller_model::{
     result::RunError,
     time::status_time,
 };
-use jiff::{SignedDuration, Timestamp};
+use jiff::SignedDuration;
 use kube::{
     Api, ResourceExt,
     api::{DeleteParams, ListParams, Patch},

@@ -19,7 +19,6 @@ use ashlar_controller_model::{
     time::status_time,
 };
 use ashlar_state::State;
-use jiff::Timestamp;
 use serde_json::{Value as Json, json};
 
 use super::edit::Effect;
