@@ -24,7 +24,12 @@ const NAMESPACE: &str = "placeholder-0";
 ///
 /// `values` have the form `name=value`. `unique` are their parts that differ in every scenario, such as directories. The chart
 /// must pass those parts through unchanged.
-pub(crate) fn install(bench: &Bench, namespace: &str, values: &[String], unique: &[&str]) -> Result<Vec<String>> {
+pub(crate) fn install(
+    bench: &Bench,
+    namespace: &str,
+    values: &[String],
+    unique: &[&str],
+) -> Result<Vec<String>> {
     let placeholders = Placeholders::new(namespace, unique);
     let values = Vec::from_iter(values.iter().map(|value| placeholders.insert(value)));
     let objects: Vec<Value> = serde_json::from_str(&placeholders.resolve(&rendered(bench, &values)?))?;
@@ -33,7 +38,10 @@ pub(crate) fn install(bench: &Bench, namespace: &str, values: &[String], unique:
     let mut cluster_scoped = Vec::new();
     for object in &objects {
         let collection = collection(object)?;
-        api.post(&format!("{collection}?fieldManager=helm&fieldValidation=Strict"), object)?;
+        api.post(
+            &format!("{collection}?fieldManager=helm&fieldValidation=Strict"),
+            object,
+        )?;
         if object["metadata"]["namespace"].is_null() {
             cluster_scoped.push(format!("{collection}/{}", text(&object["metadata"]["name"])?));
         }
@@ -61,7 +69,8 @@ impl<'a> Placeholders<'a> {
     }
 
     fn resolve(&self, manifests: &str) -> String {
-        let replace = |manifests: String, (text, placeholder): &(&str, String)| manifests.replace(placeholder, text);
+        let replace =
+            |manifests: String, (text, placeholder): &(&str, String)| manifests.replace(placeholder, text);
         self.0.iter().fold(manifests.to_owned(), replace)
     }
 }
@@ -103,15 +112,26 @@ fn hash_files(directory: &Path, hash: &mut Sha256) -> Result<()> {
 fn render(bench: &Bench, values: &[String]) -> Result<String> {
     let version = KubernetesVersion::selected()?;
     let mut helm = Command::new(&bench.helm);
-    helm.args(["template", "ashlar", CHART, "--no-hooks", "--namespace", NAMESPACE])
-        .arg(format!("--kube-version={version}"))
-        .arg("--api-versions=ashlar.dev/v1alpha1/PlanPolicy")
-        .args(version.mutating_policy_api().map(|api| format!("--api-versions={api}/MutatingAdmissionPolicy")))
-        // The control plane has no node, and already has the CRDs.
-        .arg("--set=replicaCount=0,crds.install=false")
-        .args(values.iter().map(|value| format!("--set={value}")))
-        .env("GOGC", "off")
-        .current_dir(layout::root());
+    helm.args([
+        "template",
+        "ashlar",
+        CHART,
+        "--no-hooks",
+        "--namespace",
+        NAMESPACE,
+    ])
+    .arg(format!("--kube-version={version}"))
+    .arg("--api-versions=ashlar.dev/v1alpha1/PlanPolicy")
+    .args(
+        version
+            .mutating_policy_api()
+            .map(|api| format!("--api-versions={api}/MutatingAdmissionPolicy")),
+    )
+    // The control plane has no node, and already has the CRDs.
+    .arg("--set=replicaCount=0,crds.install=false")
+    .args(values.iter().map(|value| format!("--set={value}")))
+    .env("GOGC", "off")
+    .current_dir(layout::root());
 
     let objects: Vec<Value> = serde_saphyr::from_multiple(&process::output(&mut helm)?)?;
     Ok(Value::from(objects).to_string())

@@ -14,7 +14,9 @@ pub struct Reader {
 impl Reader {
     /// Reads from the control plane that has this kubeconfig.
     pub fn new(kubeconfig: &Path) -> Self {
-        Self { api: Api::of(kubeconfig) }
+        Self {
+            api: Api::of(kubeconfig),
+        }
     }
 
     /// The client, for other requests.

@@ -10,8 +10,8 @@ use crate::kiln::{self, NAME, PROVIDERS};
 
 const SLOTS: usize = 2;
 
-/// Returns the namespace that hangs, the other namespace, and their operator.
-fn start() -> Result<(Namespace, Namespace, Operator)> {
+/// Returns the namespace that hangs, the other namespace, the operator's namespace, and the operator.
+fn start() -> Result<(Namespace, Namespace, Namespace, Operator)> {
     let bench = Bench::open()?;
     let hanging = Namespace::without_release(&bench, "hanging")?;
     let other = Namespace::without_release(&bench, "other")?;
@@ -21,8 +21,9 @@ fn start() -> Result<(Namespace, Namespace, Operator)> {
         format!("writableFolders={{{}}}", worlds.join(",")),
         format!("concurrency.plan={SLOTS},concurrency.apply={SLOTS},jobs.mode=disabled"),
     ];
-    let operator = Operator::start(&Namespace::with_values(&bench, "system", &values)?, &[])?;
-    Ok((hanging, other, operator))
+    let system = Namespace::with_values(&bench, "system", &values)?;
+    let operator = Operator::start(&system, &[])?;
+    Ok((hanging, other, system, operator))
 }
 
 fn apply_change(namespace: &Namespace) -> Result<()> {
@@ -37,7 +38,7 @@ fn apply_change(namespace: &Namespace) -> Result<()> {
 
 #[test]
 fn a_change_is_applied_while_the_backends_of_another_namespace_hang() -> Result<()> {
-    let (hanging, other, operator) = start()?;
+    let (hanging, other, _system, operator) = start()?;
     let server = TcpListener::bind("127.0.0.1:0")?;
     server.set_nonblocking(true)?;
     let spec = json!({
@@ -66,7 +67,7 @@ fn a_change_is_applied_while_the_backends_of_another_namespace_hang() -> Result<
 
 #[test]
 fn changes_and_checks_continue_while_the_providers_of_another_namespace_hang() -> Result<()> {
-    let (hanging, other, operator) = start()?;
+    let (hanging, other, _system, operator) = start()?;
     let calls = [("resource", "create"), ("data", "read_data")];
     hanging
         .world

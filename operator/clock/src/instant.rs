@@ -1,6 +1,6 @@
 //! The monotonic time. It has its own type, so that it cannot be compared with the system's or passed to Tokio's timers.
 
-use std::ops::{Add, Sub};
+use std::ops::{Add, AddAssign, Sub};
 use std::time::Duration;
 
 use crate::offset::OFFSET;
@@ -46,6 +46,12 @@ impl Add<Duration> for Instant {
 
     fn add(self, duration: Duration) -> Self {
         Self(self.0 + duration)
+    }
+}
+
+impl AddAssign<Duration> for Instant {
+    fn add_assign(&mut self, duration: Duration) {
+        self.0 += duration;
     }
 }
 

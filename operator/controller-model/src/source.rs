@@ -2,8 +2,8 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_clock::Instant;
 use ashlar_api::{Commit, Dialect, FileText, GitRef, ModulePin, OciRef};
+use ashlar_clock::Instant;
 use ashlar_sources::{Credentials, Keyring};
 use serde::{Deserialize, Serialize};
 

@@ -60,7 +60,15 @@ const ARGO_CD: &str = "argo_cd";
 pub(crate) const ARGO_CD_TESTS: &str = "(binary(=scenarios) & test(/^argo_cd::/))";
 
 /// The tools of all scenarios. Inside a test, their installation would show no progress.
-pub(crate) const TOOLS: [&[Group]; 2] = [&Group::DEFAULT, &[Group::KubernetesProvider, Group::Web, Group::Moto, Group::Terragrunt]];
+pub(crate) const TOOLS: [&[Group]; 2] = [
+    &Group::DEFAULT,
+    &[
+        Group::KubernetesProvider,
+        Group::Web,
+        Group::Moto,
+        Group::Terragrunt,
+    ],
+];
 
 /// The tests that match `filter`, on a strict control plane and with all tools that scenarios use.
 pub(crate) fn suite(targets: &str, filter: String) -> Suite {
@@ -79,12 +87,9 @@ pub(crate) fn suite(targets: &str, filter: String) -> Suite {
 /// The ignored tests that match `filter`. It must exclude the node tests and the tests with Argo CD.
 pub(crate) fn ignored_suite(targets: &str, filter: String) -> Suite {
     let mut suite = suite(targets, filter);
-    suite.tools.extend([
-        Group::Flux,
-        Group::Kustomize,
-        Group::Azurite,
-        Group::FakeGcs,
-    ]);
+    suite
+        .tools
+        .extend([Group::Flux, Group::Kustomize, Group::Azurite, Group::FakeGcs]);
     suite.runs_ignored = true;
     suite
 }

@@ -59,7 +59,10 @@ pub(super) fn stages() -> Vec<Stage> {
     };
     let scenarios = Suite {
         has_pool: true,
-        ..e2e::suite("--test scenarios --test upgrade", format!("!{} & !{}", core::scenarios(), core::UPGRADES))
+        ..e2e::suite(
+            "--test scenarios --test upgrade",
+            format!("!{} & !{}", core::scenarios(), core::UPGRADES),
+        )
     };
     let with_jobs = Suite {
         uses_jobs: true,

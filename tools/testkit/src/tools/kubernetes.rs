@@ -49,7 +49,8 @@ impl KubernetesVersion {
         if self.has_beta_mutating_policies() {
             return Some("admissionregistration.k8s.io/v1beta1");
         }
-        self.has_mutating_policies().then_some("admissionregistration.k8s.io/v1")
+        self.has_mutating_policies()
+            .then_some("admissionregistration.k8s.io/v1")
     }
 
     /// Whether that API is beta, and so must be enabled with flags.

@@ -121,7 +121,7 @@ fn a_release_expires_and_does_not_apply_in_a_terminating_namespace() {
         fixture.workspace("team", "InProcess", 1);
         fixture.view.release("uid", fixture.now);
         assert_eq!(fixture.changes().unwrap(), expected);
-        fixture.now = fixture.now + RELEASE_TIME;
+        fixture.now += RELEASE_TIME;
         assert_eq!(fixture.changes().unwrap(), "");
     }
 }

@@ -60,7 +60,10 @@ impl Token {
         })?;
         let status = issued.status.unwrap_or_default();
         // The API server may grant less than was requested.
-        #[expect(clippy::disallowed_methods, reason = "the API server verifies the token with its own clock")]
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "the API server verifies the token with its own clock"
+        )]
         let remaining = |end: Timestamp| Duration::try_from(end.duration_since(Timestamp::now())).ok();
         let lifetime = status.expiration_timestamp.and_then(|end| remaining(end.0));
         let delay = (lifetime.unwrap_or_default() / 2).max(RENEWAL_RETRY);

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use anyhow::Result;
-use ashlar_testkit::operator_clock::Clock;
 use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, OWNER, REPOSITORY, StandIn};
+use ashlar_testkit::operator_clock::Clock;
 use ashlar_testkit::testbed::Api;
 use ashlar_testkit::testbed::kiln::World;
 use serde_json::json;

@@ -21,7 +21,9 @@ const MOVED_STATES: &str = "namespaces/system/secrets";
 const TERMINATING: &str = "2026-01-01T00:00:00Z";
 
 fn seconds_ago(seconds: i64) -> Value {
-    json!(status_time(ashlar_clock::now() - SignedDuration::from_secs(seconds)))
+    json!(status_time(
+        ashlar_clock::now() - SignedDuration::from_secs(seconds)
+    ))
 }
 
 fn patch_metadata(fixture: &Fixture, metadata: Value) {
