@@ -4,6 +4,7 @@
 //! `cargo xtask e2e` starts the control plane and sets the environment that [`Bench::open`] reads. The scenarios are in
 //! `tests/`. They inspect the cluster with `kubectl`, and depend only on the `ashlar` binary and the chart.
 
+mod apply;
 mod bench;
 mod chart;
 mod collector;

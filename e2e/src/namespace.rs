@@ -14,12 +14,10 @@ use ashlar_testkit::{
 use rustix::process::Signal;
 use serde_json::Value;
 
-use crate::{Bench, JobRunner, World, chart, reader::Reader};
+use crate::{Bench, JobRunner, World, apply, chart, reader::Reader};
 
 /// How long a scenario waits for one result, on a slow and busy machine.
 const TIMEOUT: Duration = Duration::from_secs(180);
-
-const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 /// Sleeps between two polls of a wait that times out at `end`. A poll may start kubectl, so long waits poll less often.
 fn pause(end: Instant) {
@@ -50,16 +48,16 @@ impl Namespace {
 
     /// Creates a namespace for a release in another one to watch.
     pub fn without_release(bench: &Bench, prefix: &str) -> Result<Self> {
-        Self::create(bench, prefix)?.with_quota()
-    }
-
-    fn create(bench: &Bench, prefix: &str) -> Result<Self> {
         let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?;
         let name = format!("{prefix}-{}-{}", std::process::id(), since.subsec_nanos());
         let reader = Reader::new(&bench.kubeconfig);
         let manifest =
             serde_json::json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}});
         reader.api().post("/api/v1/namespaces", &manifest)?;
+        if bench.is_strict() {
+            quota::install(reader.api(), &name)?;
+        }
+
         Ok(Self {
             bench: bench.clone(),
             name,
@@ -71,19 +69,13 @@ impl Namespace {
         })
     }
 
-    fn with_quota(self) -> Result<Self> {
-        if self.bench.is_strict() {
-            quota::install(self.api(), &self.name)?;
-        }
-        Ok(self)
-    }
-
     /// Like [`Self::new`], with chart values (`name=value`) that override the usual ones.
     pub fn with_values(bench: &Bench, prefix: &str, more: &[String]) -> Result<Self> {
-        Self::create(bench, prefix)?.with_chart(more)
+        Self::without_release(bench, prefix)?.with_chart(more)
     }
 
-    fn with_chart(mut self, more: &[String]) -> Result<Self> {
+    /// Installs the chart in a namespace that has no release.
+    pub fn with_chart(mut self, more: &[String]) -> Result<Self> {
         let list = |name: &str, path: &Path| format!("{name}={{{}}}", path.display());
         // Scenarios run concurrently, so each operator watches only its own namespace.
         let values = [
@@ -111,7 +103,7 @@ impl Namespace {
         unique.extend(self.checks.as_ref().map(|checks| checks.name.as_str()));
         self.cluster_objects =
             chart::install(&self.bench, &self.name, &values, &unique).context("cannot install the chart")?;
-        self.with_quota()
+        Ok(self)
     }
 
     /// Like [`Self::with_values`], with a second namespace in which the Pods of checks run. It enforces Pod Security `restricted`.
@@ -125,7 +117,7 @@ impl Namespace {
         checks.jobs = Some(JobRunner::start(&bench.ashlar, &bench.kubeconfig, &checks.name)?);
         let mut values = more.to_vec();
         values.push(format!("checks.namespace={}", checks.name));
-        let mut namespace = Self::create(bench, prefix)?;
+        let mut namespace = Self::without_release(bench, prefix)?;
         namespace.checks = Some(Box::new(checks));
         namespace.with_chart(&values)
     }
@@ -165,7 +157,7 @@ impl Namespace {
 
     /// Applies a manifest.
     pub fn apply(&self, manifest: &str) -> Result<()> {
-        if self.create_without_kubectl(manifest).is_some() {
+        if apply::without_kubectl(&self.reader, &self.name, manifest).is_some() {
             return Ok(());
         }
         // Parsing the OpenAPI description for a patch doubles kubectl's CPU time.
@@ -178,36 +170,6 @@ impl Namespace {
             "-",
         ];
         self.bench.kubectl_with(&arguments, manifest).map(drop)
-    }
-
-    /// Creates one JSON object of a common kind as `kubectl apply` would. `None` leaves updates, errors and other manifests to kubectl.
-    fn create_without_kubectl(&self, manifest: &str) -> Option<()> {
-        let mut object: Value = serde_json::from_str(manifest).ok()?;
-        let kind = object["kind"].as_str()?;
-        // kubectl has its own rules for null fields.
-        if !matches!(kind, "Workspace" | "Secret" | "ConfigMap") || manifest.contains(":null") {
-            return None;
-        }
-        let collection = Reader::collection(&self.name, &kind.to_lowercase())?;
-        let name = object["metadata"]["name"].as_str()?;
-        // An attempt to create an existing object would count against the quota.
-        if self.reader.get(&collection, name).ok()?.is_some() {
-            return None;
-        }
-        let metadata = object["metadata"].as_object_mut()?;
-        metadata
-            .entry("namespace")
-            .or_insert(Value::from(self.name.as_str()));
-        let annotations = metadata.entry("annotations").or_insert(serde_json::json!({}));
-        annotations.as_object_mut()?.remove(LAST_APPLIED);
-        // With Go's escapes, applying the same manifest again changes nothing.
-        let applied = format!("{object}\n")
-            .replace('<', "\\u003c")
-            .replace('>', "\\u003e")
-            .replace('&', "\\u0026");
-        object["metadata"]["annotations"][LAST_APPLIED] = applied.into();
-        let path = format!("{collection}?fieldManager=kubectl-client-side-apply&fieldValidation=Strict");
-        self.api().post(&path, &object).ok()
     }
 
     /// Applies several objects with one command.

@@ -54,6 +54,8 @@ fn render_chart(values: &Value) -> Result<String> {
                 "template",
                 "charts/ashlar",
                 "--show-only=templates/deployment.yaml",
+                // Parsing the CRDs takes most of Helm's time.
+                "--set=crds.install=false",
                 "--values",
             ])
             .arg(file.path())

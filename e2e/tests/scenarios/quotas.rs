@@ -6,6 +6,16 @@ use ashlar_testkit::cluster::quota;
 use serde_json::{Value, json};
 
 const EDITS: usize = 3;
+/// Enough to occupy all of the operator's slots for plans and applies.
+const WORKSPACES: usize = 16;
+const COUNTED: [&str; 6] = [
+    "secrets",
+    "configmaps",
+    "count/leases.coordination.k8s.io",
+    "count/jobs.batch",
+    "count/plans.ashlar.dev",
+    "count/runs.ashlar.dev",
+];
 
 fn source(round: usize) -> Value {
     let module = format!(
@@ -15,19 +25,20 @@ fn source(round: usize) -> Value {
     json!({"inline": {"files": {"main.tf": module}}})
 }
 
-/// Creates a quota that counts these resources, but is never exceeded.
-fn create_quota(namespace: &Namespace, resources: &[&str]) -> Result<()> {
-    let limits = Vec::from_iter(resources.iter().map(|resource| (*resource, "5000")));
+/// Creates a quota that is never exceeded.
+fn create_quota(namespace: &Namespace) -> Result<()> {
+    let limits = COUNTED.map(|resource| (resource, "5000"));
     quota::create(namespace.api(), &namespace.name, "counted", &limits)
 }
 
-fn edit_concurrently(workspaces: usize, resources: &[&str]) -> Result<()> {
+#[test]
+fn workspaces_are_edited_concurrently_under_a_quota() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "quota")?;
-    create_quota(&namespace, resources)?;
+    create_quota(&namespace)?;
     let _operator = Operator::start(&namespace, &[])?;
     let (api, names) = (
         namespace.api(),
-        Vec::from_iter((0..workspaces).map(|index| format!("app{index}"))),
+        Vec::from_iter((0..WORKSPACES).map(|index| format!("app{index}"))),
     );
     for round in 0..=EDITS {
         let spec = json!({"source": source(round), "approval": {"policy": "Auto"}, "retryInterval": "2s"});
@@ -62,7 +73,7 @@ fn edit_concurrently(workspaces: usize, resources: &[&str]) -> Result<()> {
             );
             applies += usize::from(run["spec"]["type"] == "Apply" && outcome == "Succeeded");
         }
-        Ok(applies == workspaces * (EDITS + 1))
+        Ok(applies == WORKSPACES * (EDITS + 1))
     })?;
     let archived = namespace.kubectl(&[
         "get",
@@ -70,24 +81,6 @@ fn edit_concurrently(workspaces: usize, resources: &[&str]) -> Result<()> {
         "--selector=ashlar.dev/history-of",
         "--output=name",
     ])?;
-    assert_eq!(archived.lines().count(), workspaces * EDITS, "{archived}");
+    assert_eq!(archived.lines().count(), WORKSPACES * EDITS, "{archived}");
     Ok(())
-}
-
-#[test]
-fn six_workspaces_are_edited_under_a_quota() -> Result<()> {
-    edit_concurrently(6, &["secrets", "configmaps", "count/leases.coordination.k8s.io"])
-}
-
-#[test]
-fn long_forty_workspaces_are_edited_under_a_quota() -> Result<()> {
-    let resources = [
-        "secrets",
-        "configmaps",
-        "count/leases.coordination.k8s.io",
-        "count/jobs.batch",
-        "count/plans.ashlar.dev",
-        "count/runs.ashlar.dev",
-    ];
-    edit_concurrently(40, &resources)
 }

@@ -2,7 +2,6 @@
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, eventually};
-use ashlar_testkit::process;
 use serde_json::json;
 
 fn is_rejected<T>(result: Result<T>) -> bool {
@@ -12,14 +11,13 @@ fn is_rejected<T>(result: Result<T>) -> bool {
 // Guards: admission state-encryption/active-key
 #[test]
 fn encryption_cannot_be_omitted_or_turned_off_but_older_workspaces_remain_editable() -> Result<()> {
-    let namespace = Namespace::without_release(&Bench::private("required-encryption")?, "team")?;
+    let namespace = Namespace::without_release(&Bench::open()?, "required-encryption")?;
     let plain = json!({"source": {"configMapRef": {"name": "module"}}});
     let mut encrypted = plain.clone();
     encrypted["state"] = json!({"encryption": {"secretRef": {"name": "keys"}, "activeKey": "first"}});
     namespace.apply_workspace("old", &plain)?;
 
-    let values = ["crds.install=false,protectNamespaces=false,requireStateEncryption=true".to_owned()];
-    process::output(&mut namespace.release().install(&values))?;
+    let namespace = namespace.with_chart(&["requireStateEncryption=true".to_owned()])?;
     eventually("the policy rejects a new Workspace", || {
         namespace.kubectl(&["delete", "workspace", "new", "--ignore-not-found"])?;
         Ok(is_rejected(namespace.apply_workspace("new", &plain)))

@@ -28,8 +28,9 @@ fn the_operator_has_only_the_permissions_that_the_chart_grants() -> Result<()> {
                 },
             },
         });
-        let response = bench.kubectl_with(&["create", "-f", "-", "-o", "json"], &review.to_string())?;
-        let response: Value = serde_json::from_str(&response)?;
+        let path = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+        let response: Value =
+            serde_json::from_reader(namespace.api().request("POST", path, &review.to_string())?)?;
         Ok(response["status"]["allowed"] == true)
     };
     let own = namespace.name.as_str();

@@ -83,8 +83,8 @@ fn inline(files: Value) -> Value {
 /// Opens a page of the Workspace.
 type Open<'a> = &'a dyn Fn(&str) -> Result<()>;
 
-/// Runs `check` while the plan for `IMPORT` awaits approval.
-fn with_pending_plan(check: impl FnOnce(&Team, &Browser, Open<'_>) -> Result<()>) -> Result<()> {
+#[test]
+fn a_review_its_decisions_and_the_outputs_are_described_precisely() -> Result<()> {
     let Some(browser) = start_browser()? else {
         return Ok(());
     };
@@ -94,7 +94,15 @@ fn with_pending_plan(check: impl FnOnce(&Team, &Browser, Open<'_>) -> Result<()>
     namespace.pending(APP, "")?;
     let console = open_local(&browser, namespace, "bob")?;
     let open = |rest: &str| browser.open(&console.url(&app_path(namespace, rest)));
-    check(&team, &browser, &open)
+
+    imports_and_masked_groups_are_labelled(&browser, &open)?;
+    a_string_cannot_imitate_the_replacement_marker(&browser, &open)?;
+    the_redirect_to_a_review_retains_the_query(&browser, &open)?;
+
+    // Each of these continues with the Workspace that the previous one has left.
+    an_object_output_has_several_lines_and_a_short_type(&team, &browser, &open)?;
+    the_row_of_a_replacement_names_the_forcing_attribute(&team, &browser, &open)?;
+    the_comment_of_a_rejection_is_shown_once(&team, &browser, &open)
 }
 
 fn check_text(browser: &Browser, selector: &str, expected: &str) -> Result<()> {
@@ -103,84 +111,73 @@ fn check_text(browser: &Browser, selector: &str, expected: &str) -> Result<()> {
     Ok(())
 }
 
-/// Applies the pending plan, and returns its digest.
-fn apply_pending(team: &Team) -> Result<String> {
+fn apply_pending(team: &Team) -> Result<()> {
     let digest = team.namespace.pending(APP, "")?;
     team.user("bob").approve(&digest)?;
-    team.namespace.wait_reason(APP, "Applied")?;
-    Ok(digest)
+    team.namespace.wait_reason(APP, "Applied").map(drop)
 }
 
-#[test]
-fn imports_and_masked_groups_are_labelled() -> Result<()> {
-    with_pending_plan(|_, browser, open| {
-        open("/plan")?;
-        check_text(browser, ".action", "Update, Import")?;
-        check_text(browser, ".change .badge", "masked")?;
-        open("/plan?action=import")?;
-        check_text(browser, "#selected", "1 of 3")
-    })
+fn imports_and_masked_groups_are_labelled(browser: &Browser, open: Open<'_>) -> Result<()> {
+    open("/plan")?;
+    check_text(browser, ".action", "Update, Import")?;
+    check_text(browser, ".change .badge", "masked")?;
+    open("/plan?action=import")?;
+    check_text(browser, "#selected", "1 of 3")
 }
 
-#[test]
-fn a_string_cannot_imitate_the_replacement_marker() -> Result<()> {
-    with_pending_plan(|_, browser, open| {
-        open("/plan")?;
-        check_text(browser, ".diff", "x # forces")?;
-        assert!(!browser.has(".forces")?);
-        Ok(())
-    })
+fn a_string_cannot_imitate_the_replacement_marker(browser: &Browser, open: Open<'_>) -> Result<()> {
+    open("/plan")?;
+    check_text(browser, ".diff", "x # forces")?;
+    assert!(!browser.has(".forces")?);
+    Ok(())
 }
 
-#[test]
-fn the_row_of_a_replacement_names_the_forcing_attribute() -> Result<()> {
-    with_pending_plan(|team, browser, open| {
-        let first = apply_pending(team)?;
-        let module = IMPORT.replace("count = 2", "count = 2\n  triggers_replace = 1");
-        team.namespace
-            .apply_workspace(APP, &inline(json!({"main.tf": module})))?;
-        team.namespace.pending(APP, &first)?;
-        open("/plan")?;
-        browser.wait_for(".change > summary", "Replace")?;
-        check_text(browser, ".change > summary", "forced by triggers_replace")
-    })
+fn the_row_of_a_replacement_names_the_forcing_attribute(
+    team: &Team,
+    browser: &Browser,
+    open: Open<'_>,
+) -> Result<()> {
+    let applied = team.namespace.workspace(APP)?["status"]["lastAppliedPlan"].take();
+    let module = IMPORT.replace("count = 2", "count = 2\n  triggers_replace = 1");
+    team.namespace
+        .apply_workspace(APP, &inline(json!({"main.tf": module})))?;
+    team.namespace
+        .pending(APP, applied.as_str().unwrap_or_default())?;
+    open("/plan")?;
+    browser.wait_for(".change > summary", "Replace")?;
+    check_text(browser, ".change > summary", "forced by triggers_replace")
 }
 
-#[test]
-fn the_redirect_to_a_review_retains_the_query() -> Result<()> {
-    with_pending_plan(|_, browser, open| {
-        open("/plan?search=imported")?;
-        let url = browser.url()?;
-        assert!(url.contains("search=imported"), "{url}");
-        Ok(())
-    })
+fn the_redirect_to_a_review_retains_the_query(browser: &Browser, open: Open<'_>) -> Result<()> {
+    open("/plan?search=imported")?;
+    let url = browser.url()?;
+    assert!(url.contains("search=imported"), "{url}");
+    Ok(())
 }
 
-#[test]
-fn the_comment_of_a_rejection_is_shown_once() -> Result<()> {
-    with_pending_plan(|team, browser, open| {
-        open("/plan?action=import")?;
-        browser.type_text("textarea", "Too risky.\nAsk me.")?;
-        browser.click("#reject")?;
-        browser.wait_for(".obstacle", "rejected by bob")?;
-        let text = browser.text("main")?;
-        assert_eq!(text.matches("Too risky.").count(), 1, "{text}");
-        let text = team.user("bob").plugin("explain app")?;
-        assert!(text.contains("Too risky. Ask me."), "{text}");
-        assert!(browser.url()?.ends_with("?action=import"));
-        check_page(browser)
-    })
+fn the_comment_of_a_rejection_is_shown_once(team: &Team, browser: &Browser, open: Open<'_>) -> Result<()> {
+    open("/plan?action=replace")?;
+    browser.type_text("textarea", "Too risky.\nAsk me.")?;
+    browser.click("#reject")?;
+    browser.wait_for(".obstacle", "rejected by bob")?;
+    let text = browser.text("main")?;
+    assert_eq!(text.matches("Too risky.").count(), 1, "{text}");
+    let text = team.user("bob").plugin("explain app")?;
+    assert!(text.contains("Too risky. Ask me."), "{text}");
+    assert!(browser.url()?.ends_with("?action=replace"));
+    check_page(browser)
 }
 
-#[test]
-fn an_object_output_has_several_lines_and_a_short_type() -> Result<()> {
-    with_pending_plan(|team, browser, open| {
-        apply_pending(team)?;
-        open("/outputs")?;
-        check_text(browser, "#tab", "\n  \"port\": 5432\n")?;
-        assert!(!browser.text("#tab")?.contains("number"));
-        check_page(browser)
-    })
+fn an_object_output_has_several_lines_and_a_short_type(
+    team: &Team,
+    browser: &Browser,
+    open: Open<'_>,
+) -> Result<()> {
+    apply_pending(team)?;
+    open("/outputs")?;
+    check_text(browser, "#tab", "\n  \"port\": 5432\n")?;
+    assert!(!browser.text("#tab")?.contains("number"));
+    check_page(browser)
 }
 
 #[test]

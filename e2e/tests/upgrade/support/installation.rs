@@ -74,6 +74,8 @@ impl<'a> Installation<'a> {
             format!("providerMirrors={{{}}}", self.build.mirror()?.display()),
         ];
         let mut helm = self.release.install(&[&values, additional].concat());
+        // The node tests install the chart with client-side validation.
+        helm.arg("--disable-openapi-validation");
         if let Some(file) = file {
             helm.arg("--values").arg(file);
         }
