@@ -39,6 +39,27 @@ fn chart_renders_identically_every_time() -> Result<()> {
     Ok(())
 }
 
+/// The scenario `argo_cd::chart_as_an_application` shows the effect.
+#[test]
+fn argo_cd_ignores_the_health_of_the_crds() -> Result<()> {
+    for keep in [true, false] {
+        let rendered = render(&[
+            "--show-only=templates/crds.yaml",
+            &format!("--set=crds.keep={keep}"),
+        ])?;
+        let count = |text: &str| rendered.matches(text).count();
+        let crds = count("kind: CustomResourceDefinition");
+
+        assert!(crds > 0);
+        assert_eq!(count("argocd.argoproj.io/ignore-healthcheck: \"true\""), crds);
+        assert_eq!(
+            count("helm.sh/resource-policy: keep"),
+            if keep { crds } else { 0 }
+        );
+    }
+    Ok(())
+}
+
 /// Lua files of `examples/argocd` as one YAML block scalar.
 fn script(names: &[&str], indent: usize) -> Result<String> {
     let read = |name: &&str| fs::read_to_string(layout::root().join(format!("examples/argocd/{name}.lua")));
