@@ -10,7 +10,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_testkit::process::tail;
+use ashlar_testkit::{operator_clock::Clock, process::tail};
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 
@@ -18,6 +18,7 @@ use crate::Namespace;
 
 /// The time allowed for a graceful shutdown.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(60);
+const LEASE_DURATION: Duration = Duration::from_secs(60);
 
 /// An operator process with the configuration of the Deployment in its namespace.
 pub struct Operator {
@@ -28,9 +29,15 @@ pub struct Operator {
 impl Operator {
     /// Starts an operator as the chart's ServiceAccount, with additional arguments.
     pub fn start(namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
-        // The path must be short, because the directory contains Unix sockets.
-        let directory = tempfile::Builder::new().prefix("a").tempdir_in("/tmp")?;
-        Self::start_in(Arc::new(directory), namespace, arguments)
+        Self::start_in(volumes()?, namespace, arguments)
+    }
+
+    /// Like [`Self::start`], for an operator whose clock is past the expiry of a killed operator's Leases.
+    pub fn start_after_crash(namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
+        let directory = volumes()?;
+        let clock = Clock::new(directory.path().join("clock"))?;
+        clock.advance(LEASE_DURATION)?;
+        Self::start_in(directory, namespace, &[arguments, &[&clock.argument()]].concat())
     }
 
     /// Stops the operator and starts another with empty volumes at the same paths, like a new Pod.
@@ -121,6 +128,11 @@ impl Operator {
             sleep(Duration::from_millis(100));
         }
     }
+}
+
+/// The path is short, because the directory contains Unix sockets.
+fn volumes() -> Result<Arc<TempDir>> {
+    Ok(Arc::new(tempfile::Builder::new().prefix("a").tempdir_in("/tmp")?))
 }
 
 impl Drop for Operator {

@@ -20,7 +20,7 @@ const MOTO_PORT: u16 = 5000;
 const BACKEND: &str = "terraform {\n  backend \"kubernetes\" { secret_suffix = \"service\" }\n}\n";
 
 #[test]
-#[ignore = "needs the AWS provider in the node's registry"]
+#[ignore = "needs the AWS provider, which CI does not install"]
 fn long_plan_survives_a_pod_restart_and_converges() -> Result<()> {
     let installation = Installation::new(&["identity.serviceAccounts=optional"])?;
     let moto = start_moto()?;
@@ -58,7 +58,7 @@ fn long_plan_survives_a_pod_restart_and_converges() -> Result<()> {
 }
 
 #[test]
-#[ignore = "needs the AWS provider in the node's registry"]
+#[ignore = "needs the AWS provider, which CI does not install"]
 fn long_jobs_assume_the_roles_of_their_namespaces() -> Result<()> {
     let _installation = Installation::new(&["identity.serviceAccounts=required,jobs.mode=optional"])?;
     ensure_namespaces_assume_their_own_roles(&start_moto()?, "Job")

@@ -62,7 +62,7 @@ impl<'a> Checkout<'a> {
             .env("KUBECONFIG", variable("KUBECONFIG")?)
             .env("PYTHONPATH", variable("ASHLAR_MOTO")?)
             .env("CHECKPOINT_DISABLE", "1")
-            .env("TF_CLI_CONFIG_FILE", variable("ASHLAR_CLOUD_TERRAFORM_CONFIG")?)
+            .env("TF_CLI_CONFIG_FILE", variable("ASHLAR_TERRAFORM_CONFIG")?)
             .env("TF_INPUT", "0")
             .output()?;
         let [stdout, stderr] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));

@@ -1,13 +1,11 @@
 //! Runs in Jobs, on a real kubelet.
 
-use std::io::Write;
-use std::net::TcpListener;
-
 use anyhow::{Result, ensure};
 use ashlar_e2e::{message, reason};
 use serde_json::{Value, json};
 
-use crate::environment::{get, kubectl, variable, wait_for};
+use crate::environment::{get, kubectl, wait_for};
+use crate::gate::Gate;
 use crate::installation::Installation;
 use crate::workspace::Workspace;
 
@@ -32,19 +30,8 @@ fn spec(module: &str, mut execution: Value) -> Value {
 fn create_survives_an_upgrade(seconds: u32) -> Result<()> {
     let installation = install()?;
     kubectl("label namespace default pod-security.kubernetes.io/enforce=restricted --overwrite")?;
-    let gate = TcpListener::bind((variable("ASHLAR_NODE_ADDRESS")?, 0))?;
-    gate.set_nonblocking(true)?;
-    let address = gate.local_addr()?;
-    let module = format!(
-        r#"resource "terraform_data" "slow" {{
-            provisioner "local-exec" {{
-                interpreter = ["bash", "-c"]
-                command     = "read < /dev/tcp/{}/{} && sleep {seconds}"
-            }}
-        }}"#,
-        address.ip(),
-        address.port()
-    );
+    let gate = Gate::new()?;
+    let module = gate.module(seconds)?;
     let unschedulable = Workspace::create(
         "slow",
         &spec(&module, json!({"resources": {"requests": {"cpu": 4096}}})),
@@ -57,7 +44,7 @@ fn create_survives_an_upgrade(seconds: u32) -> Result<()> {
     let workspace = Workspace::create("slow", &spec(&module, json!({"image": "localhost/ashlar:shell"})))?;
     let plan = workspace.pending_plan()?;
     workspace.approve(&plan)?;
-    let (mut provisioner, _) = wait_for("the provisioner", || Ok(gate.accept().ok()))?;
+    let create = gate.wait_for_create()?;
     let running = wait_for("the apply", || {
         Ok(workspace.get()?["status"]["lock"]["holder"]
             .as_str()
@@ -76,7 +63,7 @@ fn create_survives_an_upgrade(seconds: u32) -> Result<()> {
         workspace.get()?["status"]["lock"]["holder"] == running,
         "the apply ended before the upgrade"
     );
-    provisioner.write_all(b"\n")?;
+    create.release()?;
     workspace.apply(&plan)
 }
 
@@ -92,8 +79,7 @@ fn long_create_completes_across_an_upgrade() -> Result<()> {
 }
 
 #[test]
-#[ignore = "measures the expiry of a killed Job's state lock, which takes 80 seconds"]
-fn long_job_that_runs_out_of_memory_is_reported_and_loses_nothing() -> Result<()> {
+fn a_job_that_runs_out_of_memory_is_reported_and_loses_nothing() -> Result<()> {
     let _installation = Installation::new(&["jobs.mode=optional,evaluation.maxMemoryMiB=4096"])?;
     let mut spec = spec(GROWING, json!({"resources": {"limits": {"memory": "192Mi"}}}));
     let workspace = Workspace::create("large", &spec)?;
@@ -107,6 +93,12 @@ fn long_job_that_runs_out_of_memory_is_reported_and_loses_nothing() -> Result<()
         message(&lost, "Ready").contains("ran out of memory (OOMKilled)"),
         "{lost:#}"
     );
+
+    // The killed Job still holds the state lock. Its Lease is made to expire now.
+    let expired = json!({"spec": {"renewTime": "2020-01-01T00:00:00.000000Z"}});
+    kubectl(&format!(
+        "patch lease lock-tfstate-default-large --type=merge --patch={expired}"
+    ))?;
 
     spec["variables"] = json!([{"name": "size", "value": 100}]);
     Workspace::create("large", &spec)?;

@@ -7,6 +7,7 @@ mod aws;
 mod checkout;
 mod checks;
 mod environment;
+mod gate;
 mod identity;
 mod images;
 mod installation;

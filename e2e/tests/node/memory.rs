@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use crate::aws::start_moto;
 use crate::environment::{kubectl, wait_for};
+use crate::gate::Gate;
 use crate::installation::Installation;
 use crate::workspace::Workspace;
 
@@ -41,17 +42,13 @@ fn ensure_no_restart(installation: &Installation) -> Result<()> {
 }
 
 #[test]
-#[ignore = "measures the memory of a Pod throughout a two-minute apply"]
-fn long_oversized_workspaces_do_not_disturb_an_apply() -> Result<()> {
+fn oversized_workspaces_do_not_disturb_an_apply() -> Result<()> {
     let installation =
         Installation::new(&["image.tag=shell,allowLocalExec=true,resources.limits.memory=512Mi"])?;
-    Workspace::create(
-        "neighbor",
-        &spec(
-            "resource \"terraform_data\" \"a\" {\n provisioner \"local-exec\" { command = \"sleep 120\" }\n}",
-        ),
-    )?;
-    kubectl("wait workspace/neighbor --for=jsonpath={.status.run.phase}=Applying --timeout=1m")?;
+    let gate = Gate::new()?;
+    Workspace::create("neighbor", &spec(&gate.module(0)?))?;
+    let create = gate.wait_for_create()?;
+
     // First one at a time, then all concurrently.
     for batch in OVERSIZED.chunks(1).chain([&OVERSIZED[..]]) {
         let start = Instant::now();
@@ -74,12 +71,14 @@ fn long_oversized_workspaces_do_not_disturb_an_apply() -> Result<()> {
             kubectl(&format!("delete workspace {name}"))?;
         }
     }
+
+    create.release()?;
     kubectl("wait workspace/neighbor --for=condition=Ready --timeout=3m")?;
     ensure_no_restart(&installation)
 }
 
 #[test]
-#[ignore = "needs the AWS provider in the node's registry"]
+#[ignore = "needs the AWS provider, which CI does not install"]
 fn long_eight_aws_workspaces_plan_in_one_gibibyte() -> Result<()> {
     let installation = Installation::new(&["resources.limits.memory=1Gi"])?;
     let moto = start_moto()?;

@@ -35,7 +35,7 @@ helm() {
 "#;
 
 #[test]
-#[ignore = "needs the AWS provider in the node's registry"]
+#[ignore = "needs the AWS provider, which CI does not install"]
 fn long_production_guide_works_as_printed() -> Result<()> {
     let mut guide = Guide::open()?;
     let moto = start_moto()?;

@@ -38,8 +38,7 @@ fn broken_upgrade_fails_and_leaves_the_old_pod_running() -> Result<()> {
 }
 
 #[test]
-#[ignore = "measures two periods of ten seconds without a write"]
-fn long_two_replicas_do_not_write_to_idle_workspaces() -> Result<()> {
+fn two_replicas_do_not_write_to_idle_workspaces() -> Result<()> {
     let installation = Installation::new(&["replicaCount=2"])?;
     assert_eq!(installation.pods()?.len(), 2);
     let workspace = Workspace::quickstart()?;

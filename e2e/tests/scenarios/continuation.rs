@@ -75,7 +75,7 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     }
     world.break_pot("pot-drifted-first-1")?;
     namespace.patch("revoked", &json!({"spec": {"approval": {"approvedPlan": null}}}))?;
-    let _operator = Operator::start(&namespace, &[])?;
+    let _operator = Operator::start_after_crash(&namespace, &[])?;
 
     // A refresh shows that the uncertain deletion succeeded.
     namespace.wait_reason("deleting", "Applied")?;

@@ -61,7 +61,7 @@ fn a_killed_operators_run_is_recovered_without_duplicates() -> Result<()> {
     let address = std::net::TcpListener::bind("127.0.0.1:0")?
         .local_addr()?
         .to_string();
-    let _second = Operator::start(&namespace, &["--metrics-address", &address])?;
+    let _second = Operator::start_after_crash(&namespace, &["--metrics-address", &address])?;
     let workspace = namespace.wait(kiln::NAME, "the uncertain change is reported", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())
     })?;
@@ -129,7 +129,7 @@ fn deleting_a_workspace_after_a_crash_retains_its_state_and_uncertain_changes() 
         "--wait=false",
     ];
     namespace.kubectl(&delete)?;
-    let _second = Operator::start(&namespace, &[])?;
+    let _second = Operator::start_after_crash(&namespace, &[])?;
     namespace.wait_gone(kiln::NAME)?;
 
     // An annotation on the state Secret lists the uncertain changes.
