@@ -142,7 +142,11 @@ fn select(args: &Args) -> Result<Suite> {
             let runs_ignored = filter.is_some_and(|filter| filter.contains("long"));
             return Ok(Suite {
                 runs_ignored,
-                tools: Vec::from_iter(runs_ignored.then_some(Group::Scanners)),
+                tools: if runs_ignored {
+                    vec![Group::Clouds, Group::Scanners]
+                } else {
+                    Vec::new()
+                },
                 ashlar: args.ashlar.clone(),
                 ..node::suite(&containing(filter))
             });

@@ -26,22 +26,24 @@ use crate::suite::{Environment, Suite};
 const ADDRESS: &str = "10.244.0.1";
 /// Directory of the mock provider registry and git server, in the private mount namespace.
 const REGISTRY: &str = "/var/lib/registry";
-const PROVIDERS: [&str; 7] = [
-    "archive",
-    "aws",
-    "external",
-    "kubernetes",
-    "random",
-    "time",
-    "tls",
+/// The providers in the registry, by the variable that names their mirror.
+const PROVIDERS: [(&str, &[&str]); 2] = [
+    (
+        "ASHLAR_PLUGIN_MIRROR",
+        &["archive", "external", "random", "time", "tls"],
+    ),
+    ("ASHLAR_KUBERNETES_MIRROR", &["kubernetes"]),
 ];
-const GROUPS: [Group; 6] = [
+const AWS_PROVIDER: (&str, &[&str]) = ("ASHLAR_CLOUD_MIRROR", &["aws"]);
+const GROUPS: [Group; 8] = [
     Group::Kube,
     Group::Node,
     Group::Helm,
     Group::Terraform,
     Group::Hosts,
-    Group::Clouds,
+    Group::Providers,
+    Group::KubernetesProvider,
+    Group::Moto,
 ];
 /// Programs that the node needs, with their Debian packages.
 const PROGRAMS: [(&str, &str); 9] = [
@@ -65,6 +67,9 @@ pub(crate) struct Args {
     /// Also install conftest and Checkov, and build the images localhost/conftest:local and localhost/checkov:local.
     #[arg(long)]
     scanners: bool,
+    /// Also install the AWS provider, and add it to the registry.
+    #[arg(long)]
+    aws: bool,
     /// Set by the task when it starts itself in the new namespaces.
     #[arg(long, hide = true)]
     isolated: bool,
@@ -83,14 +88,16 @@ pub(crate) fn suite(filter: &str) -> Suite {
     }
 }
 
-/// Returns a command that runs `command` against a node, whose images contain `ashlar` and any scanners in `tools`.
+/// Returns a command that runs `command` against a node, whose images contain `ashlar`. `tools` can add the scanners and
+/// the AWS provider.
 pub(crate) fn wrap(command: &Command, ashlar: &Path, tools: &[Group]) -> Result<Command> {
     let mut wrapper = Command::new(cargo::this_program()?);
     wrapper
         .current_dir(layout::root())
         .args(["node", "--ashlar"])
         .arg(ashlar)
-        .args(tools.contains(&Group::Scanners).then_some("--scanners"));
+        .args(tools.contains(&Group::Scanners).then_some("--scanners"))
+        .args(tools.contains(&Group::Clouds).then_some("--aws"));
     wrapper
         .arg("--")
         .arg(command.get_program())
@@ -121,6 +128,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     check_prerequisites()?;
     let mut groups = GROUPS.to_vec();
     groups.extend(args.scanners.then_some(Group::Scanners));
+    groups.extend(args.aws.then_some(Group::Clouds));
     let tools = tools::build(&groups)?;
     let directory = layout::cache()?.join("node");
     let (data, logs) = (directory.join("data"), directory.join("logs"));
@@ -139,6 +147,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         .args(["node", "--isolated", "--ashlar"])
         .arg(&args.ashlar)
         .args(args.scanners.then_some("--scanners"))
+        .args(args.aws.then_some("--aws"))
         .arg("--")
         .args(&args.command)
         .status()
@@ -154,7 +163,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 
 fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
     cgroup::create()?;
-    let mut registry = start_registry(tools)?;
+    let mut registry = start_registry(args, tools)?;
     kubelet::start_containerd()?;
     images::load(&args.ashlar)?;
     if args.scanners {
@@ -182,14 +191,14 @@ fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
     Ok(())
 }
 
-fn start_registry(tools: &Tools) -> Result<Daemon> {
+fn start_registry(args: &Args, tools: &Tools) -> Result<Daemon> {
     fs::create_dir_all(REGISTRY)?;
-    let mirror = tools
-        .path("ASHLAR_CLOUD_MIRROR")?
-        .join("registry.terraform.io/hashicorp");
     let mut hosts = Command::new(tools.path("ASHLAR_HOSTS")?);
-    hosts
-        .args(["registry", ADDRESS, REGISTRY])
-        .args(PROVIDERS.map(|name| mirror.join(name)));
+    hosts.args(["registry", ADDRESS, REGISTRY]);
+
+    for (variable, names) in PROVIDERS.into_iter().chain(args.aws.then_some(AWS_PROVIDER)) {
+        let mirror = tools.path(variable)?.join("registry.terraform.io/hashicorp");
+        hosts.args(names.iter().map(|name| mirror.join(name)));
+    }
     Daemon::start("registry", &mut hosts)
 }

@@ -28,15 +28,30 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
         .into_iter()
         .filter(|(id, _)| report.is_selected(id))
         .collect();
-    let tools = tools::build(&[Group::Clouds, Group::Terraform, Group::Kube])?;
+    let is_offline = found.iter().all(|(id, _)| id.starts_with("offline/"));
+    let (providers, mirror, cli_config) = if is_offline {
+        (
+            Group::Providers,
+            "ASHLAR_PLUGIN_MIRROR",
+            "ASHLAR_TERRAFORM_CONFIG",
+        )
+    } else {
+        (
+            Group::Clouds,
+            "ASHLAR_CLOUD_MIRROR",
+            "ASHLAR_CLOUD_TERRAFORM_CONFIG",
+        )
+    };
+    let tools = tools::build(&[providers, Group::Terraform, Group::Kube])?;
+
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
     let mut servers = Servers::new(&tools, scratch.path());
     let harness = Harness {
         terraform: TerraformCli {
             program: tools.path("ASHLAR_TERRAFORM")?.to_owned(),
-            cli_config: tools.path("ASHLAR_CLOUD_TERRAFORM_CONFIG")?.to_owned(),
+            cli_config: tools.path(cli_config)?.to_owned(),
         },
-        settings: super::settings(tools.path("ASHLAR_CLOUD_MIRROR")?, scratch.path())?,
+        settings: super::settings(tools.path(mirror)?, scratch.path())?,
         runtime: tokio::runtime::Builder::new_multi_thread()
             .thread_stack_size(ashlar_runner::THREAD_STACK)
             .enable_all()

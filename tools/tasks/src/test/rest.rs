@@ -20,12 +20,14 @@ const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgr
 /// The scenarios that are repeated with Jobs.
 const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
 /// One written story for each area. `release-check` plays all of them.
-const STORY_SAMPLE: [&str; 10] = [
+const STORY_SAMPLE: [&str; 11] = [
     "approval-and-rotations",
     "destroy-action-and-interruption",
     "fleet-dependent-polls-first",
     "fleet-restore-workspaces-first",
     "import-in-child-module",
+    // This story advances the operator's clock.
+    "mixed/rejection-and-reopening",
     "rejection-and-another-commit",
     "replica-conflict-and-recovery",
     "review-approval-survives-merge",
@@ -47,7 +49,7 @@ pub(super) fn stages() -> Vec<Stage> {
             .then(|| Step::command("documentation tests", cargo(&format!("test {WORKSPACE} --doc")))),
     );
     let mut groups = e2e::TOOLS.concat();
-    groups.extend([Group::Nextest, Group::Clouds, Group::Recorder]);
+    groups.extend([Group::Nextest, Group::Node, Group::Recorder]);
     let mut preparation = vec![install("other tools", groups)];
     preparation.extend(lint::other_languages());
 
