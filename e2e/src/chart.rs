@@ -13,6 +13,7 @@ use ashlar_testkit::tools::KubernetesVersion;
 use ashlar_testkit::{layout, process};
 use serde_json::Value;
 use sha2::{Digest as _, Sha256};
+use tempfile::NamedTempFile;
 
 use crate::Bench;
 
@@ -88,9 +89,9 @@ fn rendered(bench: &Bench, values: &[String]) -> Result<String> {
 
     // Other scenarios may be reading or writing the same file.
     let objects = render(bench, values)?;
-    let draft = file.with_extension(std::process::id().to_string());
+    let draft = NamedTempFile::new_in(file.parent().context("the kubeconfig has no directory")?)?;
     fs::write(&draft, &objects)?;
-    fs::rename(draft, file)?;
+    draft.persist(file)?;
     Ok(objects)
 }
 

@@ -8,7 +8,6 @@ use ashlar_testkit::{
     cluster::Cluster,
     layout, process,
     release::Release,
-    skip,
     tools::{self, Group, KubernetesVersion},
 };
 use serde_json::{Value, json};
@@ -48,17 +47,6 @@ fn dry_run(team: &Team, user: &str, manifest: &str) -> Result<String> {
     Ok(recorded(&serde_json::from_str(&created)?))
 }
 
-/// Reports the test as skipped if the API server cannot record authors.
-fn skip_if_unsupported() -> Result<bool> {
-    let version = KubernetesVersion::selected()?;
-    if !version.has_mutating_policies() {
-        skip::report(&format!(
-            "Kubernetes {version} has no beta or stable MutatingAdmissionPolicy"
-        ));
-    }
-    Ok(!version.has_mutating_policies())
-}
-
 /// Returns once the mutating policy is in effect. The API server loads policies and schemas periodically.
 fn start(prefix: &str, values: &[&str]) -> Result<Team> {
     let team = Team::new(prefix, values)?;
@@ -72,7 +60,7 @@ fn start(prefix: &str, values: &[&str]) -> Result<Team> {
 // Guards: admission record-author/annotations
 #[test]
 fn only_a_change_of_content_records_a_new_author() -> Result<()> {
-    if skip_if_unsupported()? {
+    if KubernetesVersion::selected()?.skip_without_mutating_policies() {
         return Ok(());
     }
     let team = start("record", &[RECORD, "approvals.automationUsers={ci}"])?;
@@ -124,7 +112,7 @@ fn only_a_change_of_content_records_a_new_author() -> Result<()> {
 
 #[test]
 fn every_change_needs_a_second_person() -> Result<()> {
-    if skip_if_unsupported()? {
+    if KubernetesVersion::selected()?.skip_without_mutating_policies() {
         return Ok(());
     }
     let team = start("second", &[RECORD, TWO_PERSON])?;

@@ -66,7 +66,7 @@ fn render_chart(values: &Value) -> Result<String> {
 fn validate(bench: &Bench, yaml: &str) -> Result<()> {
     for mut document in serde_saphyr::from_multiple::<Value>(yaml)? {
         let manifest = match document["apiVersion"].as_str() {
-            // The Flux scenario validates these. It needs Flux's CRDs to be absent when it starts.
+            // The Flux scenario validates these, because it installs Flux's CRDs.
             Some(version) if version.starts_with("source.toolkit.fluxcd.io/") => continue,
             // The tests do not install kustomize-controller's CRD.
             Some(version) if version.starts_with("kustomize.toolkit.fluxcd.io/") => continue,

@@ -29,8 +29,9 @@ impl HostServices for SystemHost {
         timestamp()
     }
 
+    /// The engine compares this time with a provider's, so it does not follow the operator's clock.
     fn unix_ms(&self) -> u64 {
-        u64::try_from(ashlar_clock::now().as_millisecond()).unwrap_or_default()
+        u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or_default()
     }
 
     fn uuid(&self) -> String {

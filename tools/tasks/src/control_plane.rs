@@ -79,7 +79,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 }
 
 fn status(cluster: &Cluster) -> Result<()> {
-    for program in Program::IN_ORDER {
+    for program in Program::IN_ORDER.into_iter().chain([Program::Proxy]) {
         let state = if cluster.is_running(program) {
             "running"
         } else {

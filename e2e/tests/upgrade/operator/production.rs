@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Result, bail, ensure};
+use ashlar_testkit::tools::KubernetesVersion;
 use jiff::Timestamp;
 use serde_json::json;
 
@@ -22,6 +23,10 @@ use crate::{
 };
 
 pub(crate) fn check(build: &Build, set: &Path) -> Result<()> {
+    if KubernetesVersion::selected()?.skip_without_mutating_policies() {
+        return Ok(());
+    }
+
     let fixture = set.join("production");
     let cluster = Installation::without_chart(build)?;
     cluster.install_crd(&crd(build)?)?;

@@ -101,8 +101,8 @@ impl Fixture {
     fn suite(self, filter: &str) -> Result<Suite> {
         Ok(match self {
             Self::ArgoCd => e2e::argo_cd_suite(filter),
-            Self::Node => node_suite(filter, Vec::new())?,
-            Self::NodeWithScanners => node_suite(filter, vec![Group::Scanners])?,
+            Self::Node => node_suite(filter, vec![Group::Clouds])?,
+            Self::NodeWithScanners => node_suite(filter, vec![Group::Clouds, Group::Scanners])?,
             Self::Flux => {
                 let mut suite = e2e::suite("--test scenarios", filter.to_owned());
                 suite.tools.extend([Group::Flux, Group::Kustomize]);
@@ -170,8 +170,14 @@ fn test(run: &mut Run<'_>, mut suite: Suite, binary: &Path) -> Result<()> {
 }
 
 /// `e2e` runs in another process, because the test kit reads the version from the environment. The scenarios that need
-/// a newer version count as skipped tests, and do not make the part incomplete.
+/// a newer version count as skipped tests, and do not make the part incomplete. A missing program would look the same, so
+/// the programs are checked first.
 fn other_kubernetes(run: &mut Run<'_>, version: &str, names: &[Option<String>], binary: &Path) -> Result<()> {
+    let programs = ["chromium", "chromedriver", "promtool"];
+    if let Some(missing) = programs.iter().find(|name| process::find(name).is_none()) {
+        bail!(Skipped(format!("{missing} is missing: run .ci/install-packages")));
+    }
+
     for name in names {
         let mut e2e = task("e2e")?;
         e2e.args(name).arg("--ashlar").arg(binary);

@@ -14,7 +14,11 @@ use serde_json::{Value, json};
 use super::quota;
 use crate::process;
 
+/// The file name of a proxy's socket.
+pub(super) const SOCKET: &str = "api";
 const START_TIMEOUT: Duration = Duration::from_secs(60);
+/// The API server ends a request after a minute, unless it is a watch. A watch sends its headers at once.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(70);
 const MAX_ATTEMPTS: u32 = 30;
 
 /// A client that starts no process per request.
@@ -31,13 +35,13 @@ impl Api {
     /// The administrator's client for the control plane that has this kubeconfig.
     pub fn of(kubeconfig: &Path) -> Self {
         Self {
-            socket: kubeconfig.with_file_name("api"),
+            socket: kubeconfig.with_file_name(SOCKET),
         }
     }
 
     /// Starts another proxy, for example as another user, with its files in `directory`. The caller stops the returned process.
     pub fn start(mut kubectl: Command, directory: &Path) -> Result<(Self, Child)> {
-        let (socket, log) = (directory.join("api"), directory.join("proxy.log"));
+        let (socket, log) = (directory.join(SOCKET), directory.join("proxy.log"));
         let file = File::create(&log)?;
         kubectl.args(["proxy", "--unix-socket"]).arg(&socket);
         kubectl
@@ -132,15 +136,22 @@ impl Api {
     /// Returns the status code and the body.
     fn send(&self, request: &str) -> Result<(u16, BufReader<UnixStream>)> {
         let mut stream = UnixStream::connect(&self.socket).context("cannot connect to kubectl proxy")?;
+        stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
         stream.write_all(request.as_bytes())?;
         let mut response = BufReader::new(stream);
         let mut lines = (&mut response).lines();
-        let status_line = lines.next().transpose()?.unwrap_or_default();
+        let status_line = lines
+            .next()
+            .transpose()
+            .context("the API server did not respond")?
+            .unwrap_or_default();
         let status = status_line
             .split(' ')
             .nth(1)
             .context("kubectl proxy sent no response")?;
         while lines.next().transpose()?.is_some_and(|header| !header.is_empty()) {}
+
+        response.get_ref().set_read_timeout(None)?;
         Ok((status.parse()?, response))
     }
 }

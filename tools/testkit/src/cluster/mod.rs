@@ -13,6 +13,7 @@ mod startup;
 
 use std::fs;
 use std::net::TcpListener;
+use std::os::unix::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -136,6 +137,12 @@ impl Cluster {
 
     fn launch(directory: &Path, tools: &Tools, variant: Variant) -> Result<Self> {
         let directory = std::path::absolute(directory)?;
+        SocketAddr::from_pathname(directory.join(api::SOCKET)).with_context(|| {
+            format!(
+                "the path {} is too long for the control plane's Unix socket: use a shorter directory",
+                directory.display()
+            )
+        })?;
         fs::create_dir_all(&directory).with_context(|| format!("cannot create {}", directory.display()))?;
         let _lock = process::lock(&directory.join("lock"), "cluster")?;
         let fresh = !directory.join(SETTINGS).exists();

@@ -1,13 +1,7 @@
 //! A Kubernetes API server in memory, for tests of a controller's decisions.
 //!
-//! An [`ApiServer`] is a service that a `kube::Client` can call:
-//!
-//! ```text
-//! let api = ApiServer::new("team");
-//! api.put("secrets/db", json!({"stringData": {"password": "hunter22"}}));
-//! reconcile(kube::Client::new(api.clone(), "team")).await;
-//! assert_eq!(api.list("runs").len(), 1);
-//! ```
+//! An [`ApiServer`] is a service that a `kube::Client` can call. A test stores objects with [`ApiServer::put`], gives a
+//! clone of the server to `kube::Client::new`, and reads the results with [`ApiServer::list`].
 //!
 //! # Paths
 //!

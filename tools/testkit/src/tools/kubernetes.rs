@@ -6,6 +6,8 @@ use std::{env, fmt};
 
 use anyhow::{Context, Result};
 
+use crate::skip;
+
 const VARIABLE: &str = "ASHLAR_KUBERNETES_VERSION";
 const PINNED: KubernetesVersion = KubernetesVersion { minor: 34, patch: 3 };
 
@@ -40,8 +42,18 @@ impl KubernetesVersion {
     }
 
     /// Whether the API server can serve a version of MutatingAdmissionPolicy that the chart supports.
-    pub fn has_mutating_policies(self) -> bool {
+    fn has_mutating_policies(self) -> bool {
         self.minor >= 34
+    }
+
+    /// Reports the current test as skipped if the API server lacks that API. The test must then return.
+    pub fn skip_without_mutating_policies(self) -> bool {
+        if !self.has_mutating_policies() {
+            skip::report(&format!(
+                "Kubernetes {self} has no beta or stable MutatingAdmissionPolicy"
+            ));
+        }
+        !self.has_mutating_policies()
     }
 
     /// The group and version of that API, if the API server has it.

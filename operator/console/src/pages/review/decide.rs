@@ -46,7 +46,7 @@ pub(super) async fn read_pull_request(
     Ok(access.api(namespace).get_opt(name).await?)
 }
 
-/// Whether to show the form. The admission policy needs the verb as well as the permission to create the object.
+/// Whether to show the form: the user has both permissions that the approver role grants for a decision.
 pub(super) async fn is_allowed(access: &Access, workspace: &Workspace) -> Result<bool> {
     let key = workspace::key(workspace);
     Ok(!access.is_read_only()
