@@ -76,20 +76,20 @@ pub(super) fn stages() -> Vec<Stage> {
         environment: Environment::Kubernetes,
         ..Suite::default()
     };
-    let mut busy = vec![
-        stores.step("stores on a cluster"),
-        integration.step("integration tests"),
-        with_jobs.step("scenarios with Jobs"),
-    ];
-    busy.extend(comparisons_and_release());
+
+    // The node tests and the campaigns mostly wait for Pods and timers, so steps that need the CPU run meanwhile.
+    let mut node_lane = vec![Step::new("scenarios on a node", node_tests)];
+    node_lane.extend(comparisons_and_release());
     vec![
         vec![compilation, preparation],
-        vec![vec![scenarios.step("other upgrades and scenarios")]],
-        // The node tests and the campaigns mostly wait for Pods and timers, so the steps that need the CPU run meanwhile.
+        vec![vec![scenarios.step("other upgrades and scenarios")], node_lane],
         vec![
-            vec![Step::new("scenarios on a node", node_tests)],
             campaigns(),
-            busy,
+            vec![
+                integration.step("integration tests"),
+                stores.step("stores on a cluster"),
+                with_jobs.step("scenarios with Jobs"),
+            ],
         ],
     ]
 }
