@@ -78,7 +78,10 @@ impl Server {
                 self.child.try_wait()?.is_none(),
                 "Gitea exited during its startup"
             );
-            Ok(matches!(health, Ok((200, _))).then_some(()))
+
+            // Another test's server can have taken the port. Only this one writes to this log.
+            let log = fs::read_to_string(self.directory().join("access.log")).unwrap_or_default();
+            Ok((matches!(health, Ok((200, _))) && !log.is_empty()).then_some(()))
         })
     }
 
