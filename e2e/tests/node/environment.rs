@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
 use anyhow::{Context, Result, ensure};
+use ashlar_testkit::cluster::Api;
 use ashlar_testkit::{layout, process};
 use serde_json::Value;
 
@@ -36,6 +37,11 @@ pub(crate) fn get(arguments: &str) -> Result<Value> {
     Ok(serde_json::from_str(&kubectl(&format!(
         "get --output=json {arguments}"
     ))?)?)
+}
+
+/// Reads an API path. Unlike [`get`], it starts no process, so it suits polling.
+pub(crate) fn read(path: &str) -> Result<Value> {
+    Api::of(Path::new(&variable("KUBECONFIG")?)).get(path)
 }
 
 /// Polls until `check` returns a value or an error.

@@ -8,7 +8,7 @@ use anyhow::{Context, Result};
 use ashlar_testkit::{layout, process};
 use serde_json::Value;
 
-use crate::environment::{get, kubectl, registry_file, variable, wait_for};
+use crate::environment::{kubectl, read, registry_file, variable, wait_for};
 
 /// Serializes the tests.
 static CLUSTER: Mutex<()> = Mutex::new(());
@@ -76,10 +76,10 @@ impl Installation {
     }
 
     pub(crate) fn pods(&self) -> Result<Vec<Value>> {
-        get("-n ashlar-system pods")?["items"]
+        read("/api/v1/namespaces/ashlar-system/pods")?["items"]
             .as_array()
             .cloned()
-            .context("kubectl returned no list")
+            .context("the API server returned no list")
     }
 
     /// Replaces the Pods, which discards their emptyDir volumes.

@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use ashlar_e2e::{message, reason};
 use serde_json::{Value, json};
 
-use crate::environment::{get, kubectl, wait_for};
+use crate::environment::{kubectl, wait_for};
 use crate::gate::Gate;
 use crate::installation::Installation;
 use crate::workspace::Workspace;
@@ -103,9 +103,7 @@ fn a_job_that_runs_out_of_memory_is_reported_and_loses_nothing() -> Result<()> {
     spec["variables"] = json!([{"name": "size", "value": 100}]);
     Workspace::create("large", &spec)?;
     wait_for("a new plan", || {
-        Ok(get("workspace large")?["status"]["lastFailure"]
-            .is_null()
-            .then_some(()))
+        Ok(workspace.get()?["status"]["lastFailure"].is_null().then_some(()))
     })?;
     let next = workspace.pending_plan()?;
     ensure!(

@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{condition, message, reason};
 use serde_json::{Value, json};
 
-use crate::environment::{apply_manifest, get, kubectl, wait_for};
+use crate::environment::{apply_manifest, kubectl, read, wait_for};
 
 pub(crate) struct Workspace(&'static str);
 
@@ -27,7 +27,10 @@ impl Workspace {
     }
 
     pub(crate) fn get(&self) -> Result<Value> {
-        get(&format!("workspace {}", self.0))
+        read(&format!(
+            "/apis/ashlar.dev/v1alpha1/namespaces/default/workspaces/{}",
+            self.0
+        ))
     }
 
     /// Waits for a plan that needs approval and returns it.
