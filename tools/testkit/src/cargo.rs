@@ -105,8 +105,15 @@ pub fn image_build() -> Command {
     // With a target, the flags do not apply to procedural macros and build scripts.
     let mut command = cargo(&format!("{IMAGE_BUILD} --target host-tuple"));
     command.env("RUSTFLAGS", IMAGE_FLAGS);
-    // This variable would take precedence over RUSTFLAGS.
-    command.env_remove("CARGO_ENCODED_RUSTFLAGS");
+
+    // The first would take precedence over RUSTFLAGS, and the others would change the generated code.
+    for name in [
+        "CARGO_ENCODED_RUSTFLAGS",
+        "CARGO_INCREMENTAL",
+        "RUSTC_WORKSPACE_WRAPPER",
+    ] {
+        command.env_remove(name);
+    }
     command
 }
 
