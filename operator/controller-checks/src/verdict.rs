@@ -91,9 +91,7 @@ pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Opt
         [FETCH_CONTAINER, TOOL_CONTAINER].map(|name| diagnosis::container_state(&status, name));
     // The kubelet reports an eviction only with the final phase, and a tool may exit with 0 when it is stopped.
     let end = tool.terminated.as_ref().filter(|_| diagnosis::has_ended(&status));
-    let ended_at = end
-        .and_then(|end| end.finished_at.as_ref())
-        .map_or(now, |time| time.0);
+    let ended_at = end.and_then(finished_at).unwrap_or(now);
     let overdue = (ended_at > deadline(job, check)).then(|| match status.phase.as_deref() {
         Some("Pending") => {
             diagnosis::pending_for(&status, deadline(job, check).duration_since(created_at(job)))
@@ -102,7 +100,7 @@ pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Opt
     });
     let problem = diagnosis::pod_failure(&status)
         .or_else(|| container_problem(&fetch, "Check the operator's image and its pull secrets"))
-        .or_else(|| fetch_problem(&fetch))
+        .or_else(|| fetch_problem(check, job, &fetch, now))
         .or_else(|| container_problem(&tool, "Check the rule's check.image"))
         .or(overdue)
         .or_else(|| interruption(pod, &status));
@@ -132,9 +130,15 @@ fn of_exit(check: &Check, end: &ContainerStateTerminated) -> Verdict {
     }
 }
 
+fn timeout(check: &Check) -> SignedDuration {
+    SignedDuration::try_from(manifest::timeout(check)).unwrap_or(SignedDuration::MAX)
+}
+
 fn timed_out(check: &Check) -> String {
-    let timeout = SignedDuration::try_from(manifest::timeout(check)).unwrap_or(SignedDuration::MAX);
-    format!("its check timed out after {timeout:#}. If the tool needs longer, raise check.timeout")
+    format!(
+        "its check timed out after {:#}. If the tool needs longer, raise check.timeout",
+        timeout(check)
+    )
 }
 
 fn container_problem(state: &ContainerState, remedy: &str) -> Option<String> {
@@ -153,8 +157,20 @@ fn container_problem(state: &ContainerState, remedy: &str) -> Option<String> {
     Some(format!("its container did not start ({cause}). {remedy}"))
 }
 
-fn fetch_problem(state: &ContainerState) -> Option<String> {
+fn finished_at(end: &ContainerStateTerminated) -> Option<Timestamp> {
+    end.finished_at.as_ref().map(|time| time.0)
+}
+
+fn fetch_problem(check: &Check, job: &Job, state: &ContainerState, now: Timestamp) -> Option<String> {
     let end = state.terminated.as_ref().filter(|end| end.exit_code != 0)?;
+    // The ticket expires at the deadline, so a Pod that starts too slowly fails here.
+    if finished_at(end).unwrap_or(now) >= deadline(job, check) {
+        return Some(format!(
+            "its check timed out after {:#}, before its Pod had fetched the plan. If Pods need longer to start, raise check.timeout",
+            timeout(check)
+        ));
+    }
+
     let cause = quote(Some(format!("exit code {}", end.exit_code)), end.message.clone());
     Some(format!(
         "its Pod failed to fetch the plan from the operator ({cause})"
@@ -275,10 +291,24 @@ mod tests {
         );
         expect(exited(128, "StartError"), 9, "check.command");
         expect(exited(128, "StartError"), 9, "does not run in a shell");
-        let mut failed = pod("Failed", json!({}));
-        failed["status"]["initContainerStatuses"] =
-            json!([{"name": "fetch", "state": {"terminated": {"exitCode": 1}}}]);
-        expect(failed, 1, "failed to fetch the plan");
+    }
+
+    #[test]
+    fn a_fetch_that_fails_at_the_deadline_is_a_timeout() {
+        let failed_at = |second| {
+            let end = json!({"exitCode": 1, "finishedAt": at(second)});
+            let mut failed = pod("Failed", json!({}));
+            failed["status"]["initContainerStatuses"] =
+                json!([{"name": "fetch", "state": {"terminated": end}}]);
+            failed
+        };
+
+        expect(failed_at(299), 999, "failed to fetch the plan");
+        expect(
+            failed_at(300),
+            300,
+            "timed out after 5m, before its Pod had fetched",
+        );
     }
 
     #[test]
