@@ -81,7 +81,7 @@ async fn adopt(client: &Client, source: &StateEntry, target: &Fixture) -> Result
     .await
 }
 
-// Guards: guarantee 19
+// Guards: guarantee no-object-is-orphaned-or-duplicated
 #[tokio::test(flavor = "multi_thread")]
 async fn an_adoption_can_be_repeated_after_any_write() {
     let rival = encrypted("r").await;

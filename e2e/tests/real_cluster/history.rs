@@ -91,7 +91,7 @@ async fn readable_entries(fixture: &mut Fixture, key: &str, expected: &[u8], req
     stored.len()
 }
 
-// Guards: guarantee 20
+// Guards: guarantee a-state-stays-readable
 #[tokio::test(flavor = "multi_thread")]
 async fn a_superseded_holder_neither_breaks_an_entry_nor_adds_one_with_its_old_key() {
     let bytes = state(1, CHUNKED);
@@ -121,7 +121,7 @@ async fn a_superseded_holder_neither_breaks_an_entry_nor_adds_one_with_its_old_k
     }
 }
 
-// Guards: guarantee 20
+// Guards: guarantee a-state-stays-readable
 #[tokio::test(flavor = "multi_thread")]
 async fn a_superseded_rotation_does_not_outlast_its_reversal() {
     let bytes = state(1, CHUNKED);

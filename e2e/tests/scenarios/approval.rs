@@ -44,7 +44,7 @@ fn secret(password: &str) -> String {
     format!("apiVersion: v1\nkind: Secret\nmetadata: {{name: login}}\nstringData: {{password: {password}}}\n")
 }
 
-// Guards: guarantee 14
+// Guards: guarantee an-apply-matches-its-review
 #[test]
 fn only_the_full_digest_approves_a_plan() -> Result<()> {
     let bench = Bench::open()?;
@@ -133,7 +133,7 @@ fn only_the_full_digest_approves_a_plan() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[test]
 fn a_consumed_approval_covers_neither_an_equal_plan_nor_the_destroy_plan() -> Result<()> {
     let bench = Bench::open()?;

@@ -25,7 +25,7 @@ fn put_data(app: &Unattended, kind: &str, name: &str, value: &str) -> Result<()>
     app.namespace().apply(&object.to_string())
 }
 
-// Guards: guarantee 14, guarantee 15
+// Guards: guarantee an-apply-matches-its-review, guarantee an-approval-survives-a-rotation
 #[test]
 fn an_approval_binds_each_provider_input_and_survives_rotations() -> Result<()> {
     let app = Unattended::start("bound", &pots("a"), json!({"approval": {"policy": "Manual"}}))?;
@@ -141,7 +141,7 @@ fn a_binary_key_matters_only_if_its_variable_is_declared() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 15
+// Guards: guarantee an-approval-survives-a-rotation
 #[test]
 fn an_interrupted_apply_keeps_its_approval_after_a_rotation_but_not_under_another_account() -> Result<()> {
     let app = Unattended::start_with(

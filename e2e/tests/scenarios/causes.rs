@@ -13,7 +13,7 @@ fn warns_about_ignored_drift(workspace: &Value) -> bool {
     warnings.contains("reverts ignored drift: kiln_pot.a (glaze)")
 }
 
-// Guards: guarantee 7
+// Guards: guarantee reported-drift-stays
 #[test]
 fn reported_drift_stays_until_a_user_changes_something() -> Result<()> {
     let module = |size: u32| {
@@ -130,7 +130,7 @@ fn observe_mode_removes_an_output_that_the_module_no_longer_declares() -> Result
     Ok(())
 }
 
-// Guards: guarantee 8
+// Guards: guarantee ignored-drift-stays
 #[test]
 fn a_correction_leaves_ignored_attributes_alone() -> Result<()> {
     let ignore = |preserve: Option<bool>| {

@@ -33,7 +33,7 @@ fn wait_for_slow_create(namespace: &Namespace) -> Result<()> {
     })
 }
 
-// Guards: guarantee 11, guarantee 12
+// Guards: guarantee ordinary-work-needs-no-approval, guarantee the-workspace-converges
 #[test]
 fn a_killed_operators_run_is_recovered_without_duplicates() -> Result<()> {
     let bench = Bench::open()?;

@@ -9,7 +9,7 @@ use crate::{
     team::APP,
 };
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[test]
 fn a_trial_only_reads_and_its_plan_is_never_applied() -> Result<()> {
     let stack = Stack::start("trial", &[])?;
@@ -135,7 +135,7 @@ fn a_stack_that_returned_to_terraform_is_not_adopted_with_its_outdated_secret() 
     Ok(())
 }
 
-// Guards: guarantee 23
+// Guards: guarantee no-other-writer-is-overwritten
 #[test]
 fn a_later_terraform_apply_holds_the_next_apply() -> Result<()> {
     let stack = Stack::start("cutover-later", &[])?;

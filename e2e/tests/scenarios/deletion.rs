@@ -77,7 +77,7 @@ fn create(namespace: &Namespace, remote: &Namespace, name: &str, mut spec: Value
     namespace.apply_all(items)
 }
 
-// Guards: guarantee 21
+// Guards: guarantee every-deletion-ends
 #[test]
 fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "prune")?;
@@ -165,7 +165,8 @@ fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
     })
 }
 
-// Guards: guarantee 19, guarantee 21, admission deletion-protection/protected
+// Guards: guarantee no-object-is-orphaned-or-duplicated, guarantee every-deletion-ends
+// Guards: admission deletion-protection/protected
 #[test]
 fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     let bench = Bench::open()?;
@@ -300,7 +301,7 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     })
 }
 
-// Guards: guarantee 32
+// Guards: guarantee lifecycle-rules-are-followed
 #[test]
 fn a_destroy_without_its_source_keeps_objects_with_destroy_false() -> Result<()> {
     let fleet = Fleet::start("unapplied-skip", &[])?;

@@ -37,7 +37,7 @@ output "nodes" { value = length(terraform_data.node) }
 output "marked" { value = issensitive(var.token) }"#;
 const APP: &str = r#"resource "terraform_data" "app" {}"#;
 
-// Guards: guarantee 17
+// Guards: guarantee nothing-in-use-is-destroyed
 #[test]
 fn outputs_propagate_and_dependents_are_destroyed_first() -> Result<()> {
     let team = Team::new("depends", &[])?;

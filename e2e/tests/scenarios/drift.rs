@@ -51,7 +51,7 @@ fn a_rule_that_matches_nothing_causes_a_warning() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 7
+// Guards: guarantee reported-drift-stays
 #[test]
 fn drift_is_corrected_reported_or_ignored() -> Result<()> {
     let team = Team::new("drift", &[])?;

@@ -33,7 +33,7 @@ fn wait_unreadable(namespace: &Namespace, text: &str) -> Result<()> {
     })
 }
 
-// Guards: guarantee 20
+// Guards: guarantee a-state-stays-readable
 #[test]
 fn a_state_is_encrypted_rotated_and_decrypted() -> Result<()> {
     let bench = Bench::open()?;

@@ -23,7 +23,7 @@ resource "kiln_pot" "apart" {
 }
 "#;
 
-// Guards: guarantee 12
+// Guards: guarantee the-workspace-converges
 #[test]
 fn a_failed_apply_saves_its_progress_and_is_retried() -> Result<()> {
     let bench = Bench::open()?;
@@ -60,7 +60,7 @@ fn a_failed_apply_saves_its_progress_and_is_retried() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 12
+// Guards: guarantee the-workspace-converges
 #[test]
 fn a_provider_crash_during_a_call_leaves_an_uncertain_change() -> Result<()> {
     let bench = Bench::open()?;

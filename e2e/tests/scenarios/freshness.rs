@@ -20,7 +20,7 @@ fn set_reachable(app: &Unattended, is_reachable: bool) -> Result<()> {
     Ok(fs::rename(&paths[0], &paths[1])?)
 }
 
-// Guards: guarantee 9
+// Guards: guarantee edits-use-the-latest-commit
 #[test]
 fn a_rename_with_a_state_move_replaces_nothing() -> Result<()> {
     let app = Unattended::start("renamed", &pots("a"), json!({"suspend": true}))?;
@@ -31,7 +31,7 @@ fn a_rename_with_a_state_move_replaces_nothing() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 9
+// Guards: guarantee edits-use-the-latest-commit
 #[test]
 fn edits_and_imports_use_the_latest_commit() -> Result<()> {
     let app = Unattended::start("latest", &pots("a"), json!({}))?;
@@ -93,7 +93,7 @@ fn an_import_only_reads_its_object() -> Result<()> {
     app.operate("state rm", "kiln_pot.a").map(drop)
 }
 
-// Guards: guarantee 9
+// Guards: guarantee edits-use-the-latest-commit
 #[test]
 fn an_unreachable_source_holds_deletions_but_not_a_destroy() -> Result<()> {
     let module = r#"

@@ -28,7 +28,7 @@ fn stored_record(app: &Unattended) -> Result<String> {
     Ok(secret["metadata"]["annotations"].to_string())
 }
 
-// Guards: guarantee 3
+// Guards: guarantee a-rejection-lasts
 #[test]
 fn a_rejected_deletion_waits_for_approval_in_every_later_plan() -> Result<()> {
     let app = Unattended::start("rejected", &pots("a b c"), json!({}))?;
@@ -110,7 +110,7 @@ fn a_rejection_counts_after_its_plan_was_replaced() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 4
+// Guards: guarantee a-cancellation-lasts
 #[test]
 fn cancelled_deletions_wait_for_a_request() -> Result<()> {
     // The pots are destroyed one at a time, `c` first.
@@ -130,7 +130,7 @@ fn cancelled_deletions_wait_for_a_request() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 5
+// Guards: guarantee undoing-a-state-edit-needs-approval
 #[test]
 fn a_state_edit_holds_what_would_undo_it() -> Result<()> {
     let app = Unattended::start("edited", &pots("a b"), json!({}))?;
@@ -200,7 +200,7 @@ fn restoring_an_earlier_state_does_not_duplicate_objects() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 6
+// Guards: guarantee ashlar-detects-wrong-accounts
 #[test]
 fn another_account_does_not_recreate_everything() -> Result<()> {
     let file = r#"resource "local_file" "note" {
@@ -312,7 +312,7 @@ fn a_rejection_outlasts_a_deletion_during_a_users_lock() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 6
+// Guards: guarantee ashlar-detects-wrong-accounts
 #[test]
 fn objects_that_were_dropped_in_another_account_are_not_duplicated() -> Result<()> {
     let app = Unattended::start("dropped", &pots("a b"), json!({"mode": "Observe"}))?;
@@ -337,7 +337,7 @@ fn an_object_in_another_account_does_not_vouch_for_it() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 3
+// Guards: guarantee a-rejection-lasts
 #[test]
 fn a_rejection_follows_its_object_through_a_move_or_a_recreation() -> Result<()> {
     let app = Unattended::start("follows", &pots("a"), json!({"approval": {"policy": "Manual"}}))?;

@@ -53,7 +53,7 @@ fn apply_and_wait(namespace: &Namespace, manifest: &str, changes: &str) -> Resul
     Ok(workspace)
 }
 
-// Guards: guarantee 1, guarantee 11
+// Guards: guarantee every-change-is-intended, guarantee ordinary-work-needs-no-approval
 #[test]
 fn resources_are_updated_replaced_and_destroyed_with_their_workspace() -> Result<()> {
     let bench = Bench::open()?;

@@ -26,7 +26,7 @@ fn wait_ready(namespace: &Namespace, what: &str) -> Result<Value> {
     })
 }
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[test]
 fn observe_mode_records_drift_and_partial_plans_are_reported() -> Result<()> {
     let bench = Bench::open()?;
@@ -99,7 +99,7 @@ fn observe_mode_records_drift_and_partial_plans_are_reported() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 1
+// Guards: guarantee every-change-is-intended
 #[test]
 fn a_requested_replacement_is_applied_once() -> Result<()> {
     let bench = Bench::open()?;

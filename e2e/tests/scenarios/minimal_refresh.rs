@@ -89,7 +89,7 @@ fn is_minimal(status: &Value) -> bool {
     status["plan"]["minimalRefresh"] == true
 }
 
-// Guards: guarantee 33
+// Guards: guarantee a-minimal-plan-hides-nothing
 #[test]
 fn an_edit_reads_what_it_uses_and_the_check_reads_the_rest() -> Result<()> {
     let namespace = &Namespace::new(&Bench::open()?, "minimal")?;
@@ -119,7 +119,7 @@ fn an_edit_reads_what_it_uses_and_the_check_reads_the_rest() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 33
+// Guards: guarantee a-minimal-plan-hides-nothing
 #[test]
 fn drift_a_missing_object_new_provider_inputs_and_errors_cause_a_full_refresh() -> Result<()> {
     let namespace = &Namespace::new(&Bench::open()?, "minimal-fallback")?;

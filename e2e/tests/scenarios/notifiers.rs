@@ -84,7 +84,7 @@ fn events(receiver: &Receiver, workspace: &str) -> Vec<String> {
     events
 }
 
-// Guards: guarantee 29
+// Guards: guarantee no-notification-is-lost
 #[test]
 fn each_event_is_sent_once_across_replicas_and_restarts() -> Result<()> {
     let (namespace, receiver) = (Namespace::new(&Bench::open()?, "notify")?, Receiver::start()?);
@@ -190,7 +190,7 @@ fn a_new_notifier_announces_a_waiting_plan_and_reminds_of_it() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 29
+// Guards: guarantee no-notification-is-lost
 #[test]
 fn a_message_keeps_its_id_until_it_is_acknowledged() -> Result<()> {
     let (namespace, receiver) = (Namespace::new(&Bench::open()?, "resend")?, Receiver::start()?);
@@ -220,7 +220,7 @@ fn a_message_keeps_its_id_until_it_is_acknowledged() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 29
+// Guards: guarantee no-notification-is-lost
 #[test]
 fn failures_are_reported_without_the_url() -> Result<()> {
     let (namespace, receiver) = (
@@ -263,7 +263,7 @@ fn failures_are_reported_without_the_url() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 16
+// Guards: guarantee secrets-stay-secret
 #[test]
 fn chat_messages_contain_no_values() -> Result<()> {
     const VALUE: &str = "correct-horse";

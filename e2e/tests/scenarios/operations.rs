@@ -77,7 +77,7 @@ fn check_import_by_resolution(team: &Team) -> Result<()> {
     resolve("author", "importID", json!("pot-a-1")).map(drop)
 }
 
-// Guards: guarantee 13, admission identity-operations/verb
+// Guards: guarantee a-valid-operation-succeeds, admission identity-operations/verb
 #[test]
 fn the_state_is_edited_and_restored_from_its_history() -> Result<()> {
     let auto = json!({"approval": {"policy": "Auto"}, "suspend": true});
@@ -144,7 +144,8 @@ fn the_state_is_edited_and_restored_from_its_history() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 13, admission identity-operations/requester, admission identity-operations/verb
+// Guards: guarantee a-valid-operation-succeeds, admission identity-operations/requester
+// Guards: admission identity-operations/verb
 // Guards: admission identity-operations/import
 #[test]
 fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
@@ -238,7 +239,7 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 4
+// Guards: guarantee a-cancellation-lasts
 #[test]
 fn a_lock_is_released_and_a_run_is_cancelled() -> Result<()> {
     let module = r#"

@@ -44,7 +44,7 @@ fn reported_drift_keeps_a_former_dependency_and_ignored_drift_does_not() -> Resu
     Ok(())
 }
 
-// Guards: guarantee 17
+// Guards: guarantee nothing-in-use-is-destroyed
 #[test]
 fn an_indirect_dependent_counts_after_the_workspace_between_is_gone() -> Result<()> {
     let fleet = Fleet::start("indirect", &[])?;
@@ -66,7 +66,7 @@ fn an_indirect_dependent_counts_after_the_workspace_between_is_gone() -> Result<
     Ok(())
 }
 
-// Guards: guarantee 18
+// Guards: guarantee a-commit-is-applied-in-dependency-order
 #[test]
 fn one_commit_is_applied_in_order_whichever_workspace_polls_first() -> Result<()> {
     let fleet = Fleet::start("monorepo", &[])?;

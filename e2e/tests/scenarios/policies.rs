@@ -11,7 +11,7 @@ fn deny_port_22() -> Value {
     json!({"name": "ssh", "effect": "Deny", "changes": changes, "expression": "change.after.input.port == 22"})
 }
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[test]
 fn a_workspace_cannot_escape_a_policy() -> Result<()> {
     let team = Team::new("escape", &[])?;
@@ -55,7 +55,7 @@ fn a_workspace_cannot_escape_a_policy() -> Result<()> {
     namespace.wait_gone(APP)
 }
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[test]
 fn an_approved_plan_waits_for_the_end_of_a_freeze_and_a_window() -> Result<()> {
     let team = Team::new("later", &[])?;

@@ -17,7 +17,7 @@ fn encrypted(policy: &str, key: &str) -> Value {
     json!({"deletionPolicy": policy, "state": {"encryption": {"secretRef": {"name": "keys"}, "activeKey": key}}})
 }
 
-// Guards: guarantee 20
+// Guards: guarantee a-state-stays-readable
 #[test]
 fn a_deleted_key_loses_neither_a_destroy_nor_a_retained_state() -> Result<()> {
     let fleet = Fleet::start("keyless", &[])?;

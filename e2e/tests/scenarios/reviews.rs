@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::team::{ACTIVATION_DELAY, APP, Team, assert_fails};
 
-// Guards: guarantee 14
+// Guards: guarantee an-apply-matches-its-review
 #[test]
 fn two_people_approve_and_the_run_names_them() -> Result<()> {
     let team = Team::new("two", &[])?;

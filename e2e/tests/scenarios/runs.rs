@@ -35,7 +35,7 @@ fn logs_follow_an_apply_to_its_end() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 16
+// Guards: guarantee secrets-stay-secret
 #[test]
 fn secrets_reach_no_record() -> Result<()> {
     let team = Team::new("canary", &["allowLocalExec=true"])?;

@@ -21,7 +21,7 @@ fn readable(app: &Unattended) -> Result<String> {
     Ok(app.namespace().kubectl(&["get", kinds, "-o", "json"])? + &app.team.operator_log()?)
 }
 
-// Guards: guarantee 16
+// Guards: guarantee secrets-stay-secret
 #[test]
 fn an_output_that_copies_a_secret_is_withheld_unless_it_is_nonsensitive() -> Result<()> {
     let app = Unattended::start("copied", &pots("a"), json!({}))?;
@@ -194,7 +194,7 @@ output "site" {{ value = "https://${{local.login.host}}/${{local.login.stage}}" 
     Ok(())
 }
 
-// Guards: guarantee 16
+// Guards: guarantee secrets-stay-secret
 #[test]
 fn parts_of_secrets_are_redacted_from_provider_errors() -> Result<()> {
     let app = Unattended::start("parts", &pots("a"), json!({}))?;

@@ -63,7 +63,7 @@ fn input_digest(workspace: &Value) -> Option<&str> {
     workspace["status"]["inputs"]["digest"].as_str()
 }
 
-// Guards: guarantee 10
+// Guards: guarantee functions-see-the-real-files
 #[test]
 fn a_path_from_a_variable_is_read_and_covered() -> Result<()> {
     let repository = Repository::start("computed")?;
@@ -166,7 +166,7 @@ output "it" { value = "${terraform_data.it.output} ${terraform_data.late.output}
     namespace.wait_gone(NAME)
 }
 
-// Guards: guarantee 10
+// Guards: guarantee functions-see-the-real-files
 #[test]
 fn a_file_that_the_run_lacks_fails_the_plan() -> Result<()> {
     let repository = Repository::start("lacking")?;

@@ -18,7 +18,7 @@ fn replicated() -> Value {
     })
 }
 
-// Guards: guarantee 22
+// Guards: guarantee the-replica-follows-the-state
 #[test]
 fn the_replica_follows_every_save_and_catches_up_after_an_outage() -> Result<()> {
     let stack = Stack::start("replica", &[])?;
@@ -83,7 +83,8 @@ resource "terraform_data" "last" {
     Ok(())
 }
 
-// Guards: guarantee 22, guarantee 23, guarantee 24
+// Guards: guarantee the-replica-follows-the-state, guarantee no-other-writer-is-overwritten
+// Guards: guarantee a-recovery-is-reviewed
 #[test]
 fn another_writer_holds_the_apply_until_a_user_chooses_a_state() -> Result<()> {
     let stack = Stack::start("replica-conflict", &[])?;
@@ -192,7 +193,7 @@ fn a_lost_secret_or_workspace_is_recovered_without_changes() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 22
+// Guards: guarantee the-replica-follows-the-state
 #[test]
 fn an_encrypted_state_is_replicated_only_on_request() -> Result<()> {
     let stack = Stack::start("replica-keys", &[])?;

@@ -45,7 +45,7 @@ fn a_successor_receives_the_state_and_falls_back_only_on_a_plan_that_finds_every
     Ok(())
 }
 
-// Guards: guarantee 19, guarantee 31
+// Guards: guarantee no-object-is-orphaned-or-duplicated, guarantee outputs-last-as-long-as-the-resources
 #[test]
 fn a_cautious_rename_keeps_the_resources_and_the_outputs_secret() -> Result<()> {
     let fleet = Fleet::start("cautious", &[])?;
@@ -81,7 +81,7 @@ fn a_cautious_rename_keeps_the_resources_and_the_outputs_secret() -> Result<()> 
     Ok(())
 }
 
-// Guards: guarantee 31
+// Guards: guarantee outputs-last-as-long-as-the-resources
 #[test]
 fn outputs_outlast_a_foreground_deletion_and_a_handover_but_not_the_resources() -> Result<()> {
     let fleet = Fleet::start("handover", &[])?;
@@ -236,7 +236,7 @@ fn a_failed_first_apply_is_destroyed_after_its_producer_is_gone() -> Result<()> 
     Ok(())
 }
 
-// Guards: guarantee 19
+// Guards: guarantee no-object-is-orphaned-or-duplicated
 #[test]
 fn a_renamed_workspace_stops_but_a_new_environment_does_not() -> Result<()> {
     let fleet = Fleet::start("abandoned", &[])?;

@@ -221,7 +221,7 @@ resource "tls_self_signed_cert" "site" {
 }
 "#;
 
-// Guards: guarantee 11
+// Guards: guarantee ordinary-work-needs-no-approval
 #[test]
 fn ordinary_work_needs_no_person() -> Result<()> {
     let app = Unattended::start("ordinary", &pots("a b"), json!({}))?;

@@ -93,7 +93,7 @@ fn written_files_are_covered_by_the_digest_and_limited() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 14
+// Guards: guarantee an-apply-matches-its-review
 #[test]
 fn a_file_that_changes_after_planning_is_not_applied() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "edited")?;
@@ -173,7 +173,7 @@ resource "terraform_data" "a" {
     Ok(())
 }
 
-// Guards: guarantee 1
+// Guards: guarantee every-change-is-intended
 #[test]
 fn a_module_without_configuration_files_destroys_nothing() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "empty")?;

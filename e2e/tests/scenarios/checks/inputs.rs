@@ -25,7 +25,7 @@ resource "kiln_pot" "pot" {
 resource "terraform_data" "copy" { input = [var.password, var.preset] }
 "#;
 
-// Guards: guarantee 16
+// Guards: guarantee secrets-stay-secret
 #[test]
 fn no_secret_reaches_the_file_or_the_output() -> Result<()> {
     check_canaries(&Fixture::new("canary", &[])?)

@@ -13,7 +13,7 @@ const MASKED: &str = r#"sensitive("public-read")"#;
 /// Kubernetes replaces `$$` with `$`.
 const CRASH: &str = "kill -KILL $$$$";
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[test]
 fn under_deny_only_a_pass_applies_the_plan() -> Result<()> {
     let fixture = Fixture::new("deny", &["checks.maxConcurrent=8"])?;

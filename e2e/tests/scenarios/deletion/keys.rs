@@ -18,7 +18,7 @@ fn key_secrets(namespace: &Namespace) -> Result<Vec<String>> {
     ))
 }
 
-// Guards: guarantee 20
+// Guards: guarantee a-state-stays-readable
 #[test]
 fn a_moved_state_stays_readable_if_its_key_was_deleted_earlier() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "keyless")?;

@@ -47,7 +47,7 @@ fn start_destroy(tenant: &Namespace, system: &Namespace) -> Result<String> {
     tenant.pending("app", "")
 }
 
-// Guards: guarantee 21, admission namespace-deletion/blocked
+// Guards: guarantee every-deletion-ends, admission namespace-deletion/blocked
 #[test]
 fn a_namespace_cannot_be_deleted_while_a_destroy_could_not_finish_there() -> Result<()> {
     let (tenant, system) = protected(&Bench::open()?, "blocked")?;

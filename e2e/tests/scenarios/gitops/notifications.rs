@@ -39,7 +39,7 @@ fn events_are_posted_in_the_format_of_flux() -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 28
+// Guards: guarantee an-outage-blocks-no-reconciliation
 #[test]
 fn a_failing_receiver_does_not_affect_runs() -> Result<()> {
     let (namespace, receiver) = (

@@ -57,7 +57,7 @@ const CASES: &[(&str, Case)] = &[
     }),
 ];
 
-// Guards: guarantee 2, guarantee 19
+// Guards: guarantee every-apply-passes-the-gate, guarantee no-object-is-orphaned-or-duplicated
 #[test]
 fn helm_applies_and_destroys_only_as_intended() -> Result<()> {
     let installation = Installation::start(&Bench::open()?, "helm-system", CASES)?;

@@ -12,7 +12,7 @@ fn titles(receiver: &Receiver) -> Vec<Value> {
     delivered.map(|request| request.json()["text"].take()).collect()
 }
 
-// Guards: guarantee 28, guarantee 29
+// Guards: guarantee an-outage-blocks-no-reconciliation, guarantee no-notification-is-lost
 #[test]
 fn after_an_outage_one_message_lists_the_plans_that_still_wait() -> Result<()> {
     let (namespace, receiver) = (Namespace::new(&Bench::open()?, "summary")?, Receiver::start()?);

@@ -50,7 +50,8 @@ resource "kiln_pot" "main" {
 const PASSWORD: &str = "password-in-a-secret";
 const DATA: &str = "resource \"terraform_data\" \"extra\" {}\n";
 
-// Guards: guarantee 25, guarantee 26, guarantee 27
+// Guards: guarantee a-preview-changes-nothing, guarantee a-previews-approval-covers-only-the-previewed-plan
+// Guards: guarantee a-pull-requests-report-is-current
 #[test]
 fn a_shared_module_is_previewed_and_approved_once() -> Result<()> {
     const MODULE: &str = "modules/pots/main.tf";
@@ -210,7 +211,7 @@ fn check_idle_requests(fixture: &Fixture) -> Result<()> {
     Ok(())
 }
 
-// Guards: guarantee 26
+// Guards: guarantee a-previews-approval-covers-only-the-previewed-plan
 #[test]
 fn reports_are_inert_and_outdated_approvals_are_explained() -> Result<()> {
     // Without a webhook, the operator only polls.

@@ -89,7 +89,7 @@ fn a_replacement_surrounds_each_half_with_its_actions() {
     }
 }
 
-// Guards: guarantee 32
+// Guards: guarantee lifecycle-rules-are-followed
 #[test]
 fn removed_instances_and_destroy_plans_trigger_actions() {
     for command in [
@@ -222,7 +222,7 @@ fn a_failed_update_action_taints_nothing() {
     project.assert_prints("plan --var n=2", "No changes");
 }
 
-// Guards: guarantee 32
+// Guards: guarantee lifecycle-rules-are-followed
 #[test]
 fn a_retry_does_not_bypass_a_failed_destroy_action() {
     let project = applied(&module(

@@ -40,7 +40,7 @@ fn progress_shows_ids_and_completes_after_provisioners() {
     );
 }
 
-// Guards: guarantee 32
+// Guards: guarantee lifecycle-rules-are-followed
 #[test]
 fn an_import_is_planned_with_all_attributes_and_counted() {
     let temp =

@@ -325,7 +325,7 @@ mod tests {
         }
     }
 
-    // Guards: guarantee 18
+    // Guards: guarantee a-commit-is-applied-in-dependency-order
     #[test]
     fn workspaces_share_a_source_if_they_follow_one_flux_source_or_branch() {
         let flux = |name: &str, namespace: Option<&str>| json!({"sourceRef": {"kind": "GitRepository", "name": name, "namespace": namespace}});

@@ -26,7 +26,7 @@ impl fmt::Display for Problem {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             Self::NoReason => "`#[ignore]` has no reason",
-            Self::Slow => "being slow is no reason to ignore a test",
+            Self::Slow => r#"the reason of `#[ignore]` contains "slow", which is no reason to ignore a test"#,
             Self::WrongPrefix => "the reason of `#[ignore]` starts with neither `needs` nor `measures`",
         })
     }

@@ -14,7 +14,7 @@ use crate::pull_requests::{
 const OUTPUT: &str = "stacks/net/output.tf";
 const SHARD: &str = "sharding.fluxcd.io/key";
 
-// Guards: guarantee 27
+// Guards: guarantee a-pull-requests-report-is-current
 #[test]
 fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
     let bench = Bench::open()?;

@@ -12,7 +12,8 @@ use crate::{pull_requests::fixture::all_steps, team::User};
 
 const NAMES: [&str; 5] = ["retarget", "reopen", "rename", "revert", "prod"];
 
-// Guards: guarantee 26, guarantee 27
+// Guards: guarantee a-previews-approval-covers-only-the-previewed-plan
+// Guards: guarantee a-pull-requests-report-is-current
 #[test]
 fn decisions_belong_to_the_state() -> Result<()> {
     // Without a comment, a closed pull request is removed immediately.

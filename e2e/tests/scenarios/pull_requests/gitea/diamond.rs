@@ -16,7 +16,7 @@ use crate::{
 /// In dependency order, which is not the alphabetical one.
 const NAMES: [&str; 4] = [TOP, "left", "right", "bottom"];
 
-// Guards: guarantee 16
+// Guards: guarantee secrets-stay-secret
 #[test]
 fn one_approval_applies_a_diamond_with_known_outputs() -> Result<()> {
     let fixture = start_diamond("gitea-diamond")?;

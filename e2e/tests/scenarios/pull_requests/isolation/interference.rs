@@ -18,7 +18,7 @@ use crate::{
 
 const HOLD: &str = "ApprovalRejected: delete kiln_pot.b";
 
-// Guards: guarantee 25
+// Guards: guarantee a-preview-changes-nothing
 #[test]
 fn previews_do_not_interfere_with_their_workspace() -> Result<()> {
     let fixture = start_gitlab("interference", &[])?;

@@ -15,7 +15,7 @@ const BRANCH: &str = "change";
 const MIDDLE: &str = "middle";
 const BOTTOM: &str = "bottom";
 
-// Guards: guarantee 27
+// Guards: guarantee a-pull-requests-report-is-current
 #[test]
 fn a_failure_or_a_removed_output_fails_the_status_and_stops_the_chain() -> Result<()> {
     let fixture = start_chain(start_github("chain-failures", &[])?)?;
@@ -87,7 +87,7 @@ fn planned_outputs_need_the_opt_in_and_an_upstream_that_will_apply() -> Result<(
     Ok(())
 }
 
-// Guards: guarantee 25
+// Guards: guarantee a-preview-changes-nothing
 #[test]
 fn a_chain_survives_a_push_and_restarts_and_reaches_no_real_plan() -> Result<()> {
     let fixture = start_chain(start_gitlab("chain-restart", &[])?)?;

@@ -16,7 +16,7 @@ use crate::{pull_requests::fixture::Fixture, team::APP};
 const RATE_LIMIT: Duration = Duration::from_secs(10);
 
 /// After a lost response, the operator waits 25 seconds before it searches for the comment. The other failures use that time.
-// Guards: guarantee 27, guarantee 28
+// Guards: guarantee a-pull-requests-report-is-current, guarantee an-outage-blocks-no-reconciliation
 #[test]
 fn failures_of_the_host_block_no_apply_and_duplicate_no_comment() -> Result<()> {
     let fixture = start_gitlab("host-outage", &[])?;

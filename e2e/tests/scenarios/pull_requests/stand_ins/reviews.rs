@@ -17,7 +17,7 @@ use crate::{
 const LISTED: &str = "bob";
 const UNLISTED: &str = "carol";
 
-// Guards: guarantee 26
+// Guards: guarantee a-previews-approval-covers-only-the-previewed-plan
 #[test]
 fn only_a_listed_users_current_review_of_the_preview_approves_it() -> Result<()> {
     let fixture = start_github("host-reviews", &[])?;

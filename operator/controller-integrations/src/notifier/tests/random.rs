@@ -266,7 +266,7 @@ fn play(ty: &'static str, names: &[&str], seed: u64) -> (Ledger, Vec<History>) {
     (simulation.ledger, histories)
 }
 
-// Guards: guarantee 29
+// Guards: guarantee no-notification-is-lost
 #[test]
 fn no_message_is_lost_or_duplicated() {
     for seed in 0..40 {

@@ -24,7 +24,7 @@ async fn a_plan_is_applied_only_after_its_own_digest_is_approved() {
     );
 }
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[tokio::test]
 async fn an_apply_is_cancelled_if_anything_changed_while_it_was_queued() {
     type Change = fn(&Fixture);

@@ -44,7 +44,7 @@ async fn a_cancellation_succeeds_as_soon_as_its_hold_is_stored() {
     assert_eq!(fixture.api.get(CANCEL).unwrap()["status"]["phase"], "Succeeded");
 }
 
-// Guards: guarantee 4
+// Guards: guarantee a-cancellation-lasts
 #[tokio::test]
 async fn deleting_a_cancellation_does_not_revive_the_approval() {
     // Without a cancellation, the approval would cover the remaining changes.

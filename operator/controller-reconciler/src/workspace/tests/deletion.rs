@@ -48,7 +48,7 @@ async fn destroy_passes_the_gate_and_then_deletes_the_empty_state() {
     assert_eq!(fixture.api.get(WORKSPACE), None);
 }
 
-// Guards: guarantee 21
+// Guards: guarantee every-deletion-ends
 #[tokio::test]
 async fn retain_ends_a_deletion_whose_destroy_has_failed() {
     let fixture = deleted(json!({"deletionPolicy": "Destroy"})).await;

@@ -50,7 +50,7 @@ impl Fixture {
     }
 }
 
-// Guards: guarantee 33
+// Guards: guarantee a-minimal-plan-hides-nothing
 #[tokio::test]
 async fn commits_applies_and_restarts_do_not_postpone_the_check() {
     let mut fixture = Fixture::applied().await;
@@ -97,7 +97,7 @@ async fn the_option_does_not_invalidate_a_pending_plan() {
     }
 }
 
-// Guards: guarantee 33
+// Guards: guarantee a-minimal-plan-hides-nothing
 #[tokio::test]
 async fn a_hold_that_a_minimal_plan_lacks_lasts_until_an_unshared_check() {
     let fixture = Fixture::applied().await;

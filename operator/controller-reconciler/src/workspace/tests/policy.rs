@@ -117,7 +117,7 @@ async fn auto_when_applies_only_plans_that_satisfy_it() {
     );
 }
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[tokio::test]
 async fn a_freeze_or_window_delays_an_approved_plan() {
     let fixture = Fixture::pending().await;

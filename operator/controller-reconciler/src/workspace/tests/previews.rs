@@ -34,7 +34,7 @@ fn hold(fixture: &Fixture) -> Hold {
     hold
 }
 
-// Guards: guarantee 25
+// Guards: guarantee a-preview-changes-nothing
 #[tokio::test]
 async fn the_hold_begins_immediately_and_lasts_until_its_change_is_applied() {
     let fixture = rejected_deletion().await;
@@ -149,7 +149,7 @@ async fn a_dismissal_needs_the_rejecting_user_or_the_requirement() {
     }
 }
 
-// Guards: guarantee 25
+// Guards: guarantee a-preview-changes-nothing
 #[tokio::test]
 async fn the_changes_of_another_commit_are_held_only_if_its_pull_request_may_be_merged() {
     let previews = [

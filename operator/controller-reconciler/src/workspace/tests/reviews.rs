@@ -176,7 +176,7 @@ async fn a_rotation_adds_no_author_to_an_unchanged_plan() {
     assert!(fixture.starts_apply().await);
 }
 
-// Guards: guarantee 14
+// Guards: guarantee an-apply-matches-its-review
 #[tokio::test]
 async fn a_rule_with_its_own_requirement_does_not_replace_that_of_the_spec() {
     let fixture = Fixture::pending().await;

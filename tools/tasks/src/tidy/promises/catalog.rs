@@ -85,28 +85,34 @@ fn find_definitions(
     Ok(found)
 }
 
-/// The items of the page's numbered lists, except nested ones. Each has the number that a reader sees.
+/// The items of the page's numbered lists, except nested ones.
 fn guarantees(path: &str, text: &str) -> Vec<Definition> {
     let mut definitions = Vec::new();
-    // The next number of each open list, or `None` for bullets.
+    // Whether each open list is numbered.
     let mut lists = Vec::new();
 
     for (event, range) in Parser::new(text).into_offset_iter() {
         match event {
-            Event::Start(Tag::List(first)) => lists.push(first),
+            Event::Start(Tag::List(first)) => lists.push(first.is_some()),
             Event::End(TagEnd::List(_)) => drop(lists.pop()),
-            Event::Start(Tag::Item) => {
-                let [Some(number)] = &mut lists[..] else { continue };
-                let line = text[..range.start].matches('\n').count() + 1;
-                let place = Place::line(path, line);
-                definitions.push(Definition::new(Kind::Guarantee, &number.to_string(), place));
-                *number += 1;
+            Event::Start(Tag::Item) if lists == [true] => {
+                let place = Place::line(path, text[..range.start].matches('\n').count() + 1);
+                let name = guarantee_name(&text[range]);
+                definitions.push(Definition::new(Kind::Guarantee, &name, place));
             }
             _ => {}
         }
     }
 
     definitions
+}
+
+/// The first sentence of a list item, as hyphenated words. Unlike its number, this survives the insertion of another item.
+fn guarantee_name(item: &str) -> String {
+    let title = item.split('.').nth(1).unwrap_or_default().to_lowercase();
+    let title = title.replace(|c: char| !c.is_alphanumeric() && !c.is_whitespace(), "");
+
+    Vec::from_iter(title.split_whitespace()).join("-")
 }
 
 /// Each directory or file of a fixture set, and each file outside the sets. Markdown files only describe fixtures.

@@ -46,16 +46,25 @@ pub(super) fn read(sources: &Sources<'_>) -> Result<(Vec<Guard>, Vec<Violation>)
         let tests = rust_tests::find(sources, path)?;
         for &(number, comment) in &comments {
             let place = Place::line(path, number);
-            let test = test_below(number, &comments, &tests);
+            let Some(list) = comment.trim_start().strip_prefix(PREFIX) else {
+                violations.push(Problem::MalformedLink.at(place));
+                continue;
+            };
+            let Some(test) = test_below(number, &comments, &tests) else {
+                violations.push(Problem::DetachedLink.at(place));
+                continue;
+            };
 
-            match (parse(comment), test) {
-                (None, _) => violations.push(Problem::MalformedLink.at(place)),
-                (_, None) => violations.push(Problem::DetachedLink.at(place)),
-                (Some(promises), Some(test)) => guards.extend(promises.into_iter().map(|promise| Guard {
-                    promise,
-                    test: test.clone(),
-                    place: place.clone(),
-                })),
+            for item in list.split(',').map(str::trim) {
+                let place = place.clone();
+                match Promise::parse(item) {
+                    Some(promise) => guards.push(Guard {
+                        promise,
+                        test: test.clone(),
+                        place,
+                    }),
+                    None => violations.push(Problem::MalformedPromise(item.to_owned()).at(place)),
+                }
             }
         }
     }
@@ -74,12 +83,6 @@ fn resembles_link(line: &str) -> bool {
 
     let label = label.trim_matches(['/', '!', ' ']);
     label.eq_ignore_ascii_case("guards") || label.eq_ignore_ascii_case("guard")
-}
-
-fn parse(comment: &str) -> Option<Vec<Promise>> {
-    let list = comment.trim_start().strip_prefix(PREFIX)?;
-
-    list.split(',').map(Promise::parse).collect()
 }
 
 /// The test whose attribute follows the line `number`, with only further links in between.

@@ -31,7 +31,7 @@ const REPOSITORY: [(&str, &str); 9] = [
     (
         "e2e/tests/all.rs",
         concat!(
-            "// Guards: guarantee 1, format v1/local, admission a/b\n",
+            "// Guards: guarantee first, format v1/local, admission a/b\n",
             "// Guards: console session, route inbox, credentials Token\n",
             "#[test]\nfn all() {}",
         ),
@@ -74,11 +74,15 @@ fn a_new_promise_of_any_kind_needs_a_test() {
     for (path, text, expected) in [
         (
             GUARANTEES,
-            "1. A\n\n## B\n\n2. B\n",
-            ":5: guarantee 2 has no test",
+            "1. First\n\n## B\n\n2. Second\n",
+            ":5: guarantee second has no test",
         ),
-        // Markdown shows the second item as 2.
-        (GUARANTEES, "1. A\n1. B\n", ":2: guarantee 2 has no test"),
+        // The inserted item takes the number of an existing one, but not its tests.
+        (
+            GUARANTEES,
+            "1. **A plan's digest lasts.** Details.\n2. **First.**\n",
+            ":1: guarantee a-plans-digest-lasts has no test",
+        ),
         (
             "tests/upgrade/v1/state.json",
             "",
@@ -112,11 +116,11 @@ fn a_new_promise_of_any_kind_needs_a_test() {
 
 #[test]
 fn a_promise_needs_one_test_that_ci_runs() {
-    let guarantees = (GUARANTEES, "1. A\n2. B\n");
-    let ignored = "// Guards: guarantee 2\n#[test]\n#[ignore]\nfn long() {}\n";
-    let running = "// Guards: guarantee 2\n#[test]\nfn short() {}\n";
+    let guarantees = (GUARANTEES, "1. First\n2. Second\n");
+    let ignored = "// Guards: guarantee second\n#[test]\n#[ignore]\nfn long() {}\n";
+    let running = "// Guards: guarantee second\n#[test]\nfn short() {}\n";
     let start = format!(
-        "{GUARANTEES}:2: CI runs no test of guarantee 2; link another test, or make CI run one of these"
+        "{GUARANTEES}:2: CI runs no test of guarantee second; link another test, or make CI run one of these"
     );
 
     check(
@@ -132,7 +136,7 @@ fn a_promise_needs_one_test_that_ci_runs() {
 
 #[test]
 fn a_link_is_directly_above_the_attributes_of_a_test() {
-    let link = "// Guards: guarantee 1";
+    let link = "// Guards: guarantee first";
     let detached = format!("{TESTS}:1: the link belongs to no test");
 
     for text in [
@@ -159,16 +163,22 @@ fn a_link_names_existing_promises() {
 
     for (link, expected) in [
         (
-            "// Guards: guarantee 1, guarantee 2",
-            "docs/reference/guarantees.md does not define guarantee 2",
+            "// Guards: guarantee first, guarantee second",
+            "docs/reference/guarantees.md does not define guarantee second",
         ),
         ("// Guards: format v1", "tests/upgrade/ does not define format v1"),
-        ("// Guards: guarantees 1", malformed),
-        ("// Guards: guarantee 1, 2", malformed),
-        ("// Guards: guarantee 1 and 2", malformed),
+        (
+            "// Guards: guarantees first",
+            r#""guarantees first" is not a promise"#,
+        ),
+        (
+            "// Guards: guarantee first, second",
+            r#""second" is not a promise"#,
+        ),
+        ("// Guards: guarantee first,", r#""" is not a promise"#),
         ("// Guards:", malformed),
-        ("// guard: guarantee 1", malformed),
-        ("/// Guards: guarantee 1", malformed),
+        ("// guard: guarantee first", malformed),
+        ("/// Guards: guarantee first", malformed),
     ] {
         let text = format!("{link}\n#[test]\nfn a() {{}}");
 
@@ -200,17 +210,17 @@ fn a_source_without_promises_is_reported() {
 
 #[test]
 fn the_list_has_each_promise_with_its_tests() {
-    let ignored = "// Guards: guarantee 1\n#[test]\n#[ignore]\nfn long() {}\n";
+    let ignored = "// Guards: guarantee first\n#[test]\n#[ignore]\nfn long() {}\n";
 
-    let list = coverage(&[(GUARANTEES, "1. A\n2. B\n"), (TESTS, ignored)]).to_string();
+    let list = coverage(&[(GUARANTEES, "1. First\n2. Second\n"), (TESTS, ignored)]).to_string();
 
     assert_eq!(
         Vec::from_iter(list.lines().take(6)),
         [
-            "guarantee 1 (docs/reference/guarantees.md:1)",
+            "guarantee first (docs/reference/guarantees.md:1)",
             "    e2e/tests/all.rs:1 all",
             "    e2e/tests/main.rs:1 long (ignored)",
-            "guarantee 2 (docs/reference/guarantees.md:2)",
+            "guarantee second (docs/reference/guarantees.md:2)",
             "    no test",
             "format v1/local (tests/upgrade/v1/local)",
         ]

@@ -20,6 +20,8 @@ pub(super) enum Problem {
     },
     UnknownPromise(Promise),
     MalformedLink,
+    /// Holds one item of a link's list.
+    MalformedPromise(String),
     DetachedLink,
     DuplicateName {
         promise: Promise,
@@ -62,9 +64,10 @@ impl fmt::Display for Problem {
                 "{} does not define {promise}; correct the link with a name from `cargo xtask tidy --promises`",
                 promise.kind.source()
             ),
-            Self::MalformedLink => write!(
+            Self::MalformedLink => formatter.write_str("the link is malformed; start it with exactly `// Guards: `"),
+            Self::MalformedPromise(item) => write!(
                 formatter,
-                "the link is malformed; write `// Guards: KIND NAME, KIND NAME`, where KIND is one of {}",
+                "{item:?} is not a promise; write `KIND NAME, KIND NAME`, where KIND is one of {}",
                 Kind::ALL.map(Kind::keyword).join(", ")
             ),
             Self::DetachedLink => formatter.write_str(

@@ -134,7 +134,7 @@ fn git() -> Value {
     json!({"git": {"url": "https://git.test/all.git"}})
 }
 
-// Guards: guarantee 18
+// Guards: guarantee a-commit-is-applied-in-dependency-order
 #[test]
 fn a_workspace_waits_until_its_peer_is_ready_at_its_revision() {
     let suspended = |revision| Peer {

@@ -16,7 +16,7 @@ fn cascade() -> Value {
     json!({"metadata": {"deletionTimestamp": TERMINATING, "finalizers": finalizers}})
 }
 
-// Guards: guarantee 19
+// Guards: guarantee no-object-is-orphaned-or-duplicated
 #[tokio::test]
 async fn the_own_application_distinguishes_a_removal_from_a_rename() {
     let with = |mut entry: Value, field: &str, value: Value| {

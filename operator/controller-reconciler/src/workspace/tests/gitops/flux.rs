@@ -31,7 +31,7 @@ async fn removed() -> Fixture {
     fixture
 }
 
-// Guards: guarantee 19
+// Guards: guarantee no-object-is-orphaned-or-duplicated
 #[tokio::test]
 async fn an_inventory_is_evidence_until_the_workspace_or_the_kustomization_is_removed() {
     for patch in [

@@ -76,7 +76,7 @@ async fn a_dependency_is_not_destroyed_between_a_handover_and_its_successor() {
     }
 }
 
-// Guards: guarantee 30
+// Guards: guarantee ashlar-explains-a-blocked-sync
 #[tokio::test]
 async fn a_successor_awaits_a_prune_only_in_manage_mode_and_the_application_of_the_owner() {
     let delete = "`kubectl delete workspaces.ashlar.dev old -n team`";

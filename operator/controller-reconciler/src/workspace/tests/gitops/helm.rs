@@ -21,7 +21,7 @@ fn put_revision(fixture: &Fixture, version: u32, status: &str, workspace: &str) 
     fixture.api.put(&format!("secrets/{name}"), secret);
 }
 
-// Guards: guarantee 19
+// Guards: guarantee no-object-is-orphaned-or-duplicated
 #[tokio::test]
 async fn only_the_newest_revision_of_an_installed_release_is_evidence() {
     for (status, workspace, expected) in [

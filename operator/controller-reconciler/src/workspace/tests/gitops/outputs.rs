@@ -81,7 +81,7 @@ fn put_syncing(fixture: &Fixture, sync: Value) {
     );
 }
 
-// Guards: guarantee 31
+// Guards: guarantee outputs-last-as-long-as-the-resources
 #[tokio::test]
 async fn the_anchor_outlasts_a_retaining_workspace_only_for_a_next_user_or_an_orphan_deletion() {
     type Prepare = fn(&Fixture);

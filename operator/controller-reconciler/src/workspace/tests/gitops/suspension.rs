@@ -101,7 +101,7 @@ fn condition(fixture: &Fixture, type_: &str) -> Option<String> {
     found.map(|condition| format!("{}/{}", condition.status, condition.reason))
 }
 
-// Guards: guarantee 2
+// Guards: guarantee every-apply-passes-the-gate
 #[tokio::test(start_paused = true)]
 async fn only_a_user_ends_a_suspension() {
     let (remove, set_false) = (json!({"suspend": null}), json!({"suspend": false}));

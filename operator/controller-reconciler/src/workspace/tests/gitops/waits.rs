@@ -20,7 +20,7 @@ async fn with_dependent() -> Fixture {
     fixture
 }
 
-// Guards: guarantee 30
+// Guards: guarantee ashlar-explains-a-blocked-sync
 #[tokio::test]
 async fn a_deletion_names_the_dependent_that_the_sync_has_not_reached() {
     let finalizers = ["resources-finalizer.argocd.argoproj.io"];
@@ -73,7 +73,7 @@ async fn evidence_is_reported_although_a_dependent_prevents_the_plan() {
     assert!(is_still_desired(&fixture));
 }
 
-// Guards: guarantee 30
+// Guards: guarantee ashlar-explains-a-blocked-sync
 #[tokio::test]
 async fn an_input_or_a_dependency_in_a_later_wave_is_named() {
     let secret = json!({"kind": "Secret", "namespace": "team", "name": "late", "status": "OutOfSync"});
