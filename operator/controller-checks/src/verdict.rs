@@ -14,6 +14,7 @@ use crate::manifest::{self, FETCH_CONTAINER, TOOL_CONTAINER};
 
 /// Covers the Job controller's first retries, for example after a conflict in quota admission.
 const REJECTION_TIMEOUT: SignedDuration = SignedDuration::from_secs(5);
+const SLOW_START: &str = "If Pods need longer to start, raise check.timeout";
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Verdict {
@@ -93,9 +94,10 @@ pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Opt
     let end = tool.terminated.as_ref().filter(|_| diagnosis::has_ended(&status));
     let ended_at = end.and_then(finished_at).unwrap_or(now);
     let overdue = (ended_at > deadline(job, check)).then(|| match status.phase.as_deref() {
-        Some("Pending") => {
-            diagnosis::pending_for(&status, deadline(job, check).duration_since(created_at(job)))
-        }
+        Some("Pending") => format!(
+            "{}. {SLOW_START}",
+            diagnosis::pending_for(&status, timeout(check))
+        ),
         _ => timed_out(check),
     });
     let problem = diagnosis::pod_failure(&status)
@@ -163,15 +165,15 @@ fn finished_at(end: &ContainerStateTerminated) -> Option<Timestamp> {
 
 fn fetch_problem(check: &Check, job: &Job, state: &ContainerState, now: Timestamp) -> Option<String> {
     let end = state.terminated.as_ref().filter(|end| end.exit_code != 0)?;
+    let cause = quote(Some(format!("exit code {}", end.exit_code)), end.message.clone());
+
     // The ticket expires at the deadline, so a Pod that starts too slowly fails here.
     if finished_at(end).unwrap_or(now) >= deadline(job, check) {
         return Some(format!(
-            "its check timed out after {:#}, before its Pod had fetched the plan. If Pods need longer to start, raise check.timeout",
+            "its check timed out after {:#}, before its Pod had fetched the plan ({cause}). {SLOW_START}",
             timeout(check)
         ));
     }
-
-    let cause = quote(Some(format!("exit code {}", end.exit_code)), end.message.clone());
     Some(format!(
         "its Pod failed to fetch the plan from the operator ({cause})"
     ))
@@ -283,7 +285,11 @@ mod tests {
     fn a_tool_that_does_not_start_or_end_is_inconclusive() {
         expect(pod("Running", json!({"running": {}})), 300, "None");
         expect(pod("Running", json!({"running": {}})), 301, "timed out after 5m");
-        expect(pod("Pending", json!({})), 301, "pending for 5m");
+        expect(
+            pod("Pending", json!({})),
+            301,
+            "pending for 5m. If Pods need longer",
+        );
         expect(
             pod("Pending", json!({"waiting": {"reason": "ErrImagePull"}})),
             1,
@@ -307,7 +313,7 @@ mod tests {
         expect(
             failed_at(300),
             300,
-            "timed out after 5m, before its Pod had fetched",
+            "timed out after 5m, before its Pod had fetched the plan (exit code 1)",
         );
     }
 
