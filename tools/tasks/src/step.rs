@@ -13,7 +13,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use ashlar_testkit::process::{self, ExitHook, Progress};
+use ashlar_testkit::process::{self, Progress};
 use ashlar_testkit::{layout, skip};
 
 pub(crate) use self::count::Count;
@@ -117,11 +117,7 @@ pub(crate) struct Run<'a> {
 impl Run<'_> {
     /// Runs a command with its output in the step's log. The command is terminated if this process dies.
     pub(crate) fn command(&mut self, command: &mut Command) -> Result<()> {
-        let hook = ExitHook::new("kill -TERM 0", &[])?;
-        hook.add_to_group(command)?;
-        let status = process::append_to_log(&mut self.progress, command, &self.log, TIMEOUT)?;
-        hook.cancel()?;
-
+        let status = process::append_to_log_while_alive(&mut self.progress, command, &self.log, TIMEOUT)?;
         ensure!(status.success(), "the command failed ({status})");
         Ok(())
     }

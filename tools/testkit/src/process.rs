@@ -114,7 +114,7 @@ fn read_from_start(mut file: File) -> Result<Vec<u8>> {
 pub fn logged(label: &str, command: &mut Command, log: &Path, timeout: Duration) -> Result<()> {
     File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
     let mut progress = Progress::new(label);
-    let cause = match append_to_log(&mut progress, command, log, timeout) {
+    let cause = match append_to_log_while_alive(&mut progress, command, log, timeout) {
         Ok(status) if status.success() => {
             progress.done();
             return Ok(());
@@ -127,6 +127,20 @@ pub fn logged(label: &str, command: &mut Command, log: &Path, timeout: Duration)
         tail(log, 4000)?.trim_end(),
         log.display()
     )
+}
+
+/// Like [`append_to_log`], and terminates the command if this process dies.
+pub fn append_to_log_while_alive(
+    progress: &mut Progress<'_>,
+    command: &mut Command,
+    log: &Path,
+    timeout: Duration,
+) -> Result<ExitStatus> {
+    let hook = ExitHook::new("kill -TERM 0", &[])?;
+    hook.add_to_group(command)?;
+    let status = append_to_log(progress, command, log, timeout)?;
+    hook.cancel()?;
+    Ok(status)
 }
 
 /// Runs `command`, appends its output to the file `log`, and returns its status. After `timeout`, kills it and its
