@@ -1,7 +1,7 @@
 //! Requires a test that CI runs for every guarantee, stored format and access rule.
 //!
 //! The promises are read from the files that define them, so a new one is a violation until it has a test. A comment above a
-//! test's attributes links the test to its promises: `// Guards: guarantee 25, format v11/checks`.
+//! test's attributes links the test to its promises: `// Guards: guarantee a-rejection-lasts, format v11/checks`.
 
 mod admission;
 mod catalog;
