@@ -58,6 +58,7 @@ impl<'a> Shell<'a> {
                     .filter_map(|(name, value)| Some((name, value?))),
             )
             .env("PATH", path)
+            .env("KUBECONFIG", &self.namespace.bench.kubeconfig)
             .current_dir(&self.directory)
             .output()?;
         let text = String::from_utf8([result.stdout, result.stderr].concat())?;
