@@ -20,7 +20,7 @@ use super::{
 use crate::cluster::gitops::tracker::{Tracker, trackers};
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
-const FIRST_RETRY: Duration = Duration::from_secs(2);
+pub(super) const FIRST_RETRY: Duration = Duration::from_secs(2);
 const REVIEW_RETRY: Duration = Duration::from_secs(60);
 const STORE_RETRY: Duration = Duration::from_secs(30);
 

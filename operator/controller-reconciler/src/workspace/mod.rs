@@ -156,7 +156,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         context.executor.remove(&recorded.info).await?;
     }
     Box::pin(suspension::update(context, &mut workspace)).await?;
-    let is_cancelled = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
+    let intake = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
     // Cancel a pending Job after an edit of the spec, which may fix whatever prevents its Pod from starting.
     if let Some(outdated) = &run
         && outdated.pending.is_some()
@@ -168,7 +168,8 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     if let Some(run) = &run
         && matches!(run.state, RunState::AwaitingConfirmation { .. })
     {
-        match is_cancelled {
+        // One of the waiting Operations may cancel the apply.
+        match intake.is_cancelled || (intake.is_incomplete && run.info.approval().is_some()) {
             true => context.executor.cancel(&run.info).await?,
             false => confirm::answer(context, workspace, &run.info, run.is_job).await?,
         }
@@ -244,9 +245,10 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         .or(poll)
         .or(next_poll)
         .unwrap_or_else(|| requeue_after(&observed.observation, &decision, schedule));
-    let is_blocked = decision
-        .obstacle()
-        .is_some_and(|obstacle| obstacle.poll == Poll::Transient);
+    let is_blocked = intake.is_incomplete
+        || decision
+            .obstacle()
+            .is_some_and(|obstacle| obstacle.poll == Poll::Transient);
     let early = context.memos.early_retry(&uid, is_blocked, now);
     let delay = early.map_or(delay, |early| early.min(delay));
     context.own_writes.finish(&namespace, &name, delay);

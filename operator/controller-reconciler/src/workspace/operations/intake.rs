@@ -18,20 +18,25 @@ use crate::{
     workspace::{context::Context, error::ReconcileError},
 };
 
-/// Processes new Operations. Returns whether a user has cancelled the run, and records that in `workspace`.
+pub(crate) struct Intake {
+    /// Whether a user has cancelled the run.
+    pub(crate) is_cancelled: bool,
+    /// Whether new Operations may be waiting, because the list failed. No watch reports them again.
+    pub(crate) is_incomplete: bool,
+}
+
+/// Processes new Operations, and records a cancellation in `workspace`.
 pub(crate) async fn run(
     context: &Context,
     workspace: &mut Workspace,
     run: Option<&Run>,
-) -> Result<bool, ReconcileError> {
+) -> Result<Intake, ReconcileError> {
     let reference = WorkspaceRef::of(workspace);
-    // Ignore a failed list here. The Workspace's status reports it.
-    let all = context
-        .operations
-        .list(&context.cached_client, &reference)
-        .await
-        .unwrap_or_default();
-    let (finished, open): (Vec<_>, Vec<_>) = all.into_iter().partition(is_finished);
+    // A failure does not end the reconcile, so that the Workspace's status can report a lasting one.
+    let listed = context.operations.list(&context.cached_client, &reference).await;
+    let is_incomplete = listed.is_err();
+    let (finished, open): (Vec<_>, Vec<_>) = listed.into_iter().flatten().partition(is_finished);
+
     let mut is_cancelled = false;
     for operation in open {
         let mut operation = accept(context, workspace, operation).await?;
@@ -49,11 +54,12 @@ pub(crate) async fn run(
         is_cancelled |= operation.spec.ty == OperationType::Cancel && phase(&operation) == Some(Running);
     }
     prune(context, workspace, &finished).await;
-    Ok(is_cancelled
-        || workspace
-            .status
-            .as_ref()
-            .is_some_and(|status| status.cancellation.is_some()))
+
+    let status = workspace.status.as_ref();
+    Ok(Intake {
+        is_cancelled: is_cancelled || status.is_some_and(|status| status.cancellation.is_some()),
+        is_incomplete,
+    })
 }
 
 /// Verifies an Operation, and binds it to this Workspace unless an earlier one with the same name accepted it.

@@ -1,11 +1,15 @@
 //! Operations whose run or Workspace does not exist, or whose plan has a check.
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use ashlar_api::CheckPhase;
+use ashlar_testkit::fake_api::Failure;
+use kube::runtime::controller::Action;
 
 use super::*;
 use crate::{
     cluster::operations::{ACCEPTED_BY, ORIGINAL_UID},
-    workspace::report_orphaned_operation,
+    workspace::{memo::FIRST_RETRY, report_orphaned_operation},
 };
 
 const OPERATION: &str = "operations/request";
@@ -47,6 +51,43 @@ async fn a_cancellation_fails_if_its_run_is_not_in_progress() {
         phase_and_message(&idle),
         "Succeeded: No plan or apply is in progress."
     );
+}
+
+/// Reconciles once, while only the first list of Operations fails.
+async fn reconcile_with_failed_list(fixture: &Fixture) -> Action {
+    let has_failed = AtomicBool::new(false);
+    fixture.api.intercept(move |_, request| {
+        let is_list = request.path.to_string() == "operations";
+        match is_list && !has_failed.swap(true, Ordering::SeqCst) {
+            true => Err(Failure::new(500, "unavailable")),
+            false => Ok(()),
+        }
+    });
+    let action = Box::pin(reconcile(&fixture.context, "team", "app")).await;
+    action.unwrap()
+}
+
+#[tokio::test]
+async fn a_failed_list_of_operations_is_retried_soon() {
+    let fixture = Fixture::applied().await;
+    request(&fixture, json!({"type": "Cancel"}));
+
+    let action = reconcile_with_failed_list(&fixture).await;
+
+    assert_eq!(phase_and_message(&fixture), "Pending: ");
+    assert_eq!(action, Action::requeue(FIRST_RETRY));
+}
+
+// Guards: guarantee a-cancellation-lasts
+#[tokio::test]
+async fn an_apply_is_not_confirmed_after_a_failed_list_of_operations() {
+    let fixture = Fixture::approved().await;
+    fixture.executor.acquire_lock();
+    request(&fixture, json!({"type": "Cancel"}));
+
+    reconcile_with_failed_list(&fixture).await;
+
+    assert!(fixture.run().cancelled);
 }
 
 /// An Operation that the Workspace has accepted.
