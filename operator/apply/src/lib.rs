@@ -12,6 +12,9 @@
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|
 //! | `scheduler` | Starts steps and saves, and handles stop requests |
+//! | `second_read` | Reads the inputs of a plan again, without applying it |
+//! | `preflight` | Configures providers before the first change, if the caller has a [`Preflight`] |
+//! | `renewal` | Evaluates provider configurations with data sources that are read again |
 //! | `steps` | Executes each kind of step |
 //! | `state_writer` | Holds the state and saves it |
 //! | `journal_writer` | Writes journal records in batches |
@@ -29,7 +32,10 @@ mod check_results;
 mod compat;
 mod journal_writer;
 mod model;
+mod preflight;
+mod renewal;
 mod scheduler;
+mod second_read;
 mod state_writer;
 mod steps;
 #[cfg(test)]
@@ -38,5 +44,6 @@ mod tests;
 pub use check_results::check_results;
 #[doc(hidden)]
 pub use compat::*;
-pub use model::{ApplyResult, Counts, GracePeriods, Inputs, Persistence};
-pub use scheduler::{apply, apply_with_hooks};
+pub use model::{ApplyResult, Counts, GracePeriods, Inputs, Persistence, Preflight};
+pub use scheduler::{apply, apply_with_hooks, apply_with_preflight};
+pub use second_read::{Reading, read_again};

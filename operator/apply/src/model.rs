@@ -2,13 +2,15 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
+use ashlar_addr::ProviderConfig;
 use ashlar_config::Tree;
-use ashlar_diag::Diags;
+use ashlar_diag::{Diag, Diags};
 use ashlar_funcs::FunctionContext;
 use ashlar_plan::{Plan, Schemas};
 use ashlar_port::{HostServices, Progress, Providers, Provisioners, RunStore, StopFlag};
 use ashlar_state::State;
 use ashlar_value::Value;
+use async_trait::async_trait;
 
 /// The plan to apply and the services that the apply uses.
 pub struct Inputs<'a> {
@@ -38,6 +40,27 @@ pub struct Inputs<'a> {
     pub patience: GracePeriods,
     /// The value to write to the state's `terraform_version` field.
     pub terraform_version: &'a str,
+}
+
+/// Supervises the apply of a plan that may have waited for longer than its credentials last.
+///
+/// Unlike Terraform, such an apply first reads the data sources again on which providers depend. The results reach only provider
+/// configurations. It also opens the ephemeral resources and configures the providers that depend on no change.
+#[async_trait]
+pub trait Preflight: Sync {
+    /// Returns the arguments with which to configure a provider, or an error if the provider must not be used.
+    ///
+    /// `renewed` is evaluated with the data sources that were read again, and `planned` with those of the plan. A provider that
+    /// depends on a change can also be passed before that change, without `planned` and with unknown values.
+    fn select_arguments(
+        &self,
+        config: &ProviderConfig,
+        planned: Option<&Value>,
+        renewed: Value,
+    ) -> Result<Value, Diags>;
+
+    /// Called before the first change or save. If it fails or is never called, the apply has stored nothing.
+    async fn begin(&self) -> Result<(), Diags>;
 }
 
 /// How long running provider calls may continue after a stop request.
@@ -83,4 +106,10 @@ pub enum Persistence {
     Journal,
     /// Neither the saved state nor the journal is complete.
     Nowhere,
+}
+
+pub(crate) fn cycle_error() -> Diag {
+    let detail = "Some steps were skipped because their dependencies form a cycle. This is a bug in \
+        Ashlar. Create a new plan to see the remaining changes.";
+    Diag::error("Apply did not complete", detail)
 }

@@ -4,13 +4,20 @@ use std::sync::atomic::Ordering;
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_graph::{Graph, ReadyNode};
-use ashlar_plan::{FinalValues, Hooks, Mode, NoHooks, Op, Plan, StepId};
+use ashlar_plan::{FinalValues, Hooks, Mode, NoHooks, Op, Plan, StepId, Values};
 use ashlar_port::Activity;
+use ashlar_state::State;
 use futures::future::{BoxFuture, Fuse, FusedFuture, join};
 use futures::{FutureExt, StreamExt, select_biased, stream::FuturesUnordered};
 
-use crate::steps::{ApplyContext, StepResult};
-use crate::{ApplyResult, Counts, GracePeriods, Inputs, Persistence, check_results::check_results};
+use crate::{
+    ApplyResult, Counts, GracePeriods, Inputs, Persistence, Preflight,
+    check_results::check_results,
+    model::cycle_error,
+    preflight::{Supervisor, configured_providers},
+    renewal::{ProviderInputs, Renewal},
+    steps::{ApplyContext, StepResult},
+};
 
 /// The interval at which the scheduler checks for a stop request.
 const POLL_INTERVAL_MS: u64 = 500;
@@ -22,34 +29,50 @@ pub async fn apply(inputs: Inputs<'_>) -> ApplyResult {
 
 /// Like [`apply`], for a plan that was created with these hooks.
 pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyResult {
-    boxed_apply(inputs, hooks).await
+    boxed_apply(inputs, hooks, None).await
+}
+
+/// Like [`apply_with_hooks`], with renewed provider arguments.
+pub async fn apply_with_preflight(inputs: Inputs<'_>, hooks: &dyn Hooks, preflight: &dyn Preflight) -> ApplyResult {
+    boxed_apply(inputs, hooks, Some(preflight)).await
 }
 
 /// An `async fn` is compiled in the crate that polls it, which may be optimized for size. Boxing compiles the apply in
 /// this crate instead.
 #[inline(never)]
-fn boxed_apply<'a>(inputs: Inputs<'a>, hooks: &'a dyn Hooks) -> BoxFuture<'a, ApplyResult> {
-    Box::pin(apply_and_save(inputs, hooks))
+fn boxed_apply<'a>(inputs: Inputs<'a>, hooks: &'a dyn Hooks, preflight: Option<&'a dyn Preflight>) -> BoxFuture<'a, ApplyResult> {
+    Box::pin(apply_and_save(inputs, hooks, preflight))
 }
 
-async fn apply_and_save(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyResult {
+async fn apply_and_save(inputs: Inputs<'_>, hooks: &dyn Hooks, preflight: Option<&dyn Preflight>) -> ApplyResult {
     let plan = inputs.plan;
     if plan.errored {
         let detail = "The plan is incomplete because planning failed. Fix the errors and create a new plan.";
-        return ApplyResult {
-            state: plan.prior_state.clone(),
-            kept: Persistence::State,
-            diags: Diag::error("Cannot apply incomplete plan", detail).into(),
-            interrupted: false,
-            counts: Counts::default(),
-        };
+        return not_started(&plan.prior_state, Diag::error("Cannot apply incomplete plan", detail).into());
     }
-    let instances = FinalValues::default();
+
+    // The second table is empty. Its presence makes `terraform.applying` true in the renewal.
+    let (instances, no_instances) = (FinalValues::default(), FinalValues::default());
     let context = ApplyContext::new(&inputs, &instances, hooks);
     let mut diags = Diags::new();
-    let steps = run_steps(&context, inputs.patience, &mut diags);
+    let steps = async {
+        match preflight {
+            Some(preflight) => {
+                let values = [&no_instances, &instances].map(|instances| {
+                    let (variables, workspace) = (inputs.variables, &plan.options.workspace);
+                    Values::new(inputs.tree, variables, inputs.schemas, workspace, Some(instances), inputs.caps)
+                });
+                Box::pin(run_supervised(&context, preflight, values, inputs.patience, &mut diags)).await
+            }
+            None => Some(run_steps(&context, None, inputs.patience, &mut diags).await),
+        }
+    };
     let interrupted = context.engine.with_renewals(steps).await;
     context.engine.close().await;
+    let Some(interrupted) = interrupted else {
+        return not_started(&plan.previous_state, diags);
+    };
+
     let checks = match plan.options.mode {
         // The refresh took place during planning, so the planned results describe the state that is stored.
         Mode::RefreshOnly => check_results(&plan.checks),
@@ -71,6 +94,44 @@ async fn apply_and_save(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyResult {
     }
 }
 
+/// Without an error, the apply was stopped.
+fn not_started(state: &State, diags: Diags) -> ApplyResult {
+    ApplyResult {
+        state: state.clone(),
+        kept: Persistence::State,
+        interrupted: !diags.has_errors(),
+        diags,
+        counts: Counts::default(),
+    }
+}
+
+/// Like [`run_steps`], but returns `None` if the apply did not begin.
+async fn run_supervised<'a>(
+    context: &ApplyContext<'a>,
+    preflight: &dyn Preflight,
+    values: [Values<'a>; 2],
+    grace: GracePeriods,
+    diags: &mut Diags,
+) -> Option<bool> {
+    let (engine, plan) = (&context.engine, context.plan);
+    let [first, late] = values.map(|values| engine.with_values(values));
+    let inputs = ProviderInputs::of_renewed(engine.tree, engine.schemas, plan, configured_providers(plan));
+    let renewal = Renewal::new(&first, plan, &inputs);
+    let supervisor = Supervisor::new(context, preflight, &renewal, &late);
+
+    let prepared = supervisor.prepare().await;
+    let has_begun = prepared.is_ok();
+    let (Ok(new) | Err(new)) = prepared;
+    diags.extend(new);
+
+    let interrupted = match has_begun {
+        true => Some(run_steps(context, Some(&supervisor), grace, diags).await),
+        false => None,
+    };
+    diags.extend(engine.release_all().await);
+    interrupted
+}
+
 /// Returns a step's diagnostics. Adds an error if the step failed without one, so that the apply cannot appear
 /// successful.
 pub(crate) fn step_diagnostics(result: StepResult) -> Diags {
@@ -84,14 +145,8 @@ pub(crate) fn step_diagnostics(result: StepResult) -> Diags {
     diags
 }
 
-fn cycle_error() -> Diag {
-    let detail = "Some steps were skipped because their dependencies form a cycle. This is a bug in \
-        Ashlar. Create a new plan to see the remaining changes.";
-    Diag::error("Apply did not complete", detail)
-}
-
 /// Runs all steps. Returns `true` if the apply was interrupted.
-async fn run_steps(context: &ApplyContext<'_>, grace: GracePeriods, diags: &mut Diags) -> bool {
+async fn run_steps(context: &ApplyContext<'_>, supervisor: Option<&Supervisor<'_, '_>>, grace: GracePeriods, diags: &mut Diags) -> bool {
     let (engine, stop) = (&context.engine, context.stop);
     report_imports(context);
     if context.needs_initial_save {
@@ -128,7 +183,12 @@ async fn run_steps(context: &ApplyContext<'_>, grace: GracePeriods, diags: &mut 
             let (ReadyNode::Run(id) | ReadyNode::Skip(id)) = ready;
             // Ephemeral resources are closed even after a failure or a stop request.
             if is_release(context.plan, id) || (matches!(ready, ReadyNode::Run(_)) && !halted) {
-                running.push(async move { (id, context.run_step(id).await) });
+                running.push(async move {
+                    match supervisor {
+                        Some(supervisor) => (id, Box::pin(supervisor.run_step(id)).await),
+                        None => (id, context.run_step(id).await),
+                    }
+                });
                 continue;
             }
             interrupted |= matches!(ready, ReadyNode::Run(_));

@@ -15,6 +15,7 @@ pub mod bundle;
 pub mod change_set;
 pub mod check;
 pub mod credentials;
+pub mod destinations;
 pub mod field_manager;
 pub mod hash;
 pub mod ignored_drift;

@@ -12,7 +12,7 @@ use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::with_run_budget;
 use ashlar_install::InUse;
 use ashlar_plan::{FunctionResults, ProviderPin, Schemas};
-use ashlar_port::HostServices;
+use ashlar_port::{HostServices, Providers};
 use ashlar_provider::{Environment, LaunchOptions, PluginOptions, Plugins, Purpose, Redactor, Timeouts};
 use ashlar_provisioner::LocalExecPolicy;
 use ashlar_state::State;
@@ -25,7 +25,7 @@ use crate::{
     limits::report_limit_error,
     modules::{Modules, RootModule},
     provider_functions::ProviderFunctions,
-    providers::{LockFile, SelectedProviders, installer_for_upgrade, load_schemas, select},
+    providers::{ConfirmingProviders, LockFile, SelectedProviders, installer_for_upgrade, load_schemas, select},
     redaction::{RedactingHooks, Redaction, redactor},
     remote_state::{Backends, RemoteStates},
     settings::{ProviderReuse, Settings},
@@ -66,6 +66,8 @@ pub(crate) enum LockFileUse {
 /// The providers of a run. Their processes start on demand, and run until [`RunProviders::close`].
 pub(crate) struct RunProviders {
     pub(crate) plugins: Arc<Plugins>,
+    /// `plugins`, as the engine uses them.
+    pub(crate) for_engine: Arc<dyn Providers>,
     pub(crate) functions: Arc<ProviderFunctions>,
     pub(crate) pins: Vec<ProviderPin>,
     /// Protects the executables from cache eviction.
@@ -240,7 +242,13 @@ impl<'a> RunContext<'a> {
         let plugins = Arc::new(plugins);
         let functions = ProviderFunctions::new(plugins.clone(), planned);
         self.files.functions = Some(functions.clone());
+        // After any surprise, a shared check is repeated with private processes.
+        let for_engine: Arc<dyn Providers> = match self.purpose {
+            Purpose::SharedCheck { .. } => plugins.clone(),
+            _ => Arc::new(ConfirmingProviders(plugins.clone())),
+        };
         RunProviders {
+            for_engine,
             plugins,
             functions,
             pins: selected.pins,

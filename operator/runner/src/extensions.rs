@@ -1,5 +1,6 @@
 //! Optional settings of a plan or an apply.
 
+use ashlar_apply::Preflight;
 use ashlar_config::VersionCheck;
 use ashlar_plan::{Hooks, NoHooks};
 use ashlar_provider::Purpose;
@@ -10,6 +11,7 @@ pub struct Extensions<'a> {
     pub(crate) public_env: &'a [String],
     pub(crate) secrets: &'a [String],
     pub(crate) hooks: &'a dyn Hooks,
+    pub(crate) preflight: Option<&'a dyn Preflight>,
     pub(crate) hides_time: bool,
     pub(crate) purpose: Option<&'a Purpose>,
     pub(crate) version_check: VersionCheck,
@@ -21,6 +23,7 @@ impl Default for Extensions<'_> {
             public_env: &[],
             secrets: &[],
             hooks: &NoHooks,
+            preflight: None,
             hides_time: false,
             purpose: None,
             version_check: VersionCheck::Enforce,
@@ -50,6 +53,12 @@ impl<'a> Extensions<'a> {
     /// Sets the engine's hooks.
     pub fn with_hooks(self, hooks: &'a dyn Hooks) -> Self {
         Self { hooks, ..self }
+    }
+
+    /// Makes an apply renew the arguments of its providers before it changes anything. A plan ignores it.
+    pub fn with_preflight(self, preflight: &'a dyn Preflight) -> Self {
+        let preflight = Some(preflight);
+        Self { preflight, ..self }
     }
 
     /// Sets whether `plantimestamp()` is unknown. Such a plan is only for comparison with another one.

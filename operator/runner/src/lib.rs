@@ -44,7 +44,7 @@ mod remote_state;
 mod settings;
 mod stop;
 
-pub use ashlar_apply::{Counts, GracePeriods, Persistence};
+pub use ashlar_apply::{Counts, GracePeriods, Persistence, Preflight, Reading};
 pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
 pub use ashlar_sources::{BackendClient, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use commands::{
@@ -60,6 +60,7 @@ pub use commands::{
         plan_with_public_env,
     },
     query::{QueryOutcome, QueryRequest, query, query_with, read_queries},
+    read_again::{ReadAgainOutcome, ReadAgainRequest, read_again},
     validate::{ValidateOutcome, validate, validate_with},
 };
 #[doc(hidden)]

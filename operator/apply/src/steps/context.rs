@@ -154,7 +154,7 @@ impl<'a> ApplyContext<'a> {
         Err(Diags::new())
     }
 
-    pub(super) fn record_check(&self, address: &ResourceInstance, check: Check) {
+    pub(crate) fn record_check(&self, address: &ResourceInstance, check: Check) {
         self.checks.lock().insert(address.to_string(), check);
     }
 }

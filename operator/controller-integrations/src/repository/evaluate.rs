@@ -50,6 +50,8 @@ pub(super) struct Subject {
     pub(super) states: OutputStates,
     pub(super) target: Target,
     pub(super) preview: PreviewInfo,
+    /// The digest of the previous preview.
+    pub(super) earlier_digest: Option<String>,
     pub(super) target_branch: String,
     pub(super) head: String,
     pub(super) merge_base: Option<String>,
@@ -217,6 +219,7 @@ impl Subject {
             revision: self.head.clone(),
             is_fork: self.is_fork,
             preview: self.preview.clone(),
+            earlier_digest: self.earlier_digest.clone(),
         };
         let settings = workspace.spec.pull_requests.as_ref();
         let settings = settings.ok_or(Evaluation::Interrupted)?;

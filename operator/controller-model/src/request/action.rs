@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use ashlar_policy::Rules;
 use ashlar_store::StateOwner;
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::plan::{Configuration, Inputs, PlanParams};
-use crate::{inputs::RunInputs, operation::StateOperation, source::FetchRequest, variables::RawValues};
+use crate::{destinations::Destinations, inputs::RunInputs, operation::StateOperation, source::FetchRequest, variables::RawValues};
 
 #[derive(Serialize, Deserialize)]
 pub enum RunAction {
@@ -46,6 +47,9 @@ pub struct PreviewParams {
     pub plan: PlanParams,
     /// The part of the Workspace's own inputs that an approval binds; see `binding::bound_inputs`.
     pub bound: RunInputs,
+    /// The destinations in the Workspace's own inputs.
+    #[serde(default)]
+    pub destinations: Destinations,
     /// The values that the unknown variables have before the merge. Empty unless each of them has one.
     #[serde(default)]
     pub current_values: RawValues,
@@ -77,6 +81,9 @@ pub struct ApplyParams {
     pub inputs_digest: String,
     /// Whether a user approved the plan. If not, it is not applied while changes are uncertain.
     pub reviewed: bool,
+    /// When the plan was first created.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub planned_at: Option<Timestamp>,
 }
 
 #[derive(Serialize, Deserialize)]

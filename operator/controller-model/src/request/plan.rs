@@ -1,6 +1,6 @@
 //! The parameters of a plan: its scope, configuration and inputs, and how it refreshes.
 
-use std::time::Duration;
+use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_api::{Basis, Mode, PlanKind};
 use ashlar_policy::Rules;
@@ -29,6 +29,12 @@ pub struct PlanParams {
     /// The digest that an earlier release gave the pending plan. An identical new plan keeps this digest.
     #[serde(default)]
     pub unbound_digest: Option<String>,
+    /// The digests that approvals may name. The new plan keeps one that an earlier release would give it too.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub known_digests: BTreeSet<String>,
+    /// The digest of the latest plan that had changes and was not applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unapplied_plan: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check: Option<Check>,
     #[serde(default)]

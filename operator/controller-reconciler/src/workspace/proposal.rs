@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use ashlar_api::{PreviewSettings, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
     binding,
+    destinations::Destinations,
     inputs::{InputError, RunInputs},
     message::format_errors,
     planned_outputs::PlannedOutputs,
@@ -73,6 +74,8 @@ pub struct ProposedSource {
     pub revision: String,
     pub is_fork: bool,
     pub preview: PreviewInfo,
+    /// The digest of the pull request's previous preview for this Workspace.
+    pub earlier_digest: Option<String>,
 }
 
 impl From<InputError> for Problem {
@@ -192,6 +195,8 @@ impl<'a> Proposal<'a> {
             check: None,
             replaced_check_interval: None,
             unbound_digest: None,
+            known_digests: change.earlier_digest.into_iter().collect(),
+            unapplied_plan: None,
             latest: Default::default(),
             minimal_refresh: minimal_refresh::permit_preview(
                 self.workspace,
@@ -202,6 +207,7 @@ impl<'a> Proposal<'a> {
         let mut params = PreviewParams {
             plan,
             bound: binding::bound_inputs(&own),
+            destinations: Destinations::of(&own, &self.keys),
             current_values,
         };
         let mut run_settings = RunSettings::of(spec);

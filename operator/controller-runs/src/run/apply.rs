@@ -5,6 +5,7 @@ use std::{sync::Arc, time::Duration};
 use ashlar_addr::Mode;
 use ashlar_api::{OutputStatus, Reason};
 use ashlar_controller_model::{
+    destinations::Destinations,
     inputs::RunInputs,
     message::format_errors,
     replica::ReplicaReport,
@@ -33,7 +34,9 @@ use super::{
     lock::{LockedState, result_with_state},
     output_guard::{GuardedStore, OutputGuard, providers},
     outputs,
+    preflight::{ApplyStart, DestinationCheck, describe_changes},
     remote_states::RemoteStates,
+    renewal,
     session::{Admission, RunSession, cancelled_in_queue, require_inputs, run_blocking},
     stored_plan::{self, StoredPlan},
     transfer::{
@@ -198,11 +201,18 @@ async fn load_verified(
     }
     let no_files = Changes::default();
     let written = stored.written.as_ref().unwrap_or(&no_files);
-    let binding = stored.notes.binding.as_deref();
-    if stored_plan::digest(session, state, &stored.plan, &stored.bundle, written, binding) != params.digest {
+    let coverage = stored.notes.coverage();
+    if stored_plan::digest(session, state, &stored.plan, &stored.bundle, written, &coverage) != params.digest {
         return Err(superseded(
             "The stored plan does not match its digest, or its approval was already used.",
         ));
+    }
+    // The input digest of a deleted Workspace does not cover its Secrets.
+    if let (Some(reviewed), Ok(inputs)) = (&stored.notes.destinations, params.inputs.get()) {
+        let current = Destinations::of(inputs, &session.env.keys);
+        if let Some(changes) = describe_changes(&reviewed.changed_secrets(&current.secrets)) {
+            return Err(superseded(&changes));
+        }
     }
     if !params.reviewed && !state.uncertain.is_empty() {
         return Err(superseded(
@@ -248,6 +258,7 @@ async fn apply(
     let files = Snapshot::of(&bundle).with(written.unwrap_or_default());
     let workdir = session.workdir(&workdir_name, &files, Reason::ApplyFailed)?;
     let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
+    renewal::retire_before_apply(session, params);
     let mut settings = session.runner_settings(inputs, &workdir, &credentials);
     let destroys = plan.options.mode == ashlar_plan::Mode::Destroy;
     let remote_states = RemoteStates::for_run(session, &locked.stored.state, destroys).await;
@@ -264,10 +275,19 @@ async fn apply(
     if let Some(files) = baseline.as_mut().and_then(|baseline| baseline.files.as_mut()) {
         kept_files::UNFINISHED.clone_into(files);
     }
-    let record = locked
-        .begin(session, &params.digest, Some(change), baseline, None)
-        .await
-        .map_err(RunError::with_reason(Reason::ApplyFailed))?;
+    let record = locked.next_record(session, baseline, None);
+    let start = ApplyStart {
+        session,
+        locked,
+        digest: &params.digest,
+        change,
+        record: &record,
+    };
+    let check = notes.destinations.as_ref().map(|reviewed| DestinationCheck::new(&start, reviewed));
+    if check.is_none() {
+        start.begin().await.map_err(RunError::with_reason(Reason::ApplyFailed))?;
+    }
+
     let hooks = RunHooks::new(&notes.preserved);
     let guard = OutputGuard {
         exposure: notes.exposure.as_ref(),
@@ -304,6 +324,7 @@ async fn apply(
         .with_secrets(&secrets)
         .with_public_env(&public_env)
         .with_hooks(&hooks);
+    let extensions = check.as_ref().map_or(extensions, |check| extensions.with_preflight(check));
     let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
     let work = Box::pin(async {
         tokio::select! {
@@ -320,6 +341,9 @@ async fn apply(
         unusable => (run_blocking(work), unusable.and_then(Result::err)),
     };
     watchdog.abort();
+    if let Some(check) = check.as_ref().filter(|check| !check.has_begun()) {
+        return Err(not_begun(session, params, check, outcome?, inputs));
+    }
     if let Ok(outcome) = &mut outcome {
         let directory = AppliedDirectory {
             workdir: &workdir,
@@ -341,6 +365,38 @@ fn operation_count(change: &Change) -> usize {
         Action::Create | Action::Update | Action::Delete | Action::ForgetThenCreate => 1,
         Action::DeleteThenCreate | Action::CreateThenDelete => 2,
     }
+}
+
+/// Why an apply ended before it consumed its approval. The plan remains pending, unless it is outdated.
+fn not_begun(
+    session: &RunSession,
+    params: &ApplyParams,
+    check: &DestinationCheck<'_>,
+    outcome: ApplyOutcome,
+    inputs: &RunInputs,
+) -> RunError {
+    const RETRY: &str = "Nothing was changed. The apply is retried, and an approval holds while the plan stays the same.";
+
+    let redactor = inputs.redactor.with_engine(outcome.redact);
+    if let Some(message) = check.refusal() {
+        return RunError::Superseded {
+            digest: params.digest.clone(),
+            message: redactor.redact(&message),
+        };
+    }
+
+    let (handle, diags) = (&session.handle, without_migration_advice(outcome.diags));
+    handle.set_diagnostics(&diags, &outcome.sources, &redactor);
+    let cause = match diags.has_errors() {
+        _ if handle.timed_out() => "The providers were not ready within spec.timeout.".to_owned(),
+        true if !handle.stop.is_set() => redactor.errors(&diags, &outcome.sources),
+        _ => return RunError::Cancelled("The apply was stopped before it changed anything.".to_owned()),
+    };
+    let reason = match diags.iter().any(is_limit_error) {
+        true => Reason::InvalidConfiguration,
+        false => Reason::ApplyFailed,
+    };
+    RunError::failed(reason, format!("{RETRY}\n{cause}"))
 }
 
 fn conclude(

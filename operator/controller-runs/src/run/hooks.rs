@@ -8,7 +8,8 @@ use std::{
 use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_api::DriftIgnore;
 use ashlar_controller_model::ignored_drift::selects;
-use ashlar_plan::{Hooks, RefreshReport, RefreshScope};
+use ashlar_plan::{FinishedWalk, Hooks, RefreshReport, RefreshScope};
+use ashlar_provenance::Recorder;
 use ashlar_value::Value;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -37,6 +38,7 @@ pub(super) struct RunHooks<'a> {
     pub(super) ignores_prevent_destroy: bool,
     /// If set, the refresh is minimal, and its report is stored here.
     pub(super) minimal_refresh: Option<&'a OnceLock<RefreshReport>>,
+    pub(super) recorder: Option<&'a Recorder<'a>>,
     arguments: Mutex<BTreeMap<ProviderConfig, Value>>,
 }
 
@@ -47,6 +49,7 @@ impl<'a> RunHooks<'a> {
             only_reads: false,
             ignores_prevent_destroy: false,
             minimal_refresh: None,
+            recorder: None,
             arguments: Mutex::default(),
         }
     }
@@ -98,5 +101,17 @@ impl Hooks for RunHooks<'_> {
 
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.arguments.lock().insert(config.clone(), arguments.clone());
+    }
+
+    fn change_planned(&self, address: &ResourceInstance, arguments: &Value) {
+        if let Some(recorder) = self.recorder {
+            recorder.change_planned(address, arguments);
+        }
+    }
+
+    fn walk_finished(&self, walk: &FinishedWalk<'_, '_>) {
+        if let Some(recorder) = self.recorder {
+            recorder.walk_finished(walk, &self.arguments.lock());
+        }
     }
 }

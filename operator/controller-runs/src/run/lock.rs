@@ -82,33 +82,35 @@ impl LockedState {
         confirm_under_lock(session, &self.lock, &self.lock_id).await
     }
 
-    /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
-    ///
-    /// `change` is the same for all retries of an apply, and `None` for a state edit.
-    /// Without a `baseline`, the stored one remains. Returns the new record.
-    pub(super) async fn begin(
-        &self,
-        session: &RunSession,
-        digest: &str,
-        change: Option<String>,
-        baseline: Option<Baseline>,
-        requester: Option<&str>,
-    ) -> Result<StateRecord, Diags> {
-        // Continue if archiving fails: a full quota must not block an apply that could free it.
-        if let Err(diags) = self.archive(session, change).await {
-            let error = format_errors(&diags);
-            tracing::warn!(error, "failed to archive the state");
-            session.handle.log(&format!("Warning: {error}"));
-        }
+    /// The record that an apply stores with the state. Without a `baseline`, the stored one remains.
+    pub(super) fn next_record(&self, session: &RunSession, baseline: Option<Baseline>, requester: Option<&str>) -> StateRecord {
         let (mut record, stored) = (session.history.record.clone(), StateRecord::read(&self.stored));
         record.baseline = baseline.unwrap_or(stored.baseline);
         if let Some(requester) = requester {
             record.requesters = stored.requesters;
             add_requester(&mut record.requesters, requester);
         }
+        record
+    }
+
+    /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
+    ///
+    /// `change` is the same for all retries of an apply, and `None` for a state edit.
+    pub(super) async fn begin(
+        &self,
+        session: &RunSession,
+        digest: &str,
+        change: Option<String>,
+        record: &StateRecord,
+    ) -> Result<(), Diags> {
+        // Continue if archiving fails: a full quota must not block an apply that could free it.
+        if let Err(diags) = self.archive(session, change).await {
+            let error = format_errors(&diags);
+            tracing::warn!(error, "failed to archive the state");
+            session.handle.log(&format!("Warning: {error}"));
+        }
         self.store.set_record(record.clone().encode());
-        self.store.begin(digest).await?;
-        Ok(record)
+        self.store.begin(digest).await
     }
 
     async fn archive(&self, session: &RunSession, change: Option<String>) -> Result<(), Diags> {

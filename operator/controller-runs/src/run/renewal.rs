@@ -2,9 +2,13 @@
 
 use std::{sync::atomic::Ordering, time::Duration};
 
-use ashlar_controller_model::request::{Cause, History, RunInfo, RunKind};
+use ashlar_controller_model::request::{ApplyParams, Cause, History, RunInfo, RunKind};
+use jiff::SignedDuration;
 
 use super::{env::pool_tenant, retention::is_frequent, session::RunSession};
+
+/// An apply that starts later than this after its plan has waited, for example for a freeze or in the queue.
+const IMMEDIATELY: SignedDuration = SignedDuration::from_secs(5);
 
 /// Whether the run responds to a user's request. Its cause can be another one, such as an edit or a retry.
 pub(super) fn is_requested(info: &RunInfo, history: &History) -> bool {
@@ -30,5 +34,18 @@ pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_i
         sharing
             .eligibility
             .record_request(&workspace.uid, ashlar_clock::now());
+    }
+}
+
+/// Gives an apply that has waited new processes. A session may have ended meanwhile, and a failed write cannot be repeated.
+pub(super) fn retire_before_apply(session: &RunSession, params: &ApplyParams) {
+    let is_recent = params.planned_at.is_some_and(|time| ashlar_clock::now().duration_since(time) <= IMMEDIATELY);
+    if is_recent && !params.reviewed {
+        return;
+    }
+
+    session.restarts_sidecars.store(true, Ordering::Relaxed);
+    if let Some(pool) = &session.env.shared.pool {
+        pool.retire(&pool_tenant(&session.workspace.namespace, &session.workspace.uid));
     }
 }

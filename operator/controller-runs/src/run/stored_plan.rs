@@ -15,11 +15,12 @@ use ashlar_plan::{
     digest::{self, keyed_bytes},
     wire,
 };
+use ashlar_provenance::Reads;
 use ashlar_store::Recovered;
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
-use super::{hooks::Preserved, session::RunSession, workdir::Changes};
+use super::{bound_arguments::BoundDestinations, hooks::Preserved, session::RunSession, workdir::Changes};
 
 pub(super) struct StoredPlan {
     pub(super) plan: Plan,
@@ -29,7 +30,8 @@ pub(super) struct StoredPlan {
     pub(super) notes: PlanNotes,
 }
 
-/// What a plan passes on to its apply. The digest covers only `binding`, but the apply fails unless it yields the planned values.
+/// What a plan passes on to its apply. The digest covers only its [`Coverage`], but the apply fails unless it yields the
+/// planned values.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct PlanNotes {
     pub(super) preserved: Preserved,
@@ -45,6 +47,31 @@ pub(super) struct PlanNotes {
     /// The written entries that come from earlier applies, and not from planning.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) restored: BTreeSet<String>,
+    /// See [`Coverage::evaluated`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) evaluated: Option<String>,
+    /// Without these, as in the plans of earlier releases, the apply renews and compares nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) destinations: Option<BoundDestinations>,
+    #[serde(default)]
+    pub(super) reads: Reads,
+}
+
+/// What a digest covers in addition to the plan and its files.
+pub(super) struct Coverage {
+    /// See [`PlanNotes::binding`].
+    pub(super) binding: Option<String>,
+    /// A hash of the values that the apply uses again, and of its destinations. Without it, the digest has version 1.
+    pub(super) evaluated: Option<String>,
+}
+
+impl PlanNotes {
+    pub(super) fn coverage(&self) -> Coverage {
+        Coverage {
+            binding: self.binding.clone(),
+            evaluated: self.evaluated.clone(),
+        }
+    }
 }
 
 pub(super) async fn save(
@@ -115,7 +142,7 @@ pub(super) fn digest(
     plan: &Plan,
     bundle: &Bundle,
     written: &Changes,
-    binding: Option<&str>,
+    coverage: &Coverage,
 ) -> String {
     let key = session.env.keys.hash_key();
     let files = keyed_bytes(key, &canonical(bundle.parts()));
@@ -129,7 +156,7 @@ pub(super) fn digest(
     for binding in &session.settings.bindings {
         identity = format!("{identity} {binding}");
     }
-    if let Some(binding) = binding {
+    if let Some(binding) = &coverage.binding {
         identity = format!("{identity} inputs:{binding}");
     }
     let seeded = |last_begun: Option<&str>| {
@@ -138,7 +165,10 @@ pub(super) fn digest(
             last_begun,
             key,
         };
-        digest::digest(plan, seed)
+        match &coverage.evaluated {
+            Some(evaluated) => digest::digest_v2(plan, seed, evaluated),
+            None => digest::digest(plan, seed),
+        }
     };
     let (last_apply, consumed) = (state.begun.as_deref(), &session.history.consumed_approvals);
     let mut digest = seeded(last_apply);

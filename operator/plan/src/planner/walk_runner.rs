@@ -25,7 +25,7 @@ use crate::{
         Node, is_ephemeral, order::DependencyOrder, subgraphs::destroy_subgraph, triggers::destroy_actions,
     },
     model::Mode,
-    runtime::{Deferrals, Engine, Hooks, Values, into_result, outputs},
+    runtime::{Deferrals, Engine, FinishedWalk, Hooks, Values, into_result, outputs},
 };
 
 /// The inputs that all walks of a plan share.
@@ -228,6 +228,17 @@ impl<'w> WalkRunner<'w> {
         engine.close().await;
         let (Ok(WalkResults { diags, .. }) | Err(diags)) = &mut result;
         diags.extend(release_diags);
+
+        if let Ok(results) = &result {
+            self.hooks.walk_finished(&FinishedWalk {
+                tree: engine.tree,
+                values: &engine.values,
+                changes: &results.changes,
+                outputs: &results.outputs,
+                invocations: &results.invocations,
+                checks: &results.checks,
+            });
+        }
         match result {
             Ok(results) if engine.has_rejection() => Err(self.with_validation(results.diags)),
             result => result,

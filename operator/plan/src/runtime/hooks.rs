@@ -1,7 +1,13 @@
 //! Extension points for a caller that plans unattended.
 
+use std::{collections::BTreeMap, sync::Arc};
+
 use ashlar_addr::{ProviderConfig, ResourceInstance};
+use ashlar_config::Tree;
 use ashlar_value::{Data, Path, Value};
+
+use super::values::Values;
+use crate::model::{Change, Check, Invocation, OutputChange};
 
 /// Adjusts and observes a plan or an apply. By default, it has no effect.
 pub trait Hooks: Sync {
@@ -49,6 +55,29 @@ pub trait Hooks: Sync {
 
     /// Receives the evaluated arguments of any block, with their marks, before they are sent to a provider or provisioner.
     fn arguments_evaluated(&self, _arguments: &Value) {}
+
+    /// Receives the evaluated arguments, with their marks, of an instance that is to be created, updated or read.
+    fn change_planned(&self, _address: &ResourceInstance, _arguments: &Value) {}
+
+    /// Receives the results of a planning walk. If a plan needs several walks, it results from the last one.
+    fn walk_finished(&self, _walk: &FinishedWalk<'_, '_>) {}
+}
+
+/// The results of a planning walk, together with the values that it evaluated.
+#[non_exhaustive]
+pub struct FinishedWalk<'w, 'a> {
+    /// The configuration.
+    pub tree: &'w Tree,
+    /// The evaluated values.
+    pub values: &'w Values<'a>,
+    /// The changes in any order, including no-ops and deferred changes.
+    pub changes: &'w [Change],
+    /// The changes of root outputs.
+    pub outputs: &'w BTreeMap<Arc<str>, OutputChange>,
+    /// The actions to invoke.
+    pub invocations: &'w [Invocation],
+    /// The results of conditions, by address.
+    pub checks: &'w BTreeMap<String, Check>,
 }
 
 /// The managed objects that a plan reads from their providers. Data sources are always read.

@@ -24,7 +24,7 @@ pub use engine::{
     progress::{ProgressReporter, display_id, identity_text},
 };
 pub use expand::expand_resource;
-pub use hooks::{Hooks, NoHooks, RefreshReport, RefreshScope};
+pub use hooks::{FinishedWalk, Hooks, NoHooks, RefreshReport, RefreshScope};
 pub(crate) use instance::{DecodedObject, Instance};
 pub(crate) use limits::BlockRef;
 pub(crate) use provider_diags::{locate_all, locate_optional};

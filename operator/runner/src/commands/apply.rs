@@ -170,7 +170,7 @@ pub fn check_apply_inputs(plan: &Plan, inputs: &BTreeMap<Arc<str>, Input>, sourc
 }
 
 /// Loads the plan's configuration, and combines its variables with the ephemeral ones in `inputs`.
-fn load_planned(
+pub(super) fn load_planned(
     context: &mut RunContext<'_>,
     plan: &Plan,
     inputs: &BTreeMap<Arc<str>, Input>,
@@ -225,7 +225,7 @@ async fn run(
                 variables: &variables,
                 tree: &tree,
                 schemas: &schemas,
-                providers: &*providers.plugins,
+                providers: &*providers.for_engine,
                 provisioners: &provisioners,
                 caps: &context.files,
                 outside: &*context.host,
@@ -235,7 +235,11 @@ async fn run(
                 patience: request.patience,
                 terraform_version: tree.root().dialect.version(),
             };
-            let applied = ashlar_apply::apply_with_hooks(inputs, &context.hooks()).await;
+            let hooks = context.hooks();
+            let applied = match context.extensions.preflight {
+                Some(preflight) => ashlar_apply::apply_with_preflight(inputs, &hooks, preflight).await,
+                None => ashlar_apply::apply_with_hooks(inputs, &hooks).await,
+            };
             context.diags.extend(applied.diags);
             outcome.state = Some(applied.state);
             outcome.kept = applied.kept;

@@ -8,4 +8,5 @@ pub(crate) mod inspect;
 pub(crate) mod lock_providers;
 pub(crate) mod plan;
 pub(crate) mod query;
+pub(crate) mod read_again;
 pub(crate) mod validate;

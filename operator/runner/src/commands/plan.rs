@@ -258,7 +258,7 @@ pub(super) async fn planner_inputs<'a>(
         state,
         options,
         schemas,
-        providers: &*providers.plugins,
+        providers: &*providers.for_engine,
         pins: providers.pins.clone(),
         caps: &context.files,
         outside: &*context.host,

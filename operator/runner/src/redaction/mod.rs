@@ -14,7 +14,7 @@ use std::{
 use aho_corasick::AhoCorasick;
 use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_funcs::Budget;
-use ashlar_plan::{Hooks, RefreshReport, RefreshScope};
+use ashlar_plan::{FinishedWalk, Hooks, RefreshReport, RefreshScope};
 use ashlar_provider::{Redactor, SecretListener};
 use ashlar_state::{State, sensitive_texts};
 use ashlar_value::{Data, Mark, Marks, Type, Value};
@@ -82,6 +82,14 @@ impl Hooks for RedactingHooks<'_> {
 
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.inner.provider_evaluated(config, arguments);
+    }
+
+    fn change_planned(&self, address: &ResourceInstance, arguments: &Value) {
+        self.inner.change_planned(address, arguments);
+    }
+
+    fn walk_finished(&self, walk: &FinishedWalk<'_, '_>) {
+        self.inner.walk_finished(walk);
     }
 
     fn arguments_evaluated(&self, arguments: &Value) {

@@ -321,6 +321,8 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
             });
             RunAction::Plan(Box::new(PlanParams {
                 unbound_digest: unbound.map(|plan| plan.digest.clone()),
+                known_digests: observed.known_digests.clone(),
+                unapplied_plan: status.unapplied_plans.first().map(|plan| plan.digest.clone()),
                 scope,
                 configuration,
                 latest: latest_source(observed),
@@ -344,6 +346,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
             inputs: inputs()?,
             inputs_digest: status.plan.as_ref()?.basis.inputs.clone(),
             reviewed: assess(observation).approvals.method.is_reviewed() && observation.continues.is_empty(),
+            planned_at: Some(status.plan.as_ref()?.created_at.0),
         })),
         Decision::Settle(addresses) => RunAction::Settle {
             addresses: addresses.clone(),

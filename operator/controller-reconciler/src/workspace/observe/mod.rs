@@ -71,6 +71,8 @@ pub(super) struct Observed {
     pub(super) ended_rejections: holds::EndedRejections,
     /// The annotations that a run would handle if it started now.
     pub(super) annotations: HandledAnnotations,
+    /// The digests that approvals or reviews may name.
+    pub(super) known_digests: BTreeSet<String>,
 }
 
 impl Observed {
@@ -90,6 +92,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let mut status = finished_run::merge(&subject);
     let mut resolved = contents::merge(&subject, &mut status, snapshot.contents);
     let operations = requests::merge(&subject, &mut status, &mut resolved, snapshot.operations);
+    let known_digests = known_digests(&subject.workspace, &status, resolved.decisions.as_ref());
     let mut tracked = tracking::update(&subject, &mut status, &mut resolved, &operations);
     let observation = facts::collect(&subject, &mut status, &resolved, &operations, &mut tracked);
     let publishes = publishes_outputs(&observation)
@@ -112,7 +115,19 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         rules: tracked.rules,
         source_check: tracked.source_check,
         annotations: tracked.annotations,
+        known_digests,
     }
+}
+
+/// The digests of the plans that were not applied, of the one that the spec approves, and of merged previews.
+fn known_digests(workspace: &Workspace, status: &WorkspaceStatus, decisions: Option<&super::read::Decisions>) -> BTreeSet<String> {
+    let merged = decisions.iter().flat_map(|decisions| &decisions.merged.objects);
+    let previews = merged.filter_map(|request| request.status.as_ref()).flat_map(|status| &status.workspaces);
+    let previews = previews.filter(|preview| Some(&preview.name) == workspace.metadata.name.as_ref());
+    let previewed = previews.filter_map(|preview| Some(&preview.plan.as_ref()?.digest));
+
+    let unapplied = status.unapplied_plans.iter().map(|plan| &plan.digest);
+    unapplied.chain(&workspace.spec.approval.approved_plan).chain(previewed).cloned().collect()
 }
 
 /// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that it matches.

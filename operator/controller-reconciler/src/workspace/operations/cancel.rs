@@ -4,9 +4,9 @@
 //! Operation therefore withdraws nothing.
 
 use ashlar_api::{
-    Operation,
+    ApprovalState, Operation,
     OperationPhase::{Failed, Running, Succeeded},
-    OperationRef, PlanKind, Reason, Workspace, WorkspaceStatus,
+    OperationRef, PlanKind, Reason, Standing, Workspace, WorkspaceStatus,
 };
 use ashlar_controller_model::{
     message::format_errors,
@@ -54,6 +54,7 @@ pub(super) async fn step(
         }),
     };
     let stopped = match (current, &operation.spec.run) {
+        (None | Some((Stopped::Other, _)), None) if awaits_retry(&status) => Stopped::Apply,
         (Some((stopped, name)), wanted) if wanted.is_none() || name == *wanted => stopped,
         (_, Some(wanted)) => return Ok(Some((Failed, format!("Run {wanted:?} is not in progress.")))),
         (_, None) => return Ok(Some((Succeeded, "No plan or apply is in progress.".to_owned()))),
@@ -67,6 +68,15 @@ pub(super) async fn step(
     status.cancellation = Some(reference);
     *workspace = status::write(context, workspace, &status).await?;
     Ok(Some((Running, STOPPING.to_owned())))
+}
+
+/// Whether the pending plan has passed the gate, and is tried again because its apply failed before the first change.
+fn awaits_retry(status: &WorkspaceStatus) -> bool {
+    let plan = status.plan.as_ref().filter(|plan| plan.kind != PlanKind::Operation);
+    let is_unspent = plan.is_some_and(|plan| plan.standing == Standing::Pending && !status.spent_plans.contains(&plan.digest));
+    let state = status.approval.as_ref().map(|approval| approval.state);
+    let has_passed = matches!(state, Some(ApprovalState::Approved | ApprovalState::NotRequired));
+    is_unspent && has_passed && status.last_failure.is_some()
 }
 
 /// The result of a cancellation. It succeeds once the status records the backoff that prevents an immediate retry.

@@ -19,6 +19,7 @@ use ashlar_controller_model::{
 use ashlar_diag::{Diag, DiagKind, Diags, Sources};
 use ashlar_plan::{Options, Plan, RefreshReport, Schemas, instance::conditions::terraform_address};
 use ashlar_port::{NoProgress, Progress};
+use ashlar_provenance::{Provenance, Recorder};
 use ashlar_provider::Purpose;
 use ashlar_runner::{Extensions, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
 use ashlar_store::{Recovered, kube::Slot};
@@ -54,6 +55,8 @@ pub(super) struct Variant {
     pub(super) is_hypothetical: bool,
     /// Uses the provider processes and credential files of a group. Such a plan is not reported either.
     pub(super) shared: Option<Arc<Membership>>,
+    /// Starts its own provider processes, and leaves none for later runs.
+    pub(super) uses_new_processes: bool,
     /// Reads only the objects that the plan changes or refers to. Receives the engine's report, even if the plan fails.
     pub(super) minimal_refresh: Option<Arc<OnceLock<RefreshReport>>>,
 }
@@ -76,6 +79,7 @@ pub(super) struct Created {
     /// Like `provider_inputs`, without the identity and the environment.
     pub(super) argument_hashes: BTreeMap<String, String>,
     pub(super) provider_arguments: BTreeMap<ProviderConfig, Value>,
+    pub(super) provenance: Provenance,
     pub(super) exposure: Option<Exposure>,
     pub(super) tree: Option<Tree>,
     pub(super) tree_sources: Sources,
@@ -139,6 +143,7 @@ pub(super) async fn create(
             purpose(params),
         ),
     };
+    settings.warm.take_if(|_| variant.uses_new_processes);
     let is_reported = !variant.is_hypothetical && variant.shared.is_none();
 
     let refreshes_all = options.refresh && options.selection.is_whole() && options.invoke.is_empty();
@@ -159,9 +164,11 @@ pub(super) async fn create(
     let remote_states = RemoteStates::for_run(session, &stored.state, scope.kind == PlanKind::Destroy).await;
     settings.states = Some(remote_states.clone());
     let secrets = Vec::from_iter(inputs.withheld.iter().map(|secret| secret.text.clone()));
+    let recorder = Recorder::new(session.env.keys.hash_key());
     let (public_env, mut hooks) = (credentials.public_env(inputs), RunHooks::new(&variant.preserved));
     hooks.ignores_prevent_destroy = prepared.is_unprotected;
     hooks.minimal_refresh = variant.minimal_refresh.as_deref();
+    hooks.recorder = variant.shared.is_none().then_some(&recorder);
     hooks.only_reads = scope.kind == PlanKind::Operation;
     let extensions = Extensions::default()
         .with_public_env(&public_env)
@@ -207,6 +214,7 @@ pub(super) async fn create(
         provider_inputs: hashes(account, inputs),
         argument_hashes: hashes(None, &RunInputs::default()),
         provider_arguments: arguments,
+        provenance: recorder.take(),
         unkept_file_users: kept_files::users_of(&kept.unkept, &stored.state, &bundle.root, path),
         plan,
         encoded,

@@ -1,5 +1,7 @@
 //! Creates and stores a plan. Planning changes no infrastructure.
 
+mod assess;
+mod binding_warnings;
 mod cause;
 mod changes;
 mod create;
@@ -8,6 +10,8 @@ mod drift;
 mod explain;
 mod export;
 mod findings;
+mod further_reads;
+mod identity;
 mod input_changes;
 mod input_names;
 mod known_drift;
@@ -17,6 +21,7 @@ mod minimal;
 mod moves;
 pub(super) mod operation;
 pub mod options;
+mod pending;
 mod planned_outputs;
 mod prepare;
 pub(super) mod preview;
@@ -36,19 +41,17 @@ mod stored_change;
 mod summary;
 mod unmatched;
 
-use ashlar_addr::Mode;
 use ashlar_api::Reason;
 use ashlar_controller_model::{
     request::PlanParams,
     result::{Outcome, PlanContents, RunError, RunResult},
 };
-use ashlar_plan::Plan;
 use ashlar_runner::until_stopped;
 use jiff::SignedDuration;
 use tokio::time::{Instant, timeout_at};
 
 use self::{
-    create::{Created, Variant, create},
+    assess::{Assessment, assess},
     explain::{Explained, explain},
     record::{needs_lock, record},
     state::PlanState,
@@ -57,9 +60,8 @@ use super::{
     elsewhere,
     queue::Priority,
     session::{RunSession, run_blocking},
-    stored_plan,
     transfer::{
-        backend_check::{self, BackendCheck},
+        backend_check,
         trial,
     },
 };
@@ -123,24 +125,27 @@ async fn run_admitted(session: &RunSession, mut params: PlanParams) -> Result<Ru
         let explained = run_until(session, deadline, work);
         let explained = keep_protection(session, deadline, &state, &params, explained)?;
         shared_check::record_private_plan(session, &explained.created.plan);
-        let work = retained_plan(session, &state, &params, &explained.created, &checked);
-        if let Some(pending) = run_until(session, deadline, work)? {
-            let contents = PlanContents {
-                is_backend_changed: checked.is_changed(),
-                ..changes::contents(session, &pending, &state.stored().state, &explained.losses, None)
-            };
-            return Ok(Outcome::Rechecked {
-                contents: Some(contents),
-                drift: explained.drift,
-            });
-        }
+        let work = Box::pin(assess(session, &state, &params, &explained.created, &checked));
+        let identified = match run_until(session, deadline, work)? {
+            Assessment::New(identified) => identified,
+            Assessment::Retained(pending) => {
+                let contents = PlanContents {
+                    is_backend_changed: checked.is_changed(),
+                    ..changes::contents(session, &pending, &state.stored().state, &explained.losses, None)
+                };
+                return Ok(Outcome::Rechecked {
+                    contents: Some(contents),
+                    drift: explained.drift,
+                });
+            }
+        };
         // This is not cancelled, because an interrupted request could leave the state locked.
         let writes = records_backend || needs_lock(session, state.stored(), &explained);
         state.verify(session, writes).await?;
         run_until(
             session,
             deadline,
-            record(session, &mut state, &params, explained, &checked),
+            record(session, &mut state, &params, (explained, identified), &checked),
         )
     };
     let outcome = outcome.await;
@@ -169,41 +174,6 @@ fn keep_protection(
         );
     }
     result
-}
-
-/// The plan that awaits approval, if it is retained instead of `created`.
-///
-/// `plantimestamp()` and data sources that differ on every read change the digest each time, which would void every approval.
-async fn retained_plan(
-    session: &RunSession,
-    state: &PlanState,
-    params: &PlanParams,
-    created: &Created,
-    backend: &BackendCheck,
-) -> Result<Option<Plan>, RunError> {
-    let Some(digest) = params.recheck.as_ref().filter(|_| created.plan.wants_approval()) else {
-        return Ok(None);
-    };
-    let Ok(Some(pending)) = stored_plan::load(session, digest).await else {
-        return Ok(None);
-    };
-    let found_same = |other: &Plan, mode| created.plan.found_same_objects(other, mode);
-    let has_same_settings = pending.plan.providers == created.plan.providers
-        && pending.notes.preserved == created.preserved
-        && backend.is_covered_by(session, pending.notes.binding.as_deref());
-    if !has_same_settings || !found_same(&pending.plan, Mode::Managed) {
-        return Ok(None);
-    }
-    if found_same(&pending.plan, Mode::Data) {
-        return Ok(Some(pending.plan));
-    }
-    // A second plan shows whether the data has changed, or is different every time.
-    let variant = Variant {
-        preserved: created.preserved.clone(),
-        ..Variant::default()
-    };
-    let again = Box::pin(create(session, state.slot(), state.stored(), params, variant)).await?;
-    Ok((!found_same(&again.plan, Mode::Data)).then_some(pending.plan))
 }
 
 fn run_until<T>(

@@ -8,11 +8,13 @@
 use ashlar_api::{PlanStatus, Reason, Standing};
 use ashlar_controller_model::{
     binding,
+    destinations::Destinations,
     inputs::RunInputs,
     planned_outputs::PlannedOutputs,
     request::PreviewParams,
     result::{Outcome, RunError, RunResult},
 };
+use ashlar_diag::Diag;
 use ashlar_store::{
     Recovered,
     kube::{Slot, lock_holder, peek},
@@ -20,7 +22,10 @@ use ashlar_store::{
 use tokio::time::Instant;
 
 use super::{
-    changes,
+    binding_warnings, changes,
+    create::Created,
+    further_reads::FurtherReads,
+    identity::{self, EarlierDestinations, Identity},
     explain::{Explained, explain},
     input_changes, planned_outputs, provisional, publish, review,
     rules::{Evaluation, prune_exports},
@@ -32,7 +37,7 @@ use crate::run::{
     elsewhere,
     lock::diverges,
     session::{RunSession, require_inputs},
-    stored_plan,
+    stored_plan::Coverage,
     transfer::trial,
 };
 
@@ -110,6 +115,37 @@ async fn read_state(session: &RunSession, slot: &Slot) -> Result<Recovered, RunE
     }
 }
 
+/// Returns the digest, and warnings about what it binds.
+async fn identify(
+    session: &RunSession,
+    preview: &PreviewParams,
+    stored: &Recovered,
+    created: &Created,
+) -> Result<(String, Vec<Diag>), RunError> {
+    let (params, own) = (&preview.plan, &preview.destinations);
+    let binding = session.binding(&preview.bound, &created.plan);
+    let digest = |evaluated| {
+        let binding = Some(binding.clone());
+        Identity::new(session, stored, created, Coverage { binding, evaluated }).digest
+    };
+    if !created.plan.wants_approval() {
+        return Ok((digest(None), Vec::new()));
+    }
+
+    let earlier = EarlierDestinations::load(session, params).await;
+    let mut further = FurtherReads::new(session, params, &stored.state, created, None);
+    let bound = identity::bind(session, params, created, (own, &earlier), &mut further).await?;
+    let reached = Destinations::of(require_inputs(&params.inputs, Reason::PlanFailed)?, &session.env.keys);
+    let elsewhere = own.other_locations(&reached);
+
+    let mut warnings = Vec::from_iter(binding_warnings::of_preview(&elsewhere, &bound, &earlier));
+    warnings.extend(binding_warnings::unbound(&bound));
+    warnings.extend(binding_warnings::varying_data(session, stored, params, created, &mut further).await);
+    let released = Identity::released(session, stored, params, created, &binding);
+    let current = || digest(Some(identity::evaluated(session, created, (own, &bound), &elsewhere)));
+    Ok((released.map_or_else(current, |released| released.digest), warnings))
+}
+
 /// Computes the digest, evaluates the rules and publishes the diff.
 async fn report(
     session: &RunSession,
@@ -120,10 +156,9 @@ async fn report(
     let (params, bound) = (&preview.plan, &preview.bound);
     let (mut created, keys) = (explained.created, &session.env.keys);
     let (inputs, plan) = (require_inputs(&params.inputs, Reason::PlanFailed)?, &created.plan);
-    let binding = session.binding(bound, plan);
-    let (bundle, written) = (&created.bundle, &created.written);
-    let digest = stored_plan::digest(session, stored, plan, bundle, written, Some(&binding));
+    let (digest, notices) = Box::pin(identify(session, preview, stored, &created)).await?;
     let mut warnings = stored.warnings.clone();
+    warnings.extend(notices);
     warnings.extend(explained.warning);
     warnings.extend(plan_warnings(plan).chain(created.diags.clone()));
     let settings = &session.settings.plan;

@@ -22,6 +22,8 @@ use ashlar_state::outcome_from_state;
 use ashlar_store::Recovered;
 
 use super::{
+    assess::Identified,
+    identity::Identity,
     changes,
     create::Created,
     diff,
@@ -34,6 +36,7 @@ use super::{
     unmatched,
 };
 use crate::run::{
+    bound_arguments::BoundDestinations,
     lock::LockedState,
     outputs,
     session::{RunSession, require_inputs},
@@ -81,7 +84,7 @@ pub(super) async fn record(
     session: &RunSession,
     state: &mut PlanState,
     params: &PlanParams,
-    explained: Explained,
+    (explained, identified): (Explained, Identified),
     backend: &BackendCheck,
 ) -> Result<Outcome, RunError> {
     if let PlanState::Locked(locked) = state {
@@ -101,18 +104,15 @@ pub(super) async fn record(
     } = explained;
     let (has_changes, rules) = (created.plan.wants_approval(), &params.rules);
     let evaluation = has_changes.then(|| Evaluation::of_plan(session, rules, &mut created, &causes));
-    let (plan, bundle, written) = (&created.plan, &created.bundle, &created.written);
+    let plan = &created.plan;
     let (redactor, sources) = (&created.redactor, &created.sources);
     let failed = |diags: Diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, sources));
     let providers = provider_versions(plan);
     let stored = state.stored();
     let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
     let keys = &session.env.keys;
-    let digest_with = |binding| stored_plan::digest(session, stored, plan, bundle, written, binding);
-    let keeps_digest = backend.is_changed() != Some(true)
-        && matches!(&params.unbound_digest, Some(digest) if *digest == digest_with(None));
-    let binding = (!keeps_digest).then(|| session.binding(inputs, plan) + &backend.binding(session));
-    let digest = digest_with(binding.as_deref());
+    let (Identity { digest, coverage }, destinations) = (identified.identity, identified.destinations);
+    let is_bound = coverage.binding.is_some();
     let mut results = None;
     if let Some(evaluation) = evaluation {
         results = evaluation.record(session, rules, &digest).await?;
@@ -122,7 +122,7 @@ pub(super) async fn record(
     let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state, &baseline.withheld));
     let (mut remainder_of, mut pending) = (None, None);
     if has_changes {
-        remainder_of = interrupted_plan(session, &created, binding.as_ref()).await;
+        remainder_of = interrupted_plan(session, &created, coverage.binding.as_ref(), destinations.as_ref()).await;
         let applied_inputs = input_changes::collect_applied_inputs(session, inputs, &created);
         let review = review::of_plan(session, &digest, &created, &applied_inputs).await;
         pending = Some((review, applied_inputs));
@@ -133,7 +133,10 @@ pub(super) async fn record(
         let notes = PlanNotes {
             preserved: created.preserved,
             baseline: Some(baseline),
-            binding,
+            binding: coverage.binding,
+            evaluated: coverage.evaluated,
+            destinations,
+            reads: created.provenance.reads,
             inputs: applied_inputs,
             restored: created.restored,
             exposure: created.exposure,
@@ -149,6 +152,7 @@ pub(super) async fn record(
     let (plan, tree, schemas) = (created.plan, created.tree, created.schemas);
     let mut warnings = stored.warnings.clone();
     warnings.extend(backend.warning.clone().into_iter().chain(warning));
+    warnings.extend(identified.warnings);
     warnings.extend(unmatched_rules(&plan, &session.settings.ignored_drift));
     let is_current = matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting;
     let settings = &session.settings;
@@ -161,7 +165,7 @@ pub(super) async fn record(
     let mut status = plan_status(&plan, &schemas, params, &settings.plan, stored, digest);
     status.rules = results;
     status.warnings = redactor.warnings(&warnings, sources);
-    status.basis.references = (has_changes && !keeps_digest).then(|| binding::references(inputs, keys));
+    status.basis.references = (has_changes && is_bound).then(|| binding::references(inputs, keys));
     status.minimal_refresh = created.minimal_since.is_some();
     status.drift = drift.filter(|_| has_changes);
     add_causes(&mut status, &plan, &causes);
@@ -212,6 +216,7 @@ async fn interrupted_plan(
     session: &RunSession,
     created: &Created,
     binding: Option<&String>,
+    destinations: Option<&BoundDestinations>,
 ) -> Option<String> {
     let digest = session.history.interrupted.as_ref()?;
     let approved = stored_plan::load(session, digest).await.ok()??;
@@ -225,7 +230,9 @@ async fn interrupted_plan(
         .notes
         .binding
         .is_none_or(|approved| Some(&approved) == binding);
-    (has_same_files && has_same_inputs && created.plan.is_remainder_of(&approved.plan, &created.schemas))
+    let both = destinations.zip(approved.notes.destinations.as_ref());
+    let has_same_destinations = both.is_none_or(|(current, approved)| current.is_within(approved));
+    (has_same_files && has_same_inputs && has_same_destinations && created.plan.is_remainder_of(&approved.plan, &created.schemas))
         .then(|| digest.clone())
 }
 

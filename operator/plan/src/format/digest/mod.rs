@@ -43,8 +43,25 @@ pub struct Seed<'a> {
 
 /// Computes the digest: `sha256:` followed by 64 hex digits.
 pub fn digest(plan: &Plan, seed: Seed<'_>) -> String {
-    let hash = stream::hash(plan, seed.key, canonical_document(plan, seed));
-    format!("sha256:{}", hex::encode(hash))
+    let mut document = canonical_document(plan, seed);
+    document["lookedAt"] = referenced_objects(plan, seed.key).into();
+    document["functions"] = hex::encode(Sha256::digest(plan.functions.to_bytes())).into();
+    finish(plan, seed, document)
+}
+
+/// Computes version 2 of the digest, which covers `evaluated` in the place of whole objects and function results.
+///
+/// `evaluated` must be a keyed hash of every value that the apply uses again, which the caller can obtain through
+/// [`Hooks`](crate::Hooks). The seed must cover the files that functions can read.
+pub fn digest_v2(plan: &Plan, seed: Seed<'_>, evaluated: &str) -> String {
+    let mut document = canonical_document(plan, seed);
+    document["version"] = 2.into();
+    document["evaluated"] = evaluated.into();
+    finish(plan, seed, document)
+}
+
+fn finish(plan: &Plan, seed: Seed<'_>, document: Json) -> String {
+    format!("sha256:{}", hex::encode(stream::hash(plan, seed.key, document)))
 }
 
 /// The digest of the configuration's files.
@@ -76,7 +93,7 @@ pub fn keyed_bytes(key: &[u8], bytes: &[u8]) -> String {
     }
 }
 
-/// The document that is hashed, without the `changes` and `steps` that [`stream`] adds. Object keys are sorted by
+/// The part of the hashed document that all versions share, without the `changes` and `steps` that [`stream`] adds. Object keys are sorted by
 /// `serde_json::Map`, which is a B-tree here, so the text is canonical.
 fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
     let hash = |value: &Value| keyed_hash(seed.key, value);
@@ -163,8 +180,6 @@ fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
         "config": config_digest(plan.config.iter().map(|(name, text)| (&**name, &**text))),
         "modules": modules,
         "packages": packages,
-        "lookedAt": referenced_objects(plan, seed.key),
-        "functions": hex::encode(Sha256::digest(plan.functions.to_bytes())),
         "variables": variables,
         "providers": providers,
         "options": {

@@ -51,7 +51,7 @@ pub struct Engine<'a> {
     pub progress: &'a dyn Progress,
     /// The planning mode.
     pub mode: Mode,
-    pub(crate) ephemerals: Ephemerals<'a>,
+    pub(crate) ephemerals: Arc<Ephemerals<'a>>,
     /// Whether this walk may defer changes.
     pub(crate) may_defer: bool,
     pub(crate) deferrals: Mutex<Deferrals>,
@@ -60,14 +60,14 @@ pub struct Engine<'a> {
     pub(crate) hooks: &'a dyn Hooks,
     providers: &'a dyn Providers,
     /// Every started provider, including those whose configuration failed.
-    started: Mutex<Vec<Arc<dyn Provider>>>,
+    started: Arc<Mutex<Vec<Arc<dyn Provider>>>>,
     /// The successfully configured providers. Only these may receive resource calls.
-    configured: Mutex<BTreeMap<ProviderConfig, Arc<dyn Provider>>>,
+    configured: Arc<Mutex<BTreeMap<ProviderConfig, Arc<dyn Provider>>>>,
     /// Caches the evaluated `provider_meta` blocks.
     metas: Mutex<HashMap<(ModuleAddr, ProviderAddr), Value>>,
     /// Caches object types by the memory address of their schema.
     object_types: Mutex<HashMap<usize, Type, RandomState>>,
-    permits: Semaphore,
+    permits: Arc<Semaphore>,
     parallelism: usize,
     /// See [`Engine::record_rejection`].
     rejected: AtomicBool,
@@ -91,19 +91,35 @@ impl<'a> Engine<'a> {
             outside,
             progress,
             mode: options.mode,
-            ephemerals: Ephemerals::default(),
+            ephemerals: Arc::default(),
             may_defer: false,
             deferrals: Mutex::default(),
             allow_deferral: options.allow_deferral,
             hooks: &NoHooks,
             providers,
-            started: Mutex::default(),
-            configured: Mutex::default(),
+            started: Arc::default(),
+            configured: Arc::default(),
             metas: Mutex::default(),
             object_types: Mutex::default(),
-            permits: Semaphore::new(options.parallelism.max(1)),
+            permits: Arc::new(Semaphore::new(options.parallelism.max(1))),
             parallelism: options.parallelism,
             rejected: AtomicBool::new(false),
+        }
+    }
+
+    /// Creates an engine with other values, which shares this one's providers, ephemeral resources and permits.
+    pub fn with_values(&self, values: Values<'a>) -> Self {
+        Self {
+            values,
+            ephemerals: self.ephemerals.clone(),
+            deferrals: Mutex::default(),
+            started: self.started.clone(),
+            configured: self.configured.clone(),
+            metas: Mutex::default(),
+            object_types: Mutex::default(),
+            permits: self.permits.clone(),
+            rejected: AtomicBool::new(false),
+            ..*self
         }
     }
 

@@ -29,64 +29,88 @@ impl Engine<'_> {
     /// Starts and configures every instance of a provider configuration. Unknown arguments are allowed only during
     /// planning.
     pub async fn configure(&self, config: &ProviderConfig, unknown_allowed: bool) -> Result<Diags, Diags> {
-        let block = self.tree.provider_block(config);
-        let configure = |config: ProviderConfig, repetition| async move {
-            let result = self
-                .start_or_reuse(&config, block, repetition, unknown_allowed)
-                .await;
-            match result {
-                Ok((provider, diags)) => {
-                    self.configured.lock().insert(config, provider);
-                    Ok(diags)
-                }
-                Err(diags) if block.is_some() => Err(diags),
-                Err(mut diags) => {
-                    let detail = format!(
-                        "Provider {} could not be configured; see its own error. It has no provider block, so check \
-                         the credentials and settings in its environment, or add a provider block.",
-                        config.provider.for_display()
-                    );
-                    diags.push(Diag::error("Invalid provider configuration", detail));
-                    Err(diags)
-                }
-            }
-        };
-        let Some(instances) = block.and_then(|block| block.instances.as_ref()) else {
-            return configure(config.clone(), Repetition::default()).await;
-        };
-        let each = instances.iter().map(|(key, value)| {
-            let repetition = Repetition {
-                count_index: None,
-                each: Some((Value::string(key), value.clone())),
-            };
-            configure(config.with_key(InstanceKey::String(key.clone())), repetition)
-        });
-        merge_results(join_all(each).await)
+        self.configure_with(config, unknown_allowed, &|_, arguments| Ok(arguments))
+            .await
     }
 
-    /// Evaluates the configuration, then reuses a provider process that already has it or starts a new one.
-    async fn start_or_reuse(
+    /// Like [`Self::configure`], but `select` receives the evaluated arguments of each instance, and returns those to use.
+    pub async fn configure_with(
         &self,
         config: &ProviderConfig,
-        block: Option<&ProviderBlock>,
-        repetition: Repetition,
         unknown_allowed: bool,
-    ) -> Result<(Arc<dyn Provider>, Diags), Diags> {
+        select: &(dyn Fn(&ProviderConfig, Value) -> Result<Value, Diags> + Sync),
+    ) -> Result<Diags, Diags> {
+        let block = self.tree.provider_block(config);
+        let configure = |config: ProviderConfig| async move {
+            let explain = |mut diags: Diags| {
+                diags.extend(block.is_none().then(|| missing_block_error(&config)));
+                diags
+            };
+            let (arguments, diags) = self.evaluate_provider(&config).await.map_err(explain)?;
+            let arguments = select(&config, arguments)?;
+
+            let started = self.start_or_reuse(&config, block, arguments, diags, unknown_allowed);
+            let (provider, diags) = started.await.map_err(explain)?;
+            self.configured.lock().insert(config, provider);
+            Ok(diags)
+        };
+        merge_results(join_all(self.provider_instances(config).into_iter().map(configure)).await)
+    }
+
+    /// The instances of a provider configuration. There are several only if its block uses `for_each`.
+    pub fn provider_instances(&self, config: &ProviderConfig) -> Vec<ProviderConfig> {
+        let block = self.tree.provider_block(config);
+        match block.and_then(|block| block.instances.as_ref()) {
+            Some(instances) => {
+                let keys = instances.keys().cloned().map(InstanceKey::String);
+                keys.map(|key| config.with_key(key)).collect()
+            }
+            None => vec![config.clone()],
+        }
+    }
+
+    /// Evaluates the arguments of one provider instance. Also returns any warnings.
+    pub async fn evaluate_provider(&self, config: &ProviderConfig) -> Result<(Value, Diags), Diags> {
         let schema = self.providers.schema(&config.provider).await?;
-        let empty = Body::default();
-        let body = block.map_or(&empty, |block| &block.body);
+        let (block, empty) = (self.tree.provider_block(config), Body::default());
         let modules = self.values.instances(&config.module);
         // Validation ensures that a module with provider blocks has exactly one instance.
         let Some(module) = modules.first() else {
             let detail = format!("The module that declares {config} has no instances.");
             return Err(Diag::error("Provider configuration not present", detail).into());
         };
+
+        let each = match (&config.key, block.and_then(|block| block.instances.as_ref())) {
+            (InstanceKey::String(key), Some(instances)) => {
+                instances.get(key).map(|value| (Value::string(key), value.clone()))
+            }
+            _ => None,
+        };
+        let repetition = Repetition {
+            count_index: None,
+            each,
+        };
         let (value, mut diags) = decode_block(
-            body,
+            block.map_or(&empty, |block| &block.body),
             &schema.provider.block,
             &module.instance_scope(repetition, None).with_changing_files(),
         );
         fail_on_errors(&mut diags)?;
+        Ok((value, diags))
+    }
+
+    /// Reuses a provider process that already has these arguments, or starts a new one.
+    async fn start_or_reuse(
+        &self,
+        config: &ProviderConfig,
+        block: Option<&ProviderBlock>,
+        value: Value,
+        mut diags: Diags,
+        unknown_allowed: bool,
+    ) -> Result<(Arc<dyn Provider>, Diags), Diags> {
+        let schema = self.providers.schema(&config.provider).await?;
+        let empty = Body::default();
+        let body = block.map_or(&empty, |block| &block.body);
         self.hooks.provider_evaluated(config, &value);
         self.report_arguments(&schema.provider.block, &value);
         let (value, marks) = value.unmark_deep();
@@ -218,4 +242,13 @@ impl Engine<'_> {
         let providers = self.started.lock().clone();
         join_all(providers.iter().map(|provider| provider.close())).await;
     }
+}
+
+fn missing_block_error(config: &ProviderConfig) -> Diag {
+    let detail = format!(
+        "Provider {} could not be configured; see its own error. It has no provider block, so check the credentials \
+         and settings in its environment, or add a provider block.",
+        config.provider.for_display()
+    );
+    Diag::error("Invalid provider configuration", detail)
 }

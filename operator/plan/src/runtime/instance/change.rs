@@ -134,6 +134,9 @@ impl Instance<'_, '_> {
             }
             None => Action::Update,
         };
+        if action != Action::NoOp {
+            self.engine.hooks.change_planned(&self.address, &original);
+        }
         let change = Change {
             reason,
             replace_paths,

@@ -75,7 +75,7 @@ impl Instance<'_, '_> {
             diags.push(Diag::error("Invalid use of ephemeral value", detail).at(self.config.header));
             return Ok(failure(diags));
         }
-        let (plain, marks) = config.unmark_deep_with_paths();
+        let (plain, marks) = config.clone().unmark_deep_with_paths();
         let known = plain.is_wholly_known();
         let read_result = if !known || pending || self.engine.is_deferred(&self.address) {
             None
@@ -93,6 +93,9 @@ impl Instance<'_, '_> {
             // The data source of a check is read again at the end of the apply.
             Some(_) => is_in_check.then_some(Reason::ReadBecauseCheckNested),
         };
+        if reason.is_some() {
+            self.engine.hooks.change_planned(&self.address, &config);
+        }
         let mut outcome = DataOutcome::unread(check.clone(), diags);
         match read_result {
             None if self.engine.mode == Mode::RefreshOnly => {}

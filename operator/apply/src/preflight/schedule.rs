@@ -1,0 +1,162 @@
+//! Decides which steps run before the first change, and orders them with the renewed reads. Pure.
+
+use std::collections::{HashMap, HashSet};
+
+use ashlar_addr::{ConfigResource, Mode};
+use ashlar_graph::Graph;
+use ashlar_plan::{Op, Plan, StepId, graph::Node};
+
+use crate::renewal::ProviderInputs;
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Task {
+    Step(StepId),
+    /// Gives a node its value in the first table of the renewal.
+    Renew(Node),
+}
+
+/// When the apply configures a provider or opens an ephemeral resource.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Timing {
+    /// Before the first change.
+    Early(StepId),
+    /// After a change that it depends on.
+    Late,
+    /// The plan has no step for it, because only data sources need it.
+    Never,
+}
+
+pub(super) struct Schedule {
+    pub(super) tasks: Graph<Task>,
+    timings: HashMap<Node, Timing>,
+    /// The ephemeral resources that are opened with renewed values. Their results reach only providers.
+    renewed_opens: HashSet<Node>,
+    /// The ephemeral resources that stay open until the end, because closing one could revoke what a data source has read.
+    lasting: HashSet<Node>,
+}
+
+impl Schedule {
+    pub(super) fn new(plan: &Plan, inputs: &ProviderInputs) -> Self {
+        let is_late = late_steps(plan);
+        let reaches_change = steps_reaching_changes(plan);
+        let (mut timings, mut renewed_opens) = (HashMap::new(), HashSet::new());
+        for ((step, id), (is_late, reaches_change)) in plan.steps.iter().zip(0..).zip(is_late.iter().zip(reaches_change)) {
+            let Some(node) = node_of(&step.op) else {
+                continue;
+            };
+            if matches!(step.op, Op::Open(_)) && !reaches_change && inputs.is_renewed(&node) {
+                renewed_opens.insert(node.clone());
+            }
+            timings.insert(node, if *is_late { Timing::Late } else { Timing::Early(StepId(id)) });
+        }
+
+        let is_data = |node: &&Node| matches!(node, Node::Resource(resource) if resource.resource.mode == Mode::Data);
+        let lasting = inputs.graph.transitive_dependencies(inputs.graph.nodes().filter(is_data));
+        let mut schedule = Self {
+            tasks: Graph::new(),
+            timings,
+            renewed_opens,
+            lasting: lasting.into_iter().cloned().collect(),
+        };
+        schedule.add_steps(plan);
+        schedule.add_renewals(inputs);
+        schedule
+    }
+
+    pub(super) fn timing(&self, node: &Node) -> Timing {
+        self.timings.get(node).copied().unwrap_or(Timing::Never)
+    }
+
+    pub(super) fn is_early(&self, id: StepId) -> bool {
+        self.tasks.contains(&Task::Step(id))
+    }
+
+    pub(super) fn opens_with_renewed(&self, resource: &ConfigResource) -> bool {
+        self.renewed_opens.contains(&Node::Resource(resource.clone()))
+    }
+
+    pub(super) fn stays_open(&self, resource: &ConfigResource) -> bool {
+        self.lasting.contains(&Node::Resource(resource.clone()))
+    }
+
+    /// Adds the early steps, and those that they wait for.
+    fn add_steps(&mut self, plan: &Plan) {
+        let early = self.timings.values().filter_map(|timing| match timing {
+            Timing::Early(id) => Some(*id),
+            Timing::Late | Timing::Never => None,
+        });
+        let mut pending = Vec::from_iter(early);
+        pending.sort_unstable();
+
+        let mut seen = HashSet::<StepId>::from_iter(pending.iter().copied());
+        while let Some(id) = pending.pop() {
+            self.tasks.add(Task::Step(id));
+            for &after in plan.steps.get(id.0 as usize).into_iter().flat_map(|step| &step.after) {
+                self.tasks.depend(Task::Step(id), Task::Step(after));
+                pending.extend(seen.insert(after).then_some(after));
+            }
+        }
+    }
+
+    /// The node of an early step takes that step's result. The step in turn waits for the renewed values that it uses.
+    fn add_renewals(&mut self, inputs: &ProviderInputs) {
+        for node in inputs.graph.nodes() {
+            let task = Task::Renew(node.clone());
+            self.tasks.add(task.clone());
+            let mut waiting = vec![task.clone()];
+            if let Timing::Early(id) = self.timing(node) {
+                self.tasks.depend(task, Task::Step(id));
+                waiting.push(Task::Step(id));
+            }
+
+            for dependency in inputs.graph.dependencies(node) {
+                for task in &waiting {
+                    self.tasks.depend(task.clone(), Task::Renew(dependency.clone()));
+                }
+            }
+        }
+    }
+}
+
+/// The node of a step that configures a provider or opens an ephemeral resource.
+pub(super) fn node_of(op: &Op) -> Option<Node> {
+    match op {
+        Op::Configure(provider) => Some(Node::Provider(provider.clone())),
+        Op::Open(resource) => Some(Node::Resource(resource.clone())),
+        _ => None,
+    }
+}
+
+/// For each step, whether it changes an object or the state, or waits for a step that does. Steps are in dependency order.
+fn late_steps(plan: &Plan) -> Vec<bool> {
+    let mut is_late = Vec::with_capacity(plan.steps.len());
+    for step in &plan.steps {
+        let changes = match &step.op {
+            Op::Write(_) | Op::Read(_) | Op::Delete(_) | Op::Drop(_) | Op::Forget(_) => true,
+            Op::Invoke(_) | Op::Release(_) => true,
+            Op::Output(module, _) => module.is_root(),
+            _ => false,
+        };
+        let waits = step.after.iter().any(|id| is_late.get(id.0 as usize) != Some(&false));
+        is_late.push(changes || waits);
+    }
+    is_late
+}
+
+/// For each step, whether a change or action can use its value other than through a provider.
+fn steps_reaching_changes(plan: &Plan) -> Vec<bool> {
+    let mut reaches = vec![false; plan.steps.len()];
+    for (index, step) in plan.steps.iter().enumerate().rev() {
+        let passes_on = match step.op {
+            Op::Write(_) | Op::Read(_) | Op::Invoke(_) => true,
+            Op::Configure(_) => false,
+            _ => reaches[index],
+        };
+        for id in step.after.iter().filter(|_| passes_on) {
+            if let Some(dependency) = reaches.get_mut(id.0 as usize) {
+                *dependency = true;
+            }
+        }
+    }
+    reaches
+}

@@ -1,0 +1,106 @@
+//! The part of the configuration graph that supplies the arguments of some providers. Pure.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+use ashlar_addr::{ConfigResource, Mode as ResourceMode};
+use ashlar_config::Tree;
+use ashlar_graph::Graph;
+use ashlar_plan::{
+    Mode, Plan, Schemas,
+    graph::{GraphInputs, Node, build_untargeted},
+};
+
+#[derive(Default)]
+pub(crate) struct ProviderInputs {
+    pub(crate) graph: Graph<Node>,
+    /// The data sources that are read again, and the nodes that depend on them.
+    renewed: HashSet<Node>,
+}
+
+impl ProviderInputs {
+    /// The `roots` and everything that their values depend on.
+    pub(crate) fn new(tree: &Tree, schemas: &Schemas, plan: &Plan, roots: Vec<Node>) -> Self {
+        let whole = build_untargeted(&GraphInputs {
+            tree,
+            state: &plan.prior_state,
+            schemas,
+            invoke: &plan.options.invoke,
+            refused: &BTreeMap::new(),
+            selection: &plan.options.selection,
+            applying: true,
+        });
+        let readable = readable(plan);
+
+        let (mut graph, mut seen, mut pending) = (Graph::new(), BTreeSet::new(), roots);
+        while let Some(node) = pending.pop() {
+            if !seen.insert(node.clone()) {
+                continue;
+            }
+            graph.add(node.clone());
+            for dependency in whole.dependencies(&node) {
+                if is_input(&node, dependency, &readable) {
+                    graph.depend(node.clone(), dependency.clone());
+                    pending.push(dependency.clone());
+                }
+            }
+        }
+
+        let reads = Vec::from_iter(readable.into_iter().map(Node::Resource).filter(|node| graph.contains(node)));
+        let renewed = graph.transitive_dependents(&reads).into_iter().chain(&reads).cloned().collect();
+        Self { graph, renewed }
+    }
+
+    /// Like [`Self::new`], without the roots that depend on no data source.
+    pub(crate) fn of_renewed(tree: &Tree, schemas: &Schemas, plan: &Plan, mut roots: Vec<Node>) -> Self {
+        if roots.is_empty() || readable(plan).is_empty() {
+            return Self::default();
+        }
+        let Self { graph, renewed } = Self::new(tree, schemas, plan, roots.clone());
+
+        roots.retain(|root| renewed.contains(root));
+        let needed = graph.transitive_dependencies(&roots);
+        let graph = graph.subgraph(|node| needed.contains(node) || roots.contains(node));
+        Self { graph, renewed }
+    }
+
+    pub(crate) fn contains(&self, resource: &ConfigResource) -> bool {
+        self.graph.contains(&Node::Resource(resource.clone()))
+    }
+
+    /// Whether the node is a data source that is read again, or depends on one.
+    pub(crate) fn is_renewed(&self, node: &Node) -> bool {
+        self.renewed.contains(node) && self.graph.contains(node)
+    }
+
+    /// The resources whose provider this is, or that otherwise depend on the node directly.
+    pub(crate) fn users(&self, node: &Node) -> impl Iterator<Item = &ConfigResource> {
+        self.graph.dependents(node).filter_map(|user| match user {
+            Node::Resource(resource) => Some(resource),
+            _ => None,
+        })
+    }
+}
+
+/// The data sources that the plan has read. A destroy without a refresh reads none, and their objects may be gone.
+fn readable(plan: &Plan) -> BTreeSet<ConfigResource> {
+    let has_read = plan.options.mode != Mode::Destroy || plan.options.refresh;
+    let stored = plan.prior_state.resources.keys();
+    let data = stored.filter(|address| has_read && address.resource.mode == ResourceMode::Data);
+    data.map(|address| address.config()).collect()
+}
+
+fn is_input(node: &Node, dependency: &Node, readable: &BTreeSet<ConfigResource>) -> bool {
+    match (node, dependency) {
+        (_, Node::Call(_)) => true,
+        // It keeps its planned value, which needs only the instances of its module.
+        (Node::Resource(resource), _)
+            if resource.resource.mode != ResourceMode::Ephemeral && !readable.contains(resource) =>
+        {
+            false
+        }
+        // The value of a module is its outputs. Reading its other data sources could run their programs again.
+        (Node::Close(_), dependency) => matches!(dependency, Node::Output(..)),
+        (_, Node::Variable(..) | Node::Local(..) | Node::Output(..) | Node::Close(_)) => true,
+        (_, dependency) => matches!(dependency, Node::Resource(_) | Node::Provider(_)),
+    }
+}

@@ -1,0 +1,59 @@
+//! Reads the inputs of a plan again, without changing anything. A caller uses this to find values that differ at every read.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::{ConfigResource, ProviderConfig};
+use ashlar_diag::Diags;
+use ashlar_plan::{Engine, Plan, graph::Node};
+use ashlar_state::State;
+use ashlar_value::Value;
+use parking_lot::Mutex;
+
+use crate::{
+    preflight::configured_providers,
+    renewal::{ProviderInputs, Renewal, walk},
+};
+
+/// The result of [`read_again`].
+#[non_exhaustive]
+pub struct Reading {
+    /// The plan's refreshed state, with the data sources that were read again.
+    pub state: State,
+    /// The arguments of the providers that the plan's apply configures, and of those that the reads needed.
+    pub providers: BTreeMap<ProviderConfig, Value>,
+}
+
+/// Evaluates the provider configurations of `plan` as its apply would, and also reads the data sources in `also`.
+///
+/// `engine` must be new, and is closed afterwards.
+pub async fn read_again(engine: &Engine<'_>, plan: &Plan, also: &[ConfigResource]) -> Result<Reading, Diags> {
+    let mut roots = configured_providers(plan);
+    roots.extend(also.iter().cloned().map(Node::Resource));
+    let inputs = ProviderInputs::new(engine.tree, engine.schemas, plan, roots);
+    let (renewal, providers) = (Renewal::new(engine, plan, &inputs), Mutex::new(BTreeMap::new()));
+
+    let visit = async |node: Node| {
+        let Node::Provider(config) = &node else {
+            return renewal.evaluate(&node).await;
+        };
+        let arguments = renewal.arguments(config).await?;
+        let is_known = arguments.values().all(Value::is_wholly_known);
+        providers.lock().extend(arguments);
+        match is_known && inputs.users(&node).next().is_some() {
+            true => engine.configure(config, true).await,
+            false => Ok(Diags::new()),
+        }
+    };
+    let work = async {
+        let result = walk(&inputs.graph, engine.max_started(), &visit).await;
+        engine.release_all().await;
+        result
+    };
+    let result = engine.with_renewals(work).await;
+    engine.close().await;
+
+    result.map(|_| Reading {
+        state: renewal.into_state(),
+        providers: providers.into_inner(),
+    })
+}

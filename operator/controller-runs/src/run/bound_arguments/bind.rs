@@ -1,0 +1,188 @@
+//! Chooses the rule for each argument of a plan's providers. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::{ConfigResource, Mode as ResourceMode, ProviderConfig};
+use ashlar_controller_model::variables::RawValues;
+use ashlar_destination::Kind;
+use ashlar_plan::{Mode, Op, Plan};
+use ashlar_provenance::{Origin, Origins};
+use ashlar_store::kube::WorkspaceKeys;
+use ashlar_value::{Path, Value};
+
+use super::{
+    BoundArguments, BoundDestinations, Rule, Setting, Unbound,
+    facts::{Fact, Facts, is_within},
+};
+
+pub(in crate::run) struct Binder<'a> {
+    pub(in crate::run) keys: &'a WorkspaceKeys,
+    pub(in crate::run) plan: &'a Plan,
+    pub(in crate::run) origins: &'a Origins,
+    pub(in crate::run) variables: &'a RawValues,
+    /// Those of an earlier plan of the same kind. A setting that still has its value does not differ at every read.
+    pub(in crate::run) earlier: Option<&'a BoundDestinations>,
+}
+
+/// The bound arguments of a plan, some of which may need further reads.
+pub(in crate::run) struct Draft {
+    pub(in crate::run) providers: BTreeMap<String, BoundArguments>,
+    doubts: Vec<Doubt>,
+}
+
+/// A compared setting that may differ at every read.
+struct Doubt {
+    config: ProviderConfig,
+    id: String,
+    kind: Kind,
+    is_ephemeral: bool,
+    /// Its hash in the second read, once that has differed.
+    second: Option<Option<String>>,
+}
+
+impl Binder<'_> {
+    /// `arguments` has those of every provider instance that the plan used.
+    pub(in crate::run) fn draft(&self, arguments: &BTreeMap<ProviderConfig, Value>) -> Draft {
+        let applied = BTreeSet::from_iter(self.plan.steps.iter().filter_map(|step| match &step.op {
+            Op::Configure(config) => Some(config),
+            _ => None,
+        }));
+
+        let mut draft = Draft {
+            providers: BTreeMap::new(),
+            doubts: Vec::new(),
+        };
+        for (config, value) in arguments {
+            if applied.contains(&config.without_key()) {
+                let bound = self.bind(config, &Facts::of(value, self.keys), &mut draft.doubts);
+                draft.providers.insert(config.to_string(), bound);
+            }
+        }
+        draft
+    }
+
+    fn bind(&self, config: &ProviderConfig, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
+        let unknown = facts.unknown.iter().map(|path| (path.to_string(), Unbound::Unknown));
+        let applying = self.origins.applying(config).map(|path| (path.to_string(), Unbound::Applying));
+        let mut bound = BoundArguments {
+            unbound: unknown.chain(applying).collect(),
+            settings: BTreeMap::new(),
+        };
+
+        let none = Origin::default();
+        let origin_of = |path: &Path| self.origins.of(config, path).unwrap_or(&none);
+        let issuers = BTreeSet::from_iter(facts.credentials.iter().flat_map(|path| data_sources(origin_of(path))));
+        let earlier = self.earlier.and_then(|earlier| earlier.providers.get(&config.to_string()));
+        for (id, fact) in &facts.known {
+            let (path, origin) = (fact.path.to_string(), origin_of(&fact.path));
+            if bound.unbound.keys().any(|unbound| is_within(&path, unbound)) {
+                continue;
+            }
+
+            let mut rule = first_rule(fact, origin, &issuers);
+            if rule == Rule::Compared && self.may_differ(origin) {
+                let known = earlier.and_then(|earlier| earlier.settings.get(id));
+                match known.filter(|known| known.hash == fact.hash && known.rule.is_bound()) {
+                    Some(known) => rule = known.rule,
+                    None => doubts.push(Doubt::new(config, id, fact)),
+                }
+            }
+            let setting = Setting {
+                path,
+                rule,
+                hash: fact.hash.clone(),
+                is_location: fact.kind == Kind::Location,
+                variable: self.role_variable(fact, origin),
+            };
+            bound.settings.insert(id.clone(), setting);
+        }
+        bound
+    }
+
+    /// The refresh of a destroy evaluates planned values of resources, whereas its apply uses the stored ones.
+    fn may_differ(&self, origin: &Origin) -> bool {
+        let is_destroy = self.plan.options.mode == Mode::Destroy;
+        let mut resources = origin.resources.iter();
+        resources.any(|resource| is_destroy || resource.resource.mode != ResourceMode::Managed)
+    }
+
+    fn role_variable(&self, fact: &Fact, origin: &Origin) -> Option<String> {
+        let is_role = fact.kind == Kind::Role && fact.is_ephemeral && origin.resources.is_empty();
+        let mut names = self.plan.given_again.iter().filter(|_| is_role);
+        let name = names.find(|name| {
+            let value = self.variables.get(&***name);
+            value.is_some_and(|value| fact.texts == [value.text.trim_matches('"')])
+        });
+        name.map(ToString::to_string)
+    }
+}
+
+fn data_sources(origin: &Origin) -> impl Iterator<Item = &ConfigResource> {
+    origin.resources.iter().filter(|resource| resource.resource.mode == ResourceMode::Data)
+}
+
+/// `issuers` has the data sources that supply the provider's credentials.
+fn first_rule(fact: &Fact, origin: &Origin, issuers: &BTreeSet<&ConfigResource>) -> Rule {
+    if origin.resources.is_empty() && !fact.is_ephemeral {
+        Rule::Configured
+    } else if fact.kind == Kind::User && data_sources(origin).any(|source| issuers.contains(source)) {
+        Rule::Issued
+    } else if origin.is_read_with_applying {
+        Rule::Planned
+    } else {
+        Rule::Compared
+    }
+}
+
+impl Doubt {
+    fn new(config: &ProviderConfig, id: &str, fact: &Fact) -> Self {
+        Self {
+            config: config.clone(),
+            id: id.to_owned(),
+            kind: fact.kind,
+            is_ephemeral: fact.is_ephemeral,
+            second: None,
+        }
+    }
+
+    /// Returns the final rule, or `None` if that takes another read.
+    ///
+    /// One difference could be a real change just after the plan, which must not lift the comparison.
+    fn decide(&mut self, setting: &Setting, facts: &Facts) -> Option<Rule> {
+        let hash = facts.hash(&self.id);
+        if hash == Some(&setting.hash) || facts.is_unknown(&setting.path) {
+            return Some(Rule::Compared);
+        }
+        let second = self.second.replace(hash.map(str::to_owned))?;
+
+        Some(match (second.as_deref() == hash, self.is_ephemeral) {
+            (false, false) if self.kind == Kind::Tag => Rule::PlannedTag,
+            (false, _) => Rule::Varying,
+            (true, false) => Rule::Planned,
+            // No plan stores an ephemeral value.
+            (true, true) => Rule::Compared,
+        })
+    }
+}
+
+impl Draft {
+    pub(in crate::run) fn needs_read(&self) -> bool {
+        !self.doubts.is_empty()
+    }
+
+    /// Takes the arguments of another read into account. No draft needs more than two.
+    pub(in crate::run) fn add_read(&mut self, arguments: &BTreeMap<ProviderConfig, Value>, keys: &WorkspaceKeys) {
+        let facts = BTreeMap::from_iter(arguments.iter().map(|(config, value)| (config, Facts::of(value, keys))));
+        self.doubts.retain_mut(|doubt| {
+            let bound = self.providers.get_mut(&doubt.config.to_string());
+            let setting = bound.and_then(|bound| bound.settings.get_mut(&doubt.id));
+            let Some((setting, facts)) = setting.zip(facts.get(&doubt.config)) else {
+                return false;
+            };
+
+            let rule = doubt.decide(setting, facts);
+            setting.rule = rule.unwrap_or(setting.rule);
+            rule.is_none()
+        });
+    }
+}

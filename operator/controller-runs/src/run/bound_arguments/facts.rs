@@ -1,0 +1,78 @@
+//! Reduces the arguments of a provider to keyed hashes of everything that is not a credential. Pure.
+
+use std::collections::BTreeMap;
+
+use ashlar_destination::{Kind, of_arguments};
+use ashlar_store::kube::WorkspaceKeys;
+use ashlar_value::{Mark, Path, Value};
+use serde_json::json;
+
+/// An argument, or one setting inside it, such as the host in a URL.
+pub(super) struct Fact {
+    pub(super) path: Path,
+    pub(super) kind: Kind,
+    pub(super) is_ephemeral: bool,
+    /// There are several if the setting occurs in several elements of a set. They must not be stored.
+    pub(super) texts: Vec<String>,
+    pub(super) hash: String,
+}
+
+#[derive(Default)]
+pub(super) struct Facts {
+    /// By a keyed hash of the setting's place, which can be secret too.
+    pub(super) known: BTreeMap<String, Fact>,
+    pub(super) unknown: Vec<Path>,
+    /// The arguments that are or contain credentials.
+    pub(super) credentials: Vec<Path>,
+}
+
+impl Facts {
+    /// Of an ephemeral value, only a recognizable destination counts. The rest may rotate.
+    pub(super) fn of(arguments: &Value, keys: &WorkspaceKeys) -> Self {
+        let hash = |json: serde_json::Value| format!("{:.32}", keys.keyed_hash(json.to_string().as_bytes()));
+        let mut facts = Self::default();
+        for argument in of_arguments(arguments) {
+            let (path, is_ephemeral) = (argument.path, argument.marks.contains(Mark::Ephemeral));
+            let Some(parts) = argument.parts else {
+                facts.unknown.push(path);
+                continue;
+            };
+
+            for part in parts {
+                if part.kind == Kind::Credential {
+                    facts.credentials.push(path.clone());
+                } else if !is_ephemeral || part.kind.is_destination() {
+                    let id = hash(json!(["place", path.to_string(), argument.member, part.field]));
+                    let fact = facts.known.entry(id).or_insert_with(|| Fact {
+                        path: path.clone(),
+                        kind: part.kind,
+                        is_ephemeral,
+                        texts: Vec::new(),
+                        hash: String::new(),
+                    });
+                    fact.texts.push(part.text);
+                }
+            }
+        }
+
+        for fact in facts.known.values_mut() {
+            fact.texts.sort();
+            fact.hash = hash(json!(["argument", fact.texts]));
+        }
+        facts
+    }
+
+    pub(super) fn hash(&self, id: &str) -> Option<&str> {
+        self.known.get(id).map(|fact| fact.hash.as_str())
+    }
+
+    /// `path` is the text of a [`Path`].
+    pub(super) fn is_unknown(&self, path: &str) -> bool {
+        self.unknown.iter().any(|unknown| is_within(path, &unknown.to_string()))
+    }
+}
+
+/// Compares the texts of two paths.
+pub(super) fn is_within(path: &str, prefix: &str) -> bool {
+    path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+}

@@ -1,0 +1,135 @@
+//! Splits the value of a `provider` block.
+
+use ashlar_value::{Data, Marks, Path, Value};
+
+use crate::{
+    name::{Kind, Parent},
+    text::{self, Part},
+};
+
+/// A string, number or bool in a `provider` block, or an unknown value of any type.
+pub struct Argument {
+    /// Its path or, because their elements have no address, that of the set that contains it.
+    pub path: Path,
+    /// Its names inside that set.
+    pub member: String,
+    /// What its name says that it is for.
+    pub kind: Kind,
+    /// Its own marks and those of its containers.
+    pub marks: Marks,
+    /// `None` if the value is unknown.
+    pub parts: Option<Vec<Part>>,
+}
+
+/// Lists the arguments that are not null, including those of nested blocks.
+pub fn of_arguments(value: &Value) -> Vec<Argument> {
+    let mut arguments = Vec::new();
+    collect(value, Place::default(), &mut arguments);
+    arguments
+}
+
+#[derive(Clone, Default)]
+struct Place {
+    path: Path,
+    /// Set inside a set.
+    member: Option<String>,
+    /// The name that describes the value.
+    name: String,
+    parent: Parent,
+    marks: Marks,
+}
+
+impl Place {
+    /// `path` is the member's own path, which is not used inside a set.
+    fn child(&self, key: &str, path: Path) -> Self {
+        match &self.member {
+            Some(member) => Self {
+                member: Some(format!("{member}/{key}")),
+                ..self.clone()
+            },
+            None => Self { path, ..self.clone() },
+        }
+    }
+}
+
+fn collect(value: &Value, mut place: Place, arguments: &mut Vec<Argument>) {
+    place.marks = place.marks.union(value.marks());
+    let kind = place.parent.classify(&place.name);
+    let (kind, parts) = match value.data() {
+        Data::Null(_) => return,
+        Data::Object(_) | Data::Map(..) => return collect_entries(value, &place, arguments),
+        Data::List(_, items) | Data::Tuple(items) => return collect_items(items, &place, arguments),
+        Data::Set(_, items) => {
+            place.member.get_or_insert_default();
+            return items.iter().for_each(|item| collect(item, place.clone(), arguments));
+        }
+        Data::Unknown(..) => (kind, None),
+        // A switch such as `skip_child_token` is neither a credential nor a destination.
+        Data::Bool(value) => (Kind::Other, Some(text::split(Kind::Other, &value.to_string()))),
+        Data::Number(number) => (kind, Some(text::split(kind, &number.to_string()))),
+        Data::String(text) => match flag(text) {
+            Some((name, Some(value))) => (Kind::of_name(name), Some(split_flag(name, value))),
+            _ => (kind, Some(text::split(kind, text))),
+        },
+    };
+    arguments.push(Argument {
+        path: place.path,
+        member: place.member.unwrap_or_default(),
+        kind,
+        marks: place.marks,
+        parts,
+    });
+}
+
+/// In a block such as `headers { name = "Authorization", value = … }`, the name describes the value.
+fn collect_entries(value: &Value, place: &Place, arguments: &mut Vec<Argument>) {
+    let Some(entries) = value.as_entries() else {
+        return;
+    };
+    let label = entries.get("name").and_then(Value::as_str);
+    for (key, entry) in entries {
+        let path = match value.data() {
+            Data::Object(_) => place.path.attr(key.clone()),
+            _ => place.path.index(Value::shared_string(key)),
+        };
+        let name = label.filter(|_| &**key == "value").unwrap_or(key);
+        let child = Place {
+            name: name.to_string(),
+            parent: place.parent.enter(&place.name),
+            ..place.child(name, path)
+        };
+        collect(entry, child, arguments);
+    }
+}
+
+/// In the arguments of a command, a flag describes the value that follows it.
+fn collect_items(items: &[Value], place: &Place, arguments: &mut Vec<Argument>) {
+    let mut previous_flag = None;
+    for (item, index) in items.iter().zip(0_i64..) {
+        let own_flag = item.as_str().and_then(|text| flag(text));
+        let mut child = place.child(&index.to_string(), place.path.index(Value::number(index)));
+        if let (Some((name, None)), None) = (previous_flag, own_flag) {
+            child.name = String::from(name);
+        }
+
+        collect(item, child, arguments);
+        previous_flag = own_flag;
+    }
+}
+
+/// The name of a flag such as `--token`, and its value if it has the form `--token=VALUE`.
+fn flag(text: &str) -> Option<(&str, Option<&str>)> {
+    let flag = text.strip_prefix("--")?;
+    let (name, value) = flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value)));
+    let is_name = name.starts_with(|first: char| first.is_ascii_lowercase())
+        && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
+    is_name.then_some((name, value))
+}
+
+fn split_flag(name: &str, value: &str) -> Vec<Part> {
+    let mut parts = text::of_text(name, value);
+    for part in &mut parts {
+        part.field.insert_str(0, name);
+    }
+    parts
+}

@@ -1,0 +1,20 @@
+//! Separates the credentials in provider settings from the destination that they select. It has no I/O.
+//!
+//! Providers do not declare which arguments are credentials, and many do not mark them as sensitive. This crate decides by
+//! names, and by the structure of URLs and documents. [`of_arguments`] and [`of_text`] return the resulting [`Part`]s.
+//!
+//! | Module (imports only those below it) | Responsibility |
+//! |---|---|
+//! | `arguments` | Splits the value of a `provider` block |
+//! | `text` | Splits a string that is a URL, a connection string or a document |
+//! | `name` | Classifies a name |
+
+mod arguments;
+mod name;
+#[cfg(test)]
+mod tests;
+mod text;
+
+pub use arguments::{Argument, of_arguments};
+pub use name::Kind;
+pub use text::{Part, of_text};

@@ -1,0 +1,125 @@
+//! Classifies a setting by the last significant word of its name.
+
+/// What a setting is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// A token, password, key, certificate or session name.
+    Credential,
+    /// A user name or client ID, which may be issued together with its password.
+    User,
+    /// A host, port, region, account or similar setting.
+    Location,
+    /// A role or profile, which selects permissions and can select an account.
+    Role,
+    /// A tag or label, which the provider copies to its objects.
+    Tag,
+    /// Anything else.
+    Other,
+}
+
+/// These words describe the form of a value. The word before them describes its purpose.
+const FORMS: &str = "arn b64 base64 content contents data file files id ids json name names override path pem raw \
+                     string value wo";
+const CREDENTIALS: &str = "accesskey accountkey apikey apitoken assertion auth authorization bearer ca cacert cacerts cert \
+                           certificate certificates certs clientcert cookie credential credentials crt fingerprint jwt \
+                           keyfile nonce otp pass passcode passphrase passwd password pat privatekey pwd sas secret \
+                           secretkey session sig signature sslcert sslkey sslpassword sslrootcert thumbprint token totp \
+                           webhook";
+const USERS: &str = "client email login uid user userid username";
+const LOCATIONS: &str = "account addr address addresses broker brokers catalog cloud cluster context database datacenter \
+                         db dbname domain endpoint endpoints environment host hostaddr hostname hosts ip location namespace \
+                         org organization owner partition port project realm region server servers site subdomain \
+                         subscription tenancy tenant uri url urls workspace zone";
+const ROLES: &str = "profile role";
+/// After these words, `key` names a key instead of containing one.
+const KEY_REFERENCES: &str = "kms partition public tag";
+/// After these words, the ID of a key is issued with the key.
+const ISSUED_KEYS: &str = "access api private";
+
+impl Kind {
+    /// Whether the setting selects what a provider changes, or with which permissions.
+    pub fn is_destination(self) -> bool {
+        matches!(self, Self::Location | Self::Role)
+    }
+
+    /// Classifies the name of an argument, an environment variable, a flag or a field.
+    pub fn of_name(name: &str) -> Self {
+        let words = words(name);
+        let significant = words.iter().rposition(|word| !is_among(FORMS, word));
+        let Some((word, earlier)) = significant.and_then(|index| words[..=index].split_last()) else {
+            return Self::Other;
+        };
+        let follows = |list| earlier.last().is_some_and(|previous| is_among(list, previous));
+        let is_identifier = words.last().is_some_and(|last| is_among("arn id name", last));
+
+        // The variables of PostgreSQL have no separator, as in PGHOST.
+        let is = |list| is_among(list, word) || word.strip_prefix("pg").is_some_and(|rest| is_among(list, rest));
+        match word.as_str() {
+            "key" if follows(KEY_REFERENCES) => Self::Other,
+            "key" if is_identifier && !earlier.is_empty() && !follows(ISSUED_KEYS) => Self::Other,
+            "key" => Self::Credential,
+            "account" if follows("service") => Self::Role,
+            "tags" | "labels" => Self::Tag,
+            // The path of such a URL is the credential, or names its owner.
+            "url" | "uri" if follows("cert webhook") => Self::Credential,
+            _ if is(CREDENTIALS) => Self::Credential,
+            _ if is(LOCATIONS) => Self::Location,
+            _ if is(ROLES) => Self::Role,
+            _ if is(USERS) => Self::User,
+            _ => Self::Other,
+        }
+    }
+}
+
+/// The kind that a block or map passes on to its members.
+#[derive(Clone, Copy, Default)]
+pub(crate) enum Parent {
+    #[default]
+    Neutral,
+    /// Its members are credentials unless their names say otherwise.
+    Credentials,
+    /// Its keys are chosen freely, so they say nothing about the members.
+    Uniform(Kind),
+}
+
+impl Parent {
+    /// The parent of the members of `name`.
+    pub(crate) fn enter(self, name: &str) -> Self {
+        match (self, words(name).last().map(String::as_str)) {
+            (Self::Uniform(_), _) => self,
+            (_, Some("tags" | "labels")) => Self::Uniform(Kind::Tag),
+            (_, Some("endpoints")) => Self::Uniform(Kind::Location),
+            (_, Some("credential" | "credentials")) => Self::Credentials,
+            _ => self,
+        }
+    }
+
+    pub(crate) fn classify(self, name: &str) -> Kind {
+        match (self, Kind::of_name(name)) {
+            (Self::Uniform(kind), _) => kind,
+            (Self::Credentials, Kind::Other) => Kind::Credential,
+            (_, kind) => kind,
+        }
+    }
+}
+
+fn is_among(list: &str, word: &str) -> bool {
+    list.split(' ').any(|entry| entry == word)
+}
+
+/// Splits at separators and, as in `accessToken`, before a capital letter.
+fn words(name: &str) -> Vec<String> {
+    let mut spaced = String::with_capacity(name.len());
+    let mut is_after_lowercase = false;
+    for character in name.chars() {
+        if is_after_lowercase && character.is_ascii_uppercase() {
+            spaced.push(' ');
+        }
+        is_after_lowercase = character.is_ascii_lowercase();
+        spaced.push(character.to_ascii_lowercase());
+    }
+
+    let words = spaced.split(|character: char| !character.is_ascii_alphanumeric());
+    let words = words.filter(|word| !word.bytes().all(|byte| byte.is_ascii_digit()));
+    words.map(str::to_owned).collect()
+}

@@ -1,0 +1,193 @@
+//! Hashes the values that an apply uses again, other than the arguments of providers.
+//!
+//! An argument that the plan knows is covered by its value, however it was computed. For an unknown or ephemeral argument, the
+//! hash covers the values that its expression refers to. An attribute that nothing reads therefore has no effect.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use ashlar_addr::{Mode, Module, ResourceInstance};
+use ashlar_config::ResourceConfig;
+use ashlar_eval::{Scope, Subject};
+use ashlar_plan::{
+    Action, CheckStatus, FinishedWalk,
+    actions::without_ephemeral,
+    digest::{keyed_bytes, keyed_hash},
+    parse_check_address,
+};
+use ashlar_value::{Mark, Value};
+use serde_json::json;
+
+use crate::{
+    origin::Origins,
+    selector::select,
+    trace::{Context, Trace, Use},
+};
+
+/// The evaluated arguments of one instance.
+pub(crate) struct Arguments {
+    pub(crate) hash: String,
+    /// The names of the arguments and blocks whose final values the hash does not determine.
+    undetermined: Vec<Arc<str>>,
+}
+
+impl Arguments {
+    pub(crate) fn new(key: &[u8], value: &Value) -> Self {
+        let entries = value.as_entries().into_iter().flatten();
+        let undetermined = entries.filter(|(_, entry)| !is_final(entry) || !is_final_itself(value));
+        Self {
+            hash: keyed_hash(key, &without_ephemeral(value)),
+            undetermined: undetermined.map(|(name, _)| name.clone()).collect(),
+        }
+    }
+}
+
+fn is_final(value: &Value) -> bool {
+    value.is_wholly_known() && !value.marks_deep().contains(Mark::Ephemeral)
+}
+
+fn is_final_itself(value: &Value) -> bool {
+    value.is_known() && !value.marks().contains(Mark::Ephemeral)
+}
+
+pub(crate) fn compute(
+    key: &[u8],
+    walk: &FinishedWalk<'_, '_>,
+    arguments: &HashMap<ResourceInstance, Arguments>,
+    origins: &Origins,
+) -> String {
+    let mut trace = Trace::new(walk.tree);
+    let mut hashes = add_changes(&mut trace, walk, arguments);
+    add_actions(&mut trace, walk);
+    add_outputs(&mut trace, walk);
+    add_conditions(&mut trace, walk);
+    add_ephemerals(&mut trace, walk, origins);
+
+    while let Some(used) = trace.next_use() {
+        if !add_values(key, walk, &used, &mut hashes) {
+            trace.follow(&used);
+        }
+    }
+    keyed_bytes(key, json!(hashes).to_string().as_bytes())
+}
+
+/// Returns the hashes of the arguments, by address.
+fn add_changes<'t>(
+    trace: &mut Trace<'t>,
+    walk: &FinishedWalk<'t, '_>,
+    arguments: &HashMap<ResourceInstance, Arguments>,
+) -> BTreeMap<String, String> {
+    let mut hashes = BTreeMap::new();
+    let mut blocks = BTreeMap::<_, (BTreeSet<&Arc<str>>, bool)>::new();
+    for change in walk.changes {
+        let is_evaluated = !matches!(change.action, Action::NoOp | Action::Delete | Action::Forget);
+        if let Some(arguments) = arguments.get(&change.address).filter(|_| is_evaluated) {
+            hashes.insert(change.address.to_string(), arguments.hash.clone());
+            let (names, creates) = blocks.entry(change.address.resource.config()).or_default();
+            names.extend(&arguments.undetermined);
+            *creates |= change.action != Action::Update;
+        }
+    }
+
+    for (resource, (names, creates)) in blocks {
+        let Some(config) = walk.tree.resource(&resource) else {
+            continue;
+        };
+        let context = Context::of_resource(&resource.module, config);
+        for name in names {
+            trace.add_body(&context, &config.body, &[Some(name.to_string())]);
+        }
+        // Provisioners that run at a destroy can refer only to their own object.
+        for (body, _) in config.provisioner_bodies().filter(|_| creates) {
+            trace.add_body(&context, body, &[]);
+        }
+    }
+    hashes
+}
+
+pub(crate) fn add_actions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
+    let invoked = walk.invocations.iter().map(|invocation| invocation.action.config());
+    for action in BTreeSet::from_iter(invoked) {
+        if let Some(config) = walk.tree.action(&action) {
+            let context = Context {
+                module: action.module.clone(),
+                for_each: config.for_each.as_ref(),
+            };
+            trace.add_body(&context, &config.body, &[]);
+        }
+    }
+}
+
+fn add_outputs<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
+    let unknown = walk.outputs.iter().filter(|(_, output)| !output.after.is_wholly_known());
+    let declared = unknown.filter_map(|(name, _)| walk.tree.root().outputs.get(name));
+    trace.add_all(&Context::of_module(&Module::root()), declared.map(|output| &output.value));
+}
+
+/// Adds the conditions that the plan could not decide. They can stop the apply.
+fn add_conditions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
+    let undecided = walk.checks.iter().filter(|(_, check)| check.status == CheckStatus::Unknown);
+    for (address, _) in undecided {
+        if let Some((module, keyword, name)) = parse_check_address(address) {
+            let module = module.config();
+            let declared = walk.tree.members.get(&module).map(|member| &member.module);
+            let rules = declared.and_then(|declared| match keyword {
+                "var" => Some(&declared.variables.get(name)?.validations),
+                "output" => Some(&declared.outputs.get(name)?.preconditions),
+                _ => None,
+            });
+            let conditions = rules.into_iter().flatten().map(|rule| &rule.condition);
+            trace.add_all(&Context::of_module(&module), conditions);
+        } else if let Ok(address) = address.parse::<ResourceInstance>() {
+            let resource = address.resource.config();
+            if let Some(config) = walk.tree.resource(&resource) {
+                add_resource_conditions(trace, &resource.module, config);
+            }
+        }
+    }
+}
+
+fn add_resource_conditions<'t>(trace: &mut Trace<'t>, module: &Module, config: &'t ResourceConfig) {
+    let rules = config.lifecycle.preconditions.iter().chain(&config.lifecycle.postconditions);
+    trace.add_all(&Context::of_resource(module, config), rules.map(|rule| &rule.condition));
+}
+
+/// An apply opens every ephemeral resource. Those of providers get renewed arguments, unless a change refers to them too.
+fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origins: &Origins) {
+    let of_providers = origins.resources();
+    for (module, member) in &walk.tree.members {
+        for (resource, config) in &member.module.resources {
+            if resource.mode == Mode::Ephemeral && !of_providers.contains(&resource.within_config(module.clone())) {
+                trace.add_body(&Context::of_resource(module, config), &config.body, &[]);
+            }
+        }
+    }
+}
+
+/// Hashes the selected value in each instance of its module. Returns whether that determines the value during the apply.
+fn add_values(
+    key: &[u8],
+    walk: &FinishedWalk<'_, '_>,
+    used: &Use<'_>,
+    hashes: &mut BTreeMap<String, String>,
+) -> bool {
+    let (name, has_own_change) = match &used.reference.subject {
+        Subject::Var(name) => (format!("var.{name}"), false),
+        Subject::Local(name) => (format!("local.{name}"), false),
+        Subject::Module { call, .. } => (format!("module.{call}"), false),
+        // The unknown attributes of a resource or data source result from a change, which is covered already.
+        Subject::Resource(resource) => (resource.to_string(), resource.mode != Mode::Ephemeral),
+        _ => return true,
+    };
+
+    let mut is_determined = true;
+    for module in &*walk.values.instances(&used.module) {
+        let value = module.scope().lookup(&used.reference);
+        let value = value.map_or_else(|_| Value::dynamic(), |value| select(&value, &used.selector));
+        is_determined &= has_own_change || is_final(&value);
+
+        let place = json!([module.address.to_string(), name, used.selector]);
+        hashes.insert(place.to_string(), keyed_hash(key, &without_ephemeral(&value)));
+    }
+    is_determined
+}

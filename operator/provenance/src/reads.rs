@@ -1,0 +1,159 @@
+//! Lists the attributes that the changes of a plan refer to, and looks them up in a state.
+//!
+//! If two plans differ, these attributes show which data source or object is the cause.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::{InstanceKey, Module, ResourceInstance};
+use ashlar_eval::Subject;
+use ashlar_plan::{Action, FinishedWalk};
+use ashlar_state::State;
+use serde::{Deserialize, Serialize};
+use serde_json::Value as Json;
+
+use crate::{
+    fingerprint::add_actions,
+    selector::{Key, Selector},
+    trace::{Context, Trace},
+};
+
+/// The selectors that a plan uses, by the address of a resource in the configuration. A stored format.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Reads(BTreeMap<String, BTreeSet<Selector>>);
+
+/// One value in an object.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Attribute {
+    /// The object's instance.
+    pub address: ResourceInstance,
+    /// Continues inside a string that contains JSON, so it can be sensitive.
+    path: Vec<String>,
+}
+
+/// The values of attributes, without the null ones.
+pub type Observed = BTreeMap<Attribute, Json>;
+
+impl Reads {
+    pub(crate) fn find(walk: &FinishedWalk<'_, '_>) -> Self {
+        let mut trace = Trace::new(walk.tree);
+        add_changes(&mut trace, walk);
+        add_actions(&mut trace, walk);
+        let changed = walk.outputs.iter().filter(|(_, output)| output.action != Action::NoOp);
+        let declared = changed.filter_map(|(name, _)| walk.tree.root().outputs.get(name));
+        trace.add_all(&Context::of_module(&Module::root()), declared.map(|output| &output.value));
+
+        let mut reads = Self::default();
+        while let Some(used) = trace.next_use() {
+            match &used.reference.subject {
+                Subject::Resource(resource) if resource.mode != ashlar_addr::Mode::Ephemeral => {
+                    let address = resource.within_config(used.module.clone()).to_string();
+                    reads.0.entry(address).or_default().insert(used.selector);
+                }
+                _ => trace.follow(&used),
+            }
+        }
+        reads
+    }
+
+    /// Adds the attributes of another plan.
+    pub fn extend(&mut self, other: &Self) {
+        for (address, selectors) in &other.0 {
+            self.0.entry(address.clone()).or_default().extend(selectors.iter().cloned());
+        }
+    }
+
+    /// Looks up the attributes in the current objects of a state.
+    pub fn observe(&self, state: &State) -> Observed {
+        let mut observed = Observed::new();
+        for (resource, stored) in &state.resources {
+            let Some(selectors) = self.0.get(&resource.config().to_string()) else {
+                continue;
+            };
+            for (key, instance) in &stored.instances {
+                let mut selectors = selectors.iter().filter_map(|selector| within(key, selector)).peekable();
+                let Some(object) = instance.current.as_ref().filter(|_| selectors.peek().is_some()) else {
+                    continue;
+                };
+
+                let json = serde_json::from_slice(&object.attributes).unwrap_or_default();
+                let mut attribute = Attribute {
+                    address: resource.instance(key.clone()),
+                    path: Vec::new(),
+                };
+                for selector in selectors {
+                    collect(&json, selector, &mut attribute, &mut observed);
+                }
+            }
+        }
+        observed
+    }
+}
+
+/// Includes the repetition of blocks and module calls, which decides whether an instance is created or deleted.
+fn add_changes<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
+    let mut blocks = BTreeMap::<_, bool>::new();
+    for change in walk.changes.iter().filter(|change| change.is_effective()) {
+        let is_evaluated = !matches!(change.action, Action::Delete | Action::Forget);
+        *blocks.entry(change.address.resource.config()).or_default() |= is_evaluated;
+    }
+
+    for (resource, is_evaluated) in blocks {
+        let mut module = resource.module.clone();
+        while let Some((parent, call)) = walk.tree.call(&module) {
+            let enabled = call.enabled.iter().map(|enabled| &enabled.expr);
+            let repetition = call.count.iter().chain(&call.for_each).chain(enabled);
+            trace.add_all(&Context::of_module(&parent), repetition);
+            module = parent;
+        }
+
+        let Some(config) = walk.tree.resource(&resource) else {
+            continue;
+        };
+        let context = Context::of_resource(&resource.module, config);
+        trace.add_all(&context, config.expressions());
+        let provisioners = config.provisioner_bodies().map(|(body, _)| body);
+        for body in provisioners.chain([&config.body]).filter(|_| is_evaluated) {
+            trace.add_body(&context, body, &[]);
+        }
+    }
+}
+
+/// The rest of a selector that starts at a whole resource, or `None` if it selects another instance.
+fn within<'s>(key: &InstanceKey, selector: &'s [Key]) -> Option<&'s [Key]> {
+    match (key, selector) {
+        (InstanceKey::None, _) | (_, []) => Some(selector),
+        (_, [None, rest @ ..]) => Some(rest),
+        (InstanceKey::Int(index), [Some(name), rest @ ..]) => (index.to_string() == *name).then_some(rest),
+        (InstanceKey::String(key), [Some(name), rest @ ..]) => (**key == **name).then_some(rest),
+        (InstanceKey::Wildcard, _) => None,
+    }
+}
+
+/// A document in a string is split too, because a login's response can have both a token and stable settings.
+fn collect(json: &Json, selector: &[Key], attribute: &mut Attribute, observed: &mut Observed) {
+    let parts: Vec<(String, &Json)> = match json {
+        Json::Null => return,
+        Json::Object(members) => members.iter().map(|(name, member)| (name.clone(), member)).collect(),
+        Json::Array(items) => (0_usize..).map(|index| index.to_string()).zip(items).collect(),
+        Json::String(text) if let Ok(document @ Json::Object(_)) = serde_json::from_str(text) => {
+            return collect(&document, &[], attribute, observed);
+        }
+        _ => {
+            observed.insert(attribute.clone(), json.clone());
+            return;
+        }
+    };
+
+    let (wanted, rest) = match selector {
+        [Some(key), rest @ ..] if parts.iter().any(|(name, _)| name == key) => (Some(key), rest),
+        [None, rest @ ..] => (None, rest),
+        _ => (None, &[][..]),
+    };
+    for (name, part) in parts {
+        if wanted.is_none_or(|wanted| *wanted == name) {
+            attribute.path.push(name);
+            collect(part, rest, attribute, observed);
+            attribute.path.pop();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! Collects the evaluated arguments of a plan, and analyzes its last walk.
+
+use std::collections::{BTreeMap, HashMap};
+
+use ashlar_addr::{ProviderConfig, ResourceInstance};
+use ashlar_plan::{Action, Change, FinishedWalk};
+use ashlar_value::Value;
+use parking_lot::Mutex;
+
+use crate::{
+    fingerprint::{self, Arguments},
+    origin::Origins,
+    reads::Reads,
+};
+
+/// What the apply of a plan depends on. It is empty if the plan changes nothing.
+#[derive(Clone, Default)]
+pub struct Provenance {
+    /// A keyed hash of the values that the apply uses again, other than the arguments of providers.
+    pub fingerprint: String,
+    /// A keyed hash of the arguments of each instance that is created, updated or read during the apply.
+    pub arguments: BTreeMap<ResourceInstance, String>,
+    /// The attributes that the changes refer to.
+    pub reads: Reads,
+    /// The sources of the providers' arguments.
+    pub origins: Origins,
+}
+
+/// Receives the hooks of one plan.
+pub struct Recorder<'k> {
+    key: &'k [u8],
+    arguments: Mutex<HashMap<ResourceInstance, Arguments>>,
+    result: Mutex<Provenance>,
+}
+
+impl<'k> Recorder<'k> {
+    /// `key` is the Workspace's key for hashes of values.
+    pub fn new(key: &'k [u8]) -> Self {
+        Self {
+            key,
+            arguments: Mutex::default(),
+            result: Mutex::default(),
+        }
+    }
+
+    /// Implements [`ashlar_plan::Hooks::change_planned`].
+    pub fn change_planned(&self, address: &ResourceInstance, arguments: &Value) {
+        let arguments = Arguments::new(self.key, arguments);
+        self.arguments.lock().insert(address.clone(), arguments);
+    }
+
+    /// Implements [`ashlar_plan::Hooks::walk_finished`]. `providers` has the arguments of each provider configuration.
+    pub fn walk_finished(&self, walk: &FinishedWalk<'_, '_>, providers: &BTreeMap<ProviderConfig, Value>) {
+        let arguments = std::mem::take(&mut *self.arguments.lock());
+        let has_effects = walk.changes.iter().any(Change::is_effective)
+            || walk.outputs.values().any(|output| output.action != Action::NoOp)
+            || !walk.invocations.is_empty();
+        if !has_effects {
+            *self.result.lock() = Provenance::default();
+            return;
+        }
+
+        let origins = Origins::find(walk.tree, providers);
+        let fingerprint = fingerprint::compute(self.key, walk, &arguments, &origins);
+        let arguments = arguments.into_iter().map(|(address, arguments)| (address, arguments.hash));
+        *self.result.lock() = Provenance {
+            fingerprint,
+            arguments: arguments.collect(),
+            reads: Reads::find(walk),
+            origins,
+        };
+    }
+
+    /// Returns the result of the last walk.
+    pub fn take(&self) -> Provenance {
+        std::mem::take(&mut self.result.lock())
+    }
+}

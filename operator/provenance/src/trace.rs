@@ -1,0 +1,296 @@
+//! Follows references through local values, variables and outputs, to the attributes that they select.
+//!
+//! Nothing is evaluated. The search narrows a reference only where the syntax shows which part is used. It needs the tree that
+//! the engine has walked, because that walk decodes the bodies in JSON syntax.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use ashlar_addr::Module;
+use ashlar_config::{ResourceConfig, Tree};
+use ashlar_eval::{Reference, Subject, traversals};
+use ashlar_syntax::{Body, Expr, ExprKind, Literal, ObjectItem, Traversal};
+
+use crate::selector::{self, Key, Selector};
+
+/// Bounds the search. Further references to the same subject select all of it.
+const MAX_SELECTORS: usize = 256;
+
+/// The place where an expression is evaluated.
+#[derive(Clone)]
+pub(crate) struct Context<'t> {
+    pub(crate) module: Module,
+    /// The expression that supplies `each.value`.
+    pub(crate) for_each: Option<&'t Expr>,
+}
+
+impl<'t> Context<'t> {
+    pub(crate) fn of_module(module: &Module) -> Self {
+        Self {
+            module: module.clone(),
+            for_each: None,
+        }
+    }
+
+    pub(crate) fn of_resource(module: &Module, config: &'t ResourceConfig) -> Self {
+        Self {
+            module: module.clone(),
+            for_each: config.for_each.as_ref(),
+        }
+    }
+}
+
+/// A reference that the search has reached.
+pub(crate) struct Use<'t> {
+    pub(crate) module: Module,
+    pub(crate) reference: Reference<'t>,
+    /// Starts at the subject, so it includes an instance key and the name of a module's output.
+    pub(crate) selector: Selector,
+}
+
+/// Yields each [`Use`] once. The caller decides which ones to follow.
+pub(crate) struct Trace<'t> {
+    tree: &'t Tree,
+    pending: Vec<(Context<'t>, &'t Expr, Selector)>,
+    found: Vec<Use<'t>>,
+    seen: HashMap<(Module, Subject), BTreeSet<Selector>>,
+    call_arguments: HashMap<Module, BTreeMap<Arc<str>, &'t Expr>>,
+}
+
+impl<'t> Trace<'t> {
+    pub(crate) fn new(tree: &'t Tree) -> Self {
+        Self {
+            tree,
+            pending: Vec::new(),
+            found: Vec::new(),
+            seen: HashMap::new(),
+            call_arguments: HashMap::new(),
+        }
+    }
+
+    pub(crate) fn add_all(&mut self, context: &Context<'t>, exprs: impl IntoIterator<Item = &'t Expr>) {
+        for expr in exprs {
+            self.add(context, expr, Selector::new());
+        }
+    }
+
+    fn add(&mut self, context: &Context<'t>, expr: &'t Expr, selector: Selector) {
+        self.pending.push((context.clone(), expr, selector));
+    }
+
+    /// Adds the expressions that determine the selected parts of a block's value.
+    pub(crate) fn add_body(&mut self, context: &Context<'t>, body: &'t Body, selector: &[Key]) {
+        let (name, rest) = match selector {
+            [Some(name), rest @ ..] => (Some(name.as_str()), rest),
+            _ => (None, &[][..]),
+        };
+        let is_selected = |other: &str| name.is_none_or(|name| name == other);
+
+        let body = body.decoded();
+        for attribute in &body.attributes {
+            if is_selected(&attribute.name.name) {
+                self.add(context, &attribute.expr, rest.to_vec());
+            }
+        }
+
+        // A list of blocks has an index before the next name.
+        let inner = match rest {
+            [Some(index), inner @ ..] if index.parse::<usize>().is_ok() => inner,
+            rest => rest,
+        };
+        for block in &body.blocks {
+            match (&*block.kind.name, block.labels.as_slice()) {
+                ("dynamic", [kind]) if is_selected(&kind.name) => self.add_body(context, &block.body, &[]),
+                (kind, []) if is_selected(kind) => self.add_body(context, &block.body, inner),
+                (kind, _) if is_selected(kind) => self.add_body(context, &block.body, &[]),
+                _ => {}
+            }
+        }
+    }
+
+    pub(crate) fn next_use(&mut self) -> Option<Use<'t>> {
+        while self.found.is_empty() {
+            let (context, expr, selector) = self.pending.pop()?;
+            self.visit(&context, expr, selector);
+        }
+        self.found.pop()
+    }
+
+    /// Adds the expressions that define the selected value. For a resource, these are all of its arguments.
+    pub(crate) fn follow(&mut self, used: &Use<'t>) {
+        let (tree, module) = (self.tree, &used.module);
+        let Some(member) = tree.members.get(module) else {
+            return;
+        };
+        match &used.reference.subject {
+            Subject::Local(name) => {
+                if let Some(local) = member.module.locals.get(name) {
+                    self.add(&Context::of_module(module), &local.expr, used.selector.clone());
+                }
+            }
+            Subject::Var(name) => self.follow_variable(module, name, &used.selector),
+            Subject::Module { call, .. } => self.follow_call(&module.child(call.clone()), &used.selector),
+            Subject::Resource(resource) => {
+                if let Some(config) = member.module.resources.get(resource) {
+                    self.add_body(&Context::of_resource(module, config), &config.body, &[]);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn follow_variable(&mut self, module: &Module, name: &str, selector: &[Key]) {
+        let tree = self.tree;
+        let Some((parent, call)) = tree.call(module) else {
+            return;
+        };
+        let arguments = self.call_arguments.entry(module.clone());
+        let arguments = arguments.or_insert_with(|| tree.arguments(module));
+        if let Some(&expr) = arguments.get(name) {
+            let context = Context {
+                module: parent,
+                for_each: call.for_each.as_ref(),
+            };
+            self.add(&context, expr, selector.to_vec());
+        }
+    }
+
+    fn follow_call(&mut self, module: &Module, selector: &[Key]) {
+        let Some(((_, call), member)) = self.tree.call(module).zip(self.tree.members.get(module)) else {
+            return;
+        };
+        let is_repeated = call.count.is_some() || call.for_each.is_some();
+        let (name, rest) = match selector.get(usize::from(is_repeated)..) {
+            Some([name, rest @ ..]) => (name.as_deref(), rest),
+            _ => (None, &[][..]),
+        };
+
+        let context = Context::of_module(module);
+        for (declared, output) in &member.module.outputs {
+            if name.is_none_or(|name| name == &**declared) {
+                self.add(&context, &output.value, rest.to_vec());
+            }
+        }
+    }
+
+    fn visit(&mut self, context: &Context<'t>, expr: &'t Expr, selector: Selector) {
+        let after = |prefix: Selector| [prefix, selector.clone()].concat();
+        match &expr.kind {
+            ExprKind::Traversal(traversal) => self.visit_traversal(context, traversal, &selector),
+            ExprKind::Parens(inner) | ExprKind::Wrap(inner) => self.add(context, inner, selector),
+            ExprKind::JsonString(string) => {
+                if let Ok(Some(template)) = string.template() {
+                    self.add(context, template, selector);
+                }
+            }
+            ExprKind::Relative { source, steps } => {
+                self.add(context, source, after(selector::of_steps(steps)));
+            }
+            ExprKind::Index { collection, key, .. } => {
+                self.add(context, collection, after(vec![None]));
+                self.add_all(context, [&**key]);
+            }
+            ExprKind::Splat { source, each, .. } => match (&each.kind, self.is_counted(context, source)) {
+                (ExprKind::Relative { source: item, steps }, true) if matches!(item.kind, ExprKind::Item) => {
+                    self.add(context, source, [vec![None], selector::of_steps(steps)].concat());
+                }
+                _ => self.add_all(context, [&**source, &**each]),
+            },
+            ExprKind::Conditional { condition, yes, no } => {
+                self.add_all(context, [&**condition]);
+                self.add(context, yes, selector.clone());
+                self.add(context, no, selector);
+            }
+            ExprKind::Object { items, .. } => self.visit_object(context, items, &selector),
+            ExprKind::Call(call) if &*call.name.name == "merge" && !call.expand_last => {
+                for argument in &call.args {
+                    self.add(context, argument, selector.clone());
+                }
+            }
+            ExprKind::Call(call) => self.add_all(context, &call.args),
+            ExprKind::Tuple { items, .. } | ExprKind::Template(items) => self.add_all(context, items),
+            ExprKind::Binary { left, right, .. } => self.add_all(context, [&**left, &**right]),
+            _ => {
+                for traversal in traversals(expr) {
+                    self.visit_traversal(context, traversal, &[]);
+                }
+            }
+        }
+    }
+
+    fn visit_object(&mut self, context: &Context<'t>, items: &'t [ObjectItem], selector: &[Key]) {
+        let (name, rest) = match selector {
+            [name, rest @ ..] => (name.as_deref(), rest),
+            [] => (None, selector),
+        };
+        for item in items {
+            let key = item.key.keyword().or(match &item.key.expr.kind {
+                ExprKind::Literal(Literal::String(text)) => Some(text),
+                _ => None,
+            });
+            if key.is_none() {
+                self.add_all(context, [&item.key.expr]);
+            }
+            if key.zip(name).is_none_or(|(key, name)| key == name) {
+                self.add(context, &item.value, rest.to_vec());
+            }
+        }
+    }
+
+    /// Whether the expression is a whole resource with `count`. A splat of any other value may wrap it in a list.
+    fn is_counted(&self, context: &Context<'t>, expr: &Expr) -> bool {
+        let ExprKind::Traversal(traversal) = &expr.kind else {
+            return false;
+        };
+        let Ok(Some(reference)) = Reference::parse(traversal) else {
+            return false;
+        };
+        let Subject::Resource(resource) = &reference.subject else {
+            return false;
+        };
+        let config = self.tree.resource(&resource.within_config(context.module.clone()));
+        traversal.steps.len() == reference.consumed && config.is_some_and(|config| config.count.is_some())
+    }
+
+    fn visit_traversal(&mut self, context: &Context<'t>, traversal: &'t Traversal, rest: &[Key]) {
+        let Ok(Some(reference)) = Reference::parse(traversal) else {
+            return;
+        };
+        let steps = traversal.steps.get(reference.consumed..).unwrap_or_default();
+        let mut selector = [&selector::of_steps(steps), rest].concat();
+
+        let subject = match &reference.subject {
+            // The keys are part of the addresses.
+            Subject::Each(name) => {
+                if let Some(for_each) = context.for_each.filter(|_| &**name == "value") {
+                    selector.insert(0, None);
+                    self.add(&Context::of_module(&context.module), for_each, selector);
+                }
+                return;
+            }
+            Subject::Module { call, .. } => Subject::Module {
+                call: call.clone(),
+                output: None,
+            },
+            // The iterator of a `dynamic` block looks like a resource.
+            Subject::Resource(resource)
+                if self.tree.resource(&resource.within_config(context.module.clone())).is_none() =>
+            {
+                return;
+            }
+            subject => subject.clone(),
+        };
+
+        let seen = self.seen.entry((context.module.clone(), subject)).or_default();
+        if seen.len() >= MAX_SELECTORS && !seen.contains(&selector) {
+            selector.clear();
+        }
+        if seen.insert(selector.clone()) {
+            self.found.push(Use {
+                module: context.module.clone(),
+                reference,
+                selector,
+            });
+        }
+    }
+}
