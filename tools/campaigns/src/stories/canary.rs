@@ -46,16 +46,22 @@ pub(super) fn error_detail() -> String {
 
 /// Adds a violation for each publication that contains a canary.
 pub(super) fn search(published: &[Publication], step: usize, verdict: &mut Verdict) {
+    for detail in find(published) {
+        verdict.require(false, step, "a secret was published", detail);
+    }
+}
+
+/// Describes the first canary in each publication that has one.
+pub(super) fn find(published: &[Publication]) -> Vec<String> {
     let patterns = patterns();
-    for publication in published {
+    let describe = |publication: &Publication| {
         let text = publication.text.as_str();
         // `contains` is faster than `find`.
-        let found = patterns.iter().find(|pattern| text.contains(pattern.as_str()));
-        if let Some(position) = found.and_then(|pattern| text.find(pattern.as_str())) {
-            let detail = format!("In the {}: {}", publication.place, excerpt(text, position));
-            verdict.require(false, step, "a secret was published", detail);
-        }
-    }
+        let found = patterns.iter().find(|pattern| text.contains(pattern.as_str()))?;
+        let position = text.find(found.as_str())?;
+        Some(format!("In the {}: {}", publication.place, excerpt(text, position)))
+    };
+    published.iter().filter_map(describe).collect()
 }
 
 /// The marker, and its base64 form for each of the three positions that it can have in an encoded document.

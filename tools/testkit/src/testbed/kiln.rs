@@ -1,9 +1,10 @@
 //! Support for the test provider `kiln`, whose remote system is a directory of JSON files. See `tests/providers/README.md`.
 //!
-//! A [`World`] reads and edits that directory: its objects, its log and its injected faults.
+//! A [`World`] reads and edits that directory: its objects, its log, its logins and its injected faults.
 
 mod faults;
 mod log;
+mod logins;
 mod objects;
 mod world;
 

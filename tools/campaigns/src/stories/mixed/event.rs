@@ -76,6 +76,8 @@ pub(super) enum Event {
     Delete {
         stack: Stack,
     },
+    /// Point the login of `app` at a new host, which has the same objects.
+    MoveHost,
 
     #[command(flatten)]
     Detour(Detour),
@@ -135,7 +137,13 @@ pub(super) enum Detour {
         stack: Stack,
     },
     Restart,
-    /// Advance the operator's clock.
+    /// Make the next drift check of `app` due.
+    Check,
+    /// Let the issued passwords and the sessions end. That takes less time than any timer of the operator.
+    Expire,
+    /// Replace the password in the Secret of `app`.
+    Rotate,
+    /// Advance the operator's clock, and let the passwords and sessions end.
     Wait {
         span: Span,
     },
@@ -164,6 +172,27 @@ pub(super) struct Options {
     /// The `deletionPolicy` is `Retain` instead of `Destroy`.
     #[arg(long)]
     pub(super) retain: bool,
+    /// How the provider of `app` gets its host and credentials.
+    #[arg(long)]
+    pub(super) login: Option<Login>,
+    /// `app` has an object that another controller keeps changing.
+    #[arg(long, requires = "login")]
+    pub(super) noisy: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
+pub(super) enum Login {
+    /// From a data source, whose password differs at every read.
+    Data,
+    /// From a data source, whose password differs in every second.
+    PerSecond,
+    Ephemeral,
+    /// From environment variables in a Secret.
+    Secret,
+    /// The process signs in once. After its session, every request fails.
+    Session,
+    /// Like `session`, but a read reports that its object is missing.
+    BlindSession,
 }
 
 /// A root module, under whichever Workspace name manages it. `app` and `far` use an output of `net`.

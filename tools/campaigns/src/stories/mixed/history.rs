@@ -27,6 +27,22 @@ pub(super) struct Facts {
     pub(super) merged_deletions: Vec<(String, bool)>,
     /// The Workspaces that are not ready, for reports.
     pub(super) problems: Vec<String>,
+    /// The attempts of `app` to change an object, if it has a login.
+    pub(super) writes: Vec<Write>,
+    /// For each approval of a plan or preview of `app`, the host that was current when its digest first appeared.
+    pub(super) approved_hosts: Vec<String>,
+    /// The digest of the plan of `app` that awaits approval, unless its host has moved or it changes the noisy object.
+    pub(super) stable_digest: Option<String>,
+    /// The published texts that contain a password.
+    pub(super) leaks: Vec<String>,
+}
+
+#[derive(Clone)]
+pub(super) struct Write {
+    pub(super) object: String,
+    pub(super) host: String,
+    /// False after an error, and after a delete that left its object.
+    pub(super) is_accepted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]

@@ -1,18 +1,26 @@
 //! Checks that the replay destroys, orphans, applies and turns green nothing that the original did not. Pure.
 //!
-//! The replay may do less, or do it later.
+//! The replay may do less, or do it later. `logins` has further rules, which apply to each play.
+
+mod logins;
 
 use super::history::{Change, Step};
 use crate::stories::verdict::{self, Rule, Verdict};
 
 type Check = fn(&[Step], &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 4] = [
+pub(super) const RULES: [Rule<Check>; 8] = [
     (1, "Every change is intended", check_deletions),
     (2, "Every apply passes the gate", check_writes),
+    (12, "The Workspace converges", logins::check_credentials),
+    (14, "An apply matches its review", logins::check_hosts),
+    (15, "An approval survives a rotation", logins::check_digests),
+    (SECRETS, "Secrets stay secret", logins::check_secrets),
     (19, "No object is orphaned or duplicated", check_orphans),
     (27, "A pull request's report is current", check_reports),
 ];
+
+const SECRETS: usize = 16;
 
 const DESTROYED: &str = "A detour destroyed an object";
 const APPLIED: &str = "A detour applied a change";
@@ -24,8 +32,9 @@ pub(super) fn judge(steps: &[Step]) -> Vec<Verdict> {
     verdict::check_all(&RULES, |check, verdict| check(steps, verdict))
 }
 
+/// A published secret does not count, because the story can continue after it.
 pub(super) fn has_violation(steps: &[Step]) -> bool {
-    judge(steps).iter().any(|verdict| !verdict.violations.is_empty())
+    judge(steps).iter().any(|verdict| verdict.promise != SECRETS && !verdict.violations.is_empty())
 }
 
 /// The steps from the first detour on, with their indices.

@@ -7,14 +7,34 @@ use ashlar_testkit::git_hosts::{BOT, DEFAULT_BRANCH};
 use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
 use serde_json::{Value, json};
 
-use super::event::{Options, Part, Stack};
+use super::event::{Login, Options, Part, Stack};
 use super::setup::Tree;
 use crate::stories::api::object;
+use crate::stories::canary::MARKER;
 
 /// The name of each namespace's Repository, and of its Secret.
 pub(super) const REPOSITORY: &str = "infra";
 /// The PlanPolicy covers the namespaces in which this label is `true`.
 pub(super) const DENY_LABEL: &str = "denies-deletions";
+
+/// The Secret with the host and the password of `app`.
+pub(super) const LOGIN_SECRET: &str = "login";
+/// The address of the object that another controller keeps changing.
+pub(super) const NOISY_OBJECT: &str = "kiln_lease.leader";
+
+const ISSUED_LOGIN: &str = r#"
+provider "kiln" { alias = "authority" }
+MODE "kiln_login" "app" {
+  provider   = kiln.authority
+  name       = "app"
+  per_second = PER_SECOND
+}
+provider "kiln" {
+  host     = MODE.kiln_login.app.host
+  username = MODE.kiln_login.app.username
+  password = MODE.kiln_login.app.password
+}
+"#;
 
 const LOCAL_FILE: &str = r#"
 resource "local_file" "inventory" {
@@ -46,7 +66,34 @@ pub(super) fn fixed_files(options: Options) -> Files {
             Some("outdated".to_owned()),
         ));
     }
+    files.extend(options.login.map(|login| ("app/login.tf".to_owned(), Some(provider(login)))));
+    if options.noisy {
+        let text = "resource \"kiln_lease\" \"leader\" { name = \"app-leader\" }\n";
+        files.push(("app/leader.tf".to_owned(), Some(text.to_owned())));
+    }
     files
+}
+
+fn provider(login: Login) -> String {
+    let issued = |mode, per_second| ISSUED_LOGIN.replace("MODE", mode).replace("PER_SECOND", per_second);
+    let session = |reads| format!("provider \"kiln\" {{\nhost = \"{}\"\nsession = \"{reads}\"\n}}\n", host(0));
+    match login {
+        Login::Data => issued("data", "false"),
+        Login::PerSecond => issued("data", "true"),
+        Login::Ephemeral => issued("ephemeral", "false"),
+        Login::Secret => "provider \"kiln\" {}\n".to_owned(),
+        Login::Session => session("error"),
+        Login::BlindSession => session("missing"),
+    }
+}
+
+pub(super) fn host(moves: usize) -> String {
+    format!("host-{moves}")
+}
+
+/// A password for the Secret, which does not expire.
+pub(super) fn password(version: usize) -> String {
+    format!("{MARKER}-static-{version}")
 }
 
 pub(super) fn changed_files(old: &Tree, new: &Tree) -> Files {
@@ -94,10 +141,20 @@ pub(super) fn repository(provider: &str, site: &Site) -> Value {
 
 /// The first spec of a Workspace. Its timers expire only when a detour advances the clock.
 pub(super) fn spec(stack: Stack, options: Options, site: &Site) -> Value {
+    let mut env = vec![
+        json!({"name": "KILN_DIR", "value": site.world}),
+        json!({"name": "KILN_LOG_OBJECTS", "value": "1"}),
+    ];
+    if stack == Stack::App && options.login == Some(Login::Secret) {
+        for (name, key) in [("KILN_HOST", "host"), ("KILN_PASSWORD", "password")] {
+            env.push(json!({"name": name, "valueFrom": {"secretKeyRef": {"name": LOGIN_SECRET, "key": key}}}));
+        }
+    }
+
     let mut spec = json!({
         "source": {"git": {"url": site.url, "secretRef": {"name": REPOSITORY}, "interval": "24h"}, "path": stack.name()},
         "state": {"secretSuffix": stack.name()},
-        "env": [{"name": "KILN_DIR", "value": site.world}, {"name": "KILN_LOG_OBJECTS", "value": "1"}],
+        "env": env,
         "approval": {"policy": "Auto"},
         "deletionPolicy": if options.retain { "Retain" } else { "Destroy" },
         "interval": "24h",

@@ -4,6 +4,7 @@ mod cluster;
 mod detour;
 mod host;
 mod inspect;
+mod login;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -20,6 +21,8 @@ use super::history::Facts;
 use super::manifest::{self, Site};
 use super::setup::Setup;
 use super::situation::{Situation, View};
+use crate::stories::api::ASHLAR;
+use crate::stories::audience::RESOURCES;
 use crate::stories::environment::Environment;
 use crate::stories::operator::Operator;
 use host::Pull;
@@ -56,6 +59,10 @@ pub(super) struct Play<'a> {
     numbers: BTreeMap<usize, u64>,
     /// The objects that the last merge deletes, if its status was successful, and whether its report covered each.
     merged_deletions: BTreeMap<String, bool>,
+    /// The host that the login of `app` names.
+    provider_host: String,
+    /// The host that was current when each digest first appeared.
+    plan_hosts: BTreeMap<String, String>,
     /// Number of lines of the provider's log that have been read.
     log_lines: usize,
     /// Number of the unique names so far.
@@ -78,7 +85,9 @@ impl<'a> Play<'a> {
         let namespaces = [name.clone(), format!("{name}-second")];
         environment.launcher.create_namespace(&name)?;
         environment.testbed.create_namespace(&namespaces[1])?;
-        let mut operator = Operator::new(environment.testbed, &name, &[])?;
+        let published = [&RESOURCES[..], &[(ASHLAR, "pullrequests")]].concat();
+        let watched = options.login.map_or(&[][..], |_| &published);
+        let mut operator = Operator::new(environment.testbed, &name, watched)?;
         let host = if options.github {
             StandIn::github()?
         } else {
@@ -114,6 +123,8 @@ impl<'a> Play<'a> {
             pulls: BTreeMap::new(),
             numbers: BTreeMap::new(),
             merged_deletions: BTreeMap::new(),
+            provider_host: manifest::host(0),
+            plan_hosts: BTreeMap::new(),
             log_lines: 0,
             serial: 0,
         })
@@ -124,6 +135,9 @@ impl<'a> Play<'a> {
         self.facts.changes.clear();
         self.facts.green_midway.clear();
         self.facts.merged_deletions.clear();
+        self.facts.writes.clear();
+        self.facts.approved_hosts.clear();
+        self.facts.leaks.clear();
         let (setup, is_original) = (&now.setup, self.role == Role::Original);
         if matches!(
             event,
@@ -167,6 +181,7 @@ impl<'a> Play<'a> {
             Event::Destroy { stack } => self.edit(stack, &json!({"mode": "Destroy"}))?,
             Event::Manage { stack } => self.edit(stack, &json!({"mode": "Manage"}))?,
             Event::Delete { stack } => self.write(|api| api.delete(&self.workspace(stack)))?,
+            Event::MoveHost => self.move_host(next.moves)?,
         }
         self.settle()
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::event::{Detour, Edit, Event, Options, Part, Stack, Verb};
+use super::event::{Detour, Edit, Event, Login, Options, Part, Stack, Verb};
 
 /// The version of each file. The same edit of the same tree gives the same content, so digests can recur.
 pub(super) type Tree = BTreeMap<(Stack, Part), usize>;
@@ -24,6 +24,8 @@ pub(super) struct Setup {
     /// The stacks that have had a rejection.
     pub(super) rejected: BTreeSet<Stack>,
     pub(super) denies_deletions: bool,
+    /// How often the host of `app` has moved.
+    pub(super) moves: usize,
     /// Only the replay suspends Workspaces.
     pub(super) suspended: BTreeSet<Stack>,
     /// The edit of the last `revert`, until the default branch changes.
@@ -97,6 +99,10 @@ impl Setup {
             Event::Destroy { stack } => self.is_declared(stack) && next.destroyed.insert(stack),
             Event::Manage { stack } => self.is_declared(stack) && next.destroyed.remove(&stack),
             Event::Delete { stack } => self.is_declared(stack) && next.deleted.insert(stack),
+            Event::MoveHost => {
+                next.moves += 1;
+                !matches!(self.options.login?, Login::Session | Login::BlindSession)
+            }
             Event::Detour(detour) => next.take_detour(detour)?,
         };
         applies.then_some(next)
@@ -125,6 +131,9 @@ impl Setup {
             Detour::Suspend { stack } => self.is_declared(stack) && self.suspended.insert(stack),
             Detour::Resume => !std::mem::take(&mut self.suspended).is_empty(),
             Detour::Reconcile { stack } => self.is_declared(stack),
+            Detour::Check => self.options.login.is_some() && self.is_active(Stack::App),
+            Detour::Expire => self.options.login? != Login::Secret,
+            Detour::Rotate => self.options.login? == Login::Secret,
             Detour::RenameBranch | Detour::Restart | Detour::Wait { .. } => true,
         })
     }

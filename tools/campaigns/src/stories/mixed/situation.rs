@@ -32,6 +32,8 @@ pub(super) struct Plan {
     pub(super) held: BTreeSet<(String, String)>,
     /// False if the plan waits only for a window.
     pub(super) accepts_approval: bool,
+    /// For `app`, the host that was current when the digest first appeared.
+    pub(super) host: String,
 }
 
 impl View {
@@ -59,6 +61,10 @@ impl Situation {
             Event::Detour(Detour::Revert { edit, .. }) => {
                 self.original.is_ready(edit.stack) && self.replay.is_ready(edit.stack)
             }
+            // In other states, no check is scheduled.
+            Event::Detour(Detour::Check) => {
+                self.replay.is_ready(Stack::App) || self.replay.reasons.get(&Stack::App)? == "AwaitingApproval"
+            }
             _ => true,
         };
         self.setup.after(event).filter(|_| applies)
@@ -69,12 +75,12 @@ impl Situation {
         self.original.objects != self.replay.objects
     }
 
-    /// Whether the replay repeats an approval of the original. Its plan must have no other changes.
+    /// Whether the replay repeats an approval of the original. Its plan must have the same host and no other changes.
     pub(super) fn repeats_approval(&self, stack: Stack, number: Option<usize>) -> bool {
         let key = (stack, number);
         let plans = self.original.plans.get(&key).zip(self.replay.plans.get(&key));
         plans.is_some_and(|(original, replay)| {
-            replay.accepts_approval && replay.changes.is_subset(&original.changes)
+            replay.accepts_approval && replay.host == original.host && replay.changes.is_subset(&original.changes)
         })
     }
 

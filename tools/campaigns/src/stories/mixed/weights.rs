@@ -16,10 +16,13 @@ pub(super) enum Topic {
     Denials,
     Windows,
     Deletions,
+    Logins,
 }
 
 const CREATE: &str =
-    "create --github|||| --no-ref| --far||| --uncovered=app|--uncovered=net|||||||||||| FILE --retain|||||";
+    "create --github|||| --no-ref| --far||| --uncovered=app|--uncovered=net|||||||||||| FILE LOGIN --retain|||||";
+const LOGINS: &str = "--login=data|--login=data --noisy|--login=per-second|--login=per-second --noisy|--login=ephemeral|\
+    --login=ephemeral --noisy|--login=secret|--login=session|--login=session|--login=blind-session";
 const FILES: &str = "--file=app|--file=app|--file=net|--file=app --committed||||||";
 const EDITS: &str = "remove app db|remove app db|remove app db|remove app web|remove net db|remove net db|remove far db|\
     update app web|update net web|update far web|update net link|update app server|update net server|\
@@ -40,6 +43,8 @@ impl generator::Weights for Weights {
         Topic::Denials,
         Topic::Windows,
         Topic::Deletions,
+        Topic::Logins,
+        Topic::Logins,
     ];
     const TOPIC_DRAWS: usize = 2;
     const FOCUS: usize = 8;
@@ -47,7 +52,7 @@ impl generator::Weights for Weights {
 
     #[rustfmt::skip]
     fn rows(now: &Situation, last: &Event) -> Vec<Row<Topic>> {
-        use Topic::{Approvals, Deletions, Denials, Rejections, Windows, Work};
+        use Topic::{Approvals, Deletions, Denials, Logins, Rejections, Windows, Work};
         let setup = &now.setup;
         if setup.main.is_empty() {
             return vec![(Work, 1, CREATE)];
@@ -62,6 +67,10 @@ impl generator::Weights for Weights {
         let is_waiting = now.original.reasons.get(&Stack::Net).is_some_and(|reason| reason == "DependentsExist");
         let is_suspended = matches!(last, Event::Detour(Detour::Suspend { .. }));
         let repeats = when(setup.reverted.is_some() && !setup.manual.is_empty(), 40);
+        let has_login = setup.options.login.is_some();
+        let is_pending = now.original.plans.keys().any(|(stack, _)| *stack == Stack::App);
+        // Time passes between a plan and its approval.
+        let delay = when(is_pending && !is_detour && *last != Event::MoveHost, 30);
         vec![
             // Each open pull request is previewed again after every apply, so there are at most two.
             (Work, when(open == 0, 45) + when(open == 1, 4), "open EDIT --stacked||||||"),
@@ -83,6 +92,14 @@ impl generator::Weights for Weights {
             (Deletions, when(!is_first, 6), "delete net|net|app|far"),
             (Deletions, 6, "destroy net|net|app|far"),
             (Work, 5, "manage STACK"),
+
+            (Logins, when(has_login, 1 + when(is_first, 200)), "manual app"),
+            (Logins, when(has_login && !is_pending, 40), "commit remove|add|update app db|web"),
+            (Logins, when(has_login && is_pending, 20), "approve app"),
+            (Logins, 1 + delay / 2, "move-host"),
+            (Logins, 3 + delay, "expire"),
+            (Logins, 2 + delay, "check"),
+            (Logins, 2 + delay, "rotate"),
 
             (Work, 3 + when(!setup.manual.is_empty() && setup.reverted.is_none(), 30), "revert EDIT --approve|--approve|--approve| WAIT"),
             (Work, 3 + boost, "retarget NUMBER WAIT"),
@@ -112,6 +129,8 @@ impl generator::Weights for Weights {
             ("EDIT", _) => EDITS,
             ("STACK", _) => "app|app|net|far",
             ("FILE", _) => FILES,
+            ("LOGIN", _) if random.is_in_focus(Topic::Logins) => LOGINS,
+            ("LOGIN", _) => "",
             ("WAIT", _) => "--wait=2h|--wait=2d|--wait=100d|||",
             _ => word,
         };

@@ -24,6 +24,8 @@ pub struct Entry {
     pub provider: String,
     /// The region in the provider's configuration.
     pub region: String,
+    /// The host in the provider's configuration or environment.
+    pub host: String,
     /// The operation, such as `create` or `read`.
     pub op: String,
     /// The type of the resource, data source or action.

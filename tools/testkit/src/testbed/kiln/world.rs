@@ -8,6 +8,7 @@ use serde::Serialize;
 use tempfile::TempDir;
 
 pub(super) const LOG: &str = "ops.jsonl";
+pub(super) const AUTHORITY: &str = "authority.json";
 pub(super) const FAULTS: &str = "faults.json";
 pub(super) const OBJECTS: &str = "objects";
 const POTS: &str = "objects/kiln_pot";

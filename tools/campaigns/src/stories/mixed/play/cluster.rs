@@ -30,6 +30,7 @@ impl Play<'_> {
             self.api
                 .post(&self.collection(index, "repositories"), &repository)?;
         }
+        self.create_login()?;
         for (&stack, name) in &self.names {
             let spec = manifest::spec(stack, self.options, &self.site);
             self.api.create_workspace(self.namespace(stack), name, &spec)?;
@@ -78,6 +79,10 @@ impl Play<'_> {
             .plans
             .get(&(stack, number))
             .context("no plan is pending")?;
+        if verb == "approve" && stack == Stack::App {
+            self.facts.approved_hosts.push(plan.host.clone());
+        }
+
         let mut command = self.environment.testbed.plugin_command(self.namespace(stack));
         command.args([verb, &self.names[&stack], "--yes", "--digest", &plan.digest]);
         match number {

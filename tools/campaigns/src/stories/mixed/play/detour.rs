@@ -55,6 +55,9 @@ impl Play<'_> {
                 self.operator.stop()?;
                 self.start_operator()
             }
+            Detour::Check => self.run_check(),
+            Detour::Expire => self.world.expire_logins(),
+            Detour::Rotate => self.rotate_password(),
             Detour::Wait { span } => self.advance_clock(span),
         }
     }
@@ -175,6 +178,7 @@ impl Play<'_> {
     /// Returns when the operator has renewed a Lease with the new time.
     fn advance_clock(&mut self, span: Span) -> Result<()> {
         let before = self.operator_hour()?;
+        self.world.expire_logins()?;
         self.clock
             .as_ref()
             .context("only the replay has a clock")?

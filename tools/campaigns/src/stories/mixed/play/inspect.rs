@@ -9,7 +9,10 @@ use serde_json::Value;
 
 use super::Play;
 use crate::stories::api::{CORE, decode_state, has_open_request, is_working, items, list, reason, text};
+use crate::stories::canary;
+use crate::stories::mixed::event::Stack;
 use crate::stories::mixed::history::Change;
+use crate::stories::mixed::manifest::NOISY_OBJECT;
 use crate::stories::mixed::situation::Plan;
 use crate::stories::operator::{POLL, QUIET_POLLS, STEP_TIMEOUT};
 
@@ -45,6 +48,8 @@ impl Play<'_> {
                 self.idle += POLL * QUIET_POLLS;
                 if idle > PATIENCE || (self.has_fetched(&workspaces)? && self.has_reported(&requests)?) {
                     self.read_plans(&workspaces, &requests);
+                    self.read_hosts();
+                    self.read_leaks()?;
                     self.read_statuses()?;
                     self.read_orphans(&workspaces)?;
                     return self.read_log();
@@ -127,6 +132,28 @@ impl Play<'_> {
         }
     }
 
+    fn read_hosts(&mut self) {
+        for (_, plan) in self.view.plans.iter_mut().filter(|((stack, _), _)| *stack == Stack::App) {
+            let first = self.plan_hosts.entry(plan.digest.clone());
+            plan.host.clone_from(first.or_insert_with(|| self.provider_host.clone()));
+        }
+
+        let pending = self.view.plans.get(&(Stack::App, None));
+        let stable = pending.filter(|plan| {
+            let is_noisy = plan.changes.iter().any(|(_, address)| address == NOISY_OBJECT);
+            plan.accepts_approval && plan.host == self.provider_host && !is_noisy
+        });
+        self.facts.stable_digest = stable.map(|plan| plan.digest.clone());
+    }
+
+    fn read_leaks(&mut self) -> Result<()> {
+        if self.options.login.is_some() {
+            let published = self.operator.take_published(self.api, false)?;
+            self.facts.leaks.extend(canary::find(&published));
+        }
+        Ok(())
+    }
+
     fn read_statuses(&mut self) -> Result<()> {
         self.facts.green.clear();
         for (&number, &host_number) in &self.numbers {
@@ -172,7 +199,12 @@ impl Play<'_> {
         let entries = self.world.log_from(self.log_lines)?;
         self.log_lines += entries.len();
         for entry in entries {
-            if entry.event == "finish" && entry.result == "ok" && entry.is_change() {
+            if entry.event != "finish" || !entry.is_change() {
+                continue;
+            }
+
+            self.record_write(&entry);
+            if entry.result == "ok" {
                 let (object, attributes) = (entry.key, &entry.detail["object"]);
                 let value =
                     (entry.op != "delete").then(|| format!("{} {}", attributes["glaze"], attributes["clay"]));
@@ -216,6 +248,7 @@ fn pending_plan(status: &Value) -> Option<Plan> {
         held: changes.clone(),
         changes,
         accepts_approval,
+        host: String::new(),
     })
 }
 
@@ -236,5 +269,6 @@ fn preview(entry: &Value) -> Plan {
             .flat_map(changes)
             .collect(),
         accepts_approval: true,
+        host: String::new(),
     }
 }
