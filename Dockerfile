@@ -25,7 +25,7 @@ RUN --mount=type=cache,id=ashlar-registry,target=/usr/local/cargo/registry,shari
     && cargo xtask notices > /THIRD-PARTY-NOTICES
 
 FROM docker.io/library/debian:bookworm-slim AS system
-RUN apt-get update && apt-get install --yes --no-install-recommends busybox-static ca-certificates
+RUN apt-get update && apt-get install --yes --no-install-recommends busybox-static ca-certificates tzdata
 
 FROM scratch AS runtime
 # The C runtime, for dynamically linked providers. They expect the loader in /lib64 on amd64 and in /lib on arm64.
@@ -42,10 +42,14 @@ COPY --from=system \
     /usr/lib/*-linux-gnu/libutil.so.1 \
     /lib/
 COPY --from=system /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
+# Some providers look up time zones or the current user.
+COPY --from=system /usr/share/zoneinfo /usr/share/zoneinfo
+COPY operator/image/passwd /etc/passwd
 COPY --from=system /usr/share/common-licenses /usr/share/common-licenses
 COPY --from=system /usr/share/doc/ca-certificates/copyright /licenses/debian/ca-certificates
 COPY --from=system /usr/share/doc/libc6/copyright /licenses/debian/libc6
 COPY --from=system /usr/share/doc/libgcc-s1/copyright /licenses/debian/libgcc-s1
+COPY --from=system /usr/share/doc/tzdata/copyright /licenses/debian/tzdata
 COPY --from=build /LICENSE /THIRD-PARTY-NOTICES /licenses/
 COPY --from=build /ashlar /ashlar
 ENTRYPOINT ["/ashlar"]

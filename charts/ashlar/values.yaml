@@ -199,6 +199,10 @@ providers:
 # Additional directories that providers can write to, such as mounted volumes. All Workspaces share them.
 writableFolders: []
 
+# Additional directories that providers can read and run programs from, such as `/opt/az` in a custom image. All Workspaces
+# share them. See docs/short-lived-credentials.md.
+readOnlyFolders: []
+
 # Reuse of provider processes between runs. See docs/providers.md.
 warmProviders:
   # Let the periodic checks of Workspaces with the same namespace, ServiceAccount, credentials and provider configuration

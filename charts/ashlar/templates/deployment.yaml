@@ -202,6 +202,10 @@ spec:
             {{- end }}
             - name: ASHLAR_PROVIDER_UID
               value: {{ int64 .Values.providers.uid | quote }}
+            {{- with .Values.readOnlyFolders }}
+            - name: ASHLAR_READ_ONLY
+              value: {{ join ":" . | quote }}
+            {{- end }}
             {{- with .Values.writableFolders }}
             - name: ASHLAR_WRITABLE
               value: {{ join ":" . | quote }}

@@ -60,6 +60,11 @@ impl Provider {
         &*self.host == "terraform.io" && &*self.namespace == "builtin"
     }
 
+    /// Whether its objects are files or exist only in the state. They belong to no account, and reading them needs no request.
+    pub fn is_local(&self) -> bool {
+        ["archive", "local", "time", "tls"].contains(&&*self.name)
+    }
+
     /// Formats the address for messages, omitting the default host.
     pub fn for_display(&self) -> String {
         if &*self.host == Self::DEFAULT_HOST {

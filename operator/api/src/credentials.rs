@@ -38,4 +38,9 @@ pub struct ServiceAccountToken {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 600, max = 86400))]
     pub expiration_seconds: Option<i32>,
+    /// Environment variable to set to the token itself, for a provider that cannot read it from the file. An example is
+    /// `TERRAFORM_VAULT_AUTH_JWT`. Each run gets a new token, but the variable is not renewed during a run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253), regex(pattern = r"^[A-Za-z_][A-Za-z0-9_]*$"))]
+    pub env: Option<String>,
 }

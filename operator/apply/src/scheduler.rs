@@ -33,22 +33,37 @@ pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyRes
 }
 
 /// Like [`apply_with_hooks`], with renewed provider arguments.
-pub async fn apply_with_preflight(inputs: Inputs<'_>, hooks: &dyn Hooks, preflight: &dyn Preflight) -> ApplyResult {
+pub async fn apply_with_preflight(
+    inputs: Inputs<'_>,
+    hooks: &dyn Hooks,
+    preflight: &dyn Preflight,
+) -> ApplyResult {
     boxed_apply(inputs, hooks, Some(preflight)).await
 }
 
 /// An `async fn` is compiled in the crate that polls it, which may be optimized for size. Boxing compiles the apply in
 /// this crate instead.
 #[inline(never)]
-fn boxed_apply<'a>(inputs: Inputs<'a>, hooks: &'a dyn Hooks, preflight: Option<&'a dyn Preflight>) -> BoxFuture<'a, ApplyResult> {
+fn boxed_apply<'a>(
+    inputs: Inputs<'a>,
+    hooks: &'a dyn Hooks,
+    preflight: Option<&'a dyn Preflight>,
+) -> BoxFuture<'a, ApplyResult> {
     Box::pin(apply_and_save(inputs, hooks, preflight))
 }
 
-async fn apply_and_save(inputs: Inputs<'_>, hooks: &dyn Hooks, preflight: Option<&dyn Preflight>) -> ApplyResult {
+async fn apply_and_save(
+    inputs: Inputs<'_>,
+    hooks: &dyn Hooks,
+    preflight: Option<&dyn Preflight>,
+) -> ApplyResult {
     let plan = inputs.plan;
     if plan.errored {
         let detail = "The plan is incomplete because planning failed. Fix the errors and create a new plan.";
-        return not_started(&plan.prior_state, Diag::error("Cannot apply incomplete plan", detail).into());
+        return not_started(
+            &plan.prior_state,
+            Diag::error("Cannot apply incomplete plan", detail).into(),
+        );
     }
 
     // The second table is empty. Its presence makes `terraform.applying` true in the renewal.
@@ -60,9 +75,23 @@ async fn apply_and_save(inputs: Inputs<'_>, hooks: &dyn Hooks, preflight: Option
             Some(preflight) => {
                 let values = [&no_instances, &instances].map(|instances| {
                     let (variables, workspace) = (inputs.variables, &plan.options.workspace);
-                    Values::new(inputs.tree, variables, inputs.schemas, workspace, Some(instances), inputs.caps)
+                    Values::new(
+                        inputs.tree,
+                        variables,
+                        inputs.schemas,
+                        workspace,
+                        Some(instances),
+                        inputs.caps,
+                    )
                 });
-                Box::pin(run_supervised(&context, preflight, values, inputs.patience, &mut diags)).await
+                Box::pin(run_supervised(
+                    &context,
+                    preflight,
+                    values,
+                    inputs.patience,
+                    &mut diags,
+                ))
+                .await
             }
             None => Some(run_steps(&context, None, inputs.patience, &mut diags).await),
         }
@@ -146,7 +175,12 @@ pub(crate) fn step_diagnostics(result: StepResult) -> Diags {
 }
 
 /// Runs all steps. Returns `true` if the apply was interrupted.
-async fn run_steps(context: &ApplyContext<'_>, supervisor: Option<&Supervisor<'_, '_>>, grace: GracePeriods, diags: &mut Diags) -> bool {
+async fn run_steps(
+    context: &ApplyContext<'_>,
+    supervisor: Option<&Supervisor<'_, '_>>,
+    grace: GracePeriods,
+    diags: &mut Diags,
+) -> bool {
     let (engine, stop) = (&context.engine, context.stop);
     report_imports(context);
     if context.needs_initial_save {

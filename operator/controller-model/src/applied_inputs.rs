@@ -3,9 +3,13 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::InputChange;
+use ashlar_destination::Kind;
 use serde::{Deserialize, Serialize};
 
-use crate::message::{REDACTED, Redactor, truncate_to};
+use crate::{
+    message::{REDACTED, Redactor, truncate_to},
+    moves::relative_to,
+};
 
 const MAX_SHOWN_BYTES: usize = 300;
 /// How much of a long value is shown before its first difference.
@@ -17,6 +21,9 @@ pub struct AppliedInputs {
     pub revision: Option<String>,
     /// By provider configuration and name. The empty group has the inputs that belong to no provider block.
     pub groups: BTreeMap<String, BTreeMap<String, Input>>,
+    /// The whole values of the variables that `groups` splits, because it omits their null and empty parts.
+    #[serde(default)]
+    pub collections: Option<BTreeMap<String, Input>>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -32,23 +39,52 @@ impl AppliedInputs {
     pub fn changes_since(&self, earlier: &Self, redactor: &Redactor) -> Vec<InputChange> {
         let (mut changes, none) = (Vec::new(), BTreeMap::new());
         for (group, current) in &self.groups {
-            let earlier = earlier.groups.get(group).unwrap_or(&none);
-            for name in current
-                .keys()
-                .chain(earlier.keys().filter(|name| !current.contains_key(*name)))
-            {
-                let sides = [earlier.get(name), current.get(name)];
-                let [before, after] = sides.map(|side| side.map(|input| &input.hash));
-                if before != after {
-                    let mut change = InputChange::default();
-                    change.name = format!("{group} {name}").trim_start().to_owned();
-                    [change.before, change.after] = shown(sides, redactor);
-                    changes.push(change);
-                }
-            }
+            changes.extend(differences(
+                group,
+                [earlier.groups.get(group).unwrap_or(&none), current],
+                redactor,
+            ));
+        }
+
+        if let (Some(earlier), Some(current)) = (&earlier.collections, &self.collections) {
+            let mut whole = differences("", [earlier, current], redactor);
+            whole.retain(|variable| {
+                !changes
+                    .iter()
+                    .any(|part| relative_to(&part.name, &variable.name).is_some())
+            });
+            changes.extend(whole);
         }
         changes
     }
+}
+
+fn differences(
+    group: &str,
+    [earlier, current]: [&BTreeMap<String, Input>; 2],
+    redactor: &Redactor,
+) -> Vec<InputChange> {
+    let mut changes = Vec::new();
+    for name in current
+        .keys()
+        .chain(earlier.keys().filter(|name| !current.contains_key(*name)))
+    {
+        let sides = [earlier.get(name), current.get(name)];
+        let [before, after] = sides.map(|side| side.map(|input| &input.hash));
+        if before == after {
+            continue;
+        }
+
+        let mut change = InputChange::default();
+        change.name = format!("{group} {name}").trim_start().to_owned();
+        [change.before, change.after] = shown(sides, redactor);
+        // Earlier releases stored the text of a credential that its provider did not declare sensitive.
+        if !group.is_empty() && after.is_none() && Kind::of_name(name) == Kind::Credential {
+            change.before = Some(REDACTED.to_owned());
+        }
+        changes.push(change);
+    }
+    changes
 }
 
 fn shown(sides: [Option<&Input>; 2], redactor: &Redactor) -> [Option<String>; 2] {

@@ -32,6 +32,9 @@ pub struct Baseline {
     /// Like `providers`, without the identity and the environment. Recorded only with `spec.plan.minimalRefresh`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub provider_arguments: BTreeMap<String, String>,
+    /// How many consecutive plans have had other `provider_arguments` than their predecessor, up to a small limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub argument_changes: Option<u8>,
     /// A resource with `prevent_destroy`. Adding the argument needs no apply, so the last applied plan may lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protected: Option<String>,

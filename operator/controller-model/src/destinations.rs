@@ -37,32 +37,51 @@ struct Setting<'a> {
 
 impl Destinations {
     pub fn of(inputs: &RunInputs, keys: &WorkspaceKeys) -> Self {
-        let hash = |json: serde_json::Value| keys.keyed_hash(json!(["destination", json]).to_string().as_bytes());
+        let hash =
+            |json: serde_json::Value| keys.keyed_hash(json!(["destination", json]).to_string().as_bytes());
         let mut secrets = BTreeMap::<_, Vec<_>>::new();
         let mut locations = BTreeMap::<_, BTreeMap<_, BTreeSet<_>>>::new();
         for setting in settings(inputs) {
             let parts = of_text(setting.name, setting.text).into_iter();
             for Part { field, kind, text } in parts.filter(|part| part.kind.is_destination()) {
                 if setting.is_secret {
-                    secrets.entry(setting.label.clone()).or_default().push(json!([field, text]));
+                    secrets
+                        .entry(setting.label.clone())
+                        .or_default()
+                        .push(json!([field, text]));
                 }
                 // The files of two identities can have other sections for the same settings.
                 if kind == Kind::Location {
                     let fields = locations.entry(setting.name.to_owned()).or_default();
-                    fields.entry(hash(json!(field.rsplit('/').next()))).or_default().insert(text);
+                    fields
+                        .entry(hash(json!(field.rsplit('/').next())))
+                        .or_default()
+                        .insert(text);
                 }
             }
         }
 
         let variables = inputs.variables.iter();
-        let variables = variables.filter(|(name, value)| value.is_from_secret && Kind::of_name(name) != Kind::Credential);
+        let variables =
+            variables.filter(|(name, value)| value.is_from_secret && !Kind::of_name(name).is_renewed());
         let hash_fields = |fields: BTreeMap<String, BTreeSet<String>>| {
-            fields.into_iter().map(|(field, texts)| (field, hash(json!(texts)))).collect()
+            fields
+                .into_iter()
+                .map(|(field, texts)| (field, hash(json!(texts))))
+                .collect()
         };
         Self {
-            secrets: secrets.into_iter().map(|(label, parts)| (label, hash(json!(parts)))).collect(),
-            variables: variables.map(|(name, value)| (name.clone(), hash(json!(value.text)))).collect(),
-            locations: locations.into_iter().map(|(name, fields)| (name, hash_fields(fields))).collect(),
+            secrets: secrets
+                .into_iter()
+                .map(|(label, parts)| (label, hash(json!(parts))))
+                .collect(),
+            variables: variables
+                .map(|(name, value)| (name.clone(), hash(json!(value.text))))
+                .collect(),
+            locations: locations
+                .into_iter()
+                .map(|(name, fields)| (name, hash_fields(fields)))
+                .collect(),
         }
     }
 
@@ -73,7 +92,8 @@ impl Destinations {
             theirs.is_some_and(|theirs| theirs != hash)
         };
         let names = self.locations.iter();
-        let names = names.filter(|(name, fields)| fields.iter().any(|(field, hash)| differs(name, field, hash)));
+        let names =
+            names.filter(|(name, fields)| fields.iter().any(|(field, hash)| differs(name, field, hash)));
         names.map(|(name, _)| name.as_str()).collect()
     }
 }
@@ -81,7 +101,11 @@ impl Destinations {
 fn settings(inputs: &RunInputs) -> Vec<Setting<'_>> {
     let from_secrets = Vec::from_iter(inputs.secret_env());
     let private = inputs.providers.iter().flat_map(|provider| &provider.env);
-    let env = inputs.env.iter().chain(private).filter(|variable| !variable.name.starts_with("TF_VAR_"));
+    let env = inputs
+        .env
+        .iter()
+        .chain(private)
+        .filter(|variable| !variable.name.starts_with("TF_VAR_"));
     let env = env.map(|variable: &EnvVar| Setting {
         label: format!("env.{}", variable.name),
         name: &variable.name,

@@ -1,6 +1,9 @@
 //! Formats diagnostics for conditions, events and logs: bounded in size, without sensitive values.
 
+use std::sync::Arc;
+
 use ashlar_api::{RunDiagnostic, SourceExcerpt, escape_controls, escape_message};
+use ashlar_destination::{mask_url_passwords, redact_escaped};
 use ashlar_diag::{Diag, Diags, Sources};
 use serde::{Deserialize, Serialize};
 
@@ -16,8 +19,8 @@ const MAX_EXCERPT_LINES: usize = 5;
 const MAX_EXCERPT_LINE_BYTES: usize = 200;
 /// Shorter values are not redacted, because they occur in almost any text.
 const MIN_SECRET_BYTES: usize = 4;
-const SANDBOX_HINT: &str =
-    "(Providers run in a sandbox. Use a path inside the source, for example below path.module.)";
+const SANDBOX_HINT: &str = "(Providers run in a sandbox. Use a path inside the source, for example below path.module. An administrator can \
+     allow the directory of a tool with the chart value readOnlyFolders.)";
 
 /// Removes sensitive values from text.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -27,6 +30,9 @@ pub struct Redactor {
     /// The engine's redactor, which also knows evaluated values and those in the state.
     #[serde(skip)]
     engine: Option<ashlar_provider::Redactor>,
+    /// The secrets that are public constants too. They are redacted, but a text that contains them is no copy of a secret.
+    #[serde(skip)]
+    public: Option<Arc<Redactor>>,
 }
 
 impl Redactor {
@@ -65,13 +71,33 @@ impl Redactor {
     }
 
     pub fn finds_secret(&self, text: &str) -> bool {
-        self.redact(text) != text
+        let redacted = self.redact(text);
+        redacted != text
+            && self
+                .public
+                .as_ref()
+                .is_none_or(|public| public.redact(text) != redacted)
+    }
+
+    /// Exempts these texts from [`Self::finds_secret`].
+    pub fn set_public(&mut self, constants: impl IntoIterator<Item = String>) {
+        let mut public = Self::default();
+        constants.into_iter().for_each(|text| public.add(&text));
+        self.public = Some(Arc::new(public));
+    }
+
+    pub fn is_public(&self, text: &str) -> bool {
+        self.public
+            .iter()
+            .flat_map(|public| &public.secrets)
+            .any(|public| public == text)
     }
 
     pub fn with_engine(&self, engine: ashlar_provider::Redactor) -> Self {
         Self {
             secrets: self.secrets.clone(),
             engine: Some(engine),
+            public: None,
         }
     }
 
@@ -80,9 +106,20 @@ impl Redactor {
             .engine
             .as_ref()
             .map_or_else(|| text.to_owned(), |engine| engine(text));
-        self.secrets
-            .iter()
-            .fold(text, |text, secret| text.replace(secret.as_str(), REDACTED))
+        if self.secrets.is_empty() {
+            return text;
+        }
+        redact_escaped(&text, |text| {
+            let secrets = self.secrets.iter();
+            secrets.fold(text.to_owned(), |text, secret| {
+                text.replace(secret.as_str(), REDACTED)
+            })
+        })
+    }
+
+    /// Like [`Self::redact`], and also masks the password of any URL.
+    pub fn redact_message(&self, text: &str) -> String {
+        mask_url_passwords(&self.redact(text), REDACTED).into_owned()
     }
 
     /// Formats as many errors as fit in a message, one per line.
@@ -93,7 +130,7 @@ impl Redactor {
         errors.sort_by_key(|diag| diag.address.is_none() && diag.subject.is_none());
         let mut text = String::new();
         for (index, diag) in errors.iter().enumerate() {
-            let line = escape_message(&self.redact(&format_diagnostic(diag, sources)));
+            let line = escape_message(&self.redact_message(&format_diagnostic(diag, sources)));
             if index > 0 && text.len() + line.len() + 40 > MAX_MESSAGE_BYTES {
                 text.push_str(&format!("\n(and {} more errors)", errors.len() - index));
                 break;
@@ -111,7 +148,7 @@ impl Redactor {
         let mut diags = without_repeats(diags, sources);
         diags.sort_by_key(|diag| !diag.is_error());
         let convert = |diag: &Diag| {
-            let message = escape_controls(&self.redact(&format_diagnostic(diag, sources)));
+            let message = escape_controls(&self.redact_message(&format_diagnostic(diag, sources)));
             let message = truncate_to(&message, MAX_DIAGNOSTIC_BYTES);
             RunDiagnostic {
                 severity: if diag.is_error() { "Error" } else { "Warning" }.to_owned(),
@@ -148,7 +185,10 @@ impl Redactor {
     pub fn warnings(&self, diags: &Diags, sources: &Sources) -> Vec<String> {
         let mut texts = Vec::new();
         for diag in diags.iter().filter(|diag| !diag.is_error()) {
-            let text = truncate_to(&self.redact(&format_diagnostic(diag, sources)), MAX_WARNING_BYTES);
+            let text = truncate_to(
+                &self.redact_message(&format_diagnostic(diag, sources)),
+                MAX_WARNING_BYTES,
+            );
             if texts.len() < MAX_WARNINGS && !texts.contains(&text) {
                 texts.push(text);
             }

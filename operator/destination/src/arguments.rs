@@ -7,6 +7,9 @@ use crate::{
     text::{self, Part},
 };
 
+const MIN_SEARCHED_BYTES: usize = 6;
+const MIN_WORD_BYTES: usize = 12;
+
 /// A string, number or bool in a `provider` block, or an unknown value of any type.
 pub struct Argument {
     /// Its path or, because their elements have no address, that of the set that contains it.
@@ -17,8 +20,34 @@ pub struct Argument {
     pub kind: Kind,
     /// Its own marks and those of its containers.
     pub marks: Marks,
+    /// Its value, if that is a known string.
+    pub text: Option<String>,
     /// `None` if the value is unknown.
     pub parts: Option<Vec<Part>>,
+}
+
+impl Argument {
+    /// The texts to hide: the whole value of a credential, or else the credentials inside it.
+    pub fn credentials(&self) -> Vec<&str> {
+        let parts = self
+            .parts
+            .iter()
+            .flatten()
+            .filter(|part| part.kind == Kind::Credential);
+        match &self.text {
+            Some(text) if self.kind == Kind::Credential && flag(text).is_none() => vec![text],
+            _ => parts.map(|part| part.text.as_str()).collect(),
+        }
+    }
+
+    /// The credentials that are worth searching for in other text. A placeholder such as `test` would match too much.
+    pub fn distinctive_credentials(&self) -> impl Iterator<Item = &str> {
+        let is_word =
+            |text: &str| text.len() < MIN_WORD_BYTES && text.bytes().all(|byte| byte.is_ascii_lowercase());
+        self.credentials()
+            .into_iter()
+            .filter(move |text| text.len() >= MIN_SEARCHED_BYTES && !is_word(text))
+    }
 }
 
 /// Lists the arguments that are not null, including those of nested blocks.
@@ -61,7 +90,9 @@ fn collect(value: &Value, mut place: Place, arguments: &mut Vec<Argument>) {
         Data::List(_, items) | Data::Tuple(items) => return collect_items(items, &place, arguments),
         Data::Set(_, items) => {
             place.member.get_or_insert_default();
-            return items.iter().for_each(|item| collect(item, place.clone(), arguments));
+            return items
+                .iter()
+                .for_each(|item| collect(item, place.clone(), arguments));
         }
         Data::Unknown(..) => (kind, None),
         // A switch such as `skip_child_token` is neither a credential nor a destination.
@@ -77,6 +108,7 @@ fn collect(value: &Value, mut place: Place, arguments: &mut Vec<Argument>) {
         member: place.member.unwrap_or_default(),
         kind,
         marks: place.marks,
+        text: value.as_str().map(ToString::to_string),
         parts,
     });
 }
@@ -120,7 +152,9 @@ fn collect_items(items: &[Value], place: &Place, arguments: &mut Vec<Argument>) 
 /// The name of a flag such as `--token`, and its value if it has the form `--token=VALUE`.
 fn flag(text: &str) -> Option<(&str, Option<&str>)> {
     let flag = text.strip_prefix("--")?;
-    let (name, value) = flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value)));
+    let (name, value) = flag
+        .split_once('=')
+        .map_or((flag, None), |(name, value)| (name, Some(value)));
     let is_name = name.starts_with(|first: char| first.is_ascii_lowercase())
         && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
     is_name.then_some((name, value))

@@ -5,16 +5,19 @@
 //!
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|
+//! | `messages` | Finds escaped secrets and the passwords of URLs in a message |
 //! | `arguments` | Splits the value of a `provider` block |
 //! | `text` | Splits a string that is a URL, a connection string or a document |
 //! | `name` | Classifies a name |
 
 mod arguments;
+mod messages;
 mod name;
 #[cfg(test)]
 mod tests;
 mod text;
 
 pub use arguments::{Argument, of_arguments};
+pub use messages::{mask_url_passwords, redact_escaped};
 pub use name::Kind;
 pub use text::{Part, of_text};

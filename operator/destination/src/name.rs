@@ -3,8 +3,10 @@
 /// What a setting is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// A token, password, key, certificate or session name.
+    /// A token, password, key or client certificate.
     Credential,
+    /// A public value that is renewed with a credential: a CA certificate, a session name, or a credential's ID or path.
+    Accessory,
     /// A user name or client ID, which may be issued together with its password.
     User,
     /// A host, port, region, account or similar setting.
@@ -25,6 +27,9 @@ const CREDENTIALS: &str = "accesskey accountkey apikey apitoken assertion auth a
                            keyfile nonce otp pass passcode passphrase passwd password pat privatekey pwd sas secret \
                            secretkey session sig signature sslcert sslkey sslpassword sslrootcert thumbprint token totp \
                            webhook";
+/// A name that ends with one of these words refers to a credential instead of containing it.
+const REFERENCES: &str = "arn file files fingerprint name names path thumbprint";
+const AUTHORITIES: &str = "authority ca cacert cacerts pgsslrootcert sslrootcert";
 const USERS: &str = "client email login uid user userid username";
 const LOCATIONS: &str = "account addr address addresses broker brokers catalog cloud cluster context database datacenter \
                          db dbname domain endpoint endpoints environment host hostaddr hostname hosts ip location namespace \
@@ -42,9 +47,21 @@ impl Kind {
         matches!(self, Self::Location | Self::Role)
     }
 
+    /// Whether the setting may differ between a plan and its apply.
+    pub fn is_renewed(self) -> bool {
+        matches!(self, Self::Credential | Self::Accessory)
+    }
+
     /// Classifies the name of an argument, an environment variable, a flag or a field.
     pub fn of_name(name: &str) -> Self {
         let words = words(name);
+        match Self::of_words(&words) {
+            Self::Credential if is_accessory(&words) => Self::Accessory,
+            kind => kind,
+        }
+    }
+
+    fn of_words(words: &[String]) -> Self {
         let significant = words.iter().rposition(|word| !is_among(FORMS, word));
         let Some((word, earlier)) = significant.and_then(|index| words[..=index].split_last()) else {
             return Self::Other;
@@ -53,11 +70,13 @@ impl Kind {
         let is_identifier = words.last().is_some_and(|last| is_among("arn id name", last));
 
         // The variables of PostgreSQL have no separator, as in PGHOST.
-        let is = |list| is_among(list, word) || word.strip_prefix("pg").is_some_and(|rest| is_among(list, rest));
+        let is =
+            |list| is_among(list, word) || word.strip_prefix("pg").is_some_and(|rest| is_among(list, rest));
         match word.as_str() {
             "key" if follows(KEY_REFERENCES) => Self::Other,
             "key" if is_identifier && !earlier.is_empty() && !follows(ISSUED_KEYS) => Self::Other,
             "key" => Self::Credential,
+            "authority" if follows("certificate") => Self::Credential,
             "account" if follows("service") => Self::Role,
             "tags" | "labels" => Self::Tag,
             // The path of such a URL is the credential, or names its owner.
@@ -99,6 +118,18 @@ impl Parent {
             (Self::Uniform(kind), _) => kind,
             (Self::Credentials, Kind::Other) => Kind::Credential,
             (_, kind) => kind,
+        }
+    }
+}
+
+/// Vault's `secret_id` is a password, and for some providers a session's ID is one too.
+fn is_accessory(words: &[String]) -> bool {
+    match words {
+        [.., word, last] if last == "id" => !is_among("secret session", word),
+        [.., last] if is_among(REFERENCES, last) => true,
+        _ => {
+            words.iter().any(|word| is_among(AUTHORITIES, word))
+                && !words.iter().any(|word| is_among("key password token", word))
         }
     }
 }

@@ -7,14 +7,36 @@ use crate::{Kind, Kind::*, of_arguments, of_text};
 #[test]
 fn names_are_classified_by_their_last_significant_word() {
     let cases = [
-        (Credential, "token client_secret PGPASSWORD AWS_ACCESS_KEY_ID secret_id client_key cluster_ca_certificate"),
-        (Credential, "session_name role_session_name X-Amz-Signature Authorization accessToken client-key-data"),
-        (Credential, "SLACK_WEBHOOK_URL private_key_id sslrootcert GOOGLE_CREDENTIALS"),
-        (Location, "host PGHOST PGPORT PGDATABASE VAULT_ADDR region subscription_id allowed_account_ids"),
-        (Location, "token_url auth_url key_vault_uri cluster-name server_name config_context"),
+        (
+            Credential,
+            "token client_secret PGPASSWORD secret_id client_key client_certificate ca_key",
+        ),
+        (
+            Credential,
+            "X-Amz-Signature Authorization accessToken client-key-data SLACK_WEBHOOK_URL GOOGLE_CREDENTIALS",
+        ),
+        (
+            Accessory,
+            "AWS_ACCESS_KEY_ID private_key_id session_name role_session_name token_file client_key_path",
+        ),
+        (
+            Accessory,
+            "cluster_ca_certificate sslrootcert certificate-authority-data",
+        ),
+        (
+            Location,
+            "host PGHOST PGPORT PGDATABASE VAULT_ADDR region subscription_id allowed_account_ids",
+        ),
+        (
+            Location,
+            "token_url auth_url key_vault_uri cluster-name server_name config_context",
+        ),
         (Role, "role_arn AWS_PROFILE impersonate_service_account"),
         (User, "username PGUSER user_name client_id"),
-        (Other, "kms_key_id ssh_key_name sslmode max_retries support transport name external_id"),
+        (
+            Other,
+            "kms_key_id ssh_key_name sslmode max_retries support transport name external_id",
+        ),
     ];
     for (kind, names) in cases {
         for name in names.split(' ') {
@@ -25,25 +47,72 @@ fn names_are_classified_by_their_last_significant_word() {
 
 fn texts(name: &str, text: &str, is_wanted: fn(Kind) -> bool) -> Vec<String> {
     let parts = of_text(name, text).into_iter();
-    parts.filter(|part| is_wanted(part.kind)).map(|part| part.text).collect()
+    parts
+        .filter(|part| is_wanted(part.kind))
+        .map(|part| part.text)
+        .collect()
 }
 
 #[test]
 fn a_text_is_split_into_its_destination_and_its_credentials() {
     let cases: [(&str, &str, &[&str], &[&str]); 9] = [
-        ("DSN", "postgres://app:p#w@d@a:1,b:2/orders?sslmode=require", &["postgres://a:1,b:2", "/orders"], &["p#w@d"]),
-        ("DSN", "app:pw@tcp(db:3306)/orders", &["mysql://tcp(db:3306)", "/orders"], &["pw"]),
-        ("DSN", "host=db port=5432 user=app password=pw", &["db", "5432"], &["pw"]),
-        ("DSN", "Server=db;Database=orders;User Id=app;Password=pw;", &["db", "orders"], &["pw"]),
-        ("SLACK_WEBHOOK_URL", "https://hooks.test/T1/secret", &["https://hooks.test"], &["/T1/secret"]),
-        ("base_url", "https://api.test/a@b?access_token=t", &["https://api.test", "/a@b"], &["t"]),
-        ("file", "[default]\nregion = eu-west-1\naws_secret_access_key = s/1=\n", &["eu-west-1"], &["s/1="]),
-        ("GOOGLE_CREDENTIALS", r#"{"project_id": "shop", "private_key": "k"}"#, &["shop"], &["k"]),
+        (
+            "DSN",
+            "postgres://app:p#w@d@a:1,b:2/orders?sslmode=require",
+            &["postgres://a:1,b:2", "/orders"],
+            &["p#w@d"],
+        ),
+        (
+            "DSN",
+            "app:pw@tcp(db:3306)/orders",
+            &["mysql://tcp(db:3306)", "/orders"],
+            &["pw"],
+        ),
+        (
+            "DSN",
+            "host=db port=5432 user=app password=pw",
+            &["db", "5432"],
+            &["pw"],
+        ),
+        (
+            "DSN",
+            "Server=db;Database=orders;User Id=app;Password=pw;",
+            &["db", "orders"],
+            &["pw"],
+        ),
+        (
+            "SLACK_WEBHOOK_URL",
+            "https://hooks.test/T1/secret",
+            &["https://hooks.test"],
+            &["/T1/secret"],
+        ),
+        (
+            "base_url",
+            "https://api.test/a@b?access_token=t",
+            &["https://api.test", "/a@b"],
+            &["t"],
+        ),
+        (
+            "file",
+            "[default]\nregion = eu-west-1\naws_secret_access_key = s/1=\n",
+            &["eu-west-1"],
+            &["s/1="],
+        ),
+        (
+            "GOOGLE_CREDENTIALS",
+            r#"{"project_id": "shop", "private_key": "k"}"#,
+            &["shop"],
+            &["k"],
+        ),
         ("TOKEN", "aG9zdA==", &[], &["aG9zdA=="]),
     ];
     for (name, text, destination, credentials) in cases {
         assert_eq!(texts(name, text, Kind::is_destination), destination, "{text}");
-        assert_eq!(texts(name, text, |kind| kind == Credential), credentials, "{text}");
+        assert_eq!(
+            texts(name, text, |kind| kind == Credential),
+            credentials,
+            "{text}"
+        );
     }
 }
 
@@ -71,7 +140,10 @@ fn nested_arguments_are_classified_by_flags_labels_and_parents() {
     let header = Value::object([("name", text("Authorization")), ("value", text("Bearer t"))]);
     let exec = Value::object([
         ("args", words("login --token t --cluster-name=shop")),
-        ("env", Value::map(Type::String, [("AWS_SESSION_TOKEN", text("t"))])),
+        (
+            "env",
+            Value::map(Type::String, [("AWS_SESSION_TOKEN", text("t"))]),
+        ),
     ]);
     let block = Value::object([
         ("default_tags", Value::object([("Secret", text("no"))])),
@@ -85,7 +157,9 @@ fn nested_arguments_are_classified_by_flags_labels_and_parents() {
 
     let arguments = of_arguments(&block);
 
-    let described = arguments.iter().map(|argument| format!("{}{} {:?}", argument.path, argument.member, argument.kind));
+    let described = arguments
+        .iter()
+        .map(|argument| format!("{}{} {:?}", argument.path, argument.member, argument.kind));
     let expected = [
         ".default_tags.Secret Tag",
         ".endpoints.token Location",

@@ -67,7 +67,11 @@ impl Splitter {
     }
 
     fn url(&mut self, field: &str, kind: Kind, url: &Url<'_>) {
-        self.push(format!("{field}/server"), Kind::Location, &format!("{}://{}", url.scheme, url.server));
+        self.push(
+            format!("{field}/server"),
+            Kind::Location,
+            &format!("{}://{}", url.scheme, url.server),
+        );
         match url.login.map(|login| login.split_once(':').ok_or(login)) {
             Some(Ok((user, password))) => {
                 self.push(format!("{field}/user"), Kind::User, user);
@@ -148,7 +152,9 @@ impl<'t> Url<'t> {
     }
 
     fn is_web(&self) -> bool {
-        ["http", "https"].iter().any(|web| self.scheme.eq_ignore_ascii_case(web))
+        ["http", "https"]
+            .iter()
+            .any(|web| self.scheme.eq_ignore_ascii_case(web))
     }
 }
 
@@ -189,7 +195,9 @@ fn resolve_context(config: &mut Map<String, Json>) -> Option<()> {
 /// Returns `None` unless the whole text has that form. A single pair could be base64 with padding.
 fn pairs(text: &str) -> Option<Vec<(&str, &str, &str)>> {
     let text = text.trim();
-    let separator = ['\n', ';'].into_iter().find(|separator| text.contains(*separator));
+    let separator = ['\n', ';']
+        .into_iter()
+        .find(|separator| text.contains(*separator));
     let entries = text.split(separator.unwrap_or(' ')).map(str::trim);
 
     let (mut section, mut pairs) = ("", Vec::new());

@@ -64,7 +64,7 @@ pub use expr::{
     evaluate_with_only, type_constraint,
 };
 pub use reference::find::{
-    block_references, calls, computed_indexes, references, traversals, traversals_in_block,
+    block_references, calls, computed_indexes, references, string_literals, traversals, traversals_in_block,
 };
 pub use reference::{Reference, Subject, errors as reference_errors};
 pub use scope::constant::{ConstantContext, with_budget, with_run_budget};

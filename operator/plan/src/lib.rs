@@ -59,8 +59,8 @@ pub use planner::{
 };
 pub use render::{show, text};
 pub use runtime::{
-    Engine, Expansion, FinalValues, FinishedWalk, Hooks, InstanceScope, Instances, ModuleValues, NoHooks, ProgressReporter,
-    RefreshReport, RefreshScope, Repetition, Values, actions, check_blocks, combine, display_id,
-    expand_resource, identity_text, instance, merge_with_state, module_nodes, outputs, provider_diags,
-    stored_value, unknown_as_null,
+    Engine, Expansion, FinalValues, FinishedWalk, Hooks, InstanceScope, Instances, ModuleValues, NoHooks,
+    ProgressReporter, RefreshReport, RefreshScope, Repetition, Values, actions, check_blocks, combine,
+    display_id, expand_resource, identity_text, instance, merge_with_state, module_nodes, outputs,
+    provider_diags, stored_value, unknown_as_null,
 };

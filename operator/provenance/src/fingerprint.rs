@@ -106,7 +106,10 @@ fn add_changes<'t>(
 }
 
 pub(crate) fn add_actions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
-    let invoked = walk.invocations.iter().map(|invocation| invocation.action.config());
+    let invoked = walk
+        .invocations
+        .iter()
+        .map(|invocation| invocation.action.config());
     for action in BTreeSet::from_iter(invoked) {
         if let Some(config) = walk.tree.action(&action) {
             let context = Context {
@@ -119,14 +122,23 @@ pub(crate) fn add_actions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>
 }
 
 fn add_outputs<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
-    let unknown = walk.outputs.iter().filter(|(_, output)| !output.after.is_wholly_known());
+    let unknown = walk
+        .outputs
+        .iter()
+        .filter(|(_, output)| !output.after.is_wholly_known());
     let declared = unknown.filter_map(|(name, _)| walk.tree.root().outputs.get(name));
-    trace.add_all(&Context::of_module(&Module::root()), declared.map(|output| &output.value));
+    trace.add_all(
+        &Context::of_module(&Module::root()),
+        declared.map(|output| &output.value),
+    );
 }
 
 /// Adds the conditions that the plan could not decide. They can stop the apply.
 fn add_conditions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
-    let undecided = walk.checks.iter().filter(|(_, check)| check.status == CheckStatus::Unknown);
+    let undecided = walk
+        .checks
+        .iter()
+        .filter(|(_, check)| check.status == CheckStatus::Unknown);
     for (address, _) in undecided {
         if let Some((module, keyword, name)) = parse_check_address(address) {
             let module = module.config();
@@ -148,8 +160,15 @@ fn add_conditions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
 }
 
 fn add_resource_conditions<'t>(trace: &mut Trace<'t>, module: &Module, config: &'t ResourceConfig) {
-    let rules = config.lifecycle.preconditions.iter().chain(&config.lifecycle.postconditions);
-    trace.add_all(&Context::of_resource(module, config), rules.map(|rule| &rule.condition));
+    let rules = config
+        .lifecycle
+        .preconditions
+        .iter()
+        .chain(&config.lifecycle.postconditions);
+    trace.add_all(
+        &Context::of_resource(module, config),
+        rules.map(|rule| &rule.condition),
+    );
 }
 
 /// An apply opens every ephemeral resource. Those of providers get renewed arguments, unless a change refers to them too.
@@ -157,7 +176,9 @@ fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origin
     let of_providers = origins.resources();
     for (module, member) in &walk.tree.members {
         for (resource, config) in &member.module.resources {
-            if resource.mode == Mode::Ephemeral && !of_providers.contains(&resource.within_config(module.clone())) {
+            if resource.mode == Mode::Ephemeral
+                && !of_providers.contains(&resource.within_config(module.clone()))
+            {
                 trace.add_body(&Context::of_resource(module, config), &config.body, &[]);
             }
         }

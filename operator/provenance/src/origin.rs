@@ -55,7 +55,9 @@ impl Origins {
     /// The paths of the arguments that can differ between a plan and its apply because of `terraform.applying`.
     pub fn applying(&self, config: &ProviderConfig) -> impl Iterator<Item = &Path> {
         let origins = self.0.get(config).into_iter().flatten();
-        origins.filter(|(_, origin)| origin.uses_applying).map(|(path, _)| path)
+        origins
+            .filter(|(_, origin)| origin.uses_applying)
+            .map(|(path, _)| path)
     }
 
     /// The resources that any argument refers to.
@@ -97,7 +99,9 @@ fn trace(tree: &Tree, config: &ProviderConfig, selector: &[Key]) -> Origin {
         match &used.reference.subject {
             Subject::Terraform(name) => origin.uses_applying |= &**name == "applying",
             Subject::Resource(resource) => {
-                let is_new = origin.resources.insert(resource.within_config(used.module.clone()));
+                let is_new = origin
+                    .resources
+                    .insert(resource.within_config(used.module.clone()));
                 if is_new && resource.mode != Mode::Managed {
                     trace.follow(&used);
                 }
@@ -110,7 +114,10 @@ fn trace(tree: &Tree, config: &ProviderConfig, selector: &[Key]) -> Origin {
 
 /// `known` caches, for each provider configuration, whether it depends on `terraform.applying`.
 fn is_read_with_applying(tree: &Tree, origin: &Origin, known: &mut BTreeMap<ProviderConfig, bool>) -> bool {
-    let read = origin.resources.iter().filter(|resource| resource.resource.mode != Mode::Managed);
+    let read = origin
+        .resources
+        .iter()
+        .filter(|resource| resource.resource.mode != Mode::Managed);
     read.filter_map(|resource| tree.resource(resource)).any(|config| {
         let provider = &config.provider_config;
         if let Some(&is_dependent) = known.get(provider) {

@@ -38,9 +38,15 @@ impl Reads {
         let mut trace = Trace::new(walk.tree);
         add_changes(&mut trace, walk);
         add_actions(&mut trace, walk);
-        let changed = walk.outputs.iter().filter(|(_, output)| output.action != Action::NoOp);
+        let changed = walk
+            .outputs
+            .iter()
+            .filter(|(_, output)| output.action != Action::NoOp);
         let declared = changed.filter_map(|(name, _)| walk.tree.root().outputs.get(name));
-        trace.add_all(&Context::of_module(&Module::root()), declared.map(|output| &output.value));
+        trace.add_all(
+            &Context::of_module(&Module::root()),
+            declared.map(|output| &output.value),
+        );
 
         let mut reads = Self::default();
         while let Some(used) = trace.next_use() {
@@ -58,7 +64,10 @@ impl Reads {
     /// Adds the attributes of another plan.
     pub fn extend(&mut self, other: &Self) {
         for (address, selectors) in &other.0 {
-            self.0.entry(address.clone()).or_default().extend(selectors.iter().cloned());
+            self.0
+                .entry(address.clone())
+                .or_default()
+                .extend(selectors.iter().cloned());
         }
     }
 
@@ -70,7 +79,10 @@ impl Reads {
                 continue;
             };
             for (key, instance) in &stored.instances {
-                let mut selectors = selectors.iter().filter_map(|selector| within(key, selector)).peekable();
+                let mut selectors = selectors
+                    .iter()
+                    .filter_map(|selector| within(key, selector))
+                    .peekable();
                 let Some(object) = instance.current.as_ref().filter(|_| selectors.peek().is_some()) else {
                     continue;
                 };
@@ -133,7 +145,10 @@ fn within<'s>(key: &InstanceKey, selector: &'s [Key]) -> Option<&'s [Key]> {
 fn collect(json: &Json, selector: &[Key], attribute: &mut Attribute, observed: &mut Observed) {
     let parts: Vec<(String, &Json)> = match json {
         Json::Null => return,
-        Json::Object(members) => members.iter().map(|(name, member)| (name.clone(), member)).collect(),
+        Json::Object(members) => members
+            .iter()
+            .map(|(name, member)| (name.clone(), member))
+            .collect(),
         Json::Array(items) => (0_usize..).map(|index| index.to_string()).zip(items).collect(),
         Json::String(text) if let Ok(document @ Json::Object(_)) = serde_json::from_str(text) => {
             return collect(&document, &[], attribute, observed);

@@ -62,7 +62,9 @@ impl<'k> Recorder<'k> {
 
         let origins = Origins::find(walk.tree, providers);
         let fingerprint = fingerprint::compute(self.key, walk, &arguments, &origins);
-        let arguments = arguments.into_iter().map(|(address, arguments)| (address, arguments.hash));
+        let arguments = arguments
+            .into_iter()
+            .map(|(address, arguments)| (address, arguments.hash));
         *self.result.lock() = Provenance {
             fingerprint,
             arguments: arguments.collect(),

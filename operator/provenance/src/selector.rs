@@ -58,9 +58,9 @@ pub(crate) fn select(value: &Value, selector: &[Key]) -> Value {
             let item = key.parse().ok().and_then(|index: usize| items.get(index));
             item.map(|item| select(item, rest))
         }
-        (Data::List(_, items) | Data::Tuple(items), None) => {
-            Some(Value::tuple(items.iter().map(|item| select(item, rest)).collect()))
-        }
+        (Data::List(_, items) | Data::Tuple(items), None) => Some(Value::tuple(
+            items.iter().map(|item| select(item, rest)).collect(),
+        )),
         _ => None,
     };
     selected.map_or_else(|| value.clone(), |part| part.with_marks(value.marks()))

@@ -248,7 +248,9 @@ impl<'t> Trace<'t> {
         let Subject::Resource(resource) = &reference.subject else {
             return false;
         };
-        let config = self.tree.resource(&resource.within_config(context.module.clone()));
+        let config = self
+            .tree
+            .resource(&resource.within_config(context.module.clone()));
         traversal.steps.len() == reference.consumed && config.is_some_and(|config| config.count.is_some())
     }
 
@@ -274,7 +276,10 @@ impl<'t> Trace<'t> {
             },
             // The iterator of a `dynamic` block looks like a resource.
             Subject::Resource(resource)
-                if self.tree.resource(&resource.within_config(context.module.clone())).is_none() =>
+                if self
+                    .tree
+                    .resource(&resource.within_config(context.module.clone()))
+                    .is_none() =>
             {
                 return;
             }

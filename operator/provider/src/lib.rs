@@ -53,14 +53,16 @@ pub use compat::*;
 pub use memory::{MemoryGate, container_memory_limit, container_memory_percent, has_spare_memory};
 pub use plugins::{DEFAULT_KUBECONFIG, Plugins, PrivateInputs};
 pub use pool::{KeepAlive, PoolMetrics, Purpose, StopReason, WarmLimits, WarmPool};
-pub use process::{Environment, LaunchOptions, Launcher, Program, ProgramOutcome, Redactor};
+pub use process::{DEFAULT_PATH, Environment, LaunchOptions, Launcher, Program, ProgramOutcome, Redactor};
 pub use proto::ListenAddress;
 // The generated clients refer to `crate::codec`.
 pub(crate) use proto::codec;
 pub use rpc::{PluginOptions, SecretListener, Timeouts};
 #[cfg(target_os = "linux")]
 pub use sandbox::FilterError;
-pub use sandbox::{CgroupLimits, LaunchError, ProcessLimits, Sandbox, SandboxError, SandboxMode};
+pub use sandbox::{
+    CgroupLimits, LaunchError, ProcessLimits, Sandbox, SandboxError, SandboxMode, is_system_path,
+};
 pub use schema::{Binary, BlockType, FileDigest, SchemaCache, UpstreamSchemas};
 pub use sidecar::{
     ProviderLog, REATTACH_VARIABLE, RelayOutcome, Sidecar, SidecarGuard, SidecarLocks, relay,

@@ -25,8 +25,10 @@ use crate::{
     limits::report_limit_error,
     modules::{Modules, RootModule},
     provider_functions::ProviderFunctions,
-    providers::{ConfirmingProviders, LockFile, SelectedProviders, installer_for_upgrade, load_schemas, select},
-    redaction::{RedactingHooks, Redaction, redactor},
+    providers::{
+        ConfirmingProviders, LockFile, SelectedProviders, installer_for_upgrade, load_schemas, select,
+    },
+    redaction::{RedactingHooks, Redaction, for_output, redactor},
     remote_state::{Backends, RemoteStates},
     settings::{ProviderReuse, Settings},
 };
@@ -287,7 +289,7 @@ impl<'a> RunContext<'a> {
             scratch: settings.scratch.clone(),
             readable: [source.to_owned()].into_iter().chain(credentials).collect(),
             writable: settings.writable.clone(),
-            redact: self.redactor(),
+            redact: for_output(self.redactor()),
             handshake: HANDSHAKE_TIMEOUT,
         }
     }

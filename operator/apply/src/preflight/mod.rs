@@ -55,7 +55,9 @@ impl<'r, 'a> Supervisor<'r, 'a> {
     /// Runs the early steps, and then lets the caller begin. An error without diagnostics means that the apply was stopped.
     pub(crate) async fn prepare(&self) -> StepResult {
         let (engine, stop) = (&self.context.engine, self.context.stop);
-        let work = Box::pin(walk(&self.schedule.tasks, engine.max_started(), |task| self.run_early(task)));
+        let work = Box::pin(walk(&self.schedule.tasks, engine.max_started(), |task| {
+            self.run_early(task)
+        }));
         let stopped = Box::pin(async {
             while !stop.is_set() {
                 engine.outside.pause(STOP_POLL_MS).await;
@@ -95,7 +97,8 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         };
         match self.op(id) {
             Some(Op::Configure(config)) if self.is_renewed(config) => {
-                self.configure(config, self.renewal.arguments(config).await?).await
+                self.configure(config, self.renewal.arguments(config).await?)
+                    .await
             }
             Some(Op::Configure(config)) => self.configure(config, BTreeMap::new()).await,
             Some(Op::Open(resource)) if self.schedule.opens_with_renewed(resource) => {
@@ -109,7 +112,9 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         match (node, self.schedule.timing(node)) {
             (Node::Provider(_), Timing::Early(_)) => {}
             (Node::Provider(config), _) => self.configure_for_reads(config).await?,
-            (Node::Resource(resource), Timing::Early(_)) => copy(resource, &self.context.engine, self.renewal.engine),
+            (Node::Resource(resource), Timing::Early(_)) => {
+                copy(resource, &self.context.engine, self.renewal.engine)
+            }
             (Node::Resource(resource), Timing::Late) => self.renewal.leave_unopened(resource),
             _ => return self.renewal.evaluate(node).await,
         }
@@ -117,7 +122,11 @@ impl<'r, 'a> Supervisor<'r, 'a> {
     }
 
     /// `renewed` has the arguments of the instances that depend on a data source.
-    async fn configure(&self, config: &ProviderConfig, renewed: BTreeMap<ProviderConfig, Value>) -> StepResult {
+    async fn configure(
+        &self,
+        config: &ProviderConfig,
+        renewed: BTreeMap<ProviderConfig, Value>,
+    ) -> StepResult {
         let select = |instance: &ProviderConfig, planned: Value| {
             let renewed = renewed.get(instance).unwrap_or(&planned).clone();
             self.preflight.select_arguments(instance, Some(&planned), renewed)
@@ -133,9 +142,14 @@ impl<'r, 'a> Supervisor<'r, 'a> {
             self.preflight.select_arguments(&instance, None, arguments)?;
         }
 
-        let is_needed = self.renewal.inputs.users(&Node::Provider(config.clone())).any(|user| {
-            user.resource.mode == Mode::Data || self.schedule.timing(&Node::Resource(user.clone())) == Timing::Never
-        });
+        let is_needed = self
+            .renewal
+            .inputs
+            .users(&Node::Provider(config.clone()))
+            .any(|user| {
+                user.resource.mode == Mode::Data
+                    || self.schedule.timing(&Node::Resource(user.clone())) == Timing::Never
+            });
         if is_known && is_needed {
             self.renewal.engine.configure(config, false).await?;
         }
@@ -151,7 +165,9 @@ impl<'r, 'a> Supervisor<'r, 'a> {
     }
 
     fn prepare_late(&self, node: &Node) -> Result<(), Diags> {
-        self.context.state_writer.read(|state| self.late.prepare(node, state))
+        self.context
+            .state_writer
+            .read(|state| self.late.prepare(node, state))
     }
 
     fn is_renewed(&self, config: &ProviderConfig) -> bool {
@@ -166,7 +182,10 @@ impl<'r, 'a> Supervisor<'r, 'a> {
 fn copy(resource: &ConfigResource, from: &Engine<'_>, to: &Engine<'_>) {
     for (module, address) in to.values.resource_addresses(resource) {
         let source = from.values.instance(&address.module);
-        if let Some(value) = source.as_ref().and_then(|source| source.resource(&address.resource)) {
+        if let Some(value) = source
+            .as_ref()
+            .and_then(|source| source.resource(&address.resource))
+        {
             module.set_resource(&address.resource, value.clone());
         }
     }

@@ -40,18 +40,30 @@ impl Schedule {
         let is_late = late_steps(plan);
         let reaches_change = steps_reaching_changes(plan);
         let (mut timings, mut renewed_opens) = (HashMap::new(), HashSet::new());
-        for ((step, id), (is_late, reaches_change)) in plan.steps.iter().zip(0..).zip(is_late.iter().zip(reaches_change)) {
+        for ((step, id), (is_late, reaches_change)) in
+            plan.steps.iter().zip(0..).zip(is_late.iter().zip(reaches_change))
+        {
             let Some(node) = node_of(&step.op) else {
                 continue;
             };
             if matches!(step.op, Op::Open(_)) && !reaches_change && inputs.is_renewed(&node) {
                 renewed_opens.insert(node.clone());
             }
-            timings.insert(node, if *is_late { Timing::Late } else { Timing::Early(StepId(id)) });
+            timings.insert(
+                node,
+                if *is_late {
+                    Timing::Late
+                } else {
+                    Timing::Early(StepId(id))
+                },
+            );
         }
 
-        let is_data = |node: &&Node| matches!(node, Node::Resource(resource) if resource.resource.mode == Mode::Data);
-        let lasting = inputs.graph.transitive_dependencies(inputs.graph.nodes().filter(is_data));
+        let is_data =
+            |node: &&Node| matches!(node, Node::Resource(resource) if resource.resource.mode == Mode::Data);
+        let lasting = inputs
+            .graph
+            .transitive_dependencies(inputs.graph.nodes().filter(is_data));
         let mut schedule = Self {
             tasks: Graph::new(),
             timings,
@@ -91,7 +103,12 @@ impl Schedule {
         let mut seen = HashSet::<StepId>::from_iter(pending.iter().copied());
         while let Some(id) = pending.pop() {
             self.tasks.add(Task::Step(id));
-            for &after in plan.steps.get(id.0 as usize).into_iter().flat_map(|step| &step.after) {
+            for &after in plan
+                .steps
+                .get(id.0 as usize)
+                .into_iter()
+                .flat_map(|step| &step.after)
+            {
                 self.tasks.depend(Task::Step(id), Task::Step(after));
                 pending.extend(seen.insert(after).then_some(after));
             }
@@ -137,7 +154,10 @@ fn late_steps(plan: &Plan) -> Vec<bool> {
             Op::Output(module, _) => module.is_root(),
             _ => false,
         };
-        let waits = step.after.iter().any(|id| is_late.get(id.0 as usize) != Some(&false));
+        let waits = step
+            .after
+            .iter()
+            .any(|id| is_late.get(id.0 as usize) != Some(&false));
         is_late.push(changes || waits);
     }
     is_late

@@ -45,8 +45,18 @@ impl ProviderInputs {
             }
         }
 
-        let reads = Vec::from_iter(readable.into_iter().map(Node::Resource).filter(|node| graph.contains(node)));
-        let renewed = graph.transitive_dependents(&reads).into_iter().chain(&reads).cloned().collect();
+        let reads = Vec::from_iter(
+            readable
+                .into_iter()
+                .map(Node::Resource)
+                .filter(|node| graph.contains(node)),
+        );
+        let renewed = graph
+            .transitive_dependents(&reads)
+            .into_iter()
+            .chain(&reads)
+            .cloned()
+            .collect();
         Self { graph, renewed }
     }
 

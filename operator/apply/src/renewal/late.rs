@@ -44,7 +44,12 @@ impl<'r, 'a> LateValues<'r, 'a> {
                         !matches!(node, Node::Resource(_)) || matches!(dependency, Node::Call(_))
                     };
                     pending.push((node, true));
-                    pending.extend(graph.dependencies(node).filter(is_needed).map(|next| (next, false)));
+                    pending.extend(
+                        graph
+                            .dependencies(node)
+                            .filter(is_needed)
+                            .map(|next| (next, false)),
+                    );
                 }
             } else if let Node::Resource(resource) = node {
                 self.set_resource(resource, state)?;
@@ -57,7 +62,10 @@ impl<'r, 'a> LateValues<'r, 'a> {
     }
 
     /// The arguments of each instance of a provider configuration, after [`Self::prepare`].
-    pub(crate) async fn arguments(&self, config: &ProviderConfig) -> Result<BTreeMap<ProviderConfig, Value>, Diags> {
+    pub(crate) async fn arguments(
+        &self,
+        config: &ProviderConfig,
+    ) -> Result<BTreeMap<ProviderConfig, Value>, Diags> {
         nodes::arguments(self.engine, config).await
     }
 
@@ -68,7 +76,10 @@ impl<'r, 'a> LateValues<'r, 'a> {
         };
         for (module, address) in self.engine.values.resource_addresses(resource) {
             let applied = self.applied.values.instance(&address.module);
-            let Some(applied) = applied.as_ref().and_then(|module| module.resource(&address.resource)) else {
+            let Some(applied) = applied
+                .as_ref()
+                .and_then(|module| module.resource(&address.resource))
+            else {
                 continue;
             };
 

@@ -101,5 +101,9 @@ where
     if !has_failed && !walk.is_finished() {
         diags.push(crate::model::cycle_error());
     }
-    if has_failed || diags.has_errors() { Err(diags) } else { Ok(diags) }
+    if has_failed || diags.has_errors() {
+        Err(diags)
+    } else {
+        Ok(diags)
+    }
 }

@@ -29,7 +29,10 @@ impl<'a> Renewal<'_, 'a> {
     }
 
     /// The arguments of each instance of a provider configuration.
-    pub(crate) async fn arguments(&self, config: &ProviderConfig) -> Result<BTreeMap<ProviderConfig, Value>, Diags> {
+    pub(crate) async fn arguments(
+        &self,
+        config: &ProviderConfig,
+    ) -> Result<BTreeMap<ProviderConfig, Value>, Diags> {
         arguments(self.engine, config).await
     }
 
@@ -73,7 +76,11 @@ impl<'a> Renewal<'_, 'a> {
 
     /// The planned value of a resource, with the instances that were read again.
     fn value(&self, address: &AbsResource, config: &ResourceConfig) -> Result<Value, Diags> {
-        let (schemas, state, mode) = (self.engine.schemas, &self.plan.prior_state, self.plan.options.mode);
+        let (schemas, state, mode) = (
+            self.engine.schemas,
+            &self.plan.prior_state,
+            self.plan.options.mode,
+        );
         let mut known = self.renewed(address);
         // As in the apply itself, only a normal plan uses the values of its changes.
         let changes = self.changes.get(address).filter(|_| mode == Mode::Normal);
@@ -89,7 +96,9 @@ impl<'a> Renewal<'_, 'a> {
             }
         }
         removed.sort_unstable();
-        merge_with_state(schemas, state, address, config, known, |key| removed.binary_search(&key).is_ok())
+        merge_with_state(schemas, state, address, config, known, |key| {
+            removed.binary_search(&key).is_ok()
+        })
     }
 
     /// Reads the instances that the plan has read. The others keep their planned values.
@@ -122,7 +131,10 @@ impl<'a> Renewal<'_, 'a> {
         key: InstanceKey,
     ) -> Result<(), Diags> {
         let (engine, state, address) = (self.engine, &self.plan.prior_state, resource.instance(key));
-        let stored = state.resources.get(resource).filter(|_| state.current(&address).is_some());
+        let stored = state
+            .resources
+            .get(resource)
+            .filter(|_| state.current(&address).is_some());
         let provider = stored.map(|stored| stored.provider_of(&address.key));
         // A provider whose arguments are still unknown has not been configured.
         let Some(provider) = provider.filter(|provider| engine.provider(provider).is_ok()) else {
@@ -147,7 +159,9 @@ impl<'a> Renewal<'_, 'a> {
 
         if let Some(decoded) = outcome.read {
             let object = to_object(&decoded, instance.schema)?;
-            self.reads.lock().insert(instance.address, (outcome.value, object));
+            self.reads
+                .lock()
+                .insert(instance.address, (outcome.value, object));
         }
         Ok(())
     }

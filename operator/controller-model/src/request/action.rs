@@ -8,7 +8,10 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use super::plan::{Configuration, Inputs, PlanParams};
-use crate::{destinations::Destinations, inputs::RunInputs, operation::StateOperation, source::FetchRequest, variables::RawValues};
+use crate::{
+    destinations::Destinations, inputs::RunInputs, operation::StateOperation, source::FetchRequest,
+    variables::RawValues,
+};
 
 #[derive(Serialize, Deserialize)]
 pub enum RunAction {

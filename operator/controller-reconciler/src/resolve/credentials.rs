@@ -1,5 +1,7 @@
 //! Resolves `spec.credentialFiles`, and the kubeconfig of `spec.serviceAccountName`.
 
+use std::collections::BTreeSet;
+
 use ashlar_api::{CredentialFile, EnvVariable, InputKind, ServiceAccountToken, WorkspaceSpec};
 use ashlar_controller_model::{
     credentials::{FileContent, FileRequest},
@@ -59,13 +61,23 @@ pub(super) fn files(
     account: Option<&String>,
     objects: &ReferencedObjects,
 ) -> Result<Vec<FileRequest>, InputError> {
-    let mut files = Vec::new();
+    let (mut files, mut taken) = (Vec::new(), BTreeSet::new());
     for file in specs {
         let field = format!("spec.credentialFiles[{}]", file.name);
-        if let Some(variable) = env
-            .iter()
-            .find(|variable| Some(&variable.name) == file.env.as_ref())
-        {
+        let names = [
+            file.env.as_ref(),
+            file.service_account_token
+                .as_ref()
+                .and_then(|token| token.env.as_ref()),
+        ];
+        if let Some(name) = names[1].filter(|name| {
+            !taken.insert(*name) || specs.iter().any(|other| other.env.as_ref() == Some(*name))
+        }) {
+            return Err(InputError::Invalid(format!(
+                "{field} sets {name}, which spec.credentialFiles already sets. Remove one of them."
+            )));
+        }
+        if let Some(variable) = env.iter().find(|variable| names.contains(&Some(&variable.name))) {
             return Err(InputError::Invalid(format!(
                 "{field} and spec.env both set {}. Remove one of them.",
                 variable.name

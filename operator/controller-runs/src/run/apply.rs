@@ -202,7 +202,8 @@ async fn load_verified(
     let no_files = Changes::default();
     let written = stored.written.as_ref().unwrap_or(&no_files);
     let coverage = stored.notes.coverage();
-    if stored_plan::digest(session, state, &stored.plan, &stored.bundle, written, &coverage) != params.digest {
+    if stored_plan::digest(session, state, &stored.plan, &stored.bundle, written, &coverage) != params.digest
+    {
         return Err(superseded(
             "The stored plan does not match its digest, or its approval was already used.",
         ));
@@ -283,9 +284,15 @@ async fn apply(
         change,
         record: &record,
     };
-    let check = notes.destinations.as_ref().map(|reviewed| DestinationCheck::new(&start, reviewed));
+    let check = notes
+        .destinations
+        .as_ref()
+        .map(|reviewed| DestinationCheck::new(&start, reviewed));
     if check.is_none() {
-        start.begin().await.map_err(RunError::with_reason(Reason::ApplyFailed))?;
+        start
+            .begin()
+            .await
+            .map_err(RunError::with_reason(Reason::ApplyFailed))?;
     }
 
     let hooks = RunHooks::new(&notes.preserved);
@@ -324,7 +331,9 @@ async fn apply(
         .with_secrets(&secrets)
         .with_public_env(&public_env)
         .with_hooks(&hooks);
-    let extensions = check.as_ref().map_or(extensions, |check| extensions.with_preflight(check));
+    let extensions = check
+        .as_ref()
+        .map_or(extensions, |check| extensions.with_preflight(check));
     let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
     let work = Box::pin(async {
         tokio::select! {
@@ -375,7 +384,8 @@ fn not_begun(
     outcome: ApplyOutcome,
     inputs: &RunInputs,
 ) -> RunError {
-    const RETRY: &str = "Nothing was changed. The apply is retried, and an approval holds while the plan stays the same.";
+    const RETRY: &str =
+        "Nothing was changed. The apply is retried, and an approval holds while the plan stays the same.";
 
     let redactor = inputs.redactor.with_engine(outcome.redact);
     if let Some(message) = check.refusal() {

@@ -109,7 +109,12 @@ async fn write(
     }
     let requester = Some(&*params.operation.spec.requester);
     locked
-        .begin(session, &params.digest, None, &locked.next_record(session, Some(baseline), requester))
+        .begin(
+            session,
+            &params.digest,
+            None,
+            &locked.next_record(session, Some(baseline), requester),
+        )
         .await?;
     let completed = CompletedOperation {
         name: params.operation.name.clone(),

@@ -43,6 +43,8 @@ pub struct SharedResources {
     pub workdirs: Arc<Workdirs>,
     /// The maximum size in bytes of the files that one plan writes.
     pub plan_files_limit: u64,
+    /// The directories of `--read-only`.
+    pub read_only: Vec<PathBuf>,
     pub sidecars: BTreeMap<Provider, Sidecar>,
     /// Idle provider processes, if reuse is enabled.
     pub pool: Option<Arc<WarmPool>>,

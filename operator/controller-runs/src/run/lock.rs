@@ -83,7 +83,12 @@ impl LockedState {
     }
 
     /// The record that an apply stores with the state. Without a `baseline`, the stored one remains.
-    pub(super) fn next_record(&self, session: &RunSession, baseline: Option<Baseline>, requester: Option<&str>) -> StateRecord {
+    pub(super) fn next_record(
+        &self,
+        session: &RunSession,
+        baseline: Option<Baseline>,
+        requester: Option<&str>,
+    ) -> StateRecord {
         let (mut record, stored) = (session.history.record.clone(), StateRecord::read(&self.stored));
         record.baseline = baseline.unwrap_or(stored.baseline);
         if let Some(requester) = requester {

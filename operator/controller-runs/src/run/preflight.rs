@@ -29,7 +29,9 @@ pub(super) struct ApplyStart<'a> {
 impl ApplyStart<'_> {
     pub(super) async fn begin(&self) -> Result<(), Diags> {
         let change = Some(self.change.clone());
-        self.locked.begin(self.session, self.digest, change, self.record).await
+        self.locked
+            .begin(self.session, self.digest, change, self.record)
+            .await
     }
 }
 
@@ -62,7 +64,8 @@ impl<'a> DestinationCheck<'a> {
 
 pub(super) fn describe_changes(names: &BTreeSet<String>) -> Option<String> {
     let list = join_truncated(&Vec::from_iter(names.iter().cloned()), ", ", MAX_LIST_BYTES);
-    (!names.is_empty()).then(|| format!("These provider settings changed after the plan was created: {list}."))
+    (!names.is_empty())
+        .then(|| format!("These provider settings changed after the plan was created: {list}."))
 }
 
 #[async_trait]
@@ -74,7 +77,9 @@ impl Preflight for DestinationCheck<'_> {
         renewed: Value,
     ) -> Result<Value, Diags> {
         let config = config.to_string();
-        let changed = self.reviewed.contradictions(&config, &renewed, &self.start.session.env.keys);
+        let changed = self
+            .reviewed
+            .contradictions(&config, &renewed, &self.start.session.env.keys);
         if let Some(description) = describe_changes(&changed) {
             self.changed.lock().extend(changed);
             let detail = format!("{description} The provider was not used, and its changes need a new plan.");

@@ -39,7 +39,9 @@ pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_i
 
 /// Gives an apply that has waited new processes. A session may have ended meanwhile, and a failed write cannot be repeated.
 pub(super) fn retire_before_apply(session: &RunSession, params: &ApplyParams) {
-    let is_recent = params.planned_at.is_some_and(|time| ashlar_clock::now().duration_since(time) <= IMMEDIATELY);
+    let is_recent = params
+        .planned_at
+        .is_some_and(|time| ashlar_clock::now().duration_since(time) <= IMMEDIATELY);
     if is_recent && !params.reviewed {
         return;
     }

@@ -152,7 +152,6 @@ impl RunSession {
         let (sharing, uid) = (shared.sharing.as_ref(), &self.workspace.uid);
         let run = FinishedRun {
             kind,
-            mode: self.settings.mode,
             outcome,
             check,
             shares_next: sharing

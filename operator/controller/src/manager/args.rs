@@ -44,6 +44,9 @@ pub struct OperatorArgs {
     /// Additional directory that the providers of all Workspaces can write to. Repeat for several.
     #[arg(long = "writable", env = "ASHLAR_WRITABLE", value_delimiter = ':')]
     pub writable: Vec<PathBuf>,
+    /// Additional directory that the providers of all Workspaces can read and run programs from. Repeat for several.
+    #[arg(long = "read-only", env = "ASHLAR_READ_ONLY", value_delimiter = ':')]
+    pub read_only: Vec<PathBuf>,
     /// Maximum number of concurrent plans. Namespaces that are below their share of a concurrency limit can together
     /// exceed it by up to four runs, unless it is 1.
     #[arg(long, env = "ASHLAR_CONCURRENCY_PLAN", default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=1000))]

@@ -103,7 +103,8 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let config = Config::infer()
         .await
         .context("failed to load a kubeconfig or in-cluster configuration")?;
-    let credentials = CredentialStore::new(work.credentials.clone(), &config, None);
+    let credentials = CredentialStore::new(work.credentials.clone(), &config, None)
+        .with_owner(args.processes.bounds().user);
     let job_settings = (args.jobs.jobs != JobMode::Disabled)
         .then(|| job::settings::source(&args, cluster_entry(&config)))
         .transpose()?;

@@ -1,6 +1,7 @@
 //! Builds the settings of runs from the operator's flags, and prepares their directories.
 
 use std::{
+    ffi::OsString,
     fs::File,
     path::{Path, PathBuf},
     sync::Arc,
@@ -76,6 +77,7 @@ pub(super) struct LocalSettings {
     workdirs: Arc<Workdirs>,
     markers: PathBuf,
     plan_files_limit: u64,
+    read_only: Vec<PathBuf>,
 }
 
 impl LocalSettings {
@@ -87,6 +89,7 @@ impl LocalSettings {
             workdirs: Workdirs::new(work.runs.clone(), args.processes.bounds().user),
             markers: work.markers.clone(),
             plan_files_limit: u64::from(args.processes.plan_files_mib) << 20,
+            read_only: args.read_only.clone(),
         })
     }
 
@@ -107,6 +110,7 @@ impl LocalSettings {
             grace_periods: self.grace_periods,
             workdirs: self.workdirs,
             plan_files_limit: self.plan_files_limit,
+            read_only: self.read_only,
             sidecars: Default::default(),
             pool: None,
             sharing: None,
@@ -127,7 +131,7 @@ fn runner(args: &OperatorArgs, work: &WorkRoot) -> anyhow::Result<Settings> {
         writable: args.writable.clone(),
         launcher: Launcher {
             program: std::env::current_exe().context("failed to locate the operator's executable")?,
-            arguments: vec!["launch".into()],
+            arguments: launcher_arguments(args)?,
         },
         fence: if args.require_fence {
             SandboxMode::Required
@@ -154,6 +158,36 @@ fn runner(args: &OperatorArgs, work: &WorkRoot) -> anyhow::Result<Settings> {
         warm: None,
         sidecars: Default::default(),
     })
+}
+
+/// Adds the directories of `--read-only` to the sandbox of every program.
+fn launcher_arguments(args: &OperatorArgs) -> anyhow::Result<Vec<OsString>> {
+    let resolve = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    let private = [
+        &args.work_dir,
+        &args.cache_dir,
+        Path::new("/var/run/secrets"),
+        Path::new("/proc"),
+    ]
+    .map(resolve);
+
+    let mut arguments = vec!["launch".into()];
+    for directory in &args.read_only {
+        let resolved = resolve(directory);
+        if let Some(private) = private
+            .iter()
+            .find(|private| private.starts_with(&resolved) || resolved.starts_with(private))
+        {
+            anyhow::bail!(
+                "--read-only {} (readOnlyFolders in the chart) overlaps {}, which has the data of the operator or of other \
+                 Workspaces; name only the directory of the tool",
+                directory.display(),
+                private.display()
+            );
+        }
+        arguments.extend(["--read".into(), directory.into()]);
+    }
+    Ok(arguments)
 }
 
 /// A provider that is asked to stop abandons its operation, so it first gets half of the period to finish.

@@ -108,6 +108,17 @@ pub fn calls(expr: &Expr) -> Vec<&Expr> {
     calls
 }
 
+/// The string constants in an expression, including the literal parts of templates.
+pub fn string_literals(expr: &Expr) -> Vec<&str> {
+    let mut literals = Vec::new();
+    walk(expr, &[], |node| {
+        if let ExprKind::Literal(ashlar_syntax::Literal::String(text)) = &node.kind {
+            literals.push(&**text);
+        }
+    });
+    literals
+}
+
 /// Every traversal in an expression that is followed by a computed index, as in `a.b[count.index]`, with that index.
 pub fn computed_indexes(expr: &Expr) -> Vec<(&Traversal, &Expr)> {
     let mut indexes: Vec<(&Traversal, &Expr)> = Vec::new();

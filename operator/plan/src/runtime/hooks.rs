@@ -93,7 +93,7 @@ pub enum RefreshScope {
     /// schema. A destroy is planned with refreshing turned off, and a refresh-only plan reads every object.
     Changed,
     /// Also the objects that the plan deletes or moves, and those that any change refers to, directly or indirectly.
-    /// A destroy or a refresh-only plan reads every object.
+    /// It includes all objects of local providers. A destroy or a refresh-only plan reads every object.
     Referenced,
 }
 

@@ -14,6 +14,11 @@ use crate::{
     sandbox::{LaunchRequest, program_variable},
 };
 
+/// The `PATH` of a program that does not inherit the environment.
+pub const DEFAULT_PATH: &str = "/usr/local/bin:/usr/bin:/bin";
+/// Go programs use this name if `/etc/passwd` lacks their user ID.
+const DEFAULT_USER: &str = "nonroot";
+
 pub(super) fn plugin_command(
     name: &str,
     binary: &Path,
@@ -77,7 +82,8 @@ pub(crate) fn launcher_command(
             let variables = private.network_env.iter().chain(variables);
             command
                 .env_clear()
-                .env("PATH", "/usr/local/bin:/usr/bin:/bin")
+                .env("PATH", DEFAULT_PATH)
+                .env("USER", DEFAULT_USER)
                 .env("HOME", private.home())
                 .env("TMPDIR", private.tmp())
                 .envs(variables.map(|(name, value)| (program_variable(name), value)));

@@ -9,6 +9,7 @@ mod plugin;
 mod private_directory;
 mod program;
 
+pub use command::DEFAULT_PATH;
 pub(crate) use log::PluginLog;
 pub use log::Redactor;
 pub use options::{Environment, LaunchOptions, Launcher};

@@ -14,6 +14,7 @@ mod request;
 mod seccomp;
 #[cfg(target_os = "linux")]
 mod signal_scope;
+mod system_paths;
 
 use std::fmt;
 
@@ -24,6 +25,7 @@ pub use request::{LaunchError, SandboxMode};
 pub(crate) use request::{LaunchRequest, PROGRAM_VARIABLE_PREFIX, program_variable};
 #[cfg(target_os = "linux")]
 pub use seccomp::FilterError;
+pub use system_paths::is_system_path;
 
 /// The result of probing the sandbox. `Display` gives a one-line summary for the log.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -83,8 +83,23 @@ async fn run(context: &mut RunContext<'_>, plan: &Plan, request: &ReadAgainReque
     let read = async {
         let schemas = load_schemas(&providers.plugins, &tree, &plan.prior_state, Some(plan)).await?;
         let (options, hooks) = (&plan.options, context.hooks());
-        let values = Values::new(&tree, &variables, &schemas, &options.workspace, None, &context.files);
-        let engine = Engine::new(&tree, values, &schemas, &*providers.plugins, &*context.host, &NoProgress, options);
+        let values = Values::new(
+            &tree,
+            &variables,
+            &schemas,
+            &options.workspace,
+            None,
+            &context.files,
+        );
+        let engine = Engine::new(
+            &tree,
+            values,
+            &schemas,
+            &*providers.plugins,
+            &*context.host,
+            &NoProgress,
+            options,
+        );
         ashlar_apply::read_again(&engine.with_hooks(&hooks), plan, request.data_sources).await
     };
     let reading = Box::pin(read).await;

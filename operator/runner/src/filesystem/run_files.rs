@@ -137,7 +137,8 @@ impl RunFiles {
         let outside = || {
             FileError::Refused(format!(
                 "{path:?} is outside the Workspace's source. Use a relative path that stays inside the \
-                 source, including through symbolic links"
+                 source, including through symbolic links. To give a provider a token or key, use \
+                 spec.credentialFiles"
             ))
         };
         if !stays_inside(source_root, &full) {

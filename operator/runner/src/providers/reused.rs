@@ -3,12 +3,18 @@
 //! A provider can sign in once and keep that session. After the session has ended, some providers fail, and others report that
 //! objects are gone. A call that can change something is never repeated.
 
-use std::{collections::HashSet, sync::Arc};
+use std::{
+    collections::HashSet,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
 
 use ashlar_diag::{Diags, Severity};
 use ashlar_port::{
-    AppliedObject, ApplyRequest, Deferred, ImportRequest, ImportedObject, ListRequest, ListedObject, MoveRequest,
-    MovedObject, OpenedResource, OutputSink, PlanRequest, PlannedObject, Provider, ProviderDiag,
+    AppliedObject, ApplyRequest, Deferred, ImportRequest, ImportedObject, ListRequest, ListedObject,
+    MoveRequest, MovedObject, OpenedResource, OutputSink, PlanRequest, PlannedObject, Provider, ProviderDiag,
     ProviderFunctionError, ProviderResponse, Providers, ReadDataRequest, ReadRequest, RefreshedObject,
     RenewedResource, UpgradeRequest,
 };
@@ -31,7 +37,11 @@ impl Providers for ConfirmingProviders {
         self.0.start(provider).await
     }
 
-    async fn start_for(&self, provider: &ashlar_addr::Provider, config: &Value) -> Result<Arc<dyn Provider>, Diags> {
+    async fn start_for(
+        &self,
+        provider: &ashlar_addr::Provider,
+        config: &Value,
+    ) -> Result<Arc<dyn Provider>, Diags> {
         self.0.start_for(provider, config).await
     }
 
@@ -55,6 +65,8 @@ impl Providers for ConfirmingProviders {
             deferral_allowed,
             address: Mutex::default(),
             opened_by_old: Mutex::default(),
+            is_tested: false.into(),
+            has_planned: false.into(),
         };
         Some((Arc::new(reused), diags))
     }
@@ -71,6 +83,9 @@ struct Reused {
     address: Mutex<String>,
     /// The private data of the ephemeral resources that only the old process can renew and close.
     opened_by_old: Mutex<HashSet<Vec<u8>>>,
+    /// Whether this run has asked for a read or a write. Otherwise nothing shows that the old process is still signed in.
+    is_tested: AtomicBool,
+    has_planned: AtomicBool,
 }
 
 impl Reused {
@@ -196,6 +211,7 @@ impl Provider for Reused {
         config: &Value,
         deferral_allowed: bool,
     ) -> ProviderResponse<OpenedResource> {
+        self.is_tested.store(true, Ordering::Relaxed);
         let open = |provider| async move {
             let response = Provider::open_ephemeral(provider, kind, config, deferral_allowed).await;
             if std::ptr::addr_eq(provider, &*self.old) && !response.has_errors() {
@@ -220,7 +236,8 @@ impl Provider for Reused {
     }
 
     async fn plan_action(&self, kind: &str, config: &Value) -> ProviderResponse<Option<Deferred>> {
-        self.confirmed(|provider| provider.plan_action(kind, config), |_| false).await
+        self.confirmed(|provider| provider.plan_action(kind, config), |_| false)
+            .await
     }
 
     async fn invoke_action(&self, kind: &str, config: &Value, output: OutputSink<'_>) -> Vec<ProviderDiag> {
@@ -228,16 +245,20 @@ impl Provider for Reused {
     }
 
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        self.confirmed(|provider| provider.upgrade_state(request.clone()), |_| false).await
+        self.confirmed(|provider| provider.upgrade_state(request.clone()), |_| false)
+            .await
     }
 
     async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        self.confirmed(|provider| provider.upgrade_identity(request.clone()), |_| false).await
+        self.confirmed(|provider| provider.upgrade_identity(request.clone()), |_| false)
+            .await
     }
 
     async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
+        self.is_tested.store(true, Ordering::Relaxed);
         let is_missing = |object: &RefreshedObject| object.state.as_ref().is_none_or(Value::is_null);
-        self.confirmed(|provider| provider.read(request.clone()), is_missing).await
+        self.confirmed(|provider| provider.read(request.clone()), is_missing)
+            .await
     }
 
     async fn move_state(&self, request: MoveRequest<'_>) -> ProviderResponse<MovedObject> {
@@ -248,7 +269,11 @@ impl Provider for Reused {
         &self,
         request: ImportRequest<'_>,
     ) -> ProviderResponse<(Vec<ImportedObject>, Option<Deferred>)> {
-        self.confirmed(|provider| provider.import(request.clone()), |(objects, _)| objects.is_empty()).await
+        self.confirmed(
+            |provider| provider.import(request.clone()),
+            |(objects, _)| objects.is_empty(),
+        )
+        .await
     }
 
     async fn generate_config(&self, kind: &str, state: &Value) -> ProviderResponse<Option<Value>> {
@@ -260,10 +285,13 @@ impl Provider for Reused {
     }
 
     async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
-        self.confirmed(|provider| provider.plan(request.clone()), |_| false).await
+        self.has_planned.store(true, Ordering::Relaxed);
+        self.confirmed(|provider| provider.plan(request.clone()), |_| false)
+            .await
     }
 
     async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {
+        self.is_tested.store(true, Ordering::Relaxed);
         self.current().apply(request).await
     }
 
@@ -271,7 +299,9 @@ impl Provider for Reused {
         &self,
         request: ReadDataRequest<'_>,
     ) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
-        self.confirmed(|provider| provider.read_data(request.clone()), |_| false).await
+        self.is_tested.store(true, Ordering::Relaxed);
+        self.confirmed(|provider| provider.read_data(request.clone()), |_| false)
+            .await
     }
 
     async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, ProviderFunctionError> {
@@ -286,6 +316,10 @@ impl Provider for Reused {
     }
 
     async fn close(&self) {
+        // An apply may follow, whose first write could not be repeated.
+        if self.has_planned.load(Ordering::Relaxed) && !self.is_tested.load(Ordering::Relaxed) {
+            self.old.keep_apart();
+        }
         self.old.close().await;
         if let Some(new) = self.replacement() {
             new.close().await;

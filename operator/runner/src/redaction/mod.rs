@@ -13,6 +13,7 @@ use std::{
 
 use aho_corasick::AhoCorasick;
 use ashlar_addr::{ProviderConfig, ResourceInstance};
+use ashlar_destination::{mask_url_passwords, of_arguments, redact_escaped};
 use ashlar_funcs::Budget;
 use ashlar_plan::{FinishedWalk, Hooks, RefreshReport, RefreshScope};
 use ashlar_provider::{Redactor, SecretListener};
@@ -49,6 +50,11 @@ impl Redaction {
     }
 }
 
+/// Extends a redactor to the password of any URL, for the output of programs.
+pub(crate) fn for_output(redact: Redactor) -> Redactor {
+    Arc::new(move |text| mask_url_passwords(&redact(text), REDACTED).into_owned())
+}
+
 /// Adds the sensitive arguments of each block to a run's secrets, before a provider or provisioner can quote them.
 pub(crate) struct RedactingHooks<'a> {
     pub(crate) inner: &'a dyn Hooks,
@@ -82,6 +88,12 @@ impl Hooks for RedactingHooks<'_> {
 
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.inner.provider_evaluated(config, arguments);
+        // Many providers do not declare their credentials sensitive.
+        for argument in of_arguments(arguments) {
+            for text in argument.distinctive_credentials() {
+                (self.secrets)(&Value::null(Type::Dynamic), &Value::string(text));
+            }
+        }
     }
 
     fn change_planned(&self, address: &ResourceInstance, arguments: &Value) {
@@ -156,7 +168,7 @@ pub(crate) fn redactor<'a>(
     known.lock().add(texts);
     let shared = known.clone();
     Redaction {
-        redact: Arc::new(move |text: &str| known.lock().redact(text)),
+        redact: Arc::new(move |text: &str| redact_escaped(text, |text| known.lock().redact(text))),
         secrets: Arc::new(move |config: &Value, result: &Value| {
             // A configured value does not become a secret just because the provider returns it.
             let (mut configured, mut returned) = (Vec::new(), Vec::new());

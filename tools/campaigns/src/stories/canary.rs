@@ -59,7 +59,11 @@ pub(super) fn find(published: &[Publication]) -> Vec<String> {
         // `contains` is faster than `find`.
         let found = patterns.iter().find(|pattern| text.contains(pattern.as_str()))?;
         let position = text.find(found.as_str())?;
-        Some(format!("In the {}: {}", publication.place, excerpt(text, position)))
+        Some(format!(
+            "In the {}: {}",
+            publication.place,
+            excerpt(text, position)
+        ))
     };
     published.iter().filter_map(describe).collect()
 }

@@ -17,6 +17,7 @@ use crate::notices;
 /// The image of the Pod sandbox.
 pub(super) const PAUSE: &str = "localhost/pause:local";
 const CONTEXT: &str = "/var/lib/image-context";
+const PASSWD: &str = "operator/image/passwd";
 const PAUSE_DOCKERFILE: &str =
     "FROM scratch\nCOPY pause /pause\nUSER 65535\nENTRYPOINT [\"/pause\", \"-P\"]\n";
 
@@ -35,6 +36,8 @@ pub(super) fn load(ashlar: &Path) -> Result<()> {
         context.join("pause"),
     )?;
     fs::copy(layout::root().join("LICENSE"), context.join("LICENSE"))?;
+    fs::create_dir_all(context.join("operator/image"))?;
+    fs::copy(layout::root().join(PASSWD), context.join(PASSWD))?;
     fs::write(context.join(notices::FILE), notices::generate()?)?;
     fs::write(context.join("Dockerfile"), PAUSE_DOCKERFILE)?;
 

@@ -120,14 +120,24 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
 }
 
 /// The digests of the plans that were not applied, of the one that the spec approves, and of merged previews.
-fn known_digests(workspace: &Workspace, status: &WorkspaceStatus, decisions: Option<&super::read::Decisions>) -> BTreeSet<String> {
+fn known_digests(
+    workspace: &Workspace,
+    status: &WorkspaceStatus,
+    decisions: Option<&super::read::Decisions>,
+) -> BTreeSet<String> {
     let merged = decisions.iter().flat_map(|decisions| &decisions.merged.objects);
-    let previews = merged.filter_map(|request| request.status.as_ref()).flat_map(|status| &status.workspaces);
+    let previews = merged
+        .filter_map(|request| request.status.as_ref())
+        .flat_map(|status| &status.workspaces);
     let previews = previews.filter(|preview| Some(&preview.name) == workspace.metadata.name.as_ref());
     let previewed = previews.filter_map(|preview| Some(&preview.plan.as_ref()?.digest));
 
     let unapplied = status.unapplied_plans.iter().map(|plan| &plan.digest);
-    unapplied.chain(&workspace.spec.approval.approved_plan).chain(previewed).cloned().collect()
+    unapplied
+        .chain(&workspace.spec.approval.approved_plan)
+        .chain(previewed)
+        .cloned()
+        .collect()
 }
 
 /// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that it matches.

@@ -72,8 +72,12 @@ pub(super) async fn step(
 
 /// Whether the pending plan has passed the gate, and is tried again because its apply failed before the first change.
 fn awaits_retry(status: &WorkspaceStatus) -> bool {
-    let plan = status.plan.as_ref().filter(|plan| plan.kind != PlanKind::Operation);
-    let is_unspent = plan.is_some_and(|plan| plan.standing == Standing::Pending && !status.spent_plans.contains(&plan.digest));
+    let plan = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.kind != PlanKind::Operation);
+    let is_unspent = plan
+        .is_some_and(|plan| plan.standing == Standing::Pending && !status.spent_plans.contains(&plan.digest));
     let state = status.approval.as_ref().map(|approval| approval.state);
     let has_passed = matches!(state, Some(ApprovalState::Approved | ApprovalState::NotRequired));
     is_unspent && has_passed && status.last_failure.is_some()

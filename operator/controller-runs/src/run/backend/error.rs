@@ -17,7 +17,7 @@ impl BackendError {
     /// Prepares the error for the status. `context` is a sentence that names the failed action.
     pub(super) fn for_status(mut self, context: &str, redactor: &Redactor) -> Self {
         let (Self::Invalid(message) | Self::Unavailable(message)) = &mut self;
-        let text = format!("{context} {}", redactor.redact(message));
+        let text = format!("{context} {}", redactor.redact_message(message));
         *message = truncate(&ashlar_api::escape_message(&text));
         self
     }

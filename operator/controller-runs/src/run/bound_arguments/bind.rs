@@ -62,8 +62,14 @@ impl Binder<'_> {
     }
 
     fn bind(&self, config: &ProviderConfig, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
-        let unknown = facts.unknown.iter().map(|path| (path.to_string(), Unbound::Unknown));
-        let applying = self.origins.applying(config).map(|path| (path.to_string(), Unbound::Applying));
+        let unknown = facts
+            .unknown
+            .iter()
+            .map(|path| (path.to_string(), Unbound::Unknown));
+        let applying = self
+            .origins
+            .applying(config)
+            .map(|path| (path.to_string(), Unbound::Applying));
         let mut bound = BoundArguments {
             unbound: unknown.chain(applying).collect(),
             settings: BTreeMap::new(),
@@ -71,8 +77,15 @@ impl Binder<'_> {
 
         let none = Origin::default();
         let origin_of = |path: &Path| self.origins.of(config, path).unwrap_or(&none);
-        let issuers = BTreeSet::from_iter(facts.credentials.iter().flat_map(|path| data_sources(origin_of(path))));
-        let earlier = self.earlier.and_then(|earlier| earlier.providers.get(&config.to_string()));
+        let issuers = BTreeSet::from_iter(
+            facts
+                .credentials
+                .iter()
+                .flat_map(|path| data_sources(origin_of(path))),
+        );
+        let earlier = self
+            .earlier
+            .and_then(|earlier| earlier.providers.get(&config.to_string()));
         for (id, fact) in &facts.known {
             let (path, origin) = (fact.path.to_string(), origin_of(&fact.path));
             if bound.unbound.keys().any(|unbound| is_within(&path, unbound)) {
@@ -118,7 +131,10 @@ impl Binder<'_> {
 }
 
 fn data_sources(origin: &Origin) -> impl Iterator<Item = &ConfigResource> {
-    origin.resources.iter().filter(|resource| resource.resource.mode == ResourceMode::Data)
+    origin
+        .resources
+        .iter()
+        .filter(|resource| resource.resource.mode == ResourceMode::Data)
 }
 
 /// `issuers` has the data sources that supply the provider's credentials.
@@ -171,8 +187,16 @@ impl Draft {
     }
 
     /// Takes the arguments of another read into account. No draft needs more than two.
-    pub(in crate::run) fn add_read(&mut self, arguments: &BTreeMap<ProviderConfig, Value>, keys: &WorkspaceKeys) {
-        let facts = BTreeMap::from_iter(arguments.iter().map(|(config, value)| (config, Facts::of(value, keys))));
+    pub(in crate::run) fn add_read(
+        &mut self,
+        arguments: &BTreeMap<ProviderConfig, Value>,
+        keys: &WorkspaceKeys,
+    ) {
+        let facts = BTreeMap::from_iter(
+            arguments
+                .iter()
+                .map(|(config, value)| (config, Facts::of(value, keys))),
+        );
         self.doubts.retain_mut(|doubt| {
             let bound = self.providers.get_mut(&doubt.config.to_string());
             let setting = bound.and_then(|bound| bound.settings.get_mut(&doubt.id));

@@ -39,8 +39,10 @@ impl Facts {
             };
 
             for part in parts {
-                if part.kind == Kind::Credential {
-                    facts.credentials.push(path.clone());
+                if part.kind.is_renewed() {
+                    facts
+                        .credentials
+                        .extend((part.kind == Kind::Credential).then(|| path.clone()));
                 } else if !is_ephemeral || part.kind.is_destination() {
                     let id = hash(json!(["place", path.to_string(), argument.member, part.field]));
                     let fact = facts.known.entry(id).or_insert_with(|| Fact {
@@ -68,11 +70,14 @@ impl Facts {
 
     /// `path` is the text of a [`Path`].
     pub(super) fn is_unknown(&self, path: &str) -> bool {
-        self.unknown.iter().any(|unknown| is_within(path, &unknown.to_string()))
+        self.unknown
+            .iter()
+            .any(|unknown| is_within(path, &unknown.to_string()))
     }
 }
 
 /// Compares the texts of two paths.
 pub(super) fn is_within(path: &str, prefix: &str) -> bool {
-    path.strip_prefix(prefix).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    path.strip_prefix(prefix)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }

@@ -7,12 +7,13 @@ mod facts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ashlar_destination::Kind;
 use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Value, ops::OpError};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
-pub(super) use self::bind::{Binder, Draft};
+pub(super) use self::bind::Binder;
 use self::facts::{Facts, is_within};
 
 /// The destinations of a plan.
@@ -76,41 +77,58 @@ impl Rule {
 impl BoundDestinations {
     /// What the digest covers. `variables` is `Destinations::variables` of the Workspace.
     pub(super) fn for_digest(&self, variables: &BTreeMap<String, String>) -> Json {
-        let providers = self.providers.iter().map(|(config, bound)| {
-            let settings = bound.settings.iter().filter_map(|(id, setting)| match (&setting.variable, setting.rule) {
-                (_, Rule::Configured | Rule::Issued) => None,
-                (_, Rule::Varying | Rule::PlannedTag) => Some(json!([id])),
-                (Some(name), _) => Some(json!([id, name, variables.get(name)])),
-                (None, Rule::Compared | Rule::Planned) => Some(json!([id, setting.hash])),
+        let providers =
+            self.providers.iter().map(|(config, bound)| {
+                let settings = bound.settings.iter().filter_map(|(id, setting)| {
+                    match (&setting.variable, setting.rule) {
+                        (_, Rule::Configured | Rule::Issued) => None,
+                        (_, Rule::Varying | Rule::PlannedTag) => Some(json!([id])),
+                        (Some(name), _) => Some(json!([id, name, variables.get(name)])),
+                        (None, Rule::Compared | Rule::Planned) => Some(json!([id, setting.hash])),
+                    }
+                });
+                json!([config, Vec::from_iter(settings), bound.unbound])
             });
-            json!([config, Vec::from_iter(settings), bound.unbound])
-        });
         json!([self.secrets, Vec::from_iter(providers)])
     }
 
     /// The names of the settings from Secrets whose destination is not that in `current`.
     pub(super) fn changed_secrets(&self, current: &BTreeMap<String, String>) -> BTreeSet<String> {
         let names = self.secrets.keys().chain(current.keys());
-        names.filter(|name| self.secrets.get(*name) != current.get(*name)).cloned().collect()
+        names
+            .filter(|name| self.secrets.get(*name) != current.get(*name))
+            .cloned()
+            .collect()
     }
 
     /// The names of the arguments that both plans bind to different values.
     pub(super) fn changed_arguments(&self, earlier: &Self, only_locations: bool) -> BTreeSet<String> {
-        let changed = self.differences(earlier).filter(|(_, setting, _)| setting.is_location || !only_locations);
-        changed.map(|(config, setting, _)| label(config, &setting.path)).collect()
+        let changed = self
+            .differences(earlier)
+            .filter(|(_, setting, _)| setting.is_location || !only_locations);
+        changed
+            .map(|(config, setting, _)| label(config, &setting.path))
+            .collect()
     }
 
     /// Whether the apply of `approved` would have accepted these destinations, as far as it uses the same providers.
     pub(super) fn is_within(&self, approved: &Self) -> bool {
-        let is_accepted = |theirs: &BoundArguments, id: &String, setting: &Setting| match theirs.settings.get(id) {
-            Some(their) => !their.rule.is_bound() || their.hash == setting.hash,
-            None => theirs.unbound.keys().any(|unbound| is_within(&setting.path, unbound)),
-        };
+        let is_accepted =
+            |theirs: &BoundArguments, id: &String, setting: &Setting| match theirs.settings.get(id) {
+                Some(their) => !their.rule.is_bound() || their.hash == setting.hash,
+                None => theirs
+                    .unbound
+                    .keys()
+                    .any(|unbound| is_within(&setting.path, unbound)),
+            };
         let is_same_provider = |(config, bound): (&String, &BoundArguments)| {
             approved.providers.get(config).is_some_and(|theirs| {
                 let mut required = theirs.settings.iter().filter(|(_, their)| their.rule.is_bound());
                 required.all(|(id, _)| bound.settings.contains_key(id))
-                    && bound.settings.iter().all(|(id, setting)| is_accepted(theirs, id, setting))
+                    && bound
+                        .settings
+                        .iter()
+                        .all(|(id, setting)| is_accepted(theirs, id, setting))
             })
         };
         self.secrets == approved.secrets && self.providers.iter().all(is_same_provider)
@@ -118,14 +136,19 @@ impl BoundDestinations {
 
     /// Whether an argument differs that the apply of `pending` would not compare.
     pub(super) fn has_undetected_change(&self, pending: &Self) -> bool {
-        self.differences(pending).any(|(.., pending)| pending.rule == Rule::Planned)
+        self.differences(pending)
+            .any(|(.., pending)| pending.rule == Rule::Planned)
     }
 
-    fn differences<'s>(&'s self, other: &'s Self) -> impl Iterator<Item = (&'s str, &'s Setting, &'s Setting)> {
+    fn differences<'s>(
+        &'s self,
+        other: &'s Self,
+    ) -> impl Iterator<Item = (&'s str, &'s Setting, &'s Setting)> {
         self.providers.iter().flat_map(move |(config, bound)| {
             bound.settings.iter().filter_map(move |(id, setting)| {
                 let theirs = other.providers.get(config)?.settings.get(id)?;
-                let differs = setting.rule.is_bound() && theirs.rule.is_bound() && setting.hash != theirs.hash;
+                let differs =
+                    setting.rule.is_bound() && theirs.rule.is_bound() && setting.hash != theirs.hash;
                 differs.then_some((config.as_str(), setting, theirs))
             })
         })
@@ -135,10 +158,13 @@ impl BoundDestinations {
     pub(super) fn unbound(&self) -> BTreeMap<Unbound, BTreeSet<String>> {
         let mut names = BTreeMap::<_, BTreeSet<_>>::new();
         for (config, bound) in &self.providers {
-            let varying = bound.settings.values().filter(|setting| setting.rule == Rule::Varying);
+            let varying = bound
+                .settings
+                .values()
+                .filter(|setting| setting.rule == Rule::Varying);
             let varying = varying.map(|setting| (&setting.path, &Unbound::Varying));
             let others = bound.unbound.iter();
-            let others = others.filter(|(path, _)| ashlar_destination::Kind::of_name(path) != ashlar_destination::Kind::Credential);
+            let others = others.filter(|(path, _)| !Kind::of_name(path).is_renewed());
             for (path, cause) in varying.chain(others) {
                 names.entry(*cause).or_default().insert(label(config, path));
             }
@@ -147,16 +173,26 @@ impl BoundDestinations {
     }
 
     /// The names of the arguments of a provider that contradict the plan. Unknown ones do not.
-    pub(super) fn contradictions(&self, config: &str, arguments: &Value, keys: &WorkspaceKeys) -> BTreeSet<String> {
+    pub(super) fn contradictions(
+        &self,
+        config: &str,
+        arguments: &Value,
+        keys: &WorkspaceKeys,
+    ) -> BTreeSet<String> {
         let Some(bound) = self.providers.get(config) else {
             return BTreeSet::new();
         };
         let facts = Facts::of(arguments, keys);
 
         let changed = bound.settings.iter().filter(|(id, setting)| {
-            setting.rule == Rule::Compared && facts.hash(id) != Some(&setting.hash) && !facts.is_unknown(&setting.path)
+            setting.rule == Rule::Compared
+                && facts.hash(id) != Some(&setting.hash)
+                && !facts.is_unknown(&setting.path)
         });
-        let added = facts.known.iter().filter(|(id, _)| !bound.settings.contains_key(*id));
+        let added = facts
+            .known
+            .iter()
+            .filter(|(id, _)| !bound.settings.contains_key(*id));
         let added = added.map(|(_, fact)| fact.path.to_string());
         let added = added.filter(|path| !bound.unbound.keys().any(|unbound| is_within(path, unbound)));
 
@@ -166,17 +202,22 @@ impl BoundDestinations {
 
     /// The `renewed` arguments of a provider, except those for which the apply uses the `planned` ones.
     pub(super) fn combine(&self, config: &str, planned: &Value, renewed: Value) -> Value {
-        let settings = self.providers.get(config).into_iter().flat_map(|bound| bound.settings.values());
+        let settings = self
+            .providers
+            .get(config)
+            .into_iter()
+            .flat_map(|bound| bound.settings.values());
         let settings = settings.filter(|setting| matches!(setting.rule, Rule::Planned | Rule::PlannedTag));
         let paths = BTreeSet::from_iter(settings.map(|setting| setting.path.as_str()));
         if paths.is_empty() {
             return renewed;
         }
 
-        let combined = renewed.transform::<OpError>(&mut |path, part| match paths.contains(&*path.to_string()) {
-            true => path.apply(planned),
-            false => Ok(part),
-        });
+        let combined =
+            renewed.transform::<OpError>(&mut |path, part| match paths.contains(&*path.to_string()) {
+                true => path.apply(planned),
+                false => Ok(part),
+            });
         combined.unwrap_or_else(|_| planned.clone())
     }
 }

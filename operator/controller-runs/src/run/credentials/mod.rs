@@ -9,7 +9,10 @@ mod token;
 use std::{
     collections::BTreeMap,
     ffi::OsString,
-    fs, io,
+    fs,
+    io::{self, Write as _},
+    num::NonZeroU32,
+    os::unix::fs::{OpenOptionsExt, fchown},
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -44,6 +47,7 @@ pub struct CredentialStore {
     /// The `cluster` entry of a kubeconfig for the operator's API server.
     cluster: Json,
     projected_tokens: Option<PathBuf>,
+    owner: Option<NonZeroU32>,
 }
 
 /// The files of one run. Dropping this removes them.
@@ -55,9 +59,30 @@ pub(super) struct Credentials {
     temporary: Option<PathBuf>,
     relocation: Relocation,
     writer: Arc<Writer>,
-    variables: Vec<(String, PathBuf)>,
+    variables: Vec<Variable>,
     providers: BTreeMap<Provider, PrivateInputs>,
     renewals: JoinSet<()>,
+}
+
+/// An environment variable with the path of a file, or with a token.
+struct Variable {
+    name: String,
+    value: OsString,
+    is_secret: bool,
+}
+
+impl Variable {
+    fn path(name: &str, path: &Path) -> Self {
+        Self {
+            name: name.to_owned(),
+            value: path.into(),
+            is_secret: false,
+        }
+    }
+
+    fn entry(&self) -> (OsString, OsString) {
+        ((&self.name).into(), self.value.clone())
+    }
 }
 
 #[derive(Default)]
@@ -68,6 +93,7 @@ struct Contents {
     /// Redacts the current and all earlier secrets.
     redactor: Redactor,
     closed: bool,
+    owner: Option<NonZeroU32>,
 }
 
 impl CredentialStore {
@@ -77,7 +103,13 @@ impl CredentialStore {
             base,
             cluster: cluster_entry(config),
             projected_tokens,
+            owner: None,
         }
+    }
+
+    /// Gives the files to the user that providers run as, if that is not the operator's.
+    pub fn with_owner(self, owner: Option<NonZeroU32>) -> Self {
+        Self { owner, ..self }
     }
 
     /// Writes the files of a run. Those of a preview have a separate directory, which is removed with them.
@@ -131,13 +163,16 @@ impl CredentialStore {
         if inputs.files.is_empty() && inputs.providers.is_empty() {
             return Ok(credentials);
         }
+        credentials.writer.0.lock().owner = self.owner;
         let shared = base.join(owner);
         credentials.variables = self
             .fill(&mut credentials, &shared, client, namespace, &inputs.files)
             .await?;
         if let Some(name) = default_kubeconfig(inputs) {
             let path = shared.join(name);
-            credentials.variables.push((DEFAULT_KUBECONFIG.to_owned(), path));
+            credentials
+                .variables
+                .push(Variable::path(DEFAULT_KUBECONFIG, &path));
         }
         for private in &inputs.providers {
             let provider = private
@@ -145,7 +180,7 @@ impl CredentialStore {
                 .parse()
                 .map_err(|_| io::Error::other("a provider address is invalid"))?;
             let directory = base.join(PROVIDERS_DIRECTORY).join(owner).join(&private.provider);
-            let paths = self
+            let variables = self
                 .fill(&mut credentials, &directory, client, namespace, &private.files)
                 .await?;
             for variable in &private.env {
@@ -158,9 +193,7 @@ impl CredentialStore {
                 .env
                 .iter()
                 .map(|variable| ((&variable.name).into(), (&variable.value).into()));
-            let env = values
-                .chain(paths.into_iter().map(|(name, path)| (name.into(), path.into())))
-                .collect();
+            let env = values.chain(variables.iter().map(Variable::entry)).collect();
             credentials
                 .providers
                 .insert(provider, PrivateInputs { env, directory });
@@ -176,13 +209,13 @@ impl CredentialStore {
         client: &Client,
         namespace: &str,
         files: &[FileRequest],
-    ) -> Result<Vec<(String, PathBuf)>, CredentialError> {
+    ) -> Result<Vec<Variable>, CredentialError> {
         fs::create_dir_all(directory)?;
         credentials.directories.push(directory.to_owned());
         let mut variables = Vec::new();
         for FileRequest { name, env, content } in files {
             let (writer, path) = (credentials.writer.clone(), directory.join(name));
-            variables.extend(env.clone().map(|variable| (variable, path.clone())));
+            variables.extend(env.iter().map(|name| Variable::path(name, &path)));
             match content {
                 FileContent::Secret(text) => writer.write_secret(&path, text)?,
                 FileContent::Public(text) => writer.write(&path, &credentials.relocation.apply(text))?,
@@ -199,6 +232,11 @@ impl CredentialStore {
                     };
                     let (text, delay) = token.obtain().await?;
                     writer.write_secret(&path, &text)?;
+                    variables.extend(settings.env.clone().map(|name| Variable {
+                        name,
+                        value: text.into(),
+                        is_secret: true,
+                    }));
                     credentials
                         .renewals
                         .spawn(token.renew(delay, move |text| writer.write_secret(&path, text)));
@@ -219,11 +257,8 @@ pub(super) fn default_kubeconfig(inputs: &RunInputs) -> Option<&str> {
 impl Credentials {
     /// The environment of providers, including the paths of the files.
     pub(super) fn env(&self, inputs: &RunInputs) -> Vec<(OsString, OsString)> {
-        let paths = self
-            .variables
-            .iter()
-            .map(|(name, path)| (name.into(), path.into()));
-        inputs.process_env().into_iter().chain(paths).collect()
+        let own = self.variables.iter().map(Variable::entry);
+        inputs.process_env().into_iter().chain(own).collect()
     }
 
     /// The names of the environment variables whose values may appear in messages.
@@ -231,7 +266,12 @@ impl Credentials {
         inputs
             .public_env()
             .into_iter()
-            .chain(self.variables.iter().map(|(name, _)| name.clone()))
+            .chain(
+                self.variables
+                    .iter()
+                    .filter(|variable| !variable.is_secret)
+                    .map(|variable| variable.name.clone()),
+            )
             .collect()
     }
 
@@ -267,7 +307,17 @@ impl Writer {
             return Ok(());
         }
         let draft = path.with_file_name(".draft");
-        fs::write(&draft, text)?;
+        // Some clients, such as that of PostgreSQL, reject a key that other users can read.
+        let mut file = fs::File::options()
+            .write(true)
+            .create(true)
+            .truncate(true)
+            .mode(0o600)
+            .open(&draft)?;
+        file.write_all(text.as_bytes())?;
+        if let Some(owner) = contents.owner {
+            fchown(&file, Some(owner.get()), Some(owner.get()))?;
+        }
         fs::rename(draft, path)
     }
 

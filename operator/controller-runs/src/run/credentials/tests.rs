@@ -15,6 +15,7 @@ async fn only_a_kubeconfig_that_was_not_requested_is_marked_as_a_default() {
         base: base.path().to_owned(),
         cluster: Json::Null,
         projected_tokens: None,
+        owner: None,
     };
     let client = Client::new(Router::new().fallback(|| async { "" }), "team");
     let workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
@@ -75,6 +76,7 @@ async fn the_path_of_a_credential_file_is_also_valid_in_a_preview() {
         base: base.path().to_owned(),
         cluster: Json::Null,
         projected_tokens: None,
+        owner: None,
     };
     let client = Client::new(Router::new().fallback(|| async { "" }), "team");
     let mut workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
@@ -142,6 +144,7 @@ async fn tokens_are_renewed_redacted_and_removed() {
         base: base.path().to_owned(),
         cluster: Json::Null,
         projected_tokens: None,
+        owner: None,
     };
     let mut workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
     workspace.namespace = "team".to_owned();

@@ -8,6 +8,7 @@ use ashlar_controller_model::{
     inputs::RunInputs,
     withheld::{NamedSecret, strings},
 };
+use ashlar_destination::{Argument, of_arguments};
 use ashlar_plan::{Plan, Schemas, objchange::mark_sensitive};
 use ashlar_runner::{credential_fields, is_setting};
 use ashlar_value::{Mark, PathStep, Value};
@@ -23,7 +24,25 @@ pub(in crate::run) fn storable(
     });
     let is_storable =
         |part: &Value| part.marks().contains(Mark::Sensitive) && !part.marks_deep().contains(Mark::Ephemeral);
-    marked.flat_map(|value| parts(&value, is_storable)).collect()
+    let mut found = Vec::from_iter(marked.flat_map(|value| parts(&value, is_storable)));
+    found.extend(undeclared_credentials(arguments));
+    found
+}
+
+/// The arguments that are named like credentials, but have no mark.
+fn undeclared_credentials(arguments: &BTreeMap<ProviderConfig, Value>) -> Vec<NamedSecret> {
+    let unmarked = arguments
+        .values()
+        .flat_map(of_arguments)
+        .filter(|argument| argument.marks.is_empty());
+    let secrets = |argument: Argument| {
+        Vec::from_iter(
+            argument
+                .distinctive_credentials()
+                .map(|text| NamedSecret::new("", text)),
+        )
+    };
+    unmarked.flat_map(secrets).collect()
 }
 
 /// The secrets in the arguments that a run has evaluated, and in its environment, files and ephemeral variables.

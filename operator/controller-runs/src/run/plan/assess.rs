@@ -40,9 +40,13 @@ pub(super) async fn assess(
     created: &Created,
     backend: &BackendCheck,
 ) -> Result<Assessment, RunError> {
-    let (stored, inputs) = (state.stored(), require_inputs(&params.inputs, Reason::PlanFailed)?);
+    let (stored, inputs) = (
+        state.stored(),
+        require_inputs(&params.inputs, Reason::PlanFailed)?,
+    );
     let binding = session.binding(inputs, &created.plan) + &backend.binding(session);
-    let identify = |binding, evaluated| Identity::new(session, stored, created, Coverage { binding, evaluated });
+    let identify =
+        |binding, evaluated| Identity::new(session, stored, created, Coverage { binding, evaluated });
     if !created.plan.wants_approval() {
         return Ok(Assessment::New(Identified {
             identity: identify(Some(binding), None),
@@ -57,13 +61,18 @@ pub(super) async fn assess(
     };
     let earlier = EarlierDestinations::load(session, params).await;
     let own = Destinations::of(inputs, &session.env.keys);
-    let reads = checked.as_ref().map(|checked| (&checked.plan.prior_state, &checked.notes.reads));
+    let reads = checked
+        .as_ref()
+        .map(|checked| (&checked.plan.prior_state, &checked.notes.reads));
     let mut further = FurtherReads::new(session, params, &stored.state, created, reads);
     let bound = identity::bind(session, params, created, (&own, &earlier), &mut further).await?;
 
     // The released digests do not cover every destination.
     let has_moved = !binding_warnings::changed_since_unapplied(&bound, &earlier).is_empty();
-    let unbound = params.unbound_digest.as_ref().filter(|_| backend.is_changed() != Some(true));
+    let unbound = params
+        .unbound_digest
+        .as_ref()
+        .filter(|_| backend.is_changed() != Some(true));
     let released = unbound
         .and_then(|digest| Some(identify(None, None)).filter(|identity| identity.digest == *digest))
         .or_else(|| Identity::released(session, stored, params, created, &binding));
@@ -72,12 +81,16 @@ pub(super) async fn assess(
         identify(Some(binding), Some(evaluated))
     });
 
-    if let Some(checked) = checked.filter(|checked| pending::has_same_settings(session, checked, created, backend)) {
+    if let Some(checked) =
+        checked.filter(|checked| pending::has_same_settings(session, checked, created, backend))
+    {
         let is_retained = match checked.notes.evaluated {
             _ if params.recheck.as_ref() == Some(&identity.digest) => true,
             Some(_) => pending::is_equivalent(session, &checked, (created, &bound), &mut further).await?,
             None if has_moved => false,
-            None => pending::is_equivalent_as_released(session, state, params, &checked.plan, created).await?,
+            None => {
+                pending::is_equivalent_as_released(session, state, params, &checked.plan, created).await?
+            }
         };
         if is_retained {
             return Ok(Assessment::Retained(Box::new(checked.plan)));

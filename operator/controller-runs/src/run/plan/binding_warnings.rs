@@ -30,14 +30,23 @@ pub(super) fn unbound(bound: &BoundDestinations) -> impl Iterator<Item = Diag> +
             Unbound::Applying => "depend on terraform.applying",
             Unbound::Varying => "differ at every read",
         };
-        let detail = format!("These arguments {cause}, so the apply accepts any value for them: {}.", list(names));
+        let detail = format!(
+            "These arguments {cause}, so the apply accepts any value for them: {}.",
+            list(names)
+        );
         Diag::warning("An approval cannot bind some provider arguments", detail)
     })
 }
 
 /// The names of the settings that differ from those of the last plan that was not applied.
-pub(super) fn changed_since_unapplied(bound: &BoundDestinations, earlier: &EarlierDestinations) -> BTreeSet<String> {
-    let changed = earlier.unapplied.as_ref().map(|unapplied| changes(bound, unapplied, false));
+pub(super) fn changed_since_unapplied(
+    bound: &BoundDestinations,
+    earlier: &EarlierDestinations,
+) -> BTreeSet<String> {
+    let changed = earlier
+        .unapplied
+        .as_ref()
+        .map(|unapplied| changes(bound, unapplied, false));
     changed.unwrap_or_default()
 }
 
@@ -60,9 +69,14 @@ pub(super) fn changed(bound: &BoundDestinations, earlier: &EarlierDestinations) 
 }
 
 /// Warns if a preview may have reached another destination than the Workspace will. `elsewhere` names the settings that prove it.
-pub(super) fn of_preview(elsewhere: &[&str], bound: &BoundDestinations, earlier: &EarlierDestinations) -> Option<Diag> {
+pub(super) fn of_preview(
+    elsewhere: &[&str],
+    bound: &BoundDestinations,
+    earlier: &EarlierDestinations,
+) -> Option<Diag> {
     let detail = if elsewhere.is_empty() {
-        let changed = Some(bound.changed_arguments(earlier.applied.as_ref()?, true)).filter(|names| !names.is_empty())?;
+        let changed = Some(bound.changed_arguments(earlier.applied.as_ref()?, true))
+            .filter(|names| !names.is_empty())?;
         format!(
             "These settings differ from those of the last apply: {}. If the preview's identity is the cause, the merge needs \
              approval again.",
@@ -85,7 +99,11 @@ pub(super) async fn varying_data(
     created: &Created,
     further: &mut FurtherReads<'_>,
 ) -> Option<Diag> {
-    let varying = further.varying().await.ok().filter(|varying| !varying.is_empty())?;
+    let varying = further
+        .varying()
+        .await
+        .ok()
+        .filter(|varying| !varying.is_empty())?;
 
     // A change can refer to a whole document and use only its stable parts, so compare the results.
     let variant = Variant {
@@ -94,13 +112,18 @@ pub(super) async fn varying_data(
         uses_new_processes: true,
         ..Variant::default()
     };
-    let again = Box::pin(create(session, &session.slot().ok()?, stored, params, variant)).await.ok()?;
+    let again = Box::pin(create(session, &session.slot().ok()?, stored, params, variant))
+        .await
+        .ok()?;
     let (first, second) = (&created.provenance, &again.provenance);
     let affected = first.arguments.iter();
-    let affected = affected.filter(|(address, hash)| second.arguments.get(address).is_some_and(|other| other != *hash));
+    let affected =
+        affected.filter(|(address, hash)| second.arguments.get(address).is_some_and(|other| other != *hash));
     let affected = match Vec::from_iter(affected.map(|(address, _)| address)) {
         addresses if !addresses.is_empty() => list(addresses),
-        _ if first.arguments == second.arguments && first.fingerprint != second.fingerprint => "the apply".to_owned(),
+        _ if first.arguments == second.arguments && first.fingerprint != second.fingerprint => {
+            "the apply".to_owned()
+        }
         _ => return None,
     };
 
@@ -110,5 +133,8 @@ pub(super) async fn varying_data(
          expired by then. For a credential, use an ephemeral resource and a write-only argument.",
         list(sources)
     );
-    Some(Diag::warning("A resource uses a value that keeps changing", detail))
+    Some(Diag::warning(
+        "A resource uses a value that keeps changing",
+        detail,
+    ))
 }

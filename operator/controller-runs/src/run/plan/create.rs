@@ -26,7 +26,9 @@ use ashlar_store::{Recovered, kube::Slot};
 use ashlar_value::{Dialect, Value};
 use jiff::Timestamp;
 
-use super::{diff, options::plan_options, prepare::prepare, provider_inputs};
+use super::{
+    diff, exec_programs::Programs, options::plan_options, prepare::prepare, provider_inputs, public_constants,
+};
 use crate::run::{
     backend_warning::without_migration_advice,
     elsewhere,
@@ -180,8 +182,8 @@ pub(super) async fn create(
     let outcome = plan_with(&settings, request, progress(session, is_reported), extensions).await;
     let (schemas, sources, mut diags) = (outcome.schemas, outcome.sources, outcome.diags);
     diags.extend(kept.warnings);
-    let diags = with_advice(diags, session, stored, &bundle);
-    let redactor = inputs.redactor.with_engine(outcome.redact);
+    let mut diags = with_advice(diags, session, stored, &bundle);
+    let mut redactor = inputs.redactor.with_engine(outcome.redact);
     if is_reported {
         session.handle.set_diagnostics(&diags, &sources, &redactor);
     }
@@ -195,12 +197,28 @@ pub(super) async fn create(
     };
     elsewhere::check_plan(session, slot, stored, &plan, &bundle).await?;
 
+    let (path, arguments) = (workdir.path(), hooks.provider_arguments());
     let mut written = Changes::default();
     if plan.wants_approval() && is_reported {
+        redactor.set_public(
+            prepared
+                .tree
+                .iter()
+                .flat_map(|tree| public_constants::find(&plan, tree, inputs)),
+        );
+        let programs = Programs {
+            working_directory: &workdir.root(&bundle),
+            readable: [&settings.writable[..], &session.env.shared.read_only].concat(),
+            env: &inputs.process_env(),
+        };
+        // A sidecar has its own files.
+        let mut launched = arguments.clone();
+        launched.retain(|config, _| !settings.sidecars.contains_key(&config.provider));
+        diags.extend(programs.warnings(&launched, inputs));
+
         let changes = workdir.changes(&initial_files, session.env.shared.plan_files_limit);
         written = changes.map_err(|error| storage_failure(&error, &redactor, &sources))?;
     }
-    let (path, arguments) = (workdir.path(), hooks.provider_arguments());
     let of_providers = providers::storable(&arguments, &schemas);
     let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
     let tree = prepared.tree.as_ref().filter(|_| is_reported);
@@ -265,6 +283,9 @@ fn with_advice(mut diags: Diags, session: &RunSession, stored: &Recovered, bundl
     {
         diags = without_migration_advice(diags);
     }
+    if !session.settings.plan.allow_deferral {
+        diags = diags.into_iter().map(suggest_deferral).collect();
+    }
     if bundle.is_reduced {
         diags.push(Diag::warning(
             "Some files of the source are not available",
@@ -273,6 +294,15 @@ fn with_advice(mut diags: Diags, session: &RunSession, stored: &Recovered, bundl
         ));
     }
     diags
+}
+
+/// Recognizes the kubernetes provider's error for a custom resource whose definition does not exist.
+fn suggest_deferral(mut diag: Diag) -> Diag {
+    if diag.summary.contains("CRD may not be installed") {
+        let hint = "If this configuration creates the CRD, set spec.plan.allowDeferral to true.";
+        diag.detail = format!("{}. {hint}", diag.detail.trim_end_matches(['.', '\n']));
+    }
+    diag
 }
 
 fn is_undeclared_import(diags: &Diags) -> bool {

@@ -240,8 +240,10 @@ fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) ->
         baseline.destroy_settings = destroy_settings::of_planned(tree);
     }
     baseline.provider_arguments.clear();
+    baseline.argument_changes = None;
     if session.settings.plan.minimal_refresh && created.has_tested_inputs() && plan.vanished().is_empty() {
         baseline.provider_arguments.clone_from(&created.argument_hashes);
+        baseline.argument_changes = minimal::count_argument_changes(created, earlier);
     }
     let is_from_flux = session.history.is_from_flux;
     if plan.options.mode == Mode::Normal && (!is_from_flux || plan.deferred.is_empty()) {

@@ -4,11 +4,7 @@ use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_addr::{ConfigResource, Mode};
 use ashlar_api::Reason;
-use ashlar_controller_model::{
-    bundle::Bundle,
-    request::PlanParams,
-    result::RunError,
-};
+use ashlar_controller_model::{bundle::Bundle, request::PlanParams, result::RunError};
 use ashlar_plan::Plan;
 use ashlar_provenance::{Attribute, Observed, Reads};
 use ashlar_runner::{Extensions, ReadAgainRequest, Reading, read_again};
@@ -67,7 +63,9 @@ impl<'a> FurtherReads<'a> {
         let earlier = reads.observe(pending.map_or(state, |(pending, _)| pending));
         let suspects = planned.iter().filter(|(attribute, value)| {
             let resource = &attribute.address.resource.resource;
-            resource.mode == Mode::Data && &*resource.kind != "terraform_remote_state" && earlier.get(attribute) != Some(value)
+            resource.mode == Mode::Data
+                && &*resource.kind != "terraform_remote_state"
+                && earlier.get(attribute) != Some(value)
         });
         Self {
             suspects: suspects.map(|(attribute, _)| attribute.clone()).collect(),
@@ -86,9 +84,27 @@ impl<'a> FurtherReads<'a> {
     pub(super) async fn reading(&mut self, index: usize) -> Result<&Reading, RunError> {
         while self.readings.len() <= index {
             sleep_until(self.last_read + INTERVAL).await;
-            let Created { plan, bundle, written, .. } = self.created;
-            let data = BTreeSet::from_iter(self.suspects.iter().map(|suspect| suspect.address.resource.config()));
-            let reading = self.read(PlanWithFiles { plan, bundle, written }, &Vec::from_iter(data)).await?;
+            let Created {
+                plan,
+                bundle,
+                written,
+                ..
+            } = self.created;
+            let data = BTreeSet::from_iter(
+                self.suspects
+                    .iter()
+                    .map(|suspect| suspect.address.resource.config()),
+            );
+            let reading = self
+                .read(
+                    PlanWithFiles {
+                        plan,
+                        bundle,
+                        written,
+                    },
+                    &Vec::from_iter(data),
+                )
+                .await?;
             self.readings.push(reading);
             self.last_read = Instant::now();
         }
@@ -114,15 +130,32 @@ impl<'a> FurtherReads<'a> {
     pub(super) fn differences(&self, state: &State) -> BTreeSet<Attribute> {
         let other = self.reads.observe(state);
         let all = self.planned.keys().chain(other.keys());
-        all.filter(|attribute| self.planned.get(attribute) != other.get(attribute)).cloned().collect()
+        all.filter(|attribute| self.planned.get(attribute) != other.get(attribute))
+            .cloned()
+            .collect()
     }
 
     /// Uses new provider processes, like an apply that has waited. A process can cache a value that differs in the next one.
-    pub(super) async fn read(&self, subject: PlanWithFiles<'_>, data_sources: &[ConfigResource]) -> Result<Reading, RunError> {
-        let (session, PlanWithFiles { plan, bundle, written }) = (self.session, subject);
+    pub(super) async fn read(
+        &self,
+        subject: PlanWithFiles<'_>,
+        data_sources: &[ConfigResource],
+    ) -> Result<Reading, RunError> {
+        let (
+            session,
+            PlanWithFiles {
+                plan,
+                bundle,
+                written,
+            },
+        ) = (self.session, subject);
         let inputs = require_inputs(&self.params.inputs, Reason::PlanFailed)?;
         let files = Snapshot::of(bundle).with(written.clone());
-        let workdir = session.workdir(&session.workdir_name(bundle, self.state), &files, Reason::PlanFailed)?;
+        let workdir = session.workdir(
+            &session.workdir_name(bundle, self.state),
+            &files,
+            Reason::PlanFailed,
+        )?;
         let credentials = session.credentials(inputs, Reason::PlanFailed).await?;
 
         let mut settings = session.runner_settings(inputs, &workdir, &credentials);
@@ -140,11 +173,18 @@ impl<'a> FurtherReads<'a> {
         };
         let public_env = credentials.public_env(inputs);
         let secrets = Vec::from_iter(inputs.withheld.iter().map(|secret| secret.text.clone()));
-        let extensions = Extensions::default().with_public_env(&public_env).with_secrets(&secrets);
+        let extensions = Extensions::default()
+            .with_public_env(&public_env)
+            .with_secrets(&secrets);
         let outcome = Box::pin(read_again(&settings, plan, request, extensions)).await;
 
         let redactor = inputs.redactor.with_engine(outcome.redact);
-        let failure = || RunError::failed(Reason::PlanFailed, redactor.errors(&outcome.diags, &outcome.sources));
+        let failure = || {
+            RunError::failed(
+                Reason::PlanFailed,
+                redactor.errors(&outcome.diags, &outcome.sources),
+            )
+        };
         outcome.reading.ok_or_else(failure)
     }
 }

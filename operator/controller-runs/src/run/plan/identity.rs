@@ -22,7 +22,8 @@ pub(super) struct EarlierDestinations {
 
 impl EarlierDestinations {
     pub(super) async fn load(session: &RunSession, params: &PlanParams) -> Self {
-        let load = async |digest: Option<&String>| stored_plan::load_notes(session, digest?).await?.destinations;
+        let load =
+            async |digest: Option<&String>| stored_plan::load_notes(session, digest?).await?.destinations;
         Self {
             unapplied: load(params.unapplied_plan.as_ref()).await,
             applied: load(session.history.applied_plan()).await,
@@ -74,7 +75,11 @@ pub(super) fn evaluated(
     (own, bound): (&Destinations, &BoundDestinations),
     elsewhere: &[&str],
 ) -> String {
-    let covered = json!([created.provenance.fingerprint, bound.for_digest(&own.variables), elsewhere]);
+    let covered = json!([
+        created.provenance.fingerprint,
+        bound.for_digest(&own.variables),
+        elsewhere
+    ]);
     session.env.keys.keyed_hash(covered.to_string().as_bytes())
 }
 
@@ -85,8 +90,18 @@ pub(super) struct Identity {
 }
 
 impl Identity {
-    pub(super) fn new(session: &RunSession, stored: &Recovered, created: &Created, coverage: Coverage) -> Self {
-        let Created { plan, bundle, written, .. } = created;
+    pub(super) fn new(
+        session: &RunSession,
+        stored: &Recovered,
+        created: &Created,
+        coverage: Coverage,
+    ) -> Self {
+        let Created {
+            plan,
+            bundle,
+            written,
+            ..
+        } = created;
         Self {
             digest: stored_plan::digest(session, stored, plan, bundle, written, &coverage),
             coverage,
@@ -105,7 +120,8 @@ impl Identity {
             binding: Some(binding.to_owned()),
             evaluated: None,
         };
-        let candidate = (!params.known_digests.is_empty()).then(|| Self::new(session, stored, created, coverage));
+        let candidate =
+            (!params.known_digests.is_empty()).then(|| Self::new(session, stored, created, coverage));
         candidate.filter(|candidate| params.known_digests.contains(&candidate.digest))
     }
 }

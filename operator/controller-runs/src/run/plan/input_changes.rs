@@ -14,7 +14,7 @@ use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Data, Mark, Marks, Value};
 use serde_json::json;
 
-use super::{create::Created, provider_inputs::without_ephemeral};
+use super::{create::Created, hidden_arguments::HiddenArguments, provider_inputs::without_ephemeral};
 use crate::run::{session::RunSession, variables::listed_ephemeral};
 
 /// Ends the name of the entry for a Secret's content.
@@ -31,15 +31,20 @@ pub(super) fn collect_applied_inputs(
     let masker = Masker {
         keys,
         redactor: &created.redactor,
+        arguments: None,
     };
-    let mut general = BTreeMap::new();
+    let (mut general, mut collections) = (BTreeMap::new(), BTreeMap::new());
     let declared = |name| created.tree.as_ref()?.root().variables.get(name);
     for (name, value) in &plan.variables {
         let marks = match declared(name) {
             Some(variable) if variable.sensitive => Marks::SENSITIVE,
             _ => value.marks(),
         };
-        general.extend(masker.leaves(&format!("var.{name}"), &value.clone().with_marks(marks)));
+        let (name, value) = (format!("var.{name}"), value.clone().with_marks(marks));
+        general.extend(masker.leaves(&name, &value));
+        if !value.is_null() && !general.contains_key(&name) {
+            collections.insert(name, masker.value(&value));
+        }
     }
     let listed = listed_ephemeral(plan, &created.bundle);
     for name in &plan.given_again {
@@ -72,6 +77,11 @@ pub(super) fn collect_applied_inputs(
             continue;
         };
         let arguments = mark_sensitive(&schema.provider.block, arguments.clone());
+        let hidden = HiddenArguments::of(config, &arguments, &created.provenance.origins);
+        let masker = Masker {
+            arguments: Some(&hidden),
+            ..masker
+        };
         let set = arguments
             .as_entries()
             .into_iter()
@@ -82,6 +92,7 @@ pub(super) fn collect_applied_inputs(
     AppliedInputs {
         revision: session.review.revision.clone(),
         groups,
+        collections: Some(collections),
     }
 }
 
@@ -99,6 +110,8 @@ fn secret_content(inputs: &RunInputs, field: &str) -> String {
 struct Masker<'a> {
     keys: &'a WorkspaceKeys,
     redactor: &'a Redactor,
+    /// Set for the arguments of a provider.
+    arguments: Option<&'a HiddenArguments>,
 }
 
 impl Masker<'_> {
@@ -145,14 +158,18 @@ impl Masker<'_> {
 
     fn value(&self, value: &Value) -> Input {
         let marks = value.marks_deep();
-        let text = match value.is_wholly_known() {
-            true => Vec::from_iter(source_text(&unmarked(value)).lines().map(str::trim)).join(" "),
-            false => "(known after apply)".to_owned(),
+        let shown = self
+            .arguments
+            .map_or_else(|| Some(unmarked(value)), |hidden| hidden.mask(&unmarked(value)));
+        let text = match shown.as_ref().filter(|shown| shown.is_wholly_known()) {
+            Some(shown) => Vec::from_iter(source_text(shown).lines().map(str::trim)).join(" "),
+            None => "(known after apply)".to_owned(),
         };
-        let mut is_secret = marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral);
+        let mut is_secret =
+            shown.is_none() || marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral);
         // A URL in a ConfigMap can have a password. The reviewer still needs to see its host.
         let mut credentials = Redactor::default();
-        value.walk(&mut |_, part| {
+        shown.as_ref().unwrap_or(value).walk(&mut |_, part| {
             if let Some(text) = part.as_str() {
                 is_secret |= self.redactor.finds_secret(text);
                 credential_fields(text)

@@ -8,10 +8,6 @@ use ashlar_port::{Intent, Subject};
 
 use super::provider_inputs::{Comparison, Difference};
 
-/// The objects of these providers belong to no account. They are files, or exist only in the state, and are reported as
-/// missing when they expire.
-const LOCAL_PROVIDERS: [&str; 4] = ["archive", "local", "time", "tls"];
-
 /// The addresses of the missing objects whose provider has changed inputs, or has found none of several objects.
 ///
 /// `uncertain` has the interrupted changes, of which a deletion explains a missing object.
@@ -49,8 +45,9 @@ pub(super) fn find(plan: &Plan, inputs: &Comparison<'_>, uncertain: &[Intent]) -
     lost.map(|(address, _)| address.to_string()).collect()
 }
 
+/// A local provider reports an object as missing when it expires.
 fn has_account(config: &ProviderConfig) -> bool {
-    !config.provider.is_builtin() && !LOCAL_PROVIDERS.contains(&&*config.provider.name)
+    !config.provider.is_builtin() && !config.provider.is_local()
 }
 
 /// The missing objects that belong to an account, each with the provider configuration that did not find it.

@@ -17,7 +17,7 @@ use ashlar_controller_model::{
     state::{has_managed_resources, plan_basis},
 };
 use ashlar_store::{Recovered, kube::Slot};
-use ashlar_value::Mark;
+use ashlar_value::{Mark, Value};
 
 use super::{
     create::{Created, Variant, create},
@@ -27,6 +27,19 @@ use super::{
     summary::provider_versions,
 };
 use crate::run::{hooks::Preserved, kept_files::Completeness, session::RunSession};
+
+/// After this many consecutive changes of the providers' arguments, an attempt is expected to be discarded.
+const LASTING_CHANGES: u8 = 2;
+
+/// The next value of [`Baseline::argument_changes`].
+pub(super) fn count_argument_changes(created: &Created, earlier: &Baseline) -> Option<u8> {
+    if has_ephemeral_results(created) {
+        return Some(LASTING_CHANGES);
+    }
+    let previous = &earlier.provider_arguments;
+    let has_changed = !previous.is_empty() && !is_unchanged(&created.argument_hashes, previous);
+    has_changed.then(|| LASTING_CHANGES.min(earlier.argument_changes.unwrap_or(0) + 1))
+}
 
 /// Returns `None` if the caller must plan with a full refresh.
 pub(super) async fn attempt(
@@ -40,6 +53,13 @@ pub(super) async fn attempt(
     let Some(permit) = permit.filter(|permit| is_state_known(permit, stored, earlier)) else {
         return Ok(None);
     };
+    if earlier.argument_changes >= Some(LASTING_CHANGES) {
+        session
+            .handle
+            .log("Reading all objects, because the arguments of a provider differ in every plan.");
+        return Ok(None);
+    }
+
     let report = Arc::new(OnceLock::new());
     let variant = Variant {
         preserved: Preserved::always(&session.settings.ignored_drift),
@@ -135,6 +155,10 @@ fn is_unchanged(current: &BTreeMap<String, String>, earlier: &BTreeMap<String, S
 
 /// The hashes cover ephemeral variables, but neither unknown values nor the results of ephemeral resources.
 fn has_unhashed_arguments(created: &Created) -> bool {
+    !created.provider_arguments.values().all(Value::is_wholly_known) || has_ephemeral_results(created)
+}
+
+fn has_ephemeral_results(created: &Created) -> bool {
     let may_open = created.tree.as_ref().is_none_or(|tree| {
         let mut resources = tree
             .members
@@ -143,8 +167,7 @@ fn has_unhashed_arguments(created: &Created) -> bool {
         resources.any(|resource| resource.mode == Mode::Ephemeral)
     });
     let mut arguments = created.provider_arguments.values();
-    arguments
-        .any(|value| !value.is_wholly_known() || (may_open && value.marks_deep().contains(Mark::Ephemeral)))
+    may_open && arguments.any(|value| value.marks_deep().contains(Mark::Ephemeral))
 }
 
 fn reverts_known_drift(session: &RunSession, created: &Created, earlier: &Baseline) -> bool {

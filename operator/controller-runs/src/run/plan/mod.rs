@@ -7,10 +7,12 @@ mod changes;
 mod create;
 mod diff;
 mod drift;
+mod exec_programs;
 mod explain;
 mod export;
 mod findings;
 mod further_reads;
+mod hidden_arguments;
 mod identity;
 mod input_changes;
 mod input_names;
@@ -29,6 +31,7 @@ mod protection;
 mod provider_inputs;
 mod provisional;
 mod provisioners;
+mod public_constants;
 mod publish;
 mod record;
 mod review;
@@ -60,10 +63,7 @@ use super::{
     elsewhere,
     queue::Priority,
     session::{RunSession, run_blocking},
-    transfer::{
-        backend_check,
-        trial,
-    },
+    transfer::{backend_check, trial},
 };
 
 pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {

@@ -58,9 +58,22 @@ pub(super) async fn is_equivalent(
 
     // An argument can depend on the plan's own time, so evaluate the arguments as the apply of `pending` would.
     let (plan, bundle) = (&pending.plan, &pending.bundle);
-    let reading = further.read(PlanWithFiles { plan, bundle, written }, &[]).await?;
+    let reading = further
+        .read(
+            PlanWithFiles {
+                plan,
+                bundle,
+                written,
+            },
+            &[],
+        )
+        .await?;
     let mut providers = reading.providers.iter();
-    Ok(providers.all(|(config, value)| reviewed.contradictions(&config.to_string(), value, &session.env.keys).is_empty()))
+    Ok(providers.all(|(config, value)| {
+        reviewed
+            .contradictions(&config.to_string(), value, &session.env.keys)
+            .is_empty()
+    }))
 }
 
 /// Whether both plans found the same objects among those that either would change or record.
@@ -70,12 +83,20 @@ fn has_same_changed_objects(one: &Plan, other: &Plan) -> bool {
     }
     let attributes = |object: &Object| serde_json::from_slice::<serde_json::Value>(&object.attributes).ok();
 
-    let changes = one.changes.iter().chain(&other.changes).filter(|change| change.is_effective());
+    let changes = one
+        .changes
+        .iter()
+        .chain(&other.changes)
+        .filter(|change| change.is_effective());
     let managed = changes.filter(|change| change.address.resource.resource.mode == Mode::Managed);
     let objects = BTreeSet::from_iter(managed.map(|change| (&change.address, change.deposed)));
     one.vanished() == other.vanished()
         && objects.into_iter().all(|(address, deposed)| {
-            let found = |plan: &Plan| plan.prior_state.object(address, deposed).map(|object| attributes(object));
+            let found = |plan: &Plan| {
+                plan.prior_state
+                    .object(address, deposed)
+                    .map(|object| attributes(object))
+            };
             found(one) == found(other)
         })
 }

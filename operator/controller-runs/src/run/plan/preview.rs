@@ -24,9 +24,9 @@ use tokio::time::Instant;
 use super::{
     binding_warnings, changes,
     create::Created,
+    explain::{Explained, explain},
     further_reads::FurtherReads,
     identity::{self, EarlierDestinations, Identity},
-    explain::{Explained, explain},
     input_changes, planned_outputs, provisional, publish, review,
     rules::{Evaluation, prune_exports},
     run_until,
@@ -135,15 +135,28 @@ async fn identify(
     let earlier = EarlierDestinations::load(session, params).await;
     let mut further = FurtherReads::new(session, params, &stored.state, created, None);
     let bound = identity::bind(session, params, created, (own, &earlier), &mut further).await?;
-    let reached = Destinations::of(require_inputs(&params.inputs, Reason::PlanFailed)?, &session.env.keys);
+    let reached = Destinations::of(
+        require_inputs(&params.inputs, Reason::PlanFailed)?,
+        &session.env.keys,
+    );
     let elsewhere = own.other_locations(&reached);
 
     let mut warnings = Vec::from_iter(binding_warnings::of_preview(&elsewhere, &bound, &earlier));
     warnings.extend(binding_warnings::unbound(&bound));
     warnings.extend(binding_warnings::varying_data(session, stored, params, created, &mut further).await);
     let released = Identity::released(session, stored, params, created, &binding);
-    let current = || digest(Some(identity::evaluated(session, created, (own, &bound), &elsewhere)));
-    Ok((released.map_or_else(current, |released| released.digest), warnings))
+    let current = || {
+        digest(Some(identity::evaluated(
+            session,
+            created,
+            (own, &bound),
+            &elsewhere,
+        )))
+    };
+    Ok((
+        released.map_or_else(current, |released| released.digest),
+        warnings,
+    ))
 }
 
 /// Computes the digest, evaluates the rules and publishes the diff.

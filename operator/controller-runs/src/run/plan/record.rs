@@ -23,13 +23,14 @@ use ashlar_store::Recovered;
 
 use super::{
     assess::Identified,
-    identity::Identity,
     changes,
     create::Created,
     diff,
     drift::unmatched_rules,
     explain::Explained,
-    findings, input_changes, publish, review,
+    findings,
+    identity::Identity,
+    input_changes, publish, review,
     rules::{Evaluation, prune_exports},
     state::PlanState,
     summary::{add_causes, plan_status, plan_warnings, provider_versions},
@@ -122,7 +123,13 @@ pub(super) async fn record(
     let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state, &baseline.withheld));
     let (mut remainder_of, mut pending) = (None, None);
     if has_changes {
-        remainder_of = interrupted_plan(session, &created, coverage.binding.as_ref(), destinations.as_ref()).await;
+        remainder_of = interrupted_plan(
+            session,
+            &created,
+            coverage.binding.as_ref(),
+            destinations.as_ref(),
+        )
+        .await;
         let applied_inputs = input_changes::collect_applied_inputs(session, inputs, &created);
         let review = review::of_plan(session, &digest, &created, &applied_inputs).await;
         pending = Some((review, applied_inputs));
@@ -232,8 +239,11 @@ async fn interrupted_plan(
         .is_none_or(|approved| Some(&approved) == binding);
     let both = destinations.zip(approved.notes.destinations.as_ref());
     let has_same_destinations = both.is_none_or(|(current, approved)| current.is_within(approved));
-    (has_same_files && has_same_inputs && has_same_destinations && created.plan.is_remainder_of(&approved.plan, &created.schemas))
-        .then(|| digest.clone())
+    (has_same_files
+        && has_same_inputs
+        && has_same_destinations
+        && created.plan.is_remainder_of(&approved.plan, &created.schemas))
+    .then(|| digest.clone())
 }
 
 /// Records what planning learned. None of it needs approval, and no resource leaves the state.

@@ -99,7 +99,7 @@ impl<'a> Secrets<'a> {
         }
         for value in &values {
             value.walk(&mut |_, part| {
-                if let Some(text) = part.as_str() {
+                if let Some(text) = part.as_str().filter(|text| !known.redactor.is_public(text)) {
                     strings.add(text);
                 }
                 true

@@ -154,7 +154,11 @@ pub(super) fn plan_warnings(plan: &Plan) -> impl Iterator<Item = Diag> {
 }
 
 fn missing_objects(plan: &Plan) -> Option<Diag> {
-    let missing = plan.vanished();
+    let mut missing = plan.vanished();
+    missing.retain(|(address, _)| {
+        let stored = plan.previous_state.resources.get(&address.resource);
+        stored.is_none_or(|stored| !stored.provider_of(&address.key).provider.is_local())
+    });
     let names: Vec<String> = missing
         .iter()
         .take(MAX_ADDRESSES_IN_WARNING)

@@ -122,7 +122,8 @@ async fn resources(
     request: &RunRequest,
 ) -> anyhow::Result<SharedResources> {
     let tokens = PathBuf::from(required(variable::TOKENS)?);
-    let credentials = CredentialStore::new(work.credentials.clone(), config, Some(tokens.clone()));
+    let credentials = CredentialStore::new(work.credentials.clone(), config, Some(tokens.clone()))
+        .with_owner(args.processes.bounds().user);
     let presence = Presence::of_job(&request.info.job_name());
     let mut resources = LocalSettings::new(args, work)?.into_resources(
         [client.clone(), client.clone()],

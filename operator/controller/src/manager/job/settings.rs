@@ -115,6 +115,7 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
         ("ASHLAR_ALLOWED_PROVIDERS", &join(&args.allowed_providers, ",")),
         ("ASHLAR_ALLOW_LOCAL_EXEC", &args.allow_local_exec),
         ("ASHLAR_PLUGIN_MIRROR", &paths(&args.mirrors)),
+        ("ASHLAR_READ_ONLY", &paths(&args.read_only)),
         ("ASHLAR_WRITABLE", &paths(&args.writable)),
         ("ASHLAR_OTLP_ENDPOINT", &join(&args.otlp_endpoint, "")),
         ("ASHLAR_PROVIDER_GRACE", &args.provider_grace),

@@ -114,6 +114,8 @@ impl PlanWalk<'_, '_> {
         stored.schema_version < instance.schema.version
             || self.refresh.scope == RefreshScope::Referenced
                 && (self.refresh.outdated.contains(address)
+                    // An archive notices new source files, and a rotation its time, only when it is read.
+                    || instance.provider.provider.is_local()
                     || self.moves.from.contains_key(address)
                     || has_new_provider())
     }

@@ -81,9 +81,9 @@ impl Engine<'_> {
         };
 
         let each = match (&config.key, block.and_then(|block| block.instances.as_ref())) {
-            (InstanceKey::String(key), Some(instances)) => {
-                instances.get(key).map(|value| (Value::string(key), value.clone()))
-            }
+            (InstanceKey::String(key), Some(instances)) => instances
+                .get(key)
+                .map(|value| (Value::string(key), value.clone())),
             _ => None,
         };
         let repetition = Repetition {

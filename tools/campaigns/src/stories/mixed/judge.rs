@@ -34,7 +34,9 @@ pub(super) fn judge(steps: &[Step]) -> Vec<Verdict> {
 
 /// A published secret does not count, because the story can continue after it.
 pub(super) fn has_violation(steps: &[Step]) -> bool {
-    judge(steps).iter().any(|verdict| verdict.promise != SECRETS && !verdict.violations.is_empty())
+    judge(steps)
+        .iter()
+        .any(|verdict| verdict.promise != SECRETS && !verdict.violations.is_empty())
 }
 
 /// The steps from the first detour on, with their indices.

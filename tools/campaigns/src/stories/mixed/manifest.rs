@@ -66,7 +66,11 @@ pub(super) fn fixed_files(options: Options) -> Files {
             Some("outdated".to_owned()),
         ));
     }
-    files.extend(options.login.map(|login| ("app/login.tf".to_owned(), Some(provider(login)))));
+    files.extend(
+        options
+            .login
+            .map(|login| ("app/login.tf".to_owned(), Some(provider(login)))),
+    );
     if options.noisy {
         let text = "resource \"kiln_lease\" \"leader\" { name = \"app-leader\" }\n";
         files.push(("app/leader.tf".to_owned(), Some(text.to_owned())));
@@ -75,8 +79,17 @@ pub(super) fn fixed_files(options: Options) -> Files {
 }
 
 fn provider(login: Login) -> String {
-    let issued = |mode, per_second| ISSUED_LOGIN.replace("MODE", mode).replace("PER_SECOND", per_second);
-    let session = |reads| format!("provider \"kiln\" {{\nhost = \"{}\"\nsession = \"{reads}\"\n}}\n", host(0));
+    let issued = |mode, per_second| {
+        ISSUED_LOGIN
+            .replace("MODE", mode)
+            .replace("PER_SECOND", per_second)
+    };
+    let session = |reads| {
+        format!(
+            "provider \"kiln\" {{\nhost = \"{}\"\nsession = \"{reads}\"\n}}\n",
+            host(0)
+        )
+    };
     match login {
         Login::Data => issued("data", "false"),
         Login::PerSecond => issued("data", "true"),
@@ -147,7 +160,9 @@ pub(super) fn spec(stack: Stack, options: Options, site: &Site) -> Value {
     ];
     if stack == Stack::App && options.login == Some(Login::Secret) {
         for (name, key) in [("KILN_HOST", "host"), ("KILN_PASSWORD", "password")] {
-            env.push(json!({"name": name, "valueFrom": {"secretKeyRef": {"name": LOGIN_SECRET, "key": key}}}));
+            env.push(
+                json!({"name": name, "valueFrom": {"secretKeyRef": {"name": LOGIN_SECRET, "key": key}}}),
+            );
         }
     }
 

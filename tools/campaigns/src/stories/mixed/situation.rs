@@ -63,7 +63,8 @@ impl Situation {
             }
             // In other states, no check is scheduled.
             Event::Detour(Detour::Check) => {
-                self.replay.is_ready(Stack::App) || self.replay.reasons.get(&Stack::App)? == "AwaitingApproval"
+                self.replay.is_ready(Stack::App)
+                    || self.replay.reasons.get(&Stack::App)? == "AwaitingApproval"
             }
             _ => true,
         };
@@ -80,7 +81,9 @@ impl Situation {
         let key = (stack, number);
         let plans = self.original.plans.get(&key).zip(self.replay.plans.get(&key));
         plans.is_some_and(|(original, replay)| {
-            replay.accepts_approval && replay.host == original.host && replay.changes.is_subset(&original.changes)
+            replay.accepts_approval
+                && replay.host == original.host
+                && replay.changes.is_subset(&original.changes)
         })
     }
 

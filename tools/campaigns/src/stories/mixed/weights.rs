@@ -19,8 +19,7 @@ pub(super) enum Topic {
     Logins,
 }
 
-const CREATE: &str =
-    "create --github|||| --no-ref| --far||| --uncovered=app|--uncovered=net|||||||||||| FILE LOGIN --retain|||||";
+const CREATE: &str = "create --github|||| --no-ref| --far||| --uncovered=app|--uncovered=net|||||||||||| FILE LOGIN --retain|||||";
 const LOGINS: &str = "--login=data|--login=data --noisy|--login=per-second|--login=per-second --noisy|--login=ephemeral|\
     --login=ephemeral --noisy|--login=secret|--login=session|--login=session|--login=blind-session";
 const FILES: &str = "--file=app|--file=app|--file=net|--file=app --committed||||||";

@@ -36,7 +36,12 @@ pub(super) fn check_credentials(steps: &[Step], verdict: &mut Verdict) {
                 verdict.require(write.is_accepted, index, summary, &write.object);
             }
             let failure = facts.problems.iter().find(|problem| problem.ends_with("Failed"));
-            verdict.require(failure.is_none(), index, FAILED, failure.map_or("", String::as_str));
+            verdict.require(
+                failure.is_none(),
+                index,
+                FAILED,
+                failure.map_or("", String::as_str),
+            );
         }
     }
 }
@@ -64,9 +69,17 @@ pub(super) fn check_hosts(steps: &[Step], verdict: &mut Verdict) {
 /// Checks, expiries and rotations leave the digest of a plan whose host and changed objects are the same.
 pub(super) fn check_digests(steps: &[Step], verdict: &mut Verdict) {
     for (index, (before, step)) in (1..).zip(steps.iter().zip(steps.iter().skip(1))) {
-        let is_noise = matches!(step.line.event, Event::Detour(Detour::Check | Detour::Expire | Detour::Rotate));
+        let is_noise = matches!(
+            step.line.event,
+            Event::Detour(Detour::Check | Detour::Expire | Detour::Rotate)
+        );
         if let Some(digest) = before.replay.stable_digest.as_ref().filter(|_| is_noise) {
-            verdict.require(step.replay.stable_digest.as_ref() == Some(digest), index, VOIDED, digest);
+            verdict.require(
+                step.replay.stable_digest.as_ref() == Some(digest),
+                index,
+                VOIDED,
+                digest,
+            );
         }
     }
 }
@@ -90,10 +103,14 @@ mod tests {
         let create = format!("create --login {login}");
         let step = |(text, words): &(&str, &str)| {
             let mut step = Step::new(Line::parse(text).unwrap());
-            words.split_whitespace().for_each(|word| add(&mut step.replay, word));
+            words
+                .split_whitespace()
+                .for_each(|word| add(&mut step.replay, word));
             step
         };
-        judge(&Vec::from_iter([(create.as_str(), "")].iter().chain(rows).map(step)))
+        judge(&Vec::from_iter(
+            [(create.as_str(), "")].iter().chain(rows).map(step),
+        ))
     }
 
     fn add(facts: &mut Facts, word: &str) {
@@ -125,14 +142,24 @@ mod tests {
 
     #[test]
     fn a_manual_write_reaches_the_host_of_an_approved_plan() {
-        let story = |facts| verdicts("data", &[("resume", "write:a"), ("manual app", ""), ("approve app", facts)]);
+        let story = |facts| {
+            verdicts(
+                "data",
+                &[("resume", "write:a"), ("manual app", ""), ("approve app", facts)],
+            )
+        };
         assert::kept(&story("approve:b write:b"), 14, "reviewed");
         assert::broken(&story("approve:a write:b"), 14, MISDIRECTED, "moved");
     }
 
     #[test]
     fn a_check_keeps_the_digest() {
-        let story = |facts| verdicts("data", &[("resume", "digest:a"), ("check", facts), ("resume", "digest:c")]);
+        let story = |facts| {
+            verdicts(
+                "data",
+                &[("resume", "digest:a"), ("check", facts), ("resume", "digest:c")],
+            )
+        };
         assert::kept(&story("digest:a"), 15, "kept");
         assert::broken(&story("digest:b"), 15, VOIDED, "replaced");
     }
@@ -140,6 +167,11 @@ mod tests {
     #[test]
     fn no_password_is_published() {
         assert::kept(&verdicts("data", &[]), 16, "hidden");
-        assert::broken(&verdicts("data", &[("check", "leak:plans")]), 16, LEAKED, "published");
+        assert::broken(
+            &verdicts("data", &[("check", "leak:plans")]),
+            16,
+            LEAKED,
+            "published",
+        );
     }
 }

@@ -133,9 +133,15 @@ impl Play<'_> {
     }
 
     fn read_hosts(&mut self) {
-        for (_, plan) in self.view.plans.iter_mut().filter(|((stack, _), _)| *stack == Stack::App) {
+        for (_, plan) in self
+            .view
+            .plans
+            .iter_mut()
+            .filter(|((stack, _), _)| *stack == Stack::App)
+        {
             let first = self.plan_hosts.entry(plan.digest.clone());
-            plan.host.clone_from(first.or_insert_with(|| self.provider_host.clone()));
+            plan.host
+                .clone_from(first.or_insert_with(|| self.provider_host.clone()));
         }
 
         let pending = self.view.plans.get(&(Stack::App, None));

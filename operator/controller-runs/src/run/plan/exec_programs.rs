@@ -1,0 +1,191 @@
+//! Warns of `exec` credential plugins that a provider cannot start.
+//!
+//! A provider starts its plugin at its first request. If a plan only creates objects, that request comes after the approval.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    ffi::{OsStr, OsString},
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+};
+
+use ashlar_addr::ProviderConfig;
+use ashlar_controller_model::{credentials::FileContent, inputs::RunInputs, message::REDACTED};
+use ashlar_destination::{of_arguments, of_text};
+use ashlar_diag::Diag;
+use ashlar_provider::{DEFAULT_PATH, is_system_path};
+use ashlar_value::Value;
+
+/// The view that providers have of the file system.
+pub(super) struct Programs<'a> {
+    pub(super) working_directory: &'a Path,
+    /// The directories that providers can read, in addition to those of the system.
+    pub(super) readable: Vec<PathBuf>,
+    pub(super) env: &'a [(OsString, OsString)],
+}
+
+#[derive(Debug, PartialEq)]
+enum Problem {
+    Missing,
+    Forbidden,
+}
+
+impl Programs<'_> {
+    pub(super) fn warnings(
+        &self,
+        arguments: &BTreeMap<ProviderConfig, Value>,
+        inputs: &RunInputs,
+    ) -> Vec<Diag> {
+        let mut warnings = Vec::new();
+        for (config, value) in arguments {
+            let private = inputs
+                .providers
+                .iter()
+                .filter(|own| own.provider == config.provider.to_string());
+            let path = private
+                .flat_map(|own| &own.env)
+                .find(|variable| variable.name == "PATH");
+            let path = path.map(|variable| OsStr::new(&variable.value));
+
+            for argument in of_arguments(value) {
+                let place = format!("{}{}", argument.path, argument.member.replace('/', "."));
+                let is_command = place.replace("[0]", "").ends_with(".exec.command");
+                if let Some(command) = argument.text.filter(|_| is_command) {
+                    let shown = if argument.marks.is_empty() {
+                        &command
+                    } else {
+                        REDACTED
+                    };
+                    warnings.extend(
+                        self.check(&command, path)
+                            .map(|problem| problem.warning(shown, &config.to_string())),
+                    );
+                }
+            }
+        }
+
+        for file in inputs.all_files() {
+            if let FileContent::Secret(text) | FileContent::Public(text) = &file.content
+                && let Some(problem) = kubeconfig_command(text).and_then(|command| self.check(&command, None))
+            {
+                warnings.push(problem.warning("program", &format!("the credential file {}", file.name)));
+            }
+        }
+        warnings
+    }
+
+    fn check(&self, command: &str, own_path: Option<&OsStr>) -> Option<Problem> {
+        let shared_path = self
+            .env
+            .iter()
+            .rfind(|(name, _)| name == "PATH")
+            .map(|(_, value)| &**value);
+        let directories = match command.contains('/') {
+            true => vec![PathBuf::new()],
+            false => {
+                std::env::split_paths(own_path.or(shared_path).unwrap_or(OsStr::new(DEFAULT_PATH))).collect()
+            }
+        };
+
+        let mut candidates = directories
+            .iter()
+            .map(|directory| self.working_directory.join(directory).join(command));
+        let is_executable = |path: &PathBuf| {
+            path.metadata()
+                .is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
+        };
+        match candidates
+            .find(is_executable)
+            .and_then(|path| path.canonicalize().ok())
+        {
+            Some(program) if self.is_readable(&program) => None,
+            Some(_) => Some(Problem::Forbidden),
+            None => Some(Problem::Missing),
+        }
+    }
+
+    fn is_readable(&self, program: &Path) -> bool {
+        let contains = |directory: &PathBuf| {
+            directory
+                .canonicalize()
+                .is_ok_and(|directory| program.starts_with(directory))
+        };
+        is_system_path(program) || self.readable.iter().any(contains)
+    }
+}
+
+/// The `exec` command of a kubeconfig that has one user.
+fn kubeconfig_command(text: &str) -> Option<String> {
+    let parts = of_text("", text);
+    let users = BTreeSet::from_iter(
+        parts
+            .iter()
+            .filter_map(|part| part.field.strip_prefix("/users/")?.split('/').next()),
+    );
+    let command = parts
+        .iter()
+        .find(|part| part.field == "/users/0/user/exec/command");
+    command.filter(|_| users.len() == 1).map(|part| part.text.clone())
+}
+
+impl Problem {
+    fn warning(&self, command: &str, owner: &str) -> Diag {
+        let remedy = match self {
+            Self::Missing => "is missing or not executable. Add it to the image, and check PATH in spec.env",
+            Self::Forbidden => {
+                "is outside the sandbox. An administrator can add its directory to the chart value readOnlyFolders"
+            }
+        };
+        Diag::warning(
+            "The apply cannot start an exec plugin",
+            format!("{command} in {owner} {remedy}."),
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn a_program_must_exist_in_a_readable_directory() {
+        let top = tempfile::tempdir().unwrap();
+        let [source, tools, other] = ["source", "tools", "other"].map(|name| top.path().join(name));
+        for directory in [&source, &tools, &other] {
+            fs::create_dir(directory).unwrap();
+            fs::write(directory.join("login"), "").unwrap();
+            fs::set_permissions(directory.join("login"), fs::Permissions::from_mode(0o755)).unwrap();
+        }
+        fs::write(source.join("text"), "").unwrap();
+        std::os::unix::fs::symlink(other.join("login"), tools.join("link")).unwrap();
+
+        let programs = Programs {
+            working_directory: &source,
+            readable: vec![source.clone(), tools.clone()],
+            env: &[("PATH".into(), format!("{}:/bin", tools.display()).into())],
+        };
+        for (command, expected) in [
+            ("login", None),
+            ("./login", None),
+            ("sh", None),
+            ("./text", Some(Problem::Missing)),
+            ("absent", Some(Problem::Missing)),
+            ("link", Some(Problem::Forbidden)),
+        ] {
+            assert_eq!(programs.check(command, None), expected, "{command}");
+        }
+        assert_eq!(
+            programs.check("login", Some(other.as_os_str())),
+            Some(Problem::Forbidden)
+        );
+    }
+
+    #[test]
+    fn a_kubeconfig_names_the_program_of_its_only_user() {
+        let user = "- name: a\n  user:\n    exec: {command: aws}\n";
+        assert_eq!(kubeconfig_command(&format!("users:\n{user}")).unwrap(), "aws");
+        assert_eq!(kubeconfig_command(&format!("users:\n{user}{user}")), None);
+    }
+}

@@ -1,0 +1,134 @@
+//! Finds credentials in a message that a search for their exact text would miss.
+
+use std::borrow::Cow;
+
+/// Applies `redact` to a text, and also to each line as it reads without percent-encoding and backslash escapes.
+///
+/// Libraries disagree on the characters that they escape. A line that reveals a secret that way is returned decoded.
+pub fn redact_escaped(text: &str, mut redact: impl FnMut(&str) -> String) -> String {
+    let text = redact(text);
+    if !text.contains(['%', '\\']) {
+        return text;
+    }
+
+    let mut redact_line = |line: &str| {
+        let mut line = line.to_owned();
+        for escapes in [&b"%"[..], b"\\", b"%\\"] {
+            let decoded = decode(&line, escapes).filter(|decoded| *decoded != line);
+            let changed =
+                decoded.and_then(|decoded| Some(redact(&decoded)).filter(|redacted| *redacted != decoded));
+            line = changed.unwrap_or(line);
+        }
+        line
+    };
+    text.split_inclusive('\n').map(&mut redact_line).collect()
+}
+
+/// Decodes the sequences that start with one of `escapes`, except those of control characters. `None` if there are none.
+fn decode(line: &str, escapes: &[u8]) -> Option<String> {
+    if !escapes.iter().all(|escape| line.as_bytes().contains(escape)) {
+        return None;
+    }
+
+    let (mut decoded, mut rest) = (Vec::with_capacity(line.len()), line.as_bytes());
+    while let Some((&first, tail)) = rest.split_first() {
+        let sequence = escapes.contains(&first).then(|| escaped_byte(rest)).flatten();
+        let (byte, next) = sequence
+            .filter(|(byte, _)| !byte.is_ascii_control())
+            .unwrap_or((first, tail));
+        decoded.push(byte);
+        rest = next;
+    }
+    Some(String::from_utf8_lossy(&decoded).into_owned())
+}
+
+/// The byte that the start of `text` stands for, and the remaining text.
+fn escaped_byte(text: &[u8]) -> Option<(u8, &[u8])> {
+    let hex = |high: u8, low: u8| {
+        u8::try_from(char::from(high).to_digit(16)? * 16 + char::from(low).to_digit(16)?).ok()
+    };
+    match text {
+        [b'%', high, low, rest @ ..] | [b'\\', b'u', b'0', b'0', high, low, rest @ ..] => {
+            Some((hex(*high, *low)?, rest))
+        }
+        [b'\\', byte, rest @ ..] if byte.is_ascii_punctuation() => Some((*byte, rest)),
+        _ => None,
+    }
+}
+
+/// Replaces the password of every URL with `mask`.
+pub fn mask_url_passwords<'t>(text: &'t str, mask: &str) -> Cow<'t, str> {
+    if !text.contains("://") || !text.contains('@') {
+        return text.into();
+    }
+
+    let mut pieces = text.split("://");
+    let mut masked = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        masked.push_str("://");
+        match split_password(piece) {
+            Some((user, rest)) => masked.extend([user, ":", mask, rest]),
+            None => masked.push_str(piece),
+        }
+    }
+    masked.into()
+}
+
+/// The user, and the text from the `@` after the password. A URL that failed to parse can have any character in its password.
+fn split_password(after_scheme: &str) -> Option<(&str, &str)> {
+    let end = after_scheme.find(|character: char| character.is_whitespace() || character == '"');
+    let url = &after_scheme[..end.unwrap_or(after_scheme.len())];
+    let (user, rest) = url
+        .split_once(':')
+        .filter(|(user, _)| !user.contains(['/', '?', '[']))?;
+
+    // As in `registry:5000/image@sha256:…`.
+    let after_digits = rest.trim_start_matches(|character: char| character.is_ascii_digit());
+    let is_port = after_digits.len() < rest.len() && after_digits.starts_with(['/', '?', ',']);
+    let length = rest.rfind('@').filter(|length| *length > 0 && !is_port)?;
+    Some((user, &after_scheme[user.len() + 1 + length..]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_is_found_with_any_mixture_of_escapes() {
+        let redact = |text: &str| text.replace("a#b$c\"&/é", "***");
+        for (text, expected) in [
+            ("at a%23b$c\"&/é.", "at ***."),
+            ("a%23b%24c%22%26%2f%C3%A9", "***"),
+            (r#"a#b$c\"\u0026\/é"#, "***"),
+            ("%20\n%0A a%23b$c\\\"&/é", "%20\n%0A ***"),
+            ("100% of a%23b", "100% of a%23b"),
+        ] {
+            assert_eq!(redact_escaped(text, redact), expected);
+        }
+    }
+
+    #[test]
+    fn only_the_password_of_a_url_is_masked() {
+        for (text, expected) in [
+            (
+                "dial postgres://app:p#w$@db:5432/a failed",
+                "dial postgres://app:*@db:5432/a failed",
+            ),
+            (
+                r#"parse "redis://:a/b@c@db": bad"#,
+                r#"parse "redis://:*@db": bad"#,
+            ),
+            ("a://u@x:1234@h,b://v:pw@i", "a://u@x:*@h,b://v:*@i"),
+            (
+                "oci://registry:5000/image@sha256:1",
+                "oci://registry:5000/image@sha256:1",
+            ),
+            (
+                "https://host/a:b@c ssh://git@host:22 to me@x",
+                "https://host/a:b@c ssh://git@host:22 to me@x",
+            ),
+        ] {
+            assert_eq!(mask_url_passwords(text, "*"), expected);
+        }
+    }
+}
