@@ -73,6 +73,15 @@ spec:
                           maxLength: 1024
                           minLength: 1
                           type: string
+                        env:
+                          description: >-
+                            Environment variable to set to the token itself, for a provider that cannot
+                            read it from the file. An example is `TERRAFORM_VAULT_AUTH_JWT`. Each run gets a new
+                            token, but the variable is not renewed during a run.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[A-Za-z_][A-Za-z0-9_]*$
+                          type: string
                         expirationSeconds:
                           description: >-
                             Requested lifetime in seconds, from 600 to 86400. Defaults to 3600. The token

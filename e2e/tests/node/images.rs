@@ -7,6 +7,18 @@ use crate::environment::publish;
 use crate::installation::Installation;
 use crate::workspace::Workspace;
 
+/// Asks a Go provider, which embeds no time zones.
+fn check_user_and_time_zones() -> Result<()> {
+    let module = "data \"snoop_env\" \"own\" {}\noutput \"found\" { value = \"${data.snoop_env.own.user} ${data.snoop_env.own.zone}\" }";
+    let workspace = Workspace::create(
+        "lookups",
+        &json!({"source": {"inline": {"files": {"main.tf": module}}}}),
+    )?;
+    workspace.apply(&workspace.pending_plan()?)?;
+    assert_eq!(workspace.output("found")?, "nonroot Europe/Berlin");
+    Ok(())
+}
+
 #[test]
 fn default_image_runs_with_an_arbitrary_uid() -> Result<()> {
     // The IDs that OpenShift's admission assigns: a user from the namespace's range, in the root group.
@@ -20,6 +32,8 @@ fn default_image_runs_with_an_arbitrary_uid() -> Result<()> {
         pod["spec"]["containers"][0]["securityContext"]["runAsUser"],
         1_000_680_000
     );
+    check_user_and_time_zones()?;
+
     let workspace = Workspace::quickstart()?;
     workspace.apply(&workspace.pending_plan()?)
 }
@@ -31,6 +45,8 @@ fn shell_image_runs_local_exec_and_external_scripts() -> Result<()> {
     for name in ["LICENSE", "THIRD-PARTY-NOTICES", "debian/libc6", "debian/bash"] {
         assert!(licences.contains(name), "{name} is not in {licences}");
     }
+    assert_eq!(installation.exec("id -un")?.trim(), "nonroot");
+
     let workspace = Workspace::create(
         "scripts",
         &json!({"source": {"git": {"url": publish("scripts")?}}}),

@@ -46,6 +46,7 @@ mod isolation;
 mod jobs;
 mod kept_files;
 mod kiln;
+mod late_approval;
 mod lifecycle;
 mod limited;
 mod manual;

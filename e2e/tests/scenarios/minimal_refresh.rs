@@ -6,7 +6,9 @@ use serde_json::{Value, json};
 
 use crate::{
     kiln::{self, NAME},
+    late_approval::LOGIN,
     team::Team,
+    unattended::{Unattended, pots},
     warm::processes,
 };
 
@@ -263,5 +265,65 @@ fn an_unreported_change_replaces_a_minimal_plan_only_if_it_replaces_a_full_one()
             apply(namespace)?;
         }
     }
+    Ok(())
+}
+
+const ARCHIVE: &str = r#"
+resource "archive_file" "code" {
+  type        = "zip"
+  source_dir  = "${path.module}/code"
+  output_path = "${path.module}/code.zip"
+}
+resource "kiln_pot" "function" {
+  name  = "function"
+  glaze = archive_file.code.output_sha
+}
+"#;
+
+// Guards: guarantee a-minimal-plan-hides-nothing
+#[test]
+fn a_commit_to_the_files_of_an_archive_is_deployed() -> Result<()> {
+    let app = Unattended::start("archive", &pots("a"), json!({"plan": {"minimalRefresh": true}}))?;
+    let deploy = |code: &str| {
+        let module = format!("{}{}{ARCHIVE}", kiln::PROVIDERS, pots("a"));
+        let commit = app
+            .hosts
+            .commit("pots", &[("main.tf", &module), ("code/main.py", code)])?;
+        let request = json!({"metadata": {"annotations": {"ashlar.dev/check-source": code}}});
+        app.namespace().patch(NAME, &request)?;
+        let workspace = app.settled(|status| {
+            status["source"]["revision"]
+                .as_str()
+                .is_some_and(|revision| revision.ends_with(&commit))
+        })?;
+        assert!(
+            !workspace["status"]["plan"]["warnings"]
+                .to_string()
+                .contains("check the account")
+        );
+        app.attribute("pot-function-1", "glaze")
+    };
+
+    assert_ne!(deploy("first")?, deploy("second")?);
+    Ok(())
+}
+
+#[test]
+fn a_stack_with_a_rotating_token_stops_trying_a_minimal_plan() -> Result<()> {
+    let namespace = &Namespace::new(&Bench::open()?, "rotating")?;
+    let _operator = Operator::start(namespace, &[])?;
+    create(
+        namespace,
+        &MODULE.replace("provider \"kiln\" { region = var.region }", LOGIN),
+    )?;
+
+    let mut reads_of_edits = Vec::new();
+    for glaze in ["green", "red", "white"] {
+        let before = reads(namespace)?[1];
+        assert!(!is_minimal(&edit(namespace, "glaze", glaze)?));
+        reads_of_edits.push(reads(namespace)?[1] - before);
+        apply(namespace)?;
+    }
+    assert_eq!(reads_of_edits, [2, 2, 1]);
     Ok(())
 }

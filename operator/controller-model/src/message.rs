@@ -11,7 +11,7 @@ use crate::repeats::without_repeats;
 
 pub const REDACTED: &str = "(sensitive value)";
 pub const MAX_MESSAGE_BYTES: usize = 1000;
-const MAX_WARNING_BYTES: usize = 300;
+const MAX_WARNING_BYTES: usize = 600;
 pub const MAX_WARNINGS: usize = 10;
 const MAX_DIAGNOSTICS: usize = 20;
 const MAX_DIAGNOSTIC_BYTES: usize = 2000;

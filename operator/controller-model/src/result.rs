@@ -126,6 +126,9 @@ pub struct PlanContents {
     /// Set for a preview, unless a Job of an earlier release planned it or it changes too many outputs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub planned_outputs: Option<PlannedOutputs>,
+    /// What the reviewers of a preview need to know about its approval. The texts contain no values.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notices: Vec<String>,
 }
 
 /// Why a run did not succeed.

@@ -200,5 +200,10 @@ fn start_registry(args: &Args, tools: &Tools) -> Result<Daemon> {
         let mirror = tools.path(variable)?.join("registry.terraform.io/hashicorp");
         hosts.args(names.iter().map(|name| mirror.join(name)));
     }
+    hosts.arg(
+        tools
+            .path("ASHLAR_PLUGIN_MIRROR")?
+            .join("forge.test/studio/snoop"),
+    );
     Daemon::start("registry", &mut hosts)
 }

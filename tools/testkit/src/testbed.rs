@@ -1,12 +1,15 @@
 //! A temporary control plane with the chart installed cluster-wide and operator replicas running as processes.
 
+pub mod eks;
 mod git;
 pub mod kiln;
 mod launcher;
 pub mod moto;
 pub mod pool;
+pub mod postgres;
 mod replica;
 mod scratch;
+pub mod vault;
 mod watch;
 
 use std::fs;

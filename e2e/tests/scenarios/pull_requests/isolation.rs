@@ -5,6 +5,7 @@ mod flux;
 mod forks;
 mod identity;
 mod interference;
+mod logins;
 
 use anyhow::Result;
 use ashlar_e2e::{Namespace, eventually};

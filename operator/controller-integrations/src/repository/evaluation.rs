@@ -107,7 +107,7 @@ impl Evaluation {
                     return Self::Failed(Problem::new(Reason::Interrupted, message), run);
                 }
                 let notice = contents.minimal_since.map(PlanReview::minimal_refresh_notice);
-                origin.notes.extend(notice);
+                origin.notes.extend(notice.into_iter().chain(contents.notices));
                 Self::Planned(Box::new(Planned {
                     plan: *plan,
                     changes: contents.changes,

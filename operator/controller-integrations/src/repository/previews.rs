@@ -298,7 +298,7 @@ impl Previews {
                 workspace_account: target.workspace.spec.service_account_name.clone(),
                 is_untrusted: status.fork || task.context().options.capabilities.previews.requires_identity,
             },
-            earlier_digest: entry.plan.as_ref().map(|plan| plan.digest.clone()),
+            earlier_digest: entry.plans().next().map(|plan| plan.digest.clone()),
             target_branch: status.target_branch.clone(),
             head: status.head_commit.clone(),
             merge_base: status.merge_base.clone(),

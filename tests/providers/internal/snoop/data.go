@@ -3,8 +3,10 @@ package snoop
 import (
 	"context"
 	"os"
+	"os/user"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
 	"github.com/hashicorp/terraform-plugin-framework/datasource/schema"
@@ -76,6 +78,8 @@ type envModel struct {
 	UID   types.Int64  `tfsdk:"uid"`
 	Home  types.String `tfsdk:"home"`
 	Cwd   types.String `tfsdk:"cwd"`
+	User  types.String `tfsdk:"user"`
+	Zone  types.String `tfsdk:"zone"`
 }
 
 func (envData) Metadata(_ context.Context, _ datasource.MetadataRequest, resp *datasource.MetadataResponse) {
@@ -88,6 +92,8 @@ func (envData) Schema(_ context.Context, _ datasource.SchemaRequest, resp *datas
 		"uid":   schema.Int64Attribute{Computed: true, Description: "The user the process runs as."},
 		"home":  schema.StringAttribute{Computed: true, Description: "The value of HOME."},
 		"cwd":   schema.StringAttribute{Computed: true, Description: "The folder the process runs in."},
+		"user":  schema.StringAttribute{Computed: true, Description: "The name of the current user, or an error."},
+		"zone":  schema.StringAttribute{Computed: true, Description: "Europe/Berlin, or the error from loading that time zone."},
 	}}
 }
 
@@ -104,7 +110,19 @@ func (envData) Read(ctx context.Context, _ datasource.ReadRequest, resp *datasou
 	if err != nil {
 		cwd = err.Error()
 	}
+	name, zone := "", "Europe/Berlin"
+	if current, err := user.Current(); err != nil {
+		name = err.Error()
+	} else {
+		name = current.Username
+	}
+	if _, err := time.LoadLocation(zone); err != nil {
+		zone = err.Error()
+	}
+
 	m := envModel{
+		User:  types.StringValue(name),
+		Zone:  types.StringValue(zone),
 		Names: list,
 		UID:   types.Int64Value(int64(os.Getuid())),
 		Home:  types.StringValue(os.Getenv("HOME")),

@@ -55,8 +55,10 @@ pub enum Group {
     GithubOpenapi,
     /// A mirror with the providers kubernetes and aws and those of `Providers`, and moto, a mock of AWS.
     Clouds,
-    /// The tools of `Clouds`, and a mirror that also has google, helm, null and cloudinit.
+    /// The tools of `Clouds`, and a mirror that also has google, helm, http, null and cloudinit.
     Comparison,
+    /// Vault, PostgreSQL, and a mirror with their providers.
+    Vault,
     /// moto without the providers.
     Moto,
     /// Azurite, an emulator of Azure Storage, with Node.js.
@@ -198,6 +200,11 @@ impl Group {
                 let mut providers = cloud_providers()?;
                 providers.push(conda::COMPARISON_PROVIDERS.plugins()?);
                 files.insert("ASHLAR_COMPARISON_MIRROR", mirror::join(&providers)?.0);
+            }
+            Group::Vault => {
+                files.insert("ASHLAR_VAULT", conda::VAULT.program("vault")?);
+                files.insert("ASHLAR_VAULT_MIRROR", conda::VAULT.plugins()?);
+                files.insert("ASHLAR_POSTGRES", conda::POSTGRES.install()?.join("bin"));
             }
             Group::Recorder => {
                 files.insert("ASHLAR_RECORDER", go::build(&go::RECORDER)?.join("recorder"));

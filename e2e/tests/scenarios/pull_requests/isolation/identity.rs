@@ -161,7 +161,7 @@ fn create_app(fixture: &Fixture<StandIn>, plan: &Value) -> Result<()> {
 }
 
 /// Lets a ServiceAccount read Secrets. `options` are for `kubectl create role`.
-fn allow_secrets(namespace: &Namespace, account: &str, options: &[&str]) -> Result<()> {
+pub(super) fn allow_secrets(namespace: &Namespace, account: &str, options: &[&str]) -> Result<()> {
     let mut arguments = vec!["create", "role", account, "--verb=get", "--resource=secrets"];
     arguments.extend(options);
     namespace.kubectl(&arguments)?;

@@ -150,7 +150,10 @@ async fn tokens_are_renewed_redacted_and_removed() {
     workspace.namespace = "team".to_owned();
     let content = FileContent::Token {
         account: "a".to_owned(),
-        settings: Default::default(),
+        settings: ashlar_api::ServiceAccountToken {
+            env: Some("JWT".to_owned()),
+            ..Default::default()
+        },
     };
     let files = vec![FileRequest {
         name: "token".to_owned(),
@@ -169,6 +172,17 @@ async fn tokens_are_renewed_redacted_and_removed() {
         )
         .await
         .unwrap();
+
+    let inputs = RunInputs::default();
+    assert_eq!(credentials.env(&inputs), [("JWT".into(), "token-0".into())]);
+    assert_eq!(credentials.public_env(&inputs), [""; 0]);
+    let permissions = fs::metadata(base.path().join("team/app/token"))
+        .unwrap()
+        .permissions();
+    assert_eq!(
+        std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777,
+        0o600
+    );
 
     let read = || fs::read_to_string(base.path().join("team/app/token")).ok();
     // The first renewal fails, and leaves the previous token in place.

@@ -98,6 +98,7 @@ pub(super) async fn assess(
     }
 
     let mut warnings = Vec::from_iter(binding_warnings::changed(&bound, &earlier));
+    warnings.extend(created.program_warnings.clone());
     warnings.extend(binding_warnings::unbound(&bound));
     warnings.extend(binding_warnings::varying_data(session, stored, params, created, &mut further).await);
     Ok(Assessment::New(Identified {

@@ -58,6 +58,7 @@ pub(super) fn contents(
         minimal_since,
         is_fallback: false,
         planned_outputs: None,
+        notices: Vec::new(),
         is_managing: session.settings.mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }
 }

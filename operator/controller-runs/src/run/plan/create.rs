@@ -88,6 +88,8 @@ pub(super) struct Created {
     pub(super) schemas: Schemas,
     pub(super) sources: Sources,
     pub(super) diags: Diags,
+    /// The `exec` plugins that the apply could not start.
+    pub(super) program_warnings: Vec<Diag>,
     pub(super) redactor: Redactor,
     pub(super) refreshes_all: bool,
     /// If the plan used a minimal refresh, the time of the last full one.
@@ -182,7 +184,7 @@ pub(super) async fn create(
     let outcome = plan_with(&settings, request, progress(session, is_reported), extensions).await;
     let (schemas, sources, mut diags) = (outcome.schemas, outcome.sources, outcome.diags);
     diags.extend(kept.warnings);
-    let mut diags = with_advice(diags, session, stored, &bundle);
+    let diags = with_advice(diags, session, stored, &bundle);
     let mut redactor = inputs.redactor.with_engine(outcome.redact);
     if is_reported {
         session.handle.set_diagnostics(&diags, &sources, &redactor);
@@ -198,7 +200,7 @@ pub(super) async fn create(
     elsewhere::check_plan(session, slot, stored, &plan, &bundle).await?;
 
     let (path, arguments) = (workdir.path(), hooks.provider_arguments());
-    let mut written = Changes::default();
+    let (mut written, mut program_warnings) = (Changes::default(), Vec::new());
     if plan.wants_approval() && is_reported {
         redactor.set_public(
             prepared
@@ -214,7 +216,7 @@ pub(super) async fn create(
         // A sidecar has its own files.
         let mut launched = arguments.clone();
         launched.retain(|config, _| !settings.sidecars.contains_key(&config.provider));
-        diags.extend(programs.warnings(&launched, inputs));
+        program_warnings = programs.warnings(&launched, inputs);
 
         let changes = workdir.changes(&initial_files, session.env.shared.plan_files_limit);
         written = changes.map_err(|error| storage_failure(&error, &redactor, &sources))?;
@@ -246,6 +248,7 @@ pub(super) async fn create(
         schemas,
         sources,
         diags,
+        program_warnings,
         redactor,
         refreshes_all,
         minimal_since: None,

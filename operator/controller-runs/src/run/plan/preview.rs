@@ -14,7 +14,7 @@ use ashlar_controller_model::{
     request::PreviewParams,
     result::{Outcome, RunError, RunResult},
 };
-use ashlar_diag::Diag;
+use ashlar_diag::{Diags, Sources};
 use ashlar_store::{
     Recovered,
     kube::{Slot, lock_holder, peek},
@@ -81,8 +81,10 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     let inputs = require_inputs(&request.inputs, Reason::PlanFailed)?;
     let outputs = planned_outputs::of_preview(&explained.created, planned, inputs, &params.bound);
     contents.planned_outputs = PlannedOutputs::encrypt(outputs, &session.env.keys);
+    let (digest, notices) = Box::pin(identify(session, params, &stored, &explained.created)).await?;
+    contents.notices = explained.created.redactor.warnings(&notices, &Sources::new());
     let status = if params.unknown_variables().is_empty() {
-        report(session, params, &stored, explained).await?
+        report(session, params, &stored, explained, (digest, notices)).await?
     } else {
         let destructions = provisional::add_deferred_destructions(plan, &mut contents.changes);
         let deferred = Vec::from_iter(
@@ -91,7 +93,7 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
                 .map(|deferred| deferred.change.address.to_string()),
         );
         let causes = explained.causes.clone();
-        let mut status = report(session, params, &stored, explained).await?;
+        let mut status = report(session, params, &stored, explained, (digest, notices)).await?;
         status.summary.deletes += destructions;
         provisional::revise_rules(session, params, planned, &causes, &deferred, &mut status).await;
         status
@@ -121,7 +123,7 @@ async fn identify(
     preview: &PreviewParams,
     stored: &Recovered,
     created: &Created,
-) -> Result<(String, Vec<Diag>), RunError> {
+) -> Result<(String, Diags), RunError> {
     let (params, own) = (&preview.plan, &preview.destinations);
     let binding = session.binding(&preview.bound, &created.plan);
     let digest = |evaluated| {
@@ -129,7 +131,7 @@ async fn identify(
         Identity::new(session, stored, created, Coverage { binding, evaluated }).digest
     };
     if !created.plan.wants_approval() {
-        return Ok((digest(None), Vec::new()));
+        return Ok((digest(None), Diags::new()));
     }
 
     let earlier = EarlierDestinations::load(session, params).await;
@@ -141,7 +143,8 @@ async fn identify(
     );
     let elsewhere = own.other_locations(&reached);
 
-    let mut warnings = Vec::from_iter(binding_warnings::of_preview(&elsewhere, &bound, &earlier));
+    let mut warnings = Diags::from_iter(binding_warnings::of_preview(&elsewhere, &bound, &earlier));
+    warnings.extend(created.program_warnings.clone());
     warnings.extend(binding_warnings::unbound(&bound));
     warnings.extend(binding_warnings::varying_data(session, stored, params, created, &mut further).await);
     let released = Identity::released(session, stored, params, created, &binding);
@@ -159,17 +162,17 @@ async fn identify(
     ))
 }
 
-/// Computes the digest, evaluates the rules and publishes the diff.
+/// Evaluates the rules and publishes the diff.
 async fn report(
     session: &RunSession,
     preview: &PreviewParams,
     stored: &Recovered,
     explained: Explained,
+    (digest, notices): (String, Diags),
 ) -> Result<PlanStatus, RunError> {
     let (params, bound) = (&preview.plan, &preview.bound);
     let (mut created, keys) = (explained.created, &session.env.keys);
     let (inputs, plan) = (require_inputs(&params.inputs, Reason::PlanFailed)?, &created.plan);
-    let (digest, notices) = Box::pin(identify(session, preview, stored, &created)).await?;
     let mut warnings = stored.warnings.clone();
     warnings.extend(notices);
     warnings.extend(explained.warning);
