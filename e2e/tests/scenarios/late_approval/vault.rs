@@ -71,7 +71,9 @@ impl Servers {
     pub(crate) fn module(&self) -> Result<String> {
         let host = format!("\"127.0.0.1\"\n  port = {}", self.postgres.port);
         let module = example("vault.tf")?.replace("https://vault.example.com", &self.vault.url());
-        Ok(PROVIDERS.to_owned() + &module.replace("\"db.example.com\"", &host))
+        Ok(module
+            .replace("\"db.example.com\"", &host)
+            .replace("cyrilgdn/", "hashicorp/"))
     }
 
     /// The guide's spec. `mode` is that of its execution.
@@ -121,14 +123,7 @@ fn apply_and_destroy_late(mode: Option<&str>) -> Result<()> {
     let state = namespace
         .bench
         .cli()
-        .args([
-            "state",
-            "pull",
-            "--namespace",
-            &namespace.name,
-            "--secret-suffix",
-            "app",
-        ])
+        .args(["state", "pull", "--namespace", &namespace.name, "--suffix", "app"])
         .output()?;
     let state = String::from_utf8(state.stdout)?;
     assert!(state.contains("orders") && !state.contains("eyJhbGci"), "{state}");
@@ -164,12 +159,15 @@ fn as_root(servers: &Servers, site: &Site) -> Result<Value> {
 
 const FROM_SECRET: &str = r#"
 variable "names" { type = set(string) }
-ephemeral "vault_generic_secret" "server" { path = "secret/server" }
+ephemeral "vault_kv_secret_v2" "server" {
+  mount = "secret"
+  name  = "server"
+}
 provider "postgresql" {
   host     = "127.0.0.1"
-  port     = ephemeral.vault_generic_secret.server.data.port
+  port     = ephemeral.vault_kv_secret_v2.server.data.port
   username = "postgres"
-  password = ephemeral.vault_generic_secret.server.data.password
+  password = ephemeral.vault_kv_secret_v2.server.data.password
 }
 resource "postgresql_database" "each" {
   for_each = var.names

@@ -6,7 +6,7 @@ mod host;
 mod inspect;
 mod login;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use anyhow::Result;
@@ -63,6 +63,8 @@ pub(super) struct Play<'a> {
     provider_host: String,
     /// The host that was current when each digest first appeared.
     plan_hosts: BTreeMap<String, String>,
+    /// The hosts whose move has stopped an apply.
+    retried_hosts: BTreeSet<String>,
     /// Number of lines of the provider's log that have been read.
     log_lines: usize,
     /// Number of the unique names so far.
@@ -125,6 +127,7 @@ impl<'a> Play<'a> {
             merged_deletions: BTreeMap::new(),
             provider_host: manifest::host(0),
             plan_hosts: BTreeMap::new(),
+            retried_hosts: BTreeSet::new(),
             log_lines: 0,
             serial: 0,
         })

@@ -67,9 +67,9 @@ impl generator::Weights for Weights {
         let is_suspended = matches!(last, Event::Detour(Detour::Suspend { .. }));
         let repeats = when(setup.reverted.is_some() && !setup.manual.is_empty(), 40);
         let has_login = setup.options.login.is_some();
-        let is_pending = now.original.plans.keys().any(|(stack, _)| *stack == Stack::App);
+        let is_pending = now.original.plans.contains_key(&(Stack::App, None));
         // Time passes between a plan and its approval.
-        let delay = when(is_pending && !is_detour && *last != Event::MoveHost, 30);
+        let delay = when(is_pending && !is_detour && *last != Event::MoveHost, 70);
         vec![
             // Each open pull request is previewed again after every apply, so there are at most two.
             (Work, when(open == 0, 45) + when(open == 1, 4), "open EDIT --stacked||||||"),
@@ -92,10 +92,10 @@ impl generator::Weights for Weights {
             (Deletions, 6, "destroy net|net|app|far"),
             (Work, 5, "manage STACK"),
 
-            (Logins, when(has_login, 1 + when(is_first, 200)), "manual app"),
-            (Logins, when(has_login && !is_pending, 40), "commit remove|add|update app db|web"),
-            (Logins, when(has_login && is_pending, 20), "approve app"),
-            (Logins, 1 + delay / 2, "move-host"),
+            (Logins, when(has_login, 1 + when(is_first, 600)), "manual app"),
+            (Logins, when(has_login && !is_pending, 90), "commit remove|add|update app db|web"),
+            (Logins, when(has_login && is_pending && delay == 0, 150), "approve app"),
+            (Logins, 2 + delay, "move-host"),
             (Logins, 3 + delay, "expire"),
             (Logins, 2 + delay, "check"),
             (Logins, 2 + delay, "rotate"),

@@ -47,6 +47,9 @@ impl Play<'_> {
                 idle += POLL * QUIET_POLLS;
                 self.idle += POLL * QUIET_POLLS;
                 if idle > PATIENCE || (self.has_fetched(&workspaces)? && self.has_reported(&requests)?) {
+                    if self.skip_backoff(&workspaces[0])? {
+                        continue;
+                    }
                     self.read_plans(&workspaces, &requests);
                     self.read_hosts();
                     self.read_leaks()?;

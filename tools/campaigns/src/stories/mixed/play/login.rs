@@ -2,10 +2,10 @@
 
 use anyhow::Result;
 use ashlar_testkit::testbed::kiln::Entry;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::Play;
-use crate::stories::api::{CORE, make_run_due, text};
+use crate::stories::api::{CORE, make_run_due, reason, text};
 use crate::stories::canary::MARKER;
 use crate::stories::mixed::event::{Login, Stack};
 use crate::stories::mixed::history::Write;
@@ -43,6 +43,22 @@ impl Play<'_> {
         self.wait_for("run a drift check", |play| {
             Ok(!text(&play.api.get(&path)?["status"]["nextRunAt"]).starts_with("2000"))
         })
+    }
+
+    /// After an apply has found another host, the next plan follows a back-off. Returns whether that has just been skipped.
+    pub(super) fn skip_backoff(&mut self, workspaces: &[Value]) -> Result<bool> {
+        let is_waiting = workspaces.iter().any(|workspace| {
+            let status = &workspace["status"];
+            workspace["metadata"]["name"] == self.names[&Stack::App]
+                && status["approval"]["state"] == "Superseded"
+                && reason(status) == "PlanFailed"
+        });
+        // Any further failure for the same host is not explained by its move.
+        let is_skipped = is_waiting && self.retried_hosts.insert(self.provider_host.clone());
+        if is_skipped {
+            self.run_check()?;
+        }
+        Ok(is_skipped)
     }
 
     /// Records a finished call of `app`'s provider that tried to change an object.
