@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::InputChange;
-use ashlar_destination::Kind;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -39,11 +38,25 @@ impl AppliedInputs {
     pub fn changes_since(&self, earlier: &Self, redactor: &Redactor) -> Vec<InputChange> {
         let (mut changes, none) = (Vec::new(), BTreeMap::new());
         for (group, current) in &self.groups {
-            changes.extend(differences(
+            let mut found = differences(
                 group,
                 [earlier.groups.get(group).unwrap_or(&none), current],
                 redactor,
-            ));
+            );
+            // Earlier releases stored the text of any provider argument that was not declared sensitive.
+            if earlier.collections.is_none() && !group.is_empty() {
+                let may_have_credential = |change: &&mut InputChange| {
+                    change.after.as_ref().is_none_or(|after| after.contains(REDACTED))
+                };
+                for before in found
+                    .iter_mut()
+                    .filter(may_have_credential)
+                    .flat_map(|change| &mut change.before)
+                {
+                    REDACTED.clone_into(before);
+                }
+            }
+            changes.extend(found);
         }
 
         if let (Some(earlier), Some(current)) = (&earlier.collections, &self.collections) {
@@ -78,10 +91,6 @@ fn differences(
         let mut change = InputChange::default();
         change.name = format!("{group} {name}").trim_start().to_owned();
         [change.before, change.after] = shown(sides, redactor);
-        // Earlier releases stored the text of a credential that its provider did not declare sensitive.
-        if !group.is_empty() && after.is_none() && Kind::of_name(name) == Kind::Credential {
-            change.before = Some(REDACTED.to_owned());
-        }
         changes.push(change);
     }
     changes

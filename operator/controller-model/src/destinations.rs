@@ -85,16 +85,19 @@ impl Destinations {
         }
     }
 
-    /// The names of the environment variables and files that both have, and in which a location differs.
-    pub fn other_locations<'a>(&'a self, other: &Self) -> Vec<&'a str> {
-        let differs = |name: &str, field: &str, hash: &String| {
-            let theirs = other.locations.get(name).and_then(|fields| fields.get(field));
-            theirs.is_some_and(|theirs| theirs != hash)
+    /// The names of the environment variables and files in which a location differs.
+    ///
+    /// The files of two identities can have other fields, so a location that one of them lacks counts only if its name says
+    /// that it is one.
+    pub fn other_locations<'a>(&'a self, other: &'a Self) -> Vec<&'a str> {
+        let differs = |name: &&String| match self.locations.get(*name).zip(other.locations.get(*name)) {
+            Some((own, theirs)) => own
+                .iter()
+                .any(|(field, hash)| theirs.get(field).is_some_and(|their| their != hash)),
+            None => Kind::of_name(name) == Kind::Location,
         };
-        let names = self.locations.iter();
-        let names =
-            names.filter(|(name, fields)| fields.iter().any(|(field, hash)| differs(name, field, hash)));
-        names.map(|(name, _)| name.as_str()).collect()
+        let names = BTreeSet::from_iter(self.locations.keys().chain(other.locations.keys()));
+        names.into_iter().filter(differs).map(String::as_str).collect()
     }
 }
 
@@ -125,4 +128,41 @@ fn settings(inputs: &RunInputs) -> Vec<Setting<'_>> {
         })
     });
     env.chain(files).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_store::kube::OperatorKey;
+
+    use super::*;
+
+    fn with_env(env: &[(&str, &str)]) -> Destinations {
+        let env = env.iter().map(|(name, value)| EnvVar {
+            name: (*name).to_owned(),
+            value: (*value).to_owned(),
+            sensitive: false,
+        });
+        let inputs = RunInputs {
+            env: env.collect(),
+            ..RunInputs::default()
+        };
+        Destinations::of(&inputs, &OperatorKey::new([7; 32]).workspace("uid"))
+    }
+
+    #[test]
+    fn a_location_that_differs_or_is_missing_is_another_destination() {
+        let own = with_env(&[
+            ("PGHOST", "primary"),
+            ("PGUSER", "writer"),
+            ("AWS_ROLE_ARN", "writer"),
+        ]);
+        for (env, expected) in [
+            (&[("PGHOST", "primary"), ("PGUSER", "reader")][..], &[][..]),
+            (&[("PGHOST", "replica")], &["PGHOST"]),
+            (&[], &["PGHOST"]),
+            (&[("PGHOST", "primary"), ("PGPORT", "5433")], &["PGPORT"]),
+        ] {
+            assert_eq!(own.other_locations(&with_env(env)), expected, "{env:?}");
+        }
+    }
 }

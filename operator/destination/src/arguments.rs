@@ -3,12 +3,16 @@
 use ashlar_value::{Data, Marks, Path, Value};
 
 use crate::{
-    name::{Kind, Parent},
-    text::{self, Part},
+    name::{Kind, Parent, describing_name},
+    text::{self, Part, flag},
 };
 
+/// A shorter credential occurs in too much other text.
 const MIN_SEARCHED_BYTES: usize = 6;
+/// A shorter run of lowercase letters is probably a word.
 const MIN_WORD_BYTES: usize = 12;
+/// A longer key is no part of a path, because every value below it would repeat it.
+const MAX_KEY_BYTES: usize = 256;
 
 /// A string, number or bool in a `provider` block, or an unknown value of any type.
 pub struct Argument {
@@ -113,22 +117,28 @@ fn collect(value: &Value, mut place: Place, arguments: &mut Vec<Argument>) {
     });
 }
 
-/// In a block such as `headers { name = "Authorization", value = … }`, the name describes the value.
 fn collect_entries(value: &Value, place: &Place, arguments: &mut Vec<Argument>) {
     let Some(entries) = value.as_entries() else {
         return;
     };
-    let label = entries.get("name").and_then(Value::as_str);
+    let label = entries.get("name").and_then(Value::as_str).map(|label| &**label);
     for (key, entry) in entries {
         let path = match value.data() {
             Data::Object(_) => place.path.attr(key.clone()),
             _ => place.path.index(Value::shared_string(key)),
         };
-        let name = label.filter(|_| &**key == "value").unwrap_or(key);
+        let name = describing_name(key, label, &place.name);
+        let name = &name[..name.floor_char_boundary(MAX_KEY_BYTES)];
+
+        let mut container = place.clone();
+        if key.len() > MAX_KEY_BYTES {
+            container.member.get_or_insert_default();
+            collect(&Value::shared_string(key), container.clone(), arguments);
+        }
         let child = Place {
-            name: name.to_string(),
+            name: name.to_owned(),
             parent: place.parent.enter(&place.name),
-            ..place.child(name, path)
+            ..container.child(name, path)
         };
         collect(entry, child, arguments);
     }
@@ -147,17 +157,6 @@ fn collect_items(items: &[Value], place: &Place, arguments: &mut Vec<Argument>) 
         collect(item, child, arguments);
         previous_flag = own_flag;
     }
-}
-
-/// The name of a flag such as `--token`, and its value if it has the form `--token=VALUE`.
-fn flag(text: &str) -> Option<(&str, Option<&str>)> {
-    let flag = text.strip_prefix("--")?;
-    let (name, value) = flag
-        .split_once('=')
-        .map_or((flag, None), |(name, value)| (name, Some(value)));
-    let is_name = name.starts_with(|first: char| first.is_ascii_lowercase())
-        && name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
-    is_name.then_some((name, value))
 }
 
 fn split_flag(name: &str, value: &str) -> Vec<Part> {

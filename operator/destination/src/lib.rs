@@ -18,6 +18,6 @@ mod tests;
 mod text;
 
 pub use arguments::{Argument, of_arguments};
-pub use messages::{mask_url_passwords, redact_escaped};
+pub use messages::{decoded_forms, mask_url_passwords, redact_escaped};
 pub use name::Kind;
 pub use text::{Part, of_text};

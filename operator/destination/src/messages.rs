@@ -2,31 +2,40 @@
 
 use std::borrow::Cow;
 
+/// The characters that start an escape, in each combination.
+const ESCAPES: [&[u8]; 3] = [b"%", b"\\", b"%\\"];
+
 /// Applies `redact` to a text, and also to each line as it reads without percent-encoding and backslash escapes.
 ///
-/// Libraries disagree on the characters that they escape. A line that reveals a secret that way is returned decoded.
+/// Libraries disagree on the characters that they escape. A line that reveals more of a secret that way is returned decoded, so
+/// `redact` must also know the [`decoded_forms`] of its secrets.
 pub fn redact_escaped(text: &str, mut redact: impl FnMut(&str) -> String) -> String {
-    let text = redact(text);
     if !text.contains(['%', '\\']) {
-        return text;
+        return redact(text);
     }
 
-    let mut redact_line = |line: &str| {
-        let mut line = line.to_owned();
-        for escapes in [&b"%"[..], b"\\", b"%\\"] {
-            let decoded = decode(&line, escapes).filter(|decoded| *decoded != line);
-            let changed =
-                decoded.and_then(|decoded| Some(redact(&decoded)).filter(|redacted| *redacted != decoded));
-            line = changed.unwrap_or(line);
-        }
-        line
+    let mut reveal = |line: &str| {
+        // The most thorough decoding comes first.
+        let revealed = ESCAPES.iter().rev().find_map(|escapes| {
+            let decoded = decode(line, escapes).filter(|decoded| decoded != line)?;
+            let redacted = Some(redact(&decoded)).filter(|redacted| *redacted != decoded)?;
+            let plain = redact(line);
+            (decode(&plain, escapes).unwrap_or(plain) != redacted).then_some(decoded)
+        });
+        revealed.unwrap_or_else(|| line.to_owned())
     };
-    text.split_inclusive('\n').map(&mut redact_line).collect()
+    let text = String::from_iter(text.split_inclusive('\n').map(&mut reveal));
+    redact(&text)
+}
+
+/// How a secret that itself looks escaped reads in a decoded line.
+pub fn decoded_forms(secret: &str) -> impl Iterator<Item = String> {
+    ESCAPES.iter().filter_map(|escapes| decode(secret, escapes))
 }
 
 /// Decodes the sequences that start with one of `escapes`, except those of control characters. `None` if there are none.
 fn decode(line: &str, escapes: &[u8]) -> Option<String> {
-    if !escapes.iter().all(|escape| line.as_bytes().contains(escape)) {
+    if !escapes.iter().any(|escape| line.as_bytes().contains(escape)) {
         return None;
     }
 
@@ -66,7 +75,7 @@ pub fn mask_url_passwords<'t>(text: &'t str, mask: &str) -> Cow<'t, str> {
     let mut masked = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
         masked.push_str("://");
-        match split_password(piece) {
+        match split_password(piece, mask) {
             Some((user, rest)) => masked.extend([user, ":", mask, rest]),
             None => masked.push_str(piece),
         }
@@ -75,8 +84,10 @@ pub fn mask_url_passwords<'t>(text: &'t str, mask: &str) -> Cow<'t, str> {
 }
 
 /// The user, and the text from the `@` after the password. A URL that failed to parse can have any character in its password.
-fn split_password(after_scheme: &str) -> Option<(&str, &str)> {
-    let end = after_scheme.find(|character: char| character.is_whitespace() || character == '"');
+fn split_password<'t>(after_scheme: &'t str, mask: &str) -> Option<(&'t str, &'t str)> {
+    // Parts of the URL may be masked already, and the space in a mask does not end it.
+    let unbroken = after_scheme.replace(mask, &"*".repeat(mask.len()));
+    let end = unbroken.find(|character: char| character.is_whitespace() || character == '"');
     let url = &after_scheme[..end.unwrap_or(after_scheme.len())];
     let (user, rest) = url
         .split_once(':')
@@ -105,6 +116,17 @@ mod tests {
         ] {
             assert_eq!(redact_escaped(text, redact), expected);
         }
+    }
+
+    #[test]
+    fn a_secret_inside_an_escaped_one_does_not_hide_it() {
+        let redact = |text: &str| text.replace("app#Prod$1", "***").replace("app", "***");
+        assert_eq!(redact_escaped("app:app%23Prod$1@db", redact), "***:***@db");
+        assert_eq!(redact_escaped("app%20one", redact), "***%20one");
+        assert_eq!(
+            mask_url_passwords("a://(a mask):pw@db", "(a mask)"),
+            "a://(a mask):(a mask)@db"
+        );
     }
 
     #[test]

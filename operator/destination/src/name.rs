@@ -25,8 +25,10 @@ const FORMS: &str = "arn b64 base64 content contents data file files id ids json
 const CREDENTIALS: &str = "accesskey accountkey apikey apitoken assertion auth authorization bearer ca cacert cacerts cert \
                            certificate certificates certs clientcert cookie credential credentials crt fingerprint jwt \
                            keyfile nonce otp pass passcode passphrase passwd password pat privatekey pwd sas secret \
-                           secretkey session sig signature sslcert sslkey sslpassword sslrootcert thumbprint token totp \
+                           secretkey session sig signature sshpass sslcert sslkey sslpassword sslrootcert thumbprint token totp \
                            webhook";
+/// These also count inside a longer word and in the plural, as in `AUTHTOKEN` and `passwords`.
+const SUFFIXES: &str = "apikey passwd password secret token";
 /// A name that ends with one of these words refers to a credential instead of containing it.
 const REFERENCES: &str = "arn file files fingerprint name names path thumbprint";
 const AUTHORITIES: &str = "authority ca cacert cacerts pgsslrootcert sslrootcert";
@@ -37,7 +39,7 @@ const LOCATIONS: &str = "account addr address addresses broker brokers catalog c
                          subscription tenancy tenant uri url urls workspace zone";
 const ROLES: &str = "profile role";
 /// After these words, `key` names a key instead of containing one.
-const KEY_REFERENCES: &str = "kms partition public tag";
+const KEY_REFERENCES: &str = "host kms label partition public tag";
 /// After these words, the ID of a key is issued with the key.
 const ISSUED_KEYS: &str = "access api private";
 
@@ -72,21 +74,33 @@ impl Kind {
         // The variables of PostgreSQL have no separator, as in PGHOST.
         let is =
             |list| is_among(list, word) || word.strip_prefix("pg").is_some_and(|rest| is_among(list, rest));
+        let has_suffix = SUFFIXES
+            .split(' ')
+            .any(|suffix| word.strip_suffix('s').unwrap_or(word).ends_with(suffix));
         match word.as_str() {
-            "key" if follows(KEY_REFERENCES) => Self::Other,
+            "key" | "keys" if follows(KEY_REFERENCES) => Self::Other,
             "key" if is_identifier && !earlier.is_empty() && !follows(ISSUED_KEYS) => Self::Other,
-            "key" => Self::Credential,
+            "key" | "keys" => Self::Credential,
             "authority" if follows("certificate") => Self::Credential,
             "account" if follows("service") => Self::Role,
+            "url" if follows("impersonation") => Self::Role,
             "tags" | "labels" => Self::Tag,
             // The path of such a URL is the credential, or names its owner.
             "url" | "uri" if follows("cert webhook") => Self::Credential,
-            _ if is(CREDENTIALS) => Self::Credential,
+            _ if is(CREDENTIALS) || has_suffix => Self::Credential,
             _ if is(LOCATIONS) => Self::Location,
             _ if is(ROLES) => Self::Role,
             _ if is(USERS) => Self::User,
             _ => Self::Other,
         }
+    }
+}
+
+/// The name that describes a member. For `value`, that is its sibling `name`, as in a list of headers, or else its container.
+pub(crate) fn describing_name<'n>(key: &'n str, label: Option<&'n str>, container: &'n str) -> &'n str {
+    match key {
+        "value" => label.unwrap_or(container),
+        _ => key,
     }
 }
 

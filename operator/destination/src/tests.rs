@@ -55,7 +55,7 @@ fn texts(name: &str, text: &str, is_wanted: fn(Kind) -> bool) -> Vec<String> {
 
 #[test]
 fn a_text_is_split_into_its_destination_and_its_credentials() {
-    let cases: [(&str, &str, &[&str], &[&str]); 9] = [
+    let cases: [(&str, &str, &[&str], &[&str]); 11] = [
         (
             "DSN",
             "postgres://app:p#w@d@a:1,b:2/orders?sslmode=require",
@@ -105,6 +105,18 @@ fn a_text_is_split_into_its_destination_and_its_credentials() {
             &["k"],
         ),
         ("TOKEN", "aG9zdA==", &[], &["aG9zdA=="]),
+        (
+            "DSN",
+            "postgres://app:a/b?c@db/shop",
+            &["postgres://db", "/shop"],
+            &["a/b?c"],
+        ),
+        (
+            "DSN",
+            "postgres://db:5432/shop?user=app@example.com",
+            &["postgres://db:5432", "/shop"],
+            &[],
+        ),
     ];
     for (name, text, destination, credentials) in cases {
         assert_eq!(texts(name, text, Kind::is_destination), destination, "{text}");
@@ -176,4 +188,44 @@ fn nested_arguments_are_classified_by_flags_labels_and_parents() {
     assert_eq!(Vec::from_iter(described), expected);
     assert_eq!(arguments[4].marks, Marks::EPHEMERAL);
     assert!(arguments[9].parts.is_none());
+}
+
+#[test]
+fn credentials_are_found_in_any_style_of_flag_and_name() {
+    let words = |words: &[&str]| Value::tuple(words.iter().copied().map(Value::string).collect());
+    let named = |name: &str| Value::object([(name, Value::string("x"))]);
+    for value in [
+        words(&["--oauth2-client-secret", "x"]),
+        words(&["--client_secret", "x"]),
+        words(&["--clientSecret", "x"]),
+        words(&["-token", "x"]),
+        words(&["-c", "login --region west --token 'x'"]),
+        named("NGROK_AUTHTOKEN"),
+        named("SSHPASS"),
+        named("api_keys"),
+        named("tokens"),
+        Value::object([("token", named("value"))]),
+    ] {
+        let arguments = of_arguments(&Value::object([("exec", value.clone())]));
+        let found = Vec::from_iter(arguments.iter().flat_map(|argument| argument.credentials()));
+        assert_eq!(found, ["x"], "{value:?}");
+    }
+}
+
+#[test]
+fn the_parts_of_a_value_are_not_much_larger_than_the_value() {
+    let (key, zeros) = ("k".repeat(100_000), vec![0_i64; 20_000]);
+    assert_eq!(
+        of_text("", &serde_json::json!({&key: zeros}).to_string()).len(),
+        1
+    );
+
+    let list = Value::tuple(zeros.into_iter().map(Value::number).collect());
+    let arguments = of_arguments(&Value::object([(&*key, list)]));
+    assert!(
+        arguments
+            .iter()
+            .all(|argument| argument.path.0.is_empty() && argument.member.len() < 300)
+    );
+    assert_eq!(arguments[0].text, Some(key));
 }

@@ -2,11 +2,15 @@
 
 use serde_json::{Map, Value as Json};
 
-use crate::name::{Kind, Parent};
+use crate::name::{Kind, Parent, describing_name};
 
 /// How deeply documents and URLs are split inside each other.
 const MAX_DEPTH: usize = 4;
 const MAX_NAME_BYTES: usize = 64;
+/// The bytes that splitting one text may parse and produce. A text that needs more is one part.
+const MAX_WORK_BYTES: usize = 1 << 20;
+/// The approximate size of a part without its texts.
+const PART_BYTES: usize = 64;
 
 /// One setting in a text. It may be secret, so it does not implement `Debug`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -27,23 +31,57 @@ pub fn of_text(name: &str, text: &str) -> Vec<Part> {
 pub(crate) fn split(kind: Kind, text: &str) -> Vec<Part> {
     let mut splitter = Splitter::default();
     splitter.text(String::new(), kind, text);
-    splitter.parts
+    if splitter.work <= MAX_WORK_BYTES {
+        return splitter.parts;
+    }
+
+    let (field, text) = (String::new(), text.to_owned());
+    vec![Part { field, kind, text }]
+}
+
+/// The name of a flag such as `--token` or `-token`, and its value if it has the form `--token=VALUE`.
+pub(crate) fn flag(text: &str) -> Option<(&str, Option<&str>)> {
+    let flag = text.strip_prefix("--").or_else(|| text.strip_prefix('-'))?;
+    let (name, value) = flag
+        .split_once('=')
+        .map_or((flag, None), |(name, value)| (name, Some(value)));
+    // A random token can start with a hyphen too, but has more capitals and digits than a name.
+    let is_name = name.len() <= MAX_NAME_BYTES
+        && name.starts_with(|first: char| first.is_ascii_lowercase())
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
+        && name
+            .bytes()
+            .filter(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())
+            .count()
+            <= 2;
+    is_name.then_some((name, value))
 }
 
 #[derive(Default)]
 struct Splitter {
     parts: Vec<Part>,
     depth: usize,
+    work: usize,
 }
 
 impl Splitter {
+    /// Returns whether splitting may continue.
+    fn charge(&mut self, bytes: usize) -> bool {
+        self.work = self.work.saturating_add(bytes + PART_BYTES);
+        self.work <= MAX_WORK_BYTES
+    }
+
     fn push(&mut self, field: String, kind: Kind, text: &str) {
-        let text = text.to_owned();
-        self.parts.push(Part { field, kind, text });
+        if self.charge(field.len() + text.len()) {
+            let text = text.to_owned();
+            self.parts.push(Part { field, kind, text });
+        }
     }
 
     fn text(&mut self, field: String, kind: Kind, text: &str) {
-        if kind == Kind::Tag || self.depth >= MAX_DEPTH {
+        if kind == Kind::Tag || self.depth >= MAX_DEPTH || !self.charge(text.len()) {
             return self.push(field, kind, text);
         }
         let parent = match kind {
@@ -56,14 +94,40 @@ impl Splitter {
             self.url(&field, kind, &url);
         } else if let Some(document) = document(text) {
             self.json(field, "", parent, &Json::Object(document));
+        } else if kind == Kind::Other && is_command_line(text) {
+            self.command_line(&field, text);
         } else if let Some(pairs) = pairs(text) {
             for (section, name, value) in pairs {
+                if !self.charge(field.len() + section.len()) {
+                    break;
+                }
                 self.text(format!("{field}/{section}/{name}"), parent.classify(name), value);
             }
         } else {
             self.push(field, kind, text);
         }
         self.depth -= 1;
+    }
+
+    /// A flag describes the word that follows it.
+    fn command_line(&mut self, field: &str, text: &str) {
+        let mut previous = "";
+        for (index, word) in text.split_whitespace().enumerate() {
+            let (name, value, next) = match flag(word) {
+                Some((name, Some(value))) => (name, value, ""),
+                Some((name, None)) => ("", word, name),
+                None => (previous, word, ""),
+            };
+            previous = next;
+
+            if self.charge(field.len()) {
+                self.text(
+                    format!("{field}/{index}/{name}"),
+                    Kind::of_name(name),
+                    value.trim_matches(['"', '\'']),
+                );
+            }
+        }
     }
 
     fn url(&mut self, field: &str, kind: Kind, url: &Url<'_>) {
@@ -90,7 +154,9 @@ impl Splitter {
         }
         for parameter in url.query.split('&').filter(|parameter| !parameter.is_empty()) {
             let (name, value) = parameter.split_once('=').unwrap_or(("", parameter));
-            self.push(format!("{field}?{name}"), Kind::of_name(name), value);
+            if self.charge(field.len()) {
+                self.push(format!("{field}?{name}"), Kind::of_name(name), value);
+            }
         }
     }
 
@@ -103,14 +169,18 @@ impl Splitter {
             Json::String(text) => self.text(field, parent.classify(name), text),
             Json::Array(items) => {
                 for (index, item) in items.iter().enumerate() {
-                    self.json(format!("{field}/{index}"), name, parent, item);
+                    if self.charge(field.len() + name.len()) {
+                        self.json(format!("{field}/{index}"), name, parent, item);
+                    }
                 }
             }
             Json::Object(members) => {
                 let label = members.get("name").and_then(Json::as_str);
                 for (key, member) in members {
-                    let member_name = label.filter(|_| key == "value").unwrap_or(key);
-                    self.json(format!("{field}/{key}"), member_name, parent.enter(name), member);
+                    if self.charge(field.len() + name.len()) {
+                        let member_name = describing_name(key, label, name);
+                        self.json(format!("{field}/{key}"), member_name, parent.enter(name), member);
+                    }
                 }
             }
         }
@@ -139,7 +209,25 @@ impl<'t> Url<'t> {
             return None;
         }
 
-        let (authority, rest) = rest.split_at(rest.find(['/', '?']).unwrap_or(rest.len()));
+        let end_from = |start: usize| {
+            rest[start..]
+                .find(['/', '?'])
+                .map_or(rest.len(), |length| start + length)
+        };
+        let mut end = end_from(0);
+        // Text after a colon that is no port must be the start of a password with an unescaped separator.
+        let is_port = |text: &str| {
+            !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) || text.ends_with(']')
+        };
+        if !rest[..end].contains('@')
+            && rest[..end]
+                .rsplit_once(':')
+                .is_some_and(|(_, last)| !is_port(last))
+        {
+            end = rest.find('@').map_or(end, end_from);
+        }
+
+        let (authority, rest) = rest.split_at(end);
         let (path, query) = rest.split_once('?').unwrap_or((rest, ""));
         let (login, server) = authority.rsplit_once('@').unzip();
         Some(Self {
@@ -156,6 +244,10 @@ impl<'t> Url<'t> {
             .iter()
             .any(|web| self.scheme.eq_ignore_ascii_case(web))
     }
+}
+
+fn is_command_line(text: &str) -> bool {
+    !text.trim().contains('\n') && text.split_whitespace().skip(1).any(|word| flag(word).is_some())
 }
 
 /// Parses an object in JSON or YAML.

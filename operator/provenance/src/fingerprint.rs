@@ -173,11 +173,10 @@ fn add_resource_conditions<'t>(trace: &mut Trace<'t>, module: &Module, config: &
 
 /// An apply opens every ephemeral resource. Those of providers get renewed arguments, unless a change refers to them too.
 fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origins: &Origins) {
-    let of_providers = origins.resources();
     for (module, member) in &walk.tree.members {
         for (resource, config) in &member.module.resources {
             if resource.mode == Mode::Ephemeral
-                && !of_providers.contains(&resource.within_config(module.clone()))
+                && !origins.is_supplier(&resource.within_config(module.clone()))
             {
                 trace.add_body(&Context::of_resource(module, config), &config.body, &[]);
             }

@@ -5,8 +5,8 @@
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|
 //! | `recorder` | Collects the evaluated arguments, and analyzes the finished walk |
+//! | `reads` | Lists the attributes that the changes and providers refer to, and looks them up in a state |
 //! | `fingerprint` | Hashes the values that the apply uses again |
-//! | `reads` | Lists the attributes that the changes refer to, and looks them up in a state |
 //! | `origin` | Finds the sources of a provider's arguments |
 //! | `trace` | Follows references through the configuration |
 //! | `selector` | Selects parts of a value |
@@ -18,6 +18,6 @@ mod recorder;
 mod selector;
 mod trace;
 
-pub use origin::{Origin, Origins};
+pub use origin::{Block, BlockArguments, Origin, Origins};
 pub use reads::{Attribute, Observed, Reads};
 pub use recorder::{Provenance, Recorder};

@@ -1,8 +1,11 @@
 //! Finds the sources of a provider's arguments.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+};
 
-use ashlar_addr::{ConfigResource, Mode, ProviderConfig};
+use ashlar_addr::{ConfigResource, Mode, ProviderConfig, ResourceInstance};
 use ashlar_config::Tree;
 use ashlar_eval::Subject;
 use ashlar_value::{Data, Mark, Path, Value};
@@ -11,6 +14,9 @@ use crate::{
     selector::{self, Key},
     trace::{Context, Trace},
 };
+
+/// A map with a longer key counts as one argument, because the search would copy that key for every value below it.
+const MAX_KEY_BYTES: usize = 256;
 
 /// Everything that an argument refers to, directly or indirectly.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -23,47 +29,116 @@ pub struct Origin {
     pub is_read_with_applying: bool,
 }
 
-/// The origins of the arguments of all provider configurations.
+/// A block whose arguments can select the destination of a change.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Block {
+    /// An instance of a provider configuration.
+    Provider(ProviderConfig),
+    /// An instance of a data source or an ephemeral resource, which may supply the arguments of a provider.
+    Read(ResourceInstance),
+}
+
+/// The evaluated arguments of some blocks, with their marks.
+pub type BlockArguments = BTreeMap<Block, Value>;
+
+impl fmt::Display for Block {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Provider(config) => config.fmt(formatter),
+            Self::Read(address) => address.fmt(formatter),
+        }
+    }
+}
+
+/// The origins of the arguments of all provider configurations, and of the reads that supply them.
 #[derive(Clone, Debug, Default)]
-pub struct Origins(BTreeMap<ProviderConfig, Vec<(Path, Origin)>>);
+pub struct Origins {
+    arguments: BTreeMap<Block, Vec<(Path, Origin)>>,
+    /// The provider of each data source and ephemeral resource that any argument refers to.
+    providers: BTreeMap<ConfigResource, ProviderConfig>,
+}
 
 impl Origins {
-    pub(crate) fn find(tree: &Tree, arguments: &BTreeMap<ProviderConfig, Value>) -> Self {
-        let mut applying = BTreeMap::new();
-        let mut origins = BTreeMap::new();
-        for (config, value) in arguments {
+    /// `tree` must be the one with which `arguments` were evaluated.
+    pub fn find(tree: &Tree, arguments: &BlockArguments) -> Self {
+        let (mut origins, mut applying) = (Self::default(), BTreeMap::new());
+        // Providers come first, so their sources are known when the reads follow.
+        for (block, value) in arguments {
+            if matches!(block, Block::Read(address) if !origins.providers.contains_key(&address.resource.config()))
+            {
+                continue;
+            }
+
             let mut found = Vec::new();
             for (path, is_ephemeral) in leaves(value) {
-                let mut origin = trace(tree, config, &selector::of_path(&path));
+                let mut origin = trace(tree, block, &selector::of_path(&path));
                 origin.is_read_with_applying = is_read_with_applying(tree, &origin, &mut applying);
                 origin.uses_applying |= origin.is_read_with_applying && is_ephemeral;
                 if origin != Origin::default() {
+                    let read = origin
+                        .reads(tree)
+                        .map(|(resource, provider)| (resource.clone(), provider.clone()));
+                    origins.providers.extend(read);
                     found.push((path, origin));
                 }
             }
-            origins.insert(config.clone(), found);
+            origins.arguments.insert(block.clone(), found);
         }
-        Self(origins)
+        origins
     }
 
     /// The origin of the argument at `path`, or of the collection that contains it. `None` for a constant.
-    pub fn of(&self, config: &ProviderConfig, path: &Path) -> Option<&Origin> {
-        let mut origins = self.0.get(config)?.iter();
+    pub fn of(&self, block: &Block, path: &Path) -> Option<&Origin> {
+        let mut origins = self.arguments.get(block)?.iter();
         origins.find_map(|(leaf, origin)| path.starts_with(leaf).then_some(origin))
     }
 
     /// The paths of the arguments that can differ between a plan and its apply because of `terraform.applying`.
-    pub fn applying(&self, config: &ProviderConfig) -> impl Iterator<Item = &Path> {
-        let origins = self.0.get(config).into_iter().flatten();
+    pub fn applying(&self, block: &Block) -> impl Iterator<Item = &Path> {
+        let origins = self.arguments.get(block).into_iter().flatten();
         origins
             .filter(|(_, origin)| origin.uses_applying)
             .map(|(path, _)| path)
     }
 
-    /// The resources that any argument refers to.
-    pub(crate) fn resources(&self) -> BTreeSet<&ConfigResource> {
-        let origins = self.0.values().flatten();
-        origins.flat_map(|(_, origin)| &origin.resources).collect()
+    /// The instances of these provider configurations, and all the reads and other providers that supply their arguments.
+    pub fn with_suppliers(&self, providers: impl IntoIterator<Item = ProviderConfig>) -> Vec<&Block> {
+        let (mut providers, mut resources) = (BTreeSet::from_iter(providers), BTreeSet::new());
+        loop {
+            let is_used = |block: &Block| match block {
+                Block::Provider(config) => providers.contains(&config.without_key()),
+                Block::Read(address) => resources.contains(&address.resource.config()),
+            };
+            let used = Vec::from_iter(self.arguments.iter().filter(|(block, _)| is_used(block)));
+
+            let known = resources.len();
+            let origins = used.iter().flat_map(|(_, origins)| *origins);
+            resources.extend(origins.flat_map(|(_, origin)| origin.resources.iter().cloned()));
+            if resources.len() == known {
+                return used.into_iter().map(|(block, _)| block).collect();
+            }
+            providers.extend(
+                resources
+                    .iter()
+                    .filter_map(|resource| self.providers.get(resource).cloned()),
+            );
+        }
+    }
+
+    /// Whether any argument refers to this data source or ephemeral resource.
+    pub(crate) fn is_supplier(&self, resource: &ConfigResource) -> bool {
+        self.providers.contains_key(resource)
+    }
+}
+
+impl Origin {
+    /// The data sources and ephemeral resources, with their providers.
+    fn reads<'a>(&'a self, tree: &'a Tree) -> impl Iterator<Item = (&'a ConfigResource, &'a ProviderConfig)> {
+        let read = self
+            .resources
+            .iter()
+            .filter(|resource| resource.resource.mode != Mode::Managed);
+        read.filter_map(|resource| Some((resource, &tree.resource(resource)?.provider_config)))
     }
 }
 
@@ -74,7 +149,9 @@ fn leaves(value: &Value) -> Vec<(Path, bool)> {
     let mut leaves = Vec::new();
     value.walk(&mut |path, part| {
         let has_parts = match part.data() {
-            Data::Object(entries) | Data::Map(_, entries) => !entries.is_empty(),
+            Data::Object(entries) | Data::Map(_, entries) => {
+                !entries.is_empty() && entries.keys().all(|key| key.len() <= MAX_KEY_BYTES)
+            }
             Data::List(_, items) | Data::Tuple(items) => !items.is_empty(),
             _ => false,
         };
@@ -87,12 +164,30 @@ fn leaves(value: &Value) -> Vec<(Path, bool)> {
     leaves
 }
 
-/// A managed resource has its planned or applied value, so the search ends there.
-fn trace(tree: &Tree, config: &ProviderConfig, selector: &[Key]) -> Origin {
-    let mut trace = Trace::new(tree);
-    if let Some(block) = tree.provider_block(config) {
-        trace.add_body(&Context::of_module(&config.module), &block.body, selector);
+pub(crate) fn add_block<'t>(trace: &mut Trace<'t>, tree: &'t Tree, block: &Block, selector: &[Key]) {
+    match block {
+        Block::Provider(config) => {
+            if let Some(block) = tree.provider_block(config) {
+                trace.add_body(&Context::of_module(&config.module), &block.body, selector);
+            }
+        }
+        Block::Read(address) => {
+            let resource = address.resource.config();
+            if let Some(config) = tree.resource(&resource) {
+                trace.add_body(
+                    &Context::of_resource(&resource.module, config),
+                    &config.body,
+                    selector,
+                );
+            }
+        }
     }
+}
+
+/// A managed resource has its planned or applied value, so the search ends there.
+fn trace(tree: &Tree, block: &Block, selector: &[Key]) -> Origin {
+    let mut trace = Trace::new(tree);
+    add_block(&mut trace, tree, block, selector);
 
     let mut origin = Origin::default();
     while let Some(used) = trace.next_use() {
@@ -114,19 +209,14 @@ fn trace(tree: &Tree, config: &ProviderConfig, selector: &[Key]) -> Origin {
 
 /// `known` caches, for each provider configuration, whether it depends on `terraform.applying`.
 fn is_read_with_applying(tree: &Tree, origin: &Origin, known: &mut BTreeMap<ProviderConfig, bool>) -> bool {
-    let read = origin
-        .resources
-        .iter()
-        .filter(|resource| resource.resource.mode != Mode::Managed);
-    read.filter_map(|resource| tree.resource(resource)).any(|config| {
-        let provider = &config.provider_config;
+    origin.reads(tree).any(|(_, provider)| {
         if let Some(&is_dependent) = known.get(provider) {
             return is_dependent;
         }
 
         // The entry ends the recursion in a configuration with a cycle.
         known.insert(provider.clone(), false);
-        let origin = trace(tree, provider, &[]);
+        let origin = trace(tree, &Block::Provider(provider.clone()), &[]);
         let is_dependent = origin.uses_applying || is_read_with_applying(tree, &origin, known);
         known.insert(provider.clone(), is_dependent);
         is_dependent

@@ -4,7 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::{InstanceKey, Module, ResourceInstance};
+use ashlar_addr::{InstanceKey, Mode, Module, ResourceInstance};
+use ashlar_config::Tree;
 use ashlar_eval::Subject;
 use ashlar_plan::{Action, FinishedWalk};
 use ashlar_state::State;
@@ -13,6 +14,7 @@ use serde_json::Value as Json;
 
 use crate::{
     fingerprint::add_actions,
+    origin::{Block, BlockArguments, add_block},
     selector::{Key, Selector},
     trace::{Context, Trace},
 };
@@ -48,10 +50,27 @@ impl Reads {
             declared.map(|output| &output.value),
         );
 
+        Self::of_trace(trace, |mode| mode != Mode::Ephemeral)
+    }
+
+    /// The attributes of managed resources that the providers refer to, directly or through reads.
+    pub(crate) fn of_providers(tree: &Tree, arguments: &BlockArguments) -> Self {
+        let mut trace = Trace::new(tree);
+        for block in arguments
+            .keys()
+            .filter(|block| matches!(block, Block::Provider(_)))
+        {
+            add_block(&mut trace, tree, block, &[]);
+        }
+        Self::of_trace(trace, |mode| mode == Mode::Managed)
+    }
+
+    /// The search ends at the resources whose mode is listed.
+    fn of_trace(mut trace: Trace<'_>, is_listed: fn(Mode) -> bool) -> Self {
         let mut reads = Self::default();
         while let Some(used) = trace.next_use() {
             match &used.reference.subject {
-                Subject::Resource(resource) if resource.mode != ashlar_addr::Mode::Ephemeral => {
+                Subject::Resource(resource) if is_listed(resource.mode) => {
                     let address = resource.within_config(used.module.clone()).to_string();
                     reads.0.entry(address).or_default().insert(used.selector);
                 }

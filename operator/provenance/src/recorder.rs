@@ -2,18 +2,18 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use ashlar_addr::{ProviderConfig, ResourceInstance};
-use ashlar_plan::{Action, Change, FinishedWalk};
+use ashlar_addr::ResourceInstance;
+use ashlar_plan::FinishedWalk;
 use ashlar_value::Value;
 use parking_lot::Mutex;
 
 use crate::{
     fingerprint::{self, Arguments},
-    origin::Origins,
+    origin::{BlockArguments, Origins},
     reads::Reads,
 };
 
-/// What the apply of a plan depends on. It is empty if the plan changes nothing.
+/// What the apply of a plan depends on.
 #[derive(Clone, Default)]
 pub struct Provenance {
     /// A keyed hash of the values that the apply uses again, other than the arguments of providers.
@@ -22,6 +22,8 @@ pub struct Provenance {
     pub arguments: BTreeMap<ResourceInstance, String>,
     /// The attributes that the changes refer to.
     pub reads: Reads,
+    /// The attributes of managed resources that the providers refer to.
+    pub provider_reads: Reads,
     /// The sources of the providers' arguments.
     pub origins: Origins,
 }
@@ -49,18 +51,10 @@ impl<'k> Recorder<'k> {
         self.arguments.lock().insert(address.clone(), arguments);
     }
 
-    /// Implements [`ashlar_plan::Hooks::walk_finished`]. `providers` has the arguments of each provider configuration.
-    pub fn walk_finished(&self, walk: &FinishedWalk<'_, '_>, providers: &BTreeMap<ProviderConfig, Value>) {
+    /// Implements [`ashlar_plan::Hooks::walk_finished`]. `blocks` has the arguments of all providers and reads.
+    pub fn walk_finished(&self, walk: &FinishedWalk<'_, '_>, blocks: &BlockArguments) {
         let arguments = std::mem::take(&mut *self.arguments.lock());
-        let has_effects = walk.changes.iter().any(Change::is_effective)
-            || walk.outputs.values().any(|output| output.action != Action::NoOp)
-            || !walk.invocations.is_empty();
-        if !has_effects {
-            *self.result.lock() = Provenance::default();
-            return;
-        }
-
-        let origins = Origins::find(walk.tree, providers);
+        let origins = Origins::find(walk.tree, blocks);
         let fingerprint = fingerprint::compute(self.key, walk, &arguments, &origins);
         let arguments = arguments
             .into_iter()
@@ -69,6 +63,7 @@ impl<'k> Recorder<'k> {
             fingerprint,
             arguments: arguments.collect(),
             reads: Reads::find(walk),
+            provider_reads: Reads::of_providers(walk.tree, blocks),
             origins,
         };
     }

@@ -16,8 +16,28 @@ provider "kiln" {
 }
 "#;
 
+/// The host selects the login that the provider uses: as its `name`, or as the host of the provider that issues it.
+const FROM_SUPPLIER: &str = r#"
+provider "kiln" { alias = "directory" }
+data "kiln_login" "directory" {
+  provider = kiln.directory
+  name     = "directory"
+}
+provider "kiln" {
+  alias = "authority"
+  host  = HOST
+}
+data "kiln_login" "main" {
+  provider = kiln.authority
+  name     = NAME
+}
+provider "kiln" { password = data.kiln_login.main.password }
+"#;
+/// The number of origins that are read from a provider. The others are Secrets.
+const READ: usize = 5;
+
 /// The name, the provider blocks and the spec of a Workspace for each origin of a host.
-fn origins() -> [(&'static str, String, Value); 7] {
+fn origins() -> [(&'static str, String, Value); 9] {
     let secret = |name, key| from_secret(name, SECRET, key);
     let ephemeral = LOGIN
         .replace("data.", "ephemeral.")
@@ -27,7 +47,14 @@ fn origins() -> [(&'static str, String, Value); 7] {
         "sensitive(data.kiln_login.main.host)",
     );
     let variables = json!({"variables": [secret("server", "host"), secret("password", "password")]});
+    let supplier = |used, unused| {
+        FROM_SUPPLIER
+            .replace(used, "data.kiln_login.directory.host")
+            .replace(unused, "\"main\"")
+    };
     [
+        ("issuer", supplier("HOST", "NAME"), json!({})),
+        ("role", supplier("NAME", "HOST"), json!({})),
         ("data", LOGIN.to_owned(), json!({})),
         ("sensitive", sensitive, json!({})),
         ("ephemeral", ephemeral, json!({})),
@@ -97,22 +124,18 @@ fn a_new_host_voids_the_approval_and_a_new_password_does_not() -> Result<()> {
 
     set_login(&site, "host-1", "Secret-2")?;
     // A Secret causes a new plan immediately. The other origins are compared when the apply starts.
-    for (name, digest) in names.iter().zip(&reviewed).skip(3) {
+    for (name, digest) in names.iter().zip(&reviewed).skip(READ) {
         namespace.pending(name, digest)?;
     }
     set_windows(&Value::Null)?;
     let moved = approve_pending(&reviewed)?;
     assert_eq!(namespace.world.count("start", "create", "")?, 0);
     for name in names {
-        let warnings = site.warnings(name)?;
-        assert!(
-            warnings.contains("Provider settings have changed"),
-            "{name}: {warnings}"
-        );
+        site.assert_warning(name, "Provider settings have changed")?;
     }
 
     set_login(&site, "host-1", "Secret-3")?;
-    for (name, digest) in names.iter().zip(&moved).skip(3) {
+    for (name, digest) in names.iter().zip(&moved).skip(READ) {
         assert_eq!(&site.plan_again(name, "rotated")?, digest, "{name}");
     }
     set_windows(&Value::Null)?;
@@ -146,11 +169,7 @@ fn a_provider_that_depends_on_the_apply_is_renewed_and_compared() -> Result<()> 
         json!({}),
     )?;
     let reviewed = namespace.pending("app", "")?;
-    let warnings = site.warnings("app")?;
-    assert!(
-        warnings.contains("are not known until the apply") && warnings.contains("region"),
-        "{warnings}"
-    );
+    site.assert_warning("app", "until the apply, so the apply accepts any value for them: provider[\"forge.test/studio/kiln\"] region")?;
 
     world.set_host("host-1")?;
     namespace.approve("app", &reviewed)?;

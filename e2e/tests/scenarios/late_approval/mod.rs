@@ -9,8 +9,10 @@ mod renewal;
 mod reviews;
 pub(crate) mod vault;
 
+use std::time::Duration;
+
 use anyhow::{Context, Result, ensure};
-use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually};
+use ashlar_e2e::{Bench, Namespace, Operator, condition};
 use serde_json::{Value, json};
 
 use crate::{kiln::PROVIDERS, team::User};
@@ -100,8 +102,20 @@ impl Site {
         })
     }
 
-    fn warnings(&self, name: &str) -> Result<String> {
-        Ok(self.namespace.workspace(name)?["status"]["plan"]["warnings"].to_string())
+    /// Fails unless the latest plan has a warning with this text or, if the text is empty, no warning.
+    fn assert_warning(&self, name: &str, text: &str) -> Result<()> {
+        let warnings = self.namespace.workspace(name)?["status"]["plan"]["warnings"].take();
+        let is_found = warnings
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(Value::as_str)
+            .any(|warning| warning.contains(text));
+        ensure!(
+            is_found != text.is_empty(),
+            "{name}: expected {text:?}, but the warnings are {warnings:#}"
+        );
+        Ok(())
     }
 
     /// The output of `kubectl ashlar plan`.
@@ -128,6 +142,12 @@ fn from_secret(name: &str, secret: &str, key: &str) -> Value {
     json!({"name": name, "valueFrom": {"secretKeyRef": {"name": secret, "key": key}}})
 }
 
+fn is_running(workspace: &Value) -> bool {
+    workspace["status"]["run"]["phase"]
+        .as_str()
+        .is_some_and(|phase| phase != "Ended")
+}
+
 /// Makes the next drift check due, and returns the digest of the latest plan after it.
 pub(crate) fn run_check(namespace: &Namespace, name: &str) -> Result<String> {
     let path = format!(
@@ -135,17 +155,20 @@ pub(crate) fn run_check(namespace: &Namespace, name: &str) -> Result<String> {
         namespace.name
     );
     let past = "2000-01-01T00:00:00Z";
-    // A concurrent status write of the operator can replace the time, and then no check follows.
-    eventually("the operator is idle", || {
-        Ok(namespace.workspace(name)?["status"]["nextRunAt"].is_string())
+    let is_scheduled =
+        |workspace: &Value| workspace["status"]["nextRunAt"].is_string() && !is_running(workspace);
+    let before = namespace.wait(name, "a check is scheduled", |workspace| {
+        is_scheduled(workspace).then(|| workspace["status"]["nextRunAt"].clone())
     })?;
+    // The next time is derived from the end of the check, and has a resolution of one second.
+    std::thread::sleep(Duration::from_secs(1));
     namespace
         .api()
         .patch(&path, &json!({"status": {"nextRunAt": past}}))?;
 
     let status = namespace.wait(name, "the check has ended", |workspace| {
-        let status = &workspace["status"];
-        (status["nextRunAt"].as_str()? != past).then(|| status.clone())
+        let next = &workspace["status"]["nextRunAt"];
+        (is_scheduled(workspace) && *next != past && *next != before).then(|| workspace["status"].clone())
     })?;
     ensure!(status["lastFailure"].is_null(), "the check failed: {status:#}");
     Ok(status["plan"]["digest"]

@@ -66,7 +66,7 @@ fn values_that_cannot_be_bound_are_named_and_stay_approvable() -> Result<()> {
             "secret = data.kiln_login.main.password",
             "data.kiln_login.main differs at every read",
         ),
-        ("time", LOGIN.to_owned(), "glaze = plantimestamp()", "null"),
+        ("time", LOGIN.to_owned(), "glaze = plantimestamp()", ""),
     ];
     for (name, providers, arguments, _) in &cases {
         site.put(name, &format!("{providers}{}", pot(name, arguments)), json!({}))?;
@@ -75,8 +75,7 @@ fn values_that_cannot_be_bound_are_named_and_stay_approvable() -> Result<()> {
     let mut digests = Vec::new();
     for (name, _, _, warning) in cases {
         let digest = namespace.pending(name, "")?;
-        let warnings = site.warnings(name)?;
-        assert!(warnings.contains(warning), "{name}: {warnings}");
+        site.assert_warning(name, warning)?;
         assert_eq!(run_check(namespace, name)?, digest, "{name}");
         digests.push((name, digest));
     }
@@ -98,5 +97,47 @@ fn values_that_cannot_be_bound_are_named_and_stay_approvable() -> Result<()> {
             .is_some_and(|password| password.starts_with("issued.0.")),
         "{stored}"
     );
+    Ok(())
+}
+
+// Guards: guarantee an-approval-survives-a-rotation
+#[test]
+fn an_ignored_argument_and_a_password_in_a_resource_may_rotate() -> Result<()> {
+    let site = Site::start("rotations", &[])?;
+    let (namespace, world) = (&site.namespace, &site.namespace.world);
+    let ignoring = |glaze: &str| {
+        let arguments = "secret = data.kiln_login.main.password\nlifecycle { ignore_changes = [secret] }";
+        LOGIN.to_owned() + &pot("ignoring", &format!("glaze = \"{glaze}\"\n{arguments}"))
+    };
+    let issuer =
+        "provider \"kiln\" { alias = \"plain\" }\nprovider \"kiln\" { password = kiln_pot.issuer.secret }\n"
+            .to_owned()
+            + &pot(
+                "issuer",
+                "provider = kiln.plain\nsecret = \"issued.0.first\"\nlifecycle { ignore_changes = [secret] }",
+            );
+    site.put("ignoring", &ignoring("red"), json!({}))?;
+    site.put("managed", &issuer, json!({}))?;
+    let mut digests = Vec::new();
+    for (name, module) in [
+        ("ignoring", ignoring("blue")),
+        ("managed", issuer + &pot("user", "")),
+    ] {
+        let first = namespace.pending(name, "")?;
+        site.apply(name, &first)?;
+        site.put(name, &module, json!({}))?;
+        digests.push((name, namespace.pending(name, &first)?));
+    }
+
+    world.expire_logins()?;
+    let mut attributes = world.pot("pot-issuer-1")?["attributes"].take();
+    attributes["secret"] = json!("issued.1.second");
+    world.put_pot_attributes("pot-issuer-1", &attributes)?;
+
+    assert_eq!(site.plan_again("ignoring", "again")?, digests[0].1);
+    for (name, digest) in &digests {
+        assert_eq!(&run_check(namespace, name)?, digest, "{name}");
+        site.apply(name, digest)?;
+    }
     Ok(())
 }

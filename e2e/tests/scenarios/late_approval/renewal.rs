@@ -119,3 +119,24 @@ fn a_session_that_ends_in_a_reused_process_loses_no_object_and_fails_no_write() 
     assert_eq!(writes, ["create ok", "update ok"]);
     Ok(())
 }
+
+#[test]
+fn a_plan_that_only_removes_an_output_is_applied_with_new_credentials() -> Result<()> {
+    let site = Site::start("no-effects", &[])?;
+    let module = LOGIN
+        .replace("data.", "ephemeral.")
+        .replace("data \"", "ephemeral \"")
+        + &pot("a", "");
+    site.put(
+        "app",
+        &format!("{module}output \"old\" {{ value = 1 }}\n"),
+        json!({}),
+    )?;
+    let first = site.namespace.pending("app", "")?;
+    site.apply("app", &first)?;
+
+    site.put("app", &module, json!({}))?;
+    let digest = site.namespace.pending("app", &first)?;
+    site.namespace.world.expire_logins()?;
+    site.apply("app", &digest)
+}

@@ -12,20 +12,26 @@ use super::{PASSWORDS, Site};
 const SECRET_AND_CONFIG_MAP: &str = r#"
 variable "queues" { type = map(object({ ttl = optional(number) })) }
 variable "release" {}
+variable "admin_password" { default = "an-admin-literal" }
 resource "terraform_data" "queue" { for_each = var.queues }
 resource "kubernetes_secret_v1" "database" {
   metadata {
     name      = "database"
     namespace = "NAMESPACE"
   }
-  data = { username = "postgres", database = "orders", sslmode = "require", password = "a-literal-password" }
+  data = { username = "postgres", database = "orders", sslmode = "require", password = "a-literal-password", admin = var.admin_password }
 }
 resource "kubernetes_config_map_v1" "app" {
   metadata {
     name      = "app"
     namespace = "NAMESPACE"
   }
-  data = { image = "postgres:${var.release}", queue = "orders-v${var.release}", copy = "a-literal-password-${var.release}" }
+  data = {
+    image = "postgres:${var.release}"
+    queue = "orders-v${var.release}"
+    copy  = "a-literal-password-${var.release}"
+    admin = "${var.admin_password}-${var.release}"
+  }
 }
 "#;
 const UNDECLARED: &str = r#"
@@ -75,7 +81,7 @@ fn undeclared_credentials_are_masked_and_a_program_that_cannot_start_is_reported
         (
             path("allowed/login"),
             "data \"external\" \"tool\" { program = [\"COMMAND\"] }\n",
-            "null",
+            "",
         ),
     ] {
         site.put(
@@ -84,8 +90,7 @@ fn undeclared_credentials_are_masked_and_a_program_that_cannot_start_is_reported
             json!({}),
         )?;
         digest = site.namespace.pending("app", &digest)?;
-        let warnings = site.warnings("app")?;
-        assert!(warnings.contains(warning), "{command}: {warnings}");
+        site.assert_warning("app", warning)?;
     }
 
     let review = site.review("app")?;
@@ -131,7 +136,7 @@ fn constants_in_a_secret_mask_nothing_else_and_every_changed_variable_is_listed(
     ] {
         assert!(review.contains(expected), "{expected}: {review}");
     }
-    assert!(!review.contains("a-literal-password"), "{review}");
+    assert!(!review.contains("-literal"), "{review}");
     Ok(())
 }
 

@@ -303,13 +303,10 @@ fn long_a_login_that_a_resource_stores_causes_a_warning() -> Result<()> {
     site.put_files("app", json!({"main.tf": module}), as_root(&servers, &site)?)?;
     let digest = site.namespace.pending("app", "")?;
 
-    let warnings = site.warnings("app")?;
-    assert!(
-        warnings.contains(
-            "data.vault_generic_secret.login differs at every read, and reaches vault_kv_secret_v2.app"
-        ),
-        "{warnings}"
-    );
+    site.assert_warning(
+        "app",
+        "data.vault_generic_secret.login differs at every read, and reaches vault_kv_secret_v2.app",
+    )?;
     assert_eq!(run_check(&site.namespace, "app")?, digest);
     Ok(())
 }

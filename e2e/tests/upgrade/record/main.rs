@@ -67,6 +67,8 @@ enum Case {
     ChangeReviews,
     /// A PlanPolicy with a check, the result of a check, and the exported plan of an unfinished one.
     Checks,
+    /// Pending plans whose providers take a host and a password from data sources or a Secret.
+    Destinations,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -107,6 +109,7 @@ fn main() -> Result<()> {
             Case::MinimalRefresh => operator::minimal_refresh::record,
             Case::ChangeReviews => operator::change_reviews::record,
             Case::Checks => operator::checks::record,
+            Case::Destinations => operator::destinations::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

@@ -184,3 +184,9 @@ fn upgrade_285c6666_chart_values_keep_their_effect() -> Result<()> {
 fn upgrade_285c6666_production_approvals_and_a_running_job_outlast_the_upgrade() -> Result<()> {
     run("285c6666", operator::production::check)
 }
+
+// Guards: format 285c6666/destinations
+#[test]
+fn upgrade_285c6666_pending_plans_are_applied_and_new_destinations_replace_them() -> Result<()> {
+    run("285c6666/destinations", operator::destinations::check_released)
+}

@@ -4,6 +4,7 @@ mod commit_285c6666;
 mod commit_33df18c0;
 mod commit_84cdd862;
 mod commit_fcf949b;
+mod unreleased;
 
 use std::path::Path;
 

@@ -60,6 +60,10 @@ fn of_spec(
         let audience = token.map(|token| token.audience.clone().unwrap_or_default());
         settings.extend([
             (format!("{field}.env"), file.env.clone().map(Setting::Value)),
+            (
+                format!("{field}.serviceAccountToken.env"),
+                token.and_then(|token| token.env.clone()).map(Setting::Value),
+            ),
             (format!("{field}.audience"), audience.map(Setting::Value)),
             (format!("{field}.content"), referenced(&file.value_from)),
         ]);

@@ -57,6 +57,7 @@ struct Applied {
 }
 
 pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<RunResult, RunError> {
+    renewal::restart_sidecars_before_apply(session, params);
     // Wait for sidecars before taking anything that other runs wait for, and before the approval is confirmed.
     let sidecars = until_stopped(&session.handle.stop, Box::pin(reserve_sidecars(session, params)))
         .await
@@ -284,10 +285,11 @@ async fn apply(
         change,
         record: &record,
     };
+    let hooks = RunHooks::new(&notes.preserved);
     let check = notes
         .destinations
         .as_ref()
-        .map(|reviewed| DestinationCheck::new(&start, reviewed));
+        .map(|reviewed| DestinationCheck::new(&start, reviewed, &hooks));
     if check.is_none() {
         start
             .begin()
@@ -295,7 +297,6 @@ async fn apply(
             .map_err(RunError::with_reason(Reason::ApplyFailed))?;
     }
 
-    let hooks = RunHooks::new(&notes.preserved);
     let guard = OutputGuard {
         exposure: notes.exposure.as_ref(),
         plan: &plan,

@@ -9,7 +9,7 @@ use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_api::DriftIgnore;
 use ashlar_controller_model::ignored_drift::selects;
 use ashlar_plan::{FinishedWalk, Hooks, RefreshReport, RefreshScope};
-use ashlar_provenance::Recorder;
+use ashlar_provenance::{Block, BlockArguments, Recorder};
 use ashlar_value::Value;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -39,7 +39,7 @@ pub(super) struct RunHooks<'a> {
     /// If set, the refresh is minimal, and its report is stored here.
     pub(super) minimal_refresh: Option<&'a OnceLock<RefreshReport>>,
     pub(super) recorder: Option<&'a Recorder<'a>>,
-    arguments: Mutex<BTreeMap<ProviderConfig, Value>>,
+    arguments: Mutex<BlockArguments>,
 }
 
 impl<'a> RunHooks<'a> {
@@ -56,7 +56,25 @@ impl<'a> RunHooks<'a> {
 
     /// The arguments of each provider configuration that the run used.
     pub(super) fn provider_arguments(&self) -> BTreeMap<ProviderConfig, Value> {
+        let arguments = self.arguments.lock();
+        let providers = arguments.iter().map_while(|(block, value)| match block {
+            Block::Provider(config) => Some((config.clone(), value.clone())),
+            Block::Read(_) => None,
+        });
+        providers.collect()
+    }
+
+    /// The arguments of all providers and reads.
+    pub(super) fn block_arguments(&self) -> BlockArguments {
         self.arguments.lock().clone()
+    }
+
+    /// Removes and returns the arguments of the reads so far.
+    pub(super) fn take_reads(&self) -> BlockArguments {
+        let mut arguments = self.arguments.lock();
+        arguments
+            .extract_if(.., |block, _| matches!(block, Block::Read(_)))
+            .collect()
     }
 }
 
@@ -100,7 +118,15 @@ impl Hooks for RunHooks<'_> {
     }
 
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
-        self.arguments.lock().insert(config.clone(), arguments.clone());
+        self.arguments
+            .lock()
+            .insert(Block::Provider(config.clone()), arguments.clone());
+    }
+
+    fn read_evaluated(&self, address: &ResourceInstance, arguments: &Value) {
+        self.arguments
+            .lock()
+            .insert(Block::Read(address.clone()), arguments.clone());
     }
 
     fn change_planned(&self, address: &ResourceInstance, arguments: &Value) {

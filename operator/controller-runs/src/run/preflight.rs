@@ -6,16 +6,20 @@ use std::{
 };
 
 use ashlar_addr::ProviderConfig;
-use ashlar_controller_model::{message::join_truncated, state_record::StateRecord};
+use ashlar_controller_model::state_record::StateRecord;
 use ashlar_diag::{Diag, Diags};
+use ashlar_provenance::{Block, BlockArguments};
 use ashlar_runner::Preflight;
 use ashlar_value::Value;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 
-use super::{bound_arguments::BoundDestinations, lock::LockedState, session::RunSession};
-
-const MAX_LIST_BYTES: usize = 400;
+use super::{
+    bound_arguments::{BoundDestinations, list},
+    hooks::RunHooks,
+    lock::LockedState,
+    session::RunSession,
+};
 
 pub(super) struct ApplyStart<'a> {
     pub(super) session: &'a RunSession,
@@ -38,15 +42,21 @@ impl ApplyStart<'_> {
 pub(super) struct DestinationCheck<'a> {
     start: &'a ApplyStart<'a>,
     reviewed: &'a BoundDestinations,
+    hooks: &'a RunHooks<'a>,
     has_begun: AtomicBool,
     changed: Mutex<BTreeSet<String>>,
 }
 
 impl<'a> DestinationCheck<'a> {
-    pub(super) fn new(start: &'a ApplyStart<'a>, reviewed: &'a BoundDestinations) -> Self {
+    pub(super) fn new(
+        start: &'a ApplyStart<'a>,
+        reviewed: &'a BoundDestinations,
+        hooks: &'a RunHooks<'a>,
+    ) -> Self {
         Self {
             start,
             reviewed,
+            hooks,
             has_begun: false.into(),
             changed: Mutex::default(),
         }
@@ -58,14 +68,33 @@ impl<'a> DestinationCheck<'a> {
 
     /// Explains which arguments stopped the apply, if any did.
     pub(super) fn refusal(&self) -> Option<String> {
-        describe_changes(&self.changed.lock())
+        self.compare(BlockArguments::new())
+    }
+
+    /// Compares `blocks` and all reads so far with the plan. After one difference, no further provider is used.
+    fn compare(&self, blocks: BlockArguments) -> Option<String> {
+        let (mut changed, keys) = (self.changed.lock(), &self.start.session.env.keys);
+        for (block, arguments) in self.hooks.take_reads().into_iter().chain(blocks) {
+            changed.extend(self.reviewed.contradictions(&block, &arguments, keys));
+        }
+        describe_changes(&changed)
+    }
+
+    fn verify(&self, blocks: BlockArguments) -> Result<(), Diags> {
+        self.compare(blocks).map_or(Ok(()), |description| {
+            let detail = format!("{description} The provider was not used, and its changes need a new plan.");
+            Err(Diag::error("Provider settings differ from the plan", detail).into())
+        })
     }
 }
 
 pub(super) fn describe_changes(names: &BTreeSet<String>) -> Option<String> {
-    let list = join_truncated(&Vec::from_iter(names.iter().cloned()), ", ", MAX_LIST_BYTES);
-    (!names.is_empty())
-        .then(|| format!("These provider settings changed after the plan was created: {list}."))
+    (!names.is_empty()).then(|| {
+        format!(
+            "These provider settings changed after the plan was created: {}.",
+            list(names)
+        )
+    })
 }
 
 #[async_trait]
@@ -76,23 +105,17 @@ impl Preflight for DestinationCheck<'_> {
         planned: Option<&Value>,
         renewed: Value,
     ) -> Result<Value, Diags> {
-        let config = config.to_string();
-        let changed = self
-            .reviewed
-            .contradictions(&config, &renewed, &self.start.session.env.keys);
-        if let Some(description) = describe_changes(&changed) {
-            self.changed.lock().extend(changed);
-            let detail = format!("{description} The provider was not used, and its changes need a new plan.");
-            return Err(Diag::error("Provider settings differ from the plan", detail).into());
-        }
+        let (block, keys) = (Block::Provider(config.clone()), &self.start.session.env.keys);
+        self.verify([(block.clone(), renewed.clone())].into())?;
 
         Ok(match planned {
-            Some(planned) => self.reviewed.combine(&config, planned, renewed),
+            Some(planned) => self.reviewed.combine(&block, planned, renewed, keys),
             None => renewed,
         })
     }
 
     async fn begin(&self) -> Result<(), Diags> {
+        self.verify(BlockArguments::new())?;
         self.start.begin().await?;
         self.has_begun.store(true, Ordering::Relaxed);
         Ok(())

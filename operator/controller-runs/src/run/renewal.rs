@@ -37,17 +37,21 @@ pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_i
     }
 }
 
-/// Gives an apply that has waited new processes. A session may have ended meanwhile, and a failed write cannot be repeated.
-pub(super) fn retire_before_apply(session: &RunSession, params: &ApplyParams) {
-    let is_recent = params
-        .planned_at
-        .is_some_and(|time| ashlar_clock::now().duration_since(time) <= IMMEDIATELY);
-    if is_recent && !params.reviewed {
-        return;
-    }
+/// Such an apply gets new processes. A session may have ended meanwhile, and a failed write cannot be repeated.
+fn has_waited(params: &ApplyParams) -> bool {
+    let is_old = |time| ashlar_clock::now().duration_since(time) > IMMEDIATELY;
+    params.reviewed || params.planned_at.is_none_or(is_old)
+}
 
-    session.restarts_sidecars.store(true, Ordering::Relaxed);
-    if let Some(pool) = &session.env.shared.pool {
+/// Takes effect when the apply reserves its sidecars, which precedes its wait in the queue.
+pub(super) fn restart_sidecars_before_apply(session: &RunSession, params: &ApplyParams) {
+    session
+        .restarts_sidecars
+        .fetch_or(has_waited(params), Ordering::Relaxed);
+}
+
+pub(super) fn retire_before_apply(session: &RunSession, params: &ApplyParams) {
+    if let Some(pool) = session.env.shared.pool.as_ref().filter(|_| has_waited(params)) {
         pool.retire(&pool_tenant(&session.workspace.namespace, &session.workspace.uid));
     }
 }

@@ -163,13 +163,16 @@ fn runner(args: &OperatorArgs, work: &WorkRoot) -> anyhow::Result<Settings> {
 /// Adds the directories of `--read-only` to the sandbox of every program.
 fn launcher_arguments(args: &OperatorArgs) -> anyhow::Result<Vec<OsString>> {
     let resolve = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned());
-    let private = [
-        &args.work_dir,
-        &args.cache_dir,
-        Path::new("/var/run/secrets"),
-        Path::new("/proc"),
-    ]
-    .map(resolve);
+    let own = [&args.work_dir, &args.cache_dir]
+        .into_iter()
+        .chain(&args.sources.source_cache_dir);
+    let own = own
+        .chain(&args.providers.provider_secret_dir)
+        .map(PathBuf::as_path);
+    let private = Vec::from_iter(
+        own.chain(["/var/run/secrets", "/proc"].map(Path::new))
+            .map(resolve),
+    );
 
     let mut arguments = vec!["launch".into()];
     for directory in &args.read_only {

@@ -56,7 +56,12 @@ pub trait Hooks: Sync {
     /// Receives the evaluated arguments of any block, with their marks, before they are sent to a provider or provisioner.
     fn arguments_evaluated(&self, _arguments: &Value) {}
 
+    /// Receives the evaluated arguments, with their marks, just before a data source is read or an ephemeral resource is opened.
+    fn read_evaluated(&self, _address: &ResourceInstance, _arguments: &Value) {}
+
     /// Receives the evaluated arguments, with their marks, of an instance that is to be created, updated or read.
+    ///
+    /// Ignored arguments have their prior values.
     fn change_planned(&self, _address: &ResourceInstance, _arguments: &Value) {}
 
     /// Receives the results of a planning walk. If a plan needs several walks, it results from the last one.

@@ -96,6 +96,10 @@ impl Hooks for RedactingHooks<'_> {
         }
     }
 
+    fn read_evaluated(&self, address: &ResourceInstance, arguments: &Value) {
+        self.inner.read_evaluated(address, arguments);
+    }
+
     fn change_planned(&self, address: &ResourceInstance, arguments: &Value) {
         self.inner.change_planned(address, arguments);
     }

@@ -119,7 +119,9 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     }
 }
 
-/// The digests of the plans that were not applied, of the one that the spec approves, and of merged previews.
+/// The digests of the latest plan that was not applied, of the one that the spec approves, and of merged previews.
+///
+/// A replaced plan never gets its digest back, because a destination that this digest does not cover may have been the cause.
 fn known_digests(
     workspace: &Workspace,
     status: &WorkspaceStatus,
@@ -132,10 +134,14 @@ fn known_digests(
     let previews = previews.filter(|preview| Some(&preview.name) == workspace.metadata.name.as_ref());
     let previewed = previews.filter_map(|preview| Some(&preview.plan.as_ref()?.digest));
 
-    let unapplied = status.unapplied_plans.iter().map(|plan| &plan.digest);
-    unapplied
+    let mut unapplied = status.unapplied_plans.iter().map(|plan| &plan.digest);
+    let (latest, replaced) = (unapplied.next(), BTreeSet::from_iter(unapplied));
+    let named = latest
+        .into_iter()
         .chain(&workspace.spec.approval.approved_plan)
-        .chain(previewed)
+        .chain(previewed);
+    named
+        .filter(|digest| !replaced.contains(digest))
         .cloned()
         .collect()
 }

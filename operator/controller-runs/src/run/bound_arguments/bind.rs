@@ -1,18 +1,18 @@
-//! Chooses the rule for each argument of a plan's providers. Pure.
+//! Chooses the rule for each argument of a plan's providers, and of the reads that supply them. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::{ConfigResource, Mode as ResourceMode, ProviderConfig};
+use ashlar_addr::{ConfigResource, Mode as ResourceMode};
 use ashlar_controller_model::variables::RawValues;
 use ashlar_destination::Kind;
 use ashlar_plan::{Mode, Op, Plan};
-use ashlar_provenance::{Origin, Origins};
+use ashlar_provenance::{Block, BlockArguments, Origin, Origins};
 use ashlar_store::kube::WorkspaceKeys;
-use ashlar_value::{Path, Value};
+use ashlar_value::Path;
 
 use super::{
     BoundArguments, BoundDestinations, Rule, Setting, Unbound,
-    facts::{Fact, Facts, is_within},
+    facts::{Fact, Facts},
 };
 
 pub(in crate::run) struct Binder<'a> {
@@ -26,57 +26,59 @@ pub(in crate::run) struct Binder<'a> {
 
 /// The bound arguments of a plan, some of which may need further reads.
 pub(in crate::run) struct Draft {
-    pub(in crate::run) providers: BTreeMap<String, BoundArguments>,
+    pub(in crate::run) blocks: BTreeMap<String, BoundArguments>,
     doubts: Vec<Doubt>,
 }
 
 /// A compared setting that may differ at every read.
 struct Doubt {
-    config: ProviderConfig,
+    block: Block,
     id: String,
-    kind: Kind,
-    is_ephemeral: bool,
+    /// The rule if it differs at every read.
+    if_varying: Rule,
+    /// The rule if all further reads agree with each other, but not with the plan.
+    if_stable: Rule,
     /// Its hash in the second read, once that has differed.
     second: Option<Option<String>>,
 }
 
 impl Binder<'_> {
-    /// `arguments` has those of every provider instance that the plan used.
-    pub(in crate::run) fn draft(&self, arguments: &BTreeMap<ProviderConfig, Value>) -> Draft {
-        let applied = BTreeSet::from_iter(self.plan.steps.iter().filter_map(|step| match &step.op {
-            Op::Configure(config) => Some(config),
+    /// `arguments` has those of every provider and read that the plan used.
+    pub(in crate::run) fn draft(&self, arguments: &BlockArguments) -> Draft {
+        let applied = self.plan.steps.iter().filter_map(|step| match &step.op {
+            Op::Configure(config) => Some(config.clone()),
             _ => None,
-        }));
+        });
 
         let mut draft = Draft {
-            providers: BTreeMap::new(),
+            blocks: BTreeMap::new(),
             doubts: Vec::new(),
         };
-        for (config, value) in arguments {
-            if applied.contains(&config.without_key()) {
-                let bound = self.bind(config, &Facts::of(value, self.keys), &mut draft.doubts);
-                draft.providers.insert(config.to_string(), bound);
-            }
+        let blocks = self.origins.with_suppliers(applied).into_iter();
+        for (block, value) in blocks.filter_map(|block| arguments.get_key_value(block)) {
+            let bound = self.bind(block, &Facts::of(value, self.keys), &mut draft.doubts);
+            draft.blocks.insert(block.to_string(), bound);
         }
         draft
     }
 
-    fn bind(&self, config: &ProviderConfig, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
+    fn bind(&self, block: &Block, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
         let unknown = facts
             .unknown
             .iter()
             .map(|path| (path.to_string(), Unbound::Unknown));
         let applying = self
             .origins
-            .applying(config)
+            .applying(block)
             .map(|path| (path.to_string(), Unbound::Applying));
         let mut bound = BoundArguments {
             unbound: unknown.chain(applying).collect(),
             settings: BTreeMap::new(),
+            is_read: matches!(block, Block::Read(_)),
         };
 
         let none = Origin::default();
-        let origin_of = |path: &Path| self.origins.of(config, path).unwrap_or(&none);
+        let origin_of = |path: &Path| self.origins.of(block, path).unwrap_or(&none);
         let issuers = BTreeSet::from_iter(
             facts
                 .credentials
@@ -85,10 +87,10 @@ impl Binder<'_> {
         );
         let earlier = self
             .earlier
-            .and_then(|earlier| earlier.providers.get(&config.to_string()));
+            .and_then(|earlier| earlier.blocks.get(&block.to_string()));
         for (id, fact) in &facts.known {
             let (path, origin) = (fact.path.to_string(), origin_of(&fact.path));
-            if bound.unbound.keys().any(|unbound| is_within(&path, unbound)) {
+            if bound.is_unbound(&path) {
                 continue;
             }
 
@@ -97,7 +99,7 @@ impl Binder<'_> {
                 let known = earlier.and_then(|earlier| earlier.settings.get(id));
                 match known.filter(|known| known.hash == fact.hash && known.rule.is_bound()) {
                     Some(known) => rule = known.rule,
-                    None => doubts.push(Doubt::new(config, id, fact)),
+                    None => doubts.push(self.doubt(block, id, fact, origin)),
                 }
             }
             let setting = Setting {
@@ -117,6 +119,29 @@ impl Binder<'_> {
         let is_destroy = self.plan.options.mode == Mode::Destroy;
         let mut resources = origin.resources.iter();
         resources.any(|resource| is_destroy || resource.resource.mode != ResourceMode::Managed)
+    }
+
+    fn doubt(&self, block: &Block, id: &str, fact: &Fact, origin: &Origin) -> Doubt {
+        // No plan stores an ephemeral value. A read is never given its planned arguments, but in a destroy they can differ for
+        // good, because it refreshes with the planned values of resources.
+        let is_provider = matches!(block, Block::Provider(_));
+        let uses_planned = self.plan.options.mode == Mode::Destroy
+            && origin
+                .resources
+                .iter()
+                .any(|resource| resource.resource.mode == ResourceMode::Managed);
+        let is_planned = !fact.is_ephemeral && (is_provider || uses_planned);
+        Doubt {
+            block: block.clone(),
+            id: id.to_owned(),
+            if_varying: if is_planned && fact.kind == Kind::Tag {
+                Rule::PlannedTag
+            } else {
+                Rule::Varying
+            },
+            if_stable: if is_planned { Rule::Planned } else { Rule::Compared },
+            second: None,
+        }
     }
 
     fn role_variable(&self, fact: &Fact, origin: &Origin) -> Option<String> {
@@ -151,16 +176,6 @@ fn first_rule(fact: &Fact, origin: &Origin, issuers: &BTreeSet<&ConfigResource>)
 }
 
 impl Doubt {
-    fn new(config: &ProviderConfig, id: &str, fact: &Fact) -> Self {
-        Self {
-            config: config.clone(),
-            id: id.to_owned(),
-            kind: fact.kind,
-            is_ephemeral: fact.is_ephemeral,
-            second: None,
-        }
-    }
-
     /// Returns the final rule, or `None` if that takes another read.
     ///
     /// One difference could be a real change just after the plan, which must not lift the comparison.
@@ -171,12 +186,10 @@ impl Doubt {
         }
         let second = self.second.replace(hash.map(str::to_owned))?;
 
-        Some(match (second.as_deref() == hash, self.is_ephemeral) {
-            (false, false) if self.kind == Kind::Tag => Rule::PlannedTag,
-            (false, _) => Rule::Varying,
-            (true, false) => Rule::Planned,
-            // No plan stores an ephemeral value.
-            (true, true) => Rule::Compared,
+        Some(if second.as_deref() == hash {
+            self.if_stable
+        } else {
+            self.if_varying
         })
     }
 }
@@ -187,22 +200,15 @@ impl Draft {
     }
 
     /// Takes the arguments of another read into account. No draft needs more than two.
-    pub(in crate::run) fn add_read(
-        &mut self,
-        arguments: &BTreeMap<ProviderConfig, Value>,
-        keys: &WorkspaceKeys,
-    ) {
-        let facts = BTreeMap::from_iter(
-            arguments
-                .iter()
-                .map(|(config, value)| (config, Facts::of(value, keys))),
-        );
+    pub(in crate::run) fn add_read(&mut self, arguments: &BlockArguments, keys: &WorkspaceKeys) {
+        let mut facts = BTreeMap::new();
         self.doubts.retain_mut(|doubt| {
-            let bound = self.providers.get_mut(&doubt.config.to_string());
+            let bound = self.blocks.get_mut(&doubt.block.to_string());
             let setting = bound.and_then(|bound| bound.settings.get_mut(&doubt.id));
-            let Some((setting, facts)) = setting.zip(facts.get(&doubt.config)) else {
+            let Some((setting, (block, value))) = setting.zip(arguments.get_key_value(&doubt.block)) else {
                 return false;
             };
+            let facts = facts.entry(block).or_insert_with(|| Facts::of(value, keys));
 
             let rule = doubt.decide(setting, facts);
             setting.rule = rule.unwrap_or(setting.rule);

@@ -72,12 +72,12 @@ impl Facts {
     pub(super) fn is_unknown(&self, path: &str) -> bool {
         self.unknown
             .iter()
-            .any(|unknown| is_within(path, &unknown.to_string()))
+            .any(|unknown| has_prefix(path, &unknown.to_string()))
     }
 }
 
 /// Compares the texts of two paths.
-pub(super) fn is_within(path: &str, prefix: &str) -> bool {
+pub(super) fn has_prefix(path: &str, prefix: &str) -> bool {
     path.strip_prefix(prefix)
         .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
 }

@@ -4,25 +4,34 @@
 
 mod bind;
 mod facts;
+#[cfg(test)]
+mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+};
 
+use ashlar_controller_model::message::join_truncated;
 use ashlar_destination::Kind;
+use ashlar_provenance::Block;
 use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Value, ops::OpError};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, json};
 
 pub(super) use self::bind::Binder;
-use self::facts::{Facts, is_within};
+use self::facts::{Facts, has_prefix};
+
+const MAX_LIST_BYTES: usize = 300;
 
 /// The destinations of a plan.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct BoundDestinations {
     /// `Destinations::secrets`.
     pub(super) secrets: BTreeMap<String, String>,
-    /// By the address of each provider configuration that the apply uses.
-    pub(super) providers: BTreeMap<String, BoundArguments>,
+    /// By the address of each provider configuration that the apply uses, and of each read that supplies one.
+    pub(super) blocks: BTreeMap<String, BoundArguments>,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -31,6 +40,7 @@ pub(super) struct BoundArguments {
     settings: BTreeMap<String, Setting>,
     /// The paths of the arguments that can have any value during the apply.
     unbound: BTreeMap<String, Unbound>,
+    is_read: bool,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -74,11 +84,30 @@ impl Rule {
     }
 }
 
+impl BoundArguments {
+    fn is_unbound(&self, path: &str) -> bool {
+        self.unbound.keys().any(|unbound| has_prefix(path, unbound))
+    }
+
+    /// Whether the apply of the plan with these arguments would accept the `other` ones.
+    fn accepts(&self, other: &Self) -> bool {
+        let mut required = self.settings.iter().filter(|(_, own)| own.rule.is_bound());
+        required.all(|(id, _)| other.settings.contains_key(id))
+            && other
+                .settings
+                .iter()
+                .all(|(id, setting)| match self.settings.get(id) {
+                    Some(own) => !own.rule.is_bound() || own.hash == setting.hash,
+                    None => self.is_unbound(&setting.path),
+                })
+    }
+}
+
 impl BoundDestinations {
     /// What the digest covers. `variables` is `Destinations::variables` of the Workspace.
     pub(super) fn for_digest(&self, variables: &BTreeMap<String, String>) -> Json {
-        let providers =
-            self.providers.iter().map(|(config, bound)| {
+        let blocks =
+            self.blocks.iter().map(|(block, bound)| {
                 let settings = bound.settings.iter().filter_map(|(id, setting)| {
                     match (&setting.variable, setting.rule) {
                         (_, Rule::Configured | Rule::Issued) => None,
@@ -87,9 +116,9 @@ impl BoundDestinations {
                         (None, Rule::Compared | Rule::Planned) => Some(json!([id, setting.hash])),
                     }
                 });
-                json!([config, Vec::from_iter(settings), bound.unbound])
+                json!([block, Vec::from_iter(settings), bound.unbound])
             });
-        json!([self.secrets, Vec::from_iter(providers)])
+        json!([self.secrets, Vec::from_iter(blocks)])
     }
 
     /// The names of the settings from Secrets whose destination is not that in `current`.
@@ -107,31 +136,18 @@ impl BoundDestinations {
             .differences(earlier)
             .filter(|(_, setting, _)| setting.is_location || !only_locations);
         changed
-            .map(|(config, setting, _)| label(config, &setting.path))
+            .map(|(block, setting, _)| label(block, &setting.path))
             .collect()
     }
 
-    /// Whether the apply of `approved` would have accepted these destinations, as far as it uses the same providers.
-    pub(super) fn is_within(&self, approved: &Self) -> bool {
-        let is_accepted =
-            |theirs: &BoundArguments, id: &String, setting: &Setting| match theirs.settings.get(id) {
-                Some(their) => !their.rule.is_bound() || their.hash == setting.hash,
-                None => theirs
-                    .unbound
-                    .keys()
-                    .any(|unbound| is_within(&setting.path, unbound)),
-            };
-        let is_same_provider = |(config, bound): (&String, &BoundArguments)| {
-            approved.providers.get(config).is_some_and(|theirs| {
-                let mut required = theirs.settings.iter().filter(|(_, their)| their.rule.is_bound());
-                required.all(|(id, _)| bound.settings.contains_key(id))
-                    && bound
-                        .settings
-                        .iter()
-                        .all(|(id, setting)| is_accepted(theirs, id, setting))
-            })
+    /// Whether the apply of this plan would have accepted the destinations of its `remainder`. It may have deferred a read.
+    pub(super) fn accepts(&self, remainder: &Self) -> bool {
+        let is_accepted = |(block, theirs): (&String, &BoundArguments)| {
+            self.blocks
+                .get(block)
+                .map_or(theirs.is_read, |own| own.accepts(theirs))
         };
-        self.secrets == approved.secrets && self.providers.iter().all(is_same_provider)
+        self.secrets == remainder.secrets && remainder.blocks.iter().all(is_accepted)
     }
 
     /// Whether an argument differs that the apply of `pending` would not compare.
@@ -144,20 +160,20 @@ impl BoundDestinations {
         &'s self,
         other: &'s Self,
     ) -> impl Iterator<Item = (&'s str, &'s Setting, &'s Setting)> {
-        self.providers.iter().flat_map(move |(config, bound)| {
+        self.blocks.iter().flat_map(move |(block, bound)| {
             bound.settings.iter().filter_map(move |(id, setting)| {
-                let theirs = other.providers.get(config)?.settings.get(id)?;
+                let theirs = other.blocks.get(block)?.settings.get(id)?;
                 let differs =
                     setting.rule.is_bound() && theirs.rule.is_bound() && setting.hash != theirs.hash;
-                differs.then_some((config.as_str(), setting, theirs))
+                differs.then_some((block.as_str(), setting, theirs))
             })
         })
     }
 
     /// The names of the arguments that are not bound, although they are no credentials.
-    pub(super) fn unbound(&self) -> BTreeMap<Unbound, BTreeSet<String>> {
+    pub(super) fn unbound_names(&self) -> BTreeMap<Unbound, BTreeSet<String>> {
         let mut names = BTreeMap::<_, BTreeSet<_>>::new();
-        for (config, bound) in &self.providers {
+        for (block, bound) in &self.blocks {
             let varying = bound
                 .settings
                 .values()
@@ -166,20 +182,20 @@ impl BoundDestinations {
             let others = bound.unbound.iter();
             let others = others.filter(|(path, _)| !Kind::of_name(path).is_renewed());
             for (path, cause) in varying.chain(others) {
-                names.entry(*cause).or_default().insert(label(config, path));
+                names.entry(*cause).or_default().insert(label(block, path));
             }
         }
         names
     }
 
-    /// The names of the arguments of a provider that contradict the plan. Unknown ones do not.
+    /// The names of the arguments of a block that contradict the plan. Unknown ones do not.
     pub(super) fn contradictions(
         &self,
-        config: &str,
+        block: &Block,
         arguments: &Value,
         keys: &WorkspaceKeys,
     ) -> BTreeSet<String> {
-        let Some(bound) = self.providers.get(config) else {
+        let Some((block, bound)) = self.blocks.get_key_value(&block.to_string()) else {
             return BTreeSet::new();
         };
         let facts = Facts::of(arguments, keys);
@@ -194,21 +210,33 @@ impl BoundDestinations {
             .iter()
             .filter(|(id, _)| !bound.settings.contains_key(*id));
         let added = added.map(|(_, fact)| fact.path.to_string());
-        let added = added.filter(|path| !bound.unbound.keys().any(|unbound| is_within(path, unbound)));
+        let added = added.filter(|path| !bound.is_unbound(path));
 
         let paths = changed.map(|(_, setting)| setting.path.clone()).chain(added);
-        paths.map(|path| label(config, &path)).collect()
+        paths.map(|path| label(block, &path)).collect()
     }
 
     /// The `renewed` arguments of a provider, except those for which the apply uses the `planned` ones.
-    pub(super) fn combine(&self, config: &str, planned: &Value, renewed: Value) -> Value {
+    ///
+    /// One argument can contain both such a setting and a password, so it is replaced only if that setting differs.
+    pub(super) fn combine(
+        &self,
+        block: &Block,
+        planned: &Value,
+        renewed: Value,
+        keys: &WorkspaceKeys,
+    ) -> Value {
+        let facts = LazyCell::new(|| Facts::of(&renewed, keys));
         let settings = self
-            .providers
-            .get(config)
+            .blocks
+            .get(&block.to_string())
             .into_iter()
-            .flat_map(|bound| bound.settings.values());
-        let settings = settings.filter(|setting| matches!(setting.rule, Rule::Planned | Rule::PlannedTag));
-        let paths = BTreeSet::from_iter(settings.map(|setting| setting.path.as_str()));
+            .flat_map(|bound| &bound.settings);
+        let settings = settings.filter(|(id, setting)| {
+            matches!(setting.rule, Rule::Planned | Rule::PlannedTag) && facts.hash(id) != Some(&setting.hash)
+        });
+        let paths = BTreeSet::from_iter(settings.map(|(_, setting)| setting.path.as_str()));
+        drop(facts);
         if paths.is_empty() {
             return renewed;
         }
@@ -222,6 +250,12 @@ impl BoundDestinations {
     }
 }
 
-fn label(config: &str, path: &str) -> String {
-    format!("{config} {}", path.trim_start_matches('.'))
+fn label(block: &str, path: &str) -> String {
+    format!("{block} {}", path.trim_start_matches('.'))
+}
+
+/// Joins names for a message.
+pub(super) fn list(names: impl IntoIterator<Item: ToString>) -> String {
+    let names = Vec::from_iter(names.into_iter().map(|name| name.to_string()));
+    join_truncated(&names, ", ", MAX_LIST_BYTES)
 }

@@ -65,7 +65,7 @@ pub(super) async fn assess(
         .as_ref()
         .map(|checked| (&checked.plan.prior_state, &checked.notes.reads));
     let mut further = FurtherReads::new(session, params, &stored.state, created, reads);
-    let bound = identity::bind(session, params, created, (&own, &earlier), &mut further).await?;
+    let bound = identity::bind(session, params, created, &own, &earlier, &mut further).await?;
 
     // The released digests do not cover every destination.
     let has_moved = !binding_warnings::changed_since_unapplied(&bound, &earlier).is_empty();
@@ -77,7 +77,7 @@ pub(super) async fn assess(
         .and_then(|digest| Some(identify(None, None)).filter(|identity| identity.digest == *digest))
         .or_else(|| Identity::released(session, stored, params, created, &binding));
     let identity = released.filter(|_| !has_moved).unwrap_or_else(|| {
-        let evaluated = identity::evaluated(session, created, (&own, &bound), &[]);
+        let evaluated = identity::evaluated(session, created, &own, &bound, &[]);
         identify(Some(binding), Some(evaluated))
     });
 
@@ -85,8 +85,9 @@ pub(super) async fn assess(
         checked.filter(|checked| pending::has_same_settings(session, checked, created, backend))
     {
         let is_retained = match checked.notes.evaluated {
+            _ if pending::has_outdated_provider_inputs(&checked.plan, created) => false,
             _ if params.recheck.as_ref() == Some(&identity.digest) => true,
-            Some(_) => pending::is_equivalent(session, &checked, (created, &bound), &mut further).await?,
+            Some(_) => pending::is_equivalent(session, &checked, created, &bound, &mut further).await?,
             None if has_moved => false,
             None => {
                 pending::is_equivalent_as_released(session, state, params, &checked.plan, created).await?

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_controller_model::{message::join_truncated, request::PlanParams};
+use ashlar_controller_model::request::PlanParams;
 use ashlar_diag::Diag;
 use ashlar_store::Recovered;
 
@@ -12,19 +12,12 @@ use super::{
     identity::EarlierDestinations,
 };
 use crate::run::{
-    bound_arguments::{BoundDestinations, Unbound},
+    bound_arguments::{BoundDestinations, Unbound, list},
     session::RunSession,
 };
 
-const MAX_LIST_BYTES: usize = 300;
-
-pub(super) fn list(names: impl IntoIterator<Item: ToString>) -> String {
-    let names = Vec::from_iter(names.into_iter().map(|name| name.to_string()));
-    join_truncated(&names, ", ", MAX_LIST_BYTES)
-}
-
 pub(super) fn unbound(bound: &BoundDestinations) -> impl Iterator<Item = Diag> + use<> {
-    bound.unbound().into_iter().map(|(cause, names)| {
+    bound.unbound_names().into_iter().map(|(cause, names)| {
         let cause = match cause {
             Unbound::Unknown => "are not known until the apply",
             Unbound::Applying => "depend on terraform.applying",

@@ -19,7 +19,7 @@ use ashlar_controller_model::{
 use ashlar_diag::{Diag, DiagKind, Diags, Sources};
 use ashlar_plan::{Options, Plan, RefreshReport, Schemas, instance::conditions::terraform_address};
 use ashlar_port::{NoProgress, Progress};
-use ashlar_provenance::{Provenance, Recorder};
+use ashlar_provenance::{BlockArguments, Provenance, Recorder};
 use ashlar_provider::Purpose;
 use ashlar_runner::{Extensions, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
 use ashlar_store::{Recovered, kube::Slot};
@@ -81,6 +81,7 @@ pub(super) struct Created {
     /// Like `provider_inputs`, without the identity and the environment.
     pub(super) argument_hashes: BTreeMap<String, String>,
     pub(super) provider_arguments: BTreeMap<ProviderConfig, Value>,
+    pub(super) block_arguments: BlockArguments,
     pub(super) provenance: Provenance,
     pub(super) exposure: Option<Exposure>,
     pub(super) tree: Option<Tree>,
@@ -200,13 +201,16 @@ pub(super) async fn create(
     elsewhere::check_plan(session, slot, stored, &plan, &bundle).await?;
 
     let (path, arguments) = (workdir.path(), hooks.provider_arguments());
+    let of_providers = providers::storable(&arguments, &schemas);
+    let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
+
     let (mut written, mut program_warnings) = (Changes::default(), Vec::new());
     if plan.wants_approval() && is_reported {
         redactor.set_public(
             prepared
                 .tree
                 .iter()
-                .flat_map(|tree| public_constants::find(&plan, tree, inputs)),
+                .flat_map(|tree| public_constants::find(&plan, tree, inputs, &unmarked)),
         );
         let programs = Programs {
             working_directory: &workdir.root(&bundle),
@@ -221,8 +225,6 @@ pub(super) async fn create(
         let changes = workdir.changes(&initial_files, session.env.shared.plan_files_limit);
         written = changes.map_err(|error| storage_failure(&error, &redactor, &sources))?;
     }
-    let of_providers = providers::storable(&arguments, &schemas);
-    let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
     let tree = prepared.tree.as_ref().filter(|_| is_reported);
     let (keys, account) = (&session.env.keys, session.settings.service_account.as_deref());
     let hashes = |account, inputs: &RunInputs| {
@@ -234,6 +236,7 @@ pub(super) async fn create(
         provider_inputs: hashes(account, inputs),
         argument_hashes: hashes(None, &RunInputs::default()),
         provider_arguments: arguments,
+        block_arguments: hooks.block_arguments(),
         provenance: recorder.take(),
         unkept_file_users: kept_files::users_of(&kept.unkept, &stored.state, &bundle.root, path),
         plan,

@@ -3,7 +3,7 @@
 //! A provider starts its plugin at its first request. If a plan only creates objects, that request comes after the approval.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     ffi::{OsStr, OsString},
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
@@ -11,10 +11,12 @@ use std::{
 
 use ashlar_addr::ProviderConfig;
 use ashlar_controller_model::{credentials::FileContent, inputs::RunInputs, message::REDACTED};
-use ashlar_destination::{of_arguments, of_text};
+use ashlar_destination::of_arguments;
 use ashlar_diag::Diag;
 use ashlar_provider::{DEFAULT_PATH, is_system_path};
 use ashlar_value::Value;
+use rustix::fs::{Mode, OFlags};
+use serde_json::Value as Json;
 
 /// The view that providers have of the file system.
 pub(super) struct Programs<'a> {
@@ -28,6 +30,7 @@ pub(super) struct Programs<'a> {
 enum Problem {
     Missing,
     Forbidden,
+    NoInterpreter,
 }
 
 impl Programs<'_> {
@@ -98,7 +101,13 @@ impl Programs<'_> {
             .find(is_executable)
             .and_then(|path| path.canonicalize().ok())
         {
-            Some(program) if self.is_readable(&program) => None,
+            Some(program) if self.is_readable(&program) => {
+                let interpreter = interpreter(&program)?.canonicalize();
+                match interpreter.map(|interpreter| self.is_readable(&interpreter)) {
+                    Ok(is_readable) => (!is_readable).then_some(Problem::Forbidden),
+                    Err(_) => Some(Problem::NoInterpreter),
+                }
+            }
             Some(_) => Some(Problem::Forbidden),
             None => Some(Problem::Missing),
         }
@@ -114,24 +123,42 @@ impl Programs<'_> {
     }
 }
 
-/// The `exec` command of a kubeconfig that has one user.
+/// The program that the first line of a script names.
+fn interpreter(script: &Path) -> Option<PathBuf> {
+    // A provider could have replaced the file with a named pipe.
+    let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    let mut start = [0; 256];
+    let length = rustix::io::read(rustix::fs::open(script, flags, Mode::empty()).ok()?, &mut start).ok()?;
+
+    let line = String::from_utf8_lossy(start[..length].strip_prefix(b"#!")?).into_owned();
+    line.split_whitespace()
+        .next()
+        .map(PathBuf::from)
+        .filter(|path| path.is_absolute())
+}
+
+/// The `exec` command of a kubeconfig's current user.
 fn kubeconfig_command(text: &str) -> Option<String> {
-    let parts = of_text("", text);
-    let users = BTreeSet::from_iter(
-        parts
+    let config: Json = text
+        .contains("exec")
+        .then(|| serde_saphyr::from_str(text).ok())??;
+    let named = |list: &str, name: &Json| {
+        config[list]
+            .as_array()?
             .iter()
-            .filter_map(|part| part.field.strip_prefix("/users/")?.split('/').next()),
-    );
-    let command = parts
-        .iter()
-        .find(|part| part.field == "/users/0/user/exec/command");
-    command.filter(|_| users.len() == 1).map(|part| part.text.clone())
+            .find(|entry| entry["name"] == *name)
+    };
+
+    let context = named("contexts", &config["current-context"])?;
+    let user = named("users", &context["context"]["user"])?;
+    user["user"]["exec"]["command"].as_str().map(str::to_owned)
 }
 
 impl Problem {
     fn warning(&self, command: &str, owner: &str) -> Diag {
         let remedy = match self {
             Self::Missing => "is missing or not executable. Add it to the image, and check PATH in spec.env",
+            Self::NoInterpreter => "is a script whose interpreter is missing. The default image has no shell",
             Self::Forbidden => {
                 "is outside the sandbox. An administrator can add its directory to the chart value readOnlyFolders"
             }
@@ -159,6 +186,8 @@ mod tests {
             fs::set_permissions(directory.join("login"), fs::Permissions::from_mode(0o755)).unwrap();
         }
         fs::write(source.join("text"), "").unwrap();
+        fs::copy(source.join("login"), source.join("script")).unwrap();
+        fs::write(source.join("script"), "#!/no/such/shell -e\n").unwrap();
         std::os::unix::fs::symlink(other.join("login"), tools.join("link")).unwrap();
 
         let programs = Programs {
@@ -171,6 +200,7 @@ mod tests {
             ("./login", None),
             ("sh", None),
             ("./text", Some(Problem::Missing)),
+            ("./script", Some(Problem::NoInterpreter)),
             ("absent", Some(Problem::Missing)),
             ("link", Some(Problem::Forbidden)),
         ] {
@@ -183,9 +213,10 @@ mod tests {
     }
 
     #[test]
-    fn a_kubeconfig_names_the_program_of_its_only_user() {
-        let user = "- name: a\n  user:\n    exec: {command: aws}\n";
-        assert_eq!(kubeconfig_command(&format!("users:\n{user}")).unwrap(), "aws");
-        assert_eq!(kubeconfig_command(&format!("users:\n{user}{user}")), None);
+    fn a_kubeconfig_names_the_program_of_its_current_user() {
+        let config = "current-context: c\ncontexts: [{name: c, context: {user: b}}]\n\
+            users: [{name: a, user: {exec: {command: az}}}, {name: b, user: {exec: {command: aws}}}]";
+        assert_eq!(kubeconfig_command(config).unwrap(), "aws");
+        assert_eq!(kubeconfig_command("exec"), None);
     }
 }

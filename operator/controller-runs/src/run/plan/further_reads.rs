@@ -6,13 +6,14 @@ use ashlar_addr::{ConfigResource, Mode};
 use ashlar_api::Reason;
 use ashlar_controller_model::{bundle::Bundle, request::PlanParams, result::RunError};
 use ashlar_plan::Plan;
-use ashlar_provenance::{Attribute, Observed, Reads};
-use ashlar_runner::{Extensions, ReadAgainRequest, Reading, read_again};
+use ashlar_provenance::{Attribute, Block, BlockArguments, Observed, Reads};
+use ashlar_runner::{Extensions, ReadAgainRequest, read_again};
 use ashlar_state::State;
 use tokio::time::{Instant, sleep_until};
 
 use super::create::Created;
 use crate::run::{
+    hooks::RunHooks,
     remote_states::RemoteStates,
     session::{RunSession, require_inputs},
     variables,
@@ -28,6 +29,13 @@ pub(super) struct PlanWithFiles<'a> {
     pub(super) plan: &'a Plan,
     pub(super) bundle: &'a Bundle,
     pub(super) written: &'a Changes,
+}
+
+/// The result of one further read.
+pub(super) struct Reading {
+    /// The plan's refreshed state, with the data sources that were read again.
+    state: State,
+    pub(super) arguments: BlockArguments,
 }
 
 pub(super) struct FurtherReads<'a> {
@@ -141,16 +149,9 @@ impl<'a> FurtherReads<'a> {
         subject: PlanWithFiles<'_>,
         data_sources: &[ConfigResource],
     ) -> Result<Reading, RunError> {
-        let (
-            session,
-            PlanWithFiles {
-                plan,
-                bundle,
-                written,
-            },
-        ) = (self.session, subject);
+        let (session, plan, bundle) = (self.session, subject.plan, subject.bundle);
         let inputs = require_inputs(&self.params.inputs, Reason::PlanFailed)?;
-        let files = Snapshot::of(bundle).with(written.clone());
+        let files = Snapshot::of(bundle).with(subject.written.clone());
         let workdir = session.workdir(
             &session.workdir_name(bundle, self.state),
             &files,
@@ -173,7 +174,9 @@ impl<'a> FurtherReads<'a> {
         };
         let public_env = credentials.public_env(inputs);
         let secrets = Vec::from_iter(inputs.withheld.iter().map(|secret| secret.text.clone()));
+        let hooks = RunHooks::new(&self.created.preserved);
         let extensions = Extensions::default()
+            .with_hooks(&hooks)
             .with_public_env(&public_env)
             .with_secrets(&secrets);
         let outcome = Box::pin(read_again(&settings, plan, request, extensions)).await;
@@ -185,6 +188,14 @@ impl<'a> FurtherReads<'a> {
                 redactor.errors(&outcome.diags, &outcome.sources),
             )
         };
-        outcome.reading.ok_or_else(failure)
+        let reading = outcome.reading.ok_or_else(failure)?;
+        let providers = reading
+            .providers
+            .into_iter()
+            .map(|(config, value)| (Block::Provider(config), value));
+        Ok(Reading {
+            state: reading.state,
+            arguments: providers.chain(hooks.take_reads()).collect(),
+        })
     }
 }

@@ -44,7 +44,8 @@ pub(super) async fn bind(
     session: &RunSession,
     params: &PlanParams,
     created: &Created,
-    (own, earlier): (&Destinations, &EarlierDestinations),
+    own: &Destinations,
+    earlier: &EarlierDestinations,
     further: &mut FurtherReads<'_>,
 ) -> Result<BoundDestinations, RunError> {
     let (keys, plan) = (&session.env.keys, &created.plan);
@@ -56,15 +57,15 @@ pub(super) async fn bind(
         earlier: earlier.evidence(params, plan.options.mode),
     };
 
-    let mut draft = binder.draft(&created.provider_arguments);
+    let mut draft = binder.draft(&created.block_arguments);
     let mut reads = 0;
     while draft.needs_read() {
-        draft.add_read(&further.reading(reads).await?.providers, keys);
+        draft.add_read(&further.reading(reads).await?.arguments, keys);
         reads += 1;
     }
     Ok(BoundDestinations {
         secrets: own.secrets.clone(),
-        providers: draft.providers,
+        blocks: draft.blocks,
     })
 }
 
@@ -72,7 +73,8 @@ pub(super) async fn bind(
 pub(super) fn evaluated(
     session: &RunSession,
     created: &Created,
-    (own, bound): (&Destinations, &BoundDestinations),
+    own: &Destinations,
+    bound: &BoundDestinations,
     elsewhere: &[&str],
 ) -> String {
     let covered = json!([

@@ -53,6 +53,8 @@ use ashlar_runner::until_stopped;
 use jiff::SignedDuration;
 use tokio::time::{Instant, timeout_at};
 
+#[cfg(test)]
+pub(super) use self::drift::tests::plan_without_changes;
 use self::{
     assess::{Assessment, assess},
     explain::{Explained, explain},
@@ -145,7 +147,7 @@ async fn run_admitted(session: &RunSession, mut params: PlanParams) -> Result<Ru
         run_until(
             session,
             deadline,
-            record(session, &mut state, &params, (explained, identified), &checked),
+            record(session, &mut state, &params, explained, identified, &checked),
         )
     };
     let outcome = outcome.await;

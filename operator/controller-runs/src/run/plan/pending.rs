@@ -30,11 +30,18 @@ pub(super) fn has_same_settings(
         && backend.is_covered_by(session, pending.notes.binding.as_deref())
 }
 
+/// An apply does not read managed resources again, so a credential from one of them is renewed only by storing the new plan.
+pub(super) fn has_outdated_provider_inputs(pending: &Plan, created: &Created) -> bool {
+    let reads = &created.provenance.provider_reads;
+    reads.observe(&pending.prior_state) != reads.observe(&created.plan.prior_state)
+}
+
 /// Whether only the time and values that differ at every read distinguish the new plan from `pending`.
 pub(super) async fn is_equivalent(
     session: &RunSession,
     pending: &StoredPlan,
-    (created, bound): (&Created, &BoundDestinations),
+    created: &Created,
+    bound: &BoundDestinations,
     further: &mut FurtherReads<'_>,
 ) -> Result<bool, RunError> {
     let Some((reviewed, written)) = pending.notes.destinations.as_ref().zip(pending.written.as_ref()) else {
@@ -68,10 +75,10 @@ pub(super) async fn is_equivalent(
             &[],
         )
         .await?;
-    let mut providers = reading.providers.iter();
-    Ok(providers.all(|(config, value)| {
+    let mut blocks = reading.arguments.iter();
+    Ok(blocks.all(|(block, value)| {
         reviewed
-            .contradictions(&config.to_string(), value, &session.env.keys)
+            .contradictions(block, value, &session.env.keys)
             .is_empty()
     }))
 }

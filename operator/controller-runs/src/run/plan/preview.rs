@@ -84,7 +84,7 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     let (digest, notices) = Box::pin(identify(session, params, &stored, &explained.created)).await?;
     contents.notices = explained.created.redactor.warnings(&notices, &Sources::new());
     let status = if params.unknown_variables().is_empty() {
-        report(session, params, &stored, explained, (digest, notices)).await?
+        report(session, params, &stored, explained, digest, notices).await?
     } else {
         let destructions = provisional::add_deferred_destructions(plan, &mut contents.changes);
         let deferred = Vec::from_iter(
@@ -93,7 +93,7 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
                 .map(|deferred| deferred.change.address.to_string()),
         );
         let causes = explained.causes.clone();
-        let mut status = report(session, params, &stored, explained, (digest, notices)).await?;
+        let mut status = report(session, params, &stored, explained, digest, notices).await?;
         status.summary.deletes += destructions;
         provisional::revise_rules(session, params, planned, &causes, &deferred, &mut status).await;
         status
@@ -136,7 +136,7 @@ async fn identify(
 
     let earlier = EarlierDestinations::load(session, params).await;
     let mut further = FurtherReads::new(session, params, &stored.state, created, None);
-    let bound = identity::bind(session, params, created, (own, &earlier), &mut further).await?;
+    let bound = identity::bind(session, params, created, own, &earlier, &mut further).await?;
     let reached = Destinations::of(
         require_inputs(&params.inputs, Reason::PlanFailed)?,
         &session.env.keys,
@@ -150,10 +150,7 @@ async fn identify(
     let released = Identity::released(session, stored, params, created, &binding);
     let current = || {
         digest(Some(identity::evaluated(
-            session,
-            created,
-            (own, &bound),
-            &elsewhere,
+            session, created, own, &bound, &elsewhere,
         )))
     };
     Ok((
@@ -168,7 +165,8 @@ async fn report(
     preview: &PreviewParams,
     stored: &Recovered,
     explained: Explained,
-    (digest, notices): (String, Diags),
+    digest: String,
+    notices: Diags,
 ) -> Result<PlanStatus, RunError> {
     let (params, bound) = (&preview.plan, &preview.bound);
     let (mut created, keys) = (explained.created, &session.env.keys);

@@ -24,7 +24,14 @@ use crate::run::expressions::calls_of;
 const MAX_BYTES: usize = 64;
 
 /// The sensitive texts that occur in a constant or a public variable, and that nothing declares or names as a secret.
-pub(super) fn find(plan: &Plan, tree: &Tree, inputs: &RunInputs) -> BTreeSet<String> {
+///
+/// `unmarked` has the secrets without a mark, such as the withheld outputs of other Workspaces.
+pub(super) fn find(
+    plan: &Plan,
+    tree: &Tree,
+    inputs: &RunInputs,
+    unmarked: &[NamedSecret],
+) -> BTreeSet<String> {
     let (settings, credentials): (Vec<_>, Vec<_>) =
         sensitive_values(plan, inputs).into_iter().partition(is_setting);
     let mut found = BTreeSet::from_iter(settings.into_iter().map(|setting| setting.text));
@@ -33,7 +40,12 @@ pub(super) fn find(plan: &Plan, tree: &Tree, inputs: &RunInputs) -> BTreeSet<Str
     }
 
     let Constants { public, mut hidden } = Constants::of(plan, tree);
-    hidden.extend(credentials.into_iter().map(|credential| credential.text));
+    hidden.extend(
+        credentials
+            .iter()
+            .chain(unmarked)
+            .map(|secret| secret.text.clone()),
+    );
     found.retain(|text| !hidden.contains(text) && public.iter().any(|constant| constant.contains(text)));
     found
 }
@@ -41,8 +53,11 @@ pub(super) fn find(plan: &Plan, tree: &Tree, inputs: &RunInputs) -> BTreeSet<Str
 fn is_setting(NamedSecret { name, text }: &NamedSecret) -> bool {
     let classes = [u8::is_ascii_digit, u8::is_ascii_lowercase, u8::is_ascii_uppercase];
     let looks_generated = classes.iter().all(|class| text.as_bytes().iter().any(class));
-    let is_credential = is_secret_name(name) || Kind::of_name(name) == Kind::Credential;
-    text.len() <= MAX_BYTES && !looks_generated && !is_credential && credential_fields(text).is_empty()
+    text.len() <= MAX_BYTES && !looks_generated && !is_credential(name) && credential_fields(text).is_empty()
+}
+
+fn is_credential(name: &str) -> bool {
+    is_secret_name(name) || Kind::of_name(name) == Kind::Credential
 }
 
 /// The sensitive strings in the state, the planned objects and the environment, with their names.
@@ -96,7 +111,7 @@ fn add_stored(name: &str, json: &Json, flags: &Json, found: &mut Vec<NamedSecret
 #[derive(Default)]
 struct Constants {
     public: BTreeSet<String>,
-    /// Those in calls of `sensitive` and in sensitive variables.
+    /// Those in calls of `sensitive` and in variables and local values that are sensitive or named like credentials.
     hidden: BTreeSet<String>,
 }
 
@@ -105,7 +120,7 @@ impl Constants {
         let mut constants = Self::default();
         for (name, value) in &plan.variables {
             let declared = tree.root().variables.get(name);
-            let is_sensitive = declared.is_none_or(|variable| variable.sensitive);
+            let is_sensitive = is_credential(name) || declared.is_none_or(|variable| variable.sensitive);
             constants.add_value(
                 value,
                 is_sensitive || value.marks_deep().contains(Mark::Sensitive),
@@ -116,21 +131,24 @@ impl Constants {
             constants.add_module(&member.module);
             for (name, argument) in tree.arguments(path) {
                 let declared = member.module.variables.get(&name);
-                constants.add_expression(argument, declared.is_none_or(|variable| variable.sensitive));
+                constants.add_expression(
+                    argument,
+                    is_credential(&name) || declared.is_none_or(|variable| variable.sensitive),
+                );
             }
         }
         constants
     }
 
     fn add_module(&mut self, module: &Module) {
-        for variable in module.variables.values() {
+        for (name, variable) in &module.variables {
             variable
                 .default
                 .iter()
-                .for_each(|default| self.add_value(default, variable.sensitive));
+                .for_each(|default| self.add_value(default, variable.sensitive || is_credential(name)));
         }
-        for local in module.locals.values() {
-            self.add_expression(&local.expr, false);
+        for (name, local) in &module.locals {
+            self.add_expression(&local.expr, is_credential(name));
         }
         for output in module.outputs.values() {
             self.add_expression(&output.value, output.sensitive);
@@ -156,8 +174,9 @@ impl Constants {
     }
 
     fn add_value(&mut self, value: &Value, is_sensitive: bool) {
-        self.set(is_sensitive)
-            .extend(strings("", value).into_iter().map(|string| string.text));
+        for NamedSecret { name, text } in strings("", value) {
+            self.set(is_sensitive || is_credential(&name)).insert(text);
+        }
     }
 
     fn set(&mut self, is_sensitive: bool) -> &mut BTreeSet<String> {

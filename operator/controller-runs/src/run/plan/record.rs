@@ -85,7 +85,8 @@ pub(super) async fn record(
     session: &RunSession,
     state: &mut PlanState,
     params: &PlanParams,
-    (explained, identified): (Explained, Identified),
+    explained: Explained,
+    identified: Identified,
     backend: &BackendCheck,
 ) -> Result<Outcome, RunError> {
     if let PlanState::Locked(locked) = state {
@@ -238,7 +239,7 @@ async fn interrupted_plan(
         .binding
         .is_none_or(|approved| Some(&approved) == binding);
     let both = destinations.zip(approved.notes.destinations.as_ref());
-    let has_same_destinations = both.is_none_or(|(current, approved)| current.is_within(approved));
+    let has_same_destinations = both.is_none_or(|(current, approved)| approved.accepts(current));
     (has_same_files
         && has_same_inputs
         && has_same_destinations

@@ -52,6 +52,8 @@ struct PriorObject<'a> {
 
 /// One plan request and its response. The values are unmarked; `marks` holds the marks of the configuration.
 struct ProviderPlan {
+    /// `config` with all of its marks.
+    arguments: Value,
     prior: Value,
     config: Value,
     marks: Vec<(Path, Marks)>,
@@ -135,7 +137,7 @@ impl Instance<'_, '_> {
             None => Action::Update,
         };
         if action != Action::NoOp {
-            self.engine.hooks.change_planned(&self.address, &original);
+            self.engine.hooks.change_planned(&self.address, &draft.arguments);
         }
         let change = Change {
             reason,
@@ -187,9 +189,8 @@ impl Instance<'_, '_> {
     ) -> Result<ProviderPlan, Diags> {
         let ignored = self.ignored_paths(base.value);
         let ignore = ignored.as_deref().map_or(Ignore::All, Ignore::Paths);
-        let (mut config, marks) = ignore_in_config(&self.schema.block, base.value, config, ignore)
-            .into_owned()
-            .unmark_deep_with_paths();
+        let arguments = ignore_in_config(&self.schema.block, base.value, config, ignore).into_owned();
+        let (mut config, marks) = arguments.clone().unmark_deep_with_paths();
         let prior = unmarked(base.value);
         if self.provider.provider.is_builtin() {
             config = data_store::with_ignored_input(&config, &prior, ignore).unwrap_or(config);
@@ -225,6 +226,7 @@ impl Instance<'_, '_> {
             return Err(leaked.iter().flat_map(error).collect());
         }
         Ok(ProviderPlan {
+            arguments,
             state,
             marks: without_ephemeral_marks(&marks),
             prior,

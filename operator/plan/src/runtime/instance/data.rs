@@ -80,6 +80,7 @@ impl Instance<'_, '_> {
         let read_result = if !known || pending || self.engine.is_deferred(&self.address) {
             None
         } else {
+            self.engine.hooks.read_evaluated(&self.address, &config);
             self.request_read(&*provider, &plain, &marks, &mut diags)
                 .await
                 .transpose()
