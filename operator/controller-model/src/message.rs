@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ashlar_api::{RunDiagnostic, SourceExcerpt, escape_controls, escape_message};
-use ashlar_destination::{mask_url_passwords, redact_escaped};
+use ashlar_destination::{decoded_forms, mask_url_passwords, redact_escaped};
 use ashlar_diag::{Diag, Diags, Sources};
 use serde::{Deserialize, Serialize};
 
@@ -38,9 +38,11 @@ pub struct Redactor {
 impl Redactor {
     pub fn add(&mut self, secret: &str) {
         let secret = secret.trim();
-        if secret.len() >= MIN_SECRET_BYTES && !self.secrets.iter().any(|known| known == secret) {
-            self.secrets.push(secret.to_owned());
-            self.secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
+        for form in decoded_forms(secret).chain([secret.to_owned()]) {
+            if form.len() >= MIN_SECRET_BYTES && !self.secrets.contains(&form) {
+                self.secrets.push(form);
+                self.secrets.sort_by_key(|secret| std::cmp::Reverse(secret.len()));
+            }
         }
     }
 

@@ -19,5 +19,5 @@ mod text;
 
 pub use arguments::{Argument, of_arguments};
 pub use messages::{decoded_forms, mask_url_passwords, redact_escaped};
-pub use name::Kind;
+pub use name::{Kind, is_selector};
 pub use text::{Part, of_text};

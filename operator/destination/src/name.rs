@@ -38,6 +38,7 @@ const LOCATIONS: &str = "account addr address addresses broker brokers catalog c
                          org organization owner partition port project realm region server servers site subdomain \
                          subscription tenancy tenant uri url urls workspace zone";
 const ROLES: &str = "profile role";
+const SELECTORS: &str = "backend mount name path";
 /// After these words, `key` names a key instead of containing one.
 const KEY_REFERENCES: &str = "host kms label partition public tag";
 /// After these words, the ID of a key is issued with the key.
@@ -94,6 +95,11 @@ impl Kind {
             _ => Self::Other,
         }
     }
+}
+
+/// Whether an argument of a data source or an ephemeral resource selects the object that it reads, such as a role in Vault.
+pub fn is_selector(name: &str) -> bool {
+    words(name).last().is_some_and(|word| is_among(SELECTORS, word))
 }
 
 /// The name that describes a member. For `value`, that is its sibling `name`, as in a list of headers, or else its container.

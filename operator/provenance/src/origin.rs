@@ -102,8 +102,8 @@ impl Origins {
     }
 
     /// The instances of these provider configurations, and all the reads and other providers that supply their arguments.
-    pub fn with_suppliers(&self, providers: impl IntoIterator<Item = ProviderConfig>) -> Vec<&Block> {
-        let (mut providers, mut resources) = (BTreeSet::from_iter(providers), BTreeSet::new());
+    pub fn with_suppliers(&self, mut providers: BTreeSet<ProviderConfig>) -> Vec<&Block> {
+        let mut resources = BTreeSet::new();
         loop {
             let is_used = |block: &Block| match block {
                 Block::Provider(config) => providers.contains(&config.without_key()),

@@ -14,7 +14,7 @@ use crate::{
         infrastructure::{Infrastructure, pot_file},
         installation::{Installation, is_true},
         interface::crd,
-        items, read_json,
+        items, list_files, read_json, temporary_directory, write,
     },
     upgrade::Upgrade,
 };
@@ -25,7 +25,10 @@ pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
     let cluster = Installation::without_chart(build)?;
     cluster.install_crd(&crd(build)?)?;
     let objects = restore(&cluster, fixture)?;
-    cluster.install_chart(&Infrastructure::chart_values())?;
+    let mirror = temporary_directory()?;
+    let mut values = Infrastructure::chart_values().to_vec();
+    values.push(with_recorded_kiln(build, mirror.path())?);
+    cluster.install_chart(&values)?;
     let upgrade = Upgrade::open(&cluster, fixture, objects)?;
     states::restore_from_backup(&upgrade, "held-record")?;
     // Only the recorded holds remain of the rejections.
@@ -40,6 +43,21 @@ pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
     plans::check_drift(&upgrade)?;
     check_observed_drift(&upgrade)?;
     check_missing_object(&upgrade)
+}
+
+/// Fills a mirror with a `kiln` whose provider block has the recorded schema. Returns the chart value that prefers this mirror.
+fn with_recorded_kiln(build: &Build, mirror: &Path) -> Result<String> {
+    let common = build.mirror()?;
+    for program in list_files(&common.join("forge.test/studio/kiln/1.0.0"))? {
+        let copy = mirror.join(program.strip_prefix(common)?);
+        write(&copy.with_file_name("no-logins"), "")?;
+        std::fs::copy(&program, copy)?;
+    }
+    Ok(format!(
+        "providerMirrors={{{},{}}}",
+        mirror.display(),
+        common.display()
+    ))
 }
 
 /// Changes a variable that affects no deletion. The new plan must still wait for an approval.

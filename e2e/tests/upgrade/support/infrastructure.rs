@@ -1,4 +1,4 @@
-//! The external systems of the `operator` and `holds` cases: a git server, and the directory in which providers store their objects.
+//! The external systems of several cases: a git server, and the directory in which providers store their objects.
 //!
 //! States and plans contain the path of the directory, so the recorder and the test must use the same one.
 
@@ -56,7 +56,9 @@ impl Infrastructure {
 
     pub(crate) fn save(&self, fixture: &Path) -> Result<()> {
         for (name, directory) in SUBDIRECTORIES {
-            copy_files(Path::new(directory), &fixture.join(name))?;
+            if Path::new(directory).exists() {
+                copy_files(Path::new(directory), &fixture.join(name))?;
+            }
         }
         REPOSITORIES
             .iter()
@@ -66,7 +68,9 @@ impl Infrastructure {
 
     pub(crate) fn restore(&self, fixture: &Path) -> Result<()> {
         for (name, directory) in SUBDIRECTORIES {
-            copy_files(&fixture.join(name), Path::new(directory))?;
+            if fixture.join(name).exists() {
+                copy_files(&fixture.join(name), Path::new(directory))?;
+            }
         }
         REPOSITORIES
             .iter()

@@ -1,6 +1,9 @@
 //! Applies a stored plan, after the reconciler has confirmed its approval and the run has verified its digest.
 
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
 
 use ashlar_addr::Mode;
 use ashlar_api::{OutputStatus, Reason};
@@ -57,7 +60,8 @@ struct Applied {
 }
 
 pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<RunResult, RunError> {
-    renewal::restart_sidecars_before_apply(session, params);
+    // The apply may yet wait in the queue, and a sidecar can be restarted only when it is reserved.
+    session.restarts_sidecars.store(true, Ordering::Relaxed);
     // Wait for sidecars before taking anything that other runs wait for, and before the approval is confirmed.
     let sidecars = until_stopped(&session.handle.stop, Box::pin(reserve_sidecars(session, params)))
         .await

@@ -37,21 +37,11 @@ pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_i
     }
 }
 
-/// Such an apply gets new processes. A session may have ended meanwhile, and a failed write cannot be repeated.
-fn has_waited(params: &ApplyParams) -> bool {
-    let is_old = |time| ashlar_clock::now().duration_since(time) > IMMEDIATELY;
-    params.reviewed || params.planned_at.is_none_or(is_old)
-}
-
-/// Takes effect when the apply reserves its sidecars, which precedes its wait in the queue.
-pub(super) fn restart_sidecars_before_apply(session: &RunSession, params: &ApplyParams) {
-    session
-        .restarts_sidecars
-        .fetch_or(has_waited(params), Ordering::Relaxed);
-}
-
+/// Gives an apply that has waited new processes. A session may have ended meanwhile, and a failed write cannot be repeated.
 pub(super) fn retire_before_apply(session: &RunSession, params: &ApplyParams) {
-    if let Some(pool) = session.env.shared.pool.as_ref().filter(|_| has_waited(params)) {
+    let is_old = |time| ashlar_clock::now().duration_since(time) > IMMEDIATELY;
+    let has_waited = params.reviewed || params.planned_at.is_none_or(is_old);
+    if let Some(pool) = session.env.shared.pool.as_ref().filter(|_| has_waited) {
         pool.retire(&pool_tenant(&session.workspace.namespace, &session.workspace.uid));
     }
 }

@@ -56,7 +56,7 @@ pub trait Hooks: Sync {
     /// Receives the evaluated arguments of any block, with their marks, before they are sent to a provider or provisioner.
     fn arguments_evaluated(&self, _arguments: &Value) {}
 
-    /// Receives the evaluated arguments, with their marks, just before a data source is read or an ephemeral resource is opened.
+    /// Receives the evaluated arguments, with their marks, before a data source or an ephemeral resource is read or deferred.
     fn read_evaluated(&self, _address: &ResourceInstance, _arguments: &Value) {}
 
     /// Receives the evaluated arguments, with their marks, of an instance that is to be created, updated or read.

@@ -13,7 +13,7 @@ use std::{
 
 use aho_corasick::AhoCorasick;
 use ashlar_addr::{ProviderConfig, ResourceInstance};
-use ashlar_destination::{mask_url_passwords, of_arguments, redact_escaped};
+use ashlar_destination::{decoded_forms, mask_url_passwords, of_arguments, redact_escaped};
 use ashlar_funcs::Budget;
 use ashlar_plan::{FinishedWalk, Hooks, RefreshReport, RefreshScope};
 use ashlar_provider::{Redactor, SecretListener};
@@ -212,9 +212,10 @@ impl Secrets {
     }
 
     fn add_one(&mut self, text: &str) {
-        if text.len() >= MIN_SECRET_BYTES && !self.seen.contains(text) {
-            self.seen.insert(text.to_owned());
-            self.pending.push(text.to_owned());
+        for form in decoded_forms(text).chain([text.to_owned()]) {
+            if form.len() >= MIN_SECRET_BYTES && self.seen.insert(form.clone()) {
+                self.pending.push(form);
+            }
         }
     }
 
@@ -309,6 +310,23 @@ mod tests {
             Weak::new(),
         );
         assert!(!(redaction.redact)("cafe\u{301}-token caf\u{e9}-token").contains("token"));
+    }
+
+    #[test]
+    fn a_long_secret_with_escapes_stays_hidden_beside_another_secret() {
+        let secrets = [
+            format!("session%2B{}", "Xy7".repeat(200)),
+            "the-signature".to_owned(),
+        ];
+        let extensions = Extensions::default().with_secrets(&secrets);
+        let redaction = redactor([], &State::default(), &[], extensions, Weak::new());
+
+        let redacted = (redaction.redact)(&format!("Get \"https://a?t={}&s={}\"", secrets[0], secrets[1]));
+
+        assert!(
+            !redacted.contains("Xy7") && !redacted.contains("signature"),
+            "{redacted}"
+        );
     }
 
     #[test]

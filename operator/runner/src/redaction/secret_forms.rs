@@ -168,7 +168,6 @@ fn encodings(text: &str) -> Vec<String> {
     }
     if (4..=MAX_ESCAPED_BYTES).contains(&text.len()) {
         forms.extend(escapes(text));
-        forms.extend(ashlar_destination::decoded_forms(text));
     }
     if (MIN_EMBEDDED_BYTES..=MAX_ESCAPED_BYTES).contains(&text.len()) {
         // Inside a longer text, such as `user:password`, a group of three bytes can start at any offset.

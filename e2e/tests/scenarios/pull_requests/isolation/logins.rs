@@ -19,7 +19,7 @@ use crate::{
     unattended::pot,
 };
 
-// Guards: guarantee a-preview-s-approval-covers-only-the-previewed-plan
+// Guards: guarantee a-previews-approval-covers-only-the-previewed-plan
 #[test]
 fn a_read_only_preview_is_approved_for_the_merge_only_with_the_same_destination() -> Result<()> {
     let fixture = start_gitlab("preview-login", &["identity.serviceAccounts=optional"])?;

@@ -23,7 +23,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_api::{PlanKind, Standing, Workspace, WorkspaceStatus};
+use ashlar_api::{ApprovalDecision, PlanKind, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
     request::HandledAnnotations, result::RunResult, run_state::Run, workspace_ref::WorkspaceRef,
 };
@@ -121,7 +121,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
 
 /// The digests of the latest plan that was not applied, of the one that the spec approves, and of merged previews.
 ///
-/// A replaced plan never gets its digest back, because a destination that this digest does not cover may have been the cause.
+/// A replaced plan gets its digest back only if it was rejected. A destination that the digest does not cover may have replaced it.
 fn known_digests(
     workspace: &Workspace,
     status: &WorkspaceStatus,
@@ -134,6 +134,12 @@ fn known_digests(
     let previews = previews.filter(|preview| Some(&preview.name) == workspace.metadata.name.as_ref());
     let previewed = previews.filter_map(|preview| Some(&preview.plan.as_ref()?.digest));
 
+    let reviews = decisions
+        .iter()
+        .flat_map(|decisions| decisions.reviews.iter().flatten());
+    let rejections = reviews.filter(|review| review.spec.decision == ApprovalDecision::Reject);
+    let rejected = rejections.map(|review| &review.spec.digest);
+
     let mut unapplied = status.unapplied_plans.iter().map(|plan| &plan.digest);
     let (latest, replaced) = (unapplied.next(), BTreeSet::from_iter(unapplied));
     let named = latest
@@ -142,6 +148,7 @@ fn known_digests(
         .chain(previewed);
     named
         .filter(|digest| !replaced.contains(digest))
+        .chain(rejected)
         .cloned()
         .collect()
 }

@@ -11,8 +11,8 @@ use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::Path;
 
 use super::{
-    BoundArguments, BoundDestinations, Rule, Setting, Unbound,
     facts::{Fact, Facts},
+    settings::{BoundArguments, BoundDestinations, Rule, Setting, Unbound},
 };
 
 pub(in crate::run) struct Binder<'a> {
@@ -45,24 +45,32 @@ struct Doubt {
 impl Binder<'_> {
     /// `arguments` has those of every provider and read that the plan used.
     pub(in crate::run) fn draft(&self, arguments: &BlockArguments) -> Draft {
-        let applied = self.plan.steps.iter().filter_map(|step| match &step.op {
+        let applied = BTreeSet::from_iter(self.plan.steps.iter().filter_map(|step| match &step.op {
             Op::Configure(config) => Some(config.clone()),
             _ => None,
-        });
+        }));
 
         let mut draft = Draft {
             blocks: BTreeMap::new(),
             doubts: Vec::new(),
         };
-        let blocks = self.origins.with_suppliers(applied).into_iter();
+        let blocks = self.origins.with_suppliers(applied.clone()).into_iter();
         for (block, value) in blocks.filter_map(|block| arguments.get_key_value(block)) {
-            let bound = self.bind(block, &Facts::of(value, self.keys), &mut draft.doubts);
+            let has_step =
+                matches!(block, Block::Provider(config) if applied.contains(&config.without_key()));
+            let bound = self.bind(
+                block,
+                has_step,
+                &Facts::of(block, value, self.keys),
+                &mut draft.doubts,
+            );
             draft.blocks.insert(block.to_string(), bound);
         }
         draft
     }
 
-    fn bind(&self, block: &Block, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
+    /// Only a provider that `has_step` in the plan can be given its planned arguments.
+    fn bind(&self, block: &Block, has_step: bool, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
         let unknown = facts
             .unknown
             .iter()
@@ -74,7 +82,6 @@ impl Binder<'_> {
         let mut bound = BoundArguments {
             unbound: unknown.chain(applying).collect(),
             settings: BTreeMap::new(),
-            is_read: matches!(block, Block::Read(_)),
         };
 
         let none = Origin::default();
@@ -95,11 +102,15 @@ impl Binder<'_> {
             }
 
             let mut rule = first_rule(fact, origin, &issuers);
+            if rule == Rule::Planned && !has_step {
+                bound.unbound.insert(path, Unbound::Applying);
+                continue;
+            }
             if rule == Rule::Compared && self.may_differ(origin) {
                 let known = earlier.and_then(|earlier| earlier.settings.get(id));
                 match known.filter(|known| known.hash == fact.hash && known.rule.is_bound()) {
                     Some(known) => rule = known.rule,
-                    None => doubts.push(self.doubt(block, id, fact, origin)),
+                    None => doubts.push(self.doubt(block, has_step, id, fact, origin)),
                 }
             }
             let setting = Setting {
@@ -121,16 +132,15 @@ impl Binder<'_> {
         resources.any(|resource| is_destroy || resource.resource.mode != ResourceMode::Managed)
     }
 
-    fn doubt(&self, block: &Block, id: &str, fact: &Fact, origin: &Origin) -> Doubt {
-        // No plan stores an ephemeral value. A read is never given its planned arguments, but in a destroy they can differ for
-        // good, because it refreshes with the planned values of resources.
-        let is_provider = matches!(block, Block::Provider(_));
+    fn doubt(&self, block: &Block, has_step: bool, id: &str, fact: &Fact, origin: &Origin) -> Doubt {
+        // No plan stores an ephemeral value. In a destroy, a comparison could fail forever, because its refresh uses the
+        // planned values of resources.
         let uses_planned = self.plan.options.mode == Mode::Destroy
             && origin
                 .resources
                 .iter()
                 .any(|resource| resource.resource.mode == ResourceMode::Managed);
-        let is_planned = !fact.is_ephemeral && (is_provider || uses_planned);
+        let is_planned = !fact.is_ephemeral && (has_step || uses_planned);
         Doubt {
             block: block.clone(),
             id: id.to_owned(),
@@ -208,7 +218,9 @@ impl Draft {
             let Some((setting, (block, value))) = setting.zip(arguments.get_key_value(&doubt.block)) else {
                 return false;
             };
-            let facts = facts.entry(block).or_insert_with(|| Facts::of(value, keys));
+            let facts = facts
+                .entry(block)
+                .or_insert_with(|| Facts::of(block, value, keys));
 
             let rule = doubt.decide(setting, facts);
             setting.rule = rule.unwrap_or(setting.rule);

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_destination::{Kind, of_arguments};
+use ashlar_destination::{Kind, is_selector, of_arguments};
+use ashlar_provenance::Block;
 use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Mark, Path, Value};
 use serde_json::json;
@@ -28,11 +29,15 @@ pub(super) struct Facts {
 
 impl Facts {
     /// Of an ephemeral value, only a recognizable destination counts. The rest may rotate.
-    pub(super) fn of(arguments: &Value, keys: &WorkspaceKeys) -> Self {
+    ///
+    /// The same holds for the arguments of a read, which often include a session or a version, unless they select what it reads.
+    pub(super) fn of(block: &Block, arguments: &Value, keys: &WorkspaceKeys) -> Self {
         let hash = |json: serde_json::Value| format!("{:.32}", keys.keyed_hash(json.to_string().as_bytes()));
         let mut facts = Self::default();
         for argument in of_arguments(arguments) {
             let (path, is_ephemeral) = (argument.path, argument.marks.contains(Mark::Ephemeral));
+            let is_wholly_bound =
+                !is_ephemeral && (matches!(block, Block::Provider(_)) || is_selector(&path.to_string()));
             let Some(parts) = argument.parts else {
                 facts.unknown.push(path);
                 continue;
@@ -43,7 +48,7 @@ impl Facts {
                     facts
                         .credentials
                         .extend((part.kind == Kind::Credential).then(|| path.clone()));
-                } else if !is_ephemeral || part.kind.is_destination() {
+                } else if is_wholly_bound || part.kind.is_destination() {
                     let id = hash(json!(["place", path.to_string(), argument.member, part.field]));
                     let fact = facts.known.entry(id).or_insert_with(|| Fact {
                         path: path.clone(),

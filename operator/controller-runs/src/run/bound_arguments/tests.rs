@@ -1,10 +1,13 @@
+use std::collections::BTreeMap;
+
 use ashlar_addr::{InstanceKey, Module, Provider, ProviderConfig};
 use ashlar_diag::Sources;
 use ashlar_plan::{Op, Options, Step};
-use ashlar_provenance::{BlockArguments, Origins};
+use ashlar_provenance::{Block, BlockArguments, Origins};
 use ashlar_state::State;
-use ashlar_store::kube::OperatorKey;
-use ashlar_value::Dialect;
+use ashlar_store::kube::{OperatorKey, WorkspaceKeys};
+use ashlar_value::{Dialect, Value};
+use serde_json::json;
 
 use super::*;
 use crate::run::plan::plan_without_changes;

@@ -129,7 +129,7 @@ mod tests {
         };
         assert_eq!(
             shown("args").unwrap(),
-            "[login,--token,*,--api-key=*,--region,west,]"
+            "[login,--token,*,--api-key=*,--region,west]"
         );
         assert_eq!(shown("endpoints").unwrap(), "[{s3=https://s3:*@s3},]");
         assert_eq!(

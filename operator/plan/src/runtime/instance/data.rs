@@ -75,12 +75,12 @@ impl Instance<'_, '_> {
             diags.push(Diag::error("Invalid use of ephemeral value", detail).at(self.config.header));
             return Ok(failure(diags));
         }
+        self.engine.hooks.read_evaluated(&self.address, &config);
         let (plain, marks) = config.clone().unmark_deep_with_paths();
         let known = plain.is_wholly_known();
         let read_result = if !known || pending || self.engine.is_deferred(&self.address) {
             None
         } else {
-            self.engine.hooks.read_evaluated(&self.address, &config);
             self.request_read(&*provider, &plain, &marks, &mut diags)
                 .await
                 .transpose()

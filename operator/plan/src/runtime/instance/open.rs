@@ -43,7 +43,8 @@ impl<'a> Instance<'_, 'a> {
     async fn request_open(&self, body: &'a Body, diags: &mut Diags) -> Result<(Value, bool), Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let config = self.evaluate_arguments(diags)?;
-        let (plain, marks) = config.clone().unmark_deep_with_paths();
+        self.engine.hooks.read_evaluated(&self.address, &config);
+        let (plain, marks) = config.unmark_deep_with_paths();
         let unopened = || {
             let value = planned_data_resource(&self.schema.block, &plain);
             (value.mark_paths(&marks), false)
@@ -51,7 +52,6 @@ impl<'a> Instance<'_, 'a> {
         if !plain.is_wholly_known() {
             return Ok(unopened());
         }
-        self.engine.hooks.read_evaluated(&self.address, &config);
         let kind = self.kind();
         let response = {
             let _permit = self.engine.permit().await;
