@@ -9,7 +9,15 @@ use crate::workspace::Workspace;
 
 /// Asks a Go provider, which embeds no time zones.
 fn check_user_and_time_zones() -> Result<()> {
-    let module = "data \"snoop_env\" \"own\" {}\noutput \"found\" { value = \"${data.snoop_env.own.user} ${data.snoop_env.own.zone}\" }";
+    let module = r#"
+terraform {
+  required_providers {
+    snoop = { source = "studio/snoop" }
+  }
+}
+data "snoop_env" "own" {}
+output "found" { value = "${data.snoop_env.own.user} ${data.snoop_env.own.zone}" }
+"#;
     let workspace = Workspace::create(
         "lookups",
         &json!({"source": {"inline": {"files": {"main.tf": module}}}}),

@@ -44,7 +44,7 @@ fn an_approval_binds_each_provider_input_and_survives_rotations() -> Result<()> 
         secret("two", "b"),
     ];
     for (field, name) in [
-        ("env", "REGION"),
+        ("env", "SETTING"),
         ("variables", "token"),
         ("credentialFiles", "file"),
     ] {

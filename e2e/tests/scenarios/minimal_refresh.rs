@@ -108,7 +108,7 @@ fn an_edit_reads_what_it_uses_and_the_check_reads_the_rest() -> Result<()> {
     assert!(is_minimal(&edit(namespace, "glaze", "green")?));
     assert_eq!(apply(namespace)?["nextRunAt"], first["nextRunAt"]);
     assert_eq!(reads(namespace)?, [1, 1, 0]);
-    assert_eq!(processes(namespace)?, 1);
+    assert_eq!(processes(namespace)?, 3, "the first plan and each approved apply");
     assert_eq!(condition(&check(namespace)?, "Drifted").as_deref(), Some("True"));
 
     // The plan that supersedes the correction still has the drift.
@@ -204,18 +204,19 @@ fn a_full_refresh_starts_a_new_process_unless_checks_are_frequent() -> Result<()
     let namespace = &Namespace::new(&Bench::open()?, "minimal-renewal")?;
     let _operator = Operator::start(namespace, &[])?;
     create(namespace, MODULE)?;
+    let before = processes(namespace)?;
     drift(namespace, "pot-base-1")?;
     assert!(!is_minimal(&edit(namespace, "glaze", "green")?));
-    assert_eq!(processes(namespace)?, 2, "after a minimal attempt");
+    assert_eq!(processes(namespace)?, before + 1, "after a minimal attempt");
     assert!(!is_minimal(&edit(namespace, "glaze", "white")?));
     assert_eq!(
         processes(namespace)?,
-        3,
+        before + 2,
         "without an attempt, because the drift is known"
     );
     namespace.patch(NAME, &json!({"spec": {"interval": "2m"}}))?;
     assert!(!is_minimal(&edit(namespace, "glaze", "black")?));
-    assert_eq!(processes(namespace)?, 3, "with frequent checks");
+    assert_eq!(processes(namespace)?, before + 2, "with frequent checks");
     Ok(())
 }
 
@@ -242,10 +243,10 @@ fn an_unreported_change_replaces_a_minimal_plan_only_if_it_replaces_a_full_one()
     let _operator = Operator::start(namespace, &[])?;
     create(namespace, SIBLINGS)?;
     let ignore = json!([{"address": "kiln_pot.other", "attributes": ["glaze"]}]);
-    // `finish` is computed.
+    // `finish` is computed, and nothing refers to it.
     for (id, attribute, is_kept) in [
         ("pot-other-1", "finish", true),
-        ("pot-sibling-1", "finish", false),
+        ("pot-sibling-1", "finish", true),
         ("pot-other-1", "glaze", false),
     ] {
         for has_option in [true, false] {

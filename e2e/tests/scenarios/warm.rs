@@ -116,23 +116,23 @@ fn a_request_or_an_infrequent_check_starts_a_new_process() -> Result<()> {
     namespace.pending(NAME, &first)?;
     assert_eq!(
         processes(&namespace)?,
-        2,
-        "an apply and an edit after a handled request"
+        3,
+        "an approved apply, whose process the next edit reuses"
     );
 
     let metadata = json!({"annotations": {"ashlar.dev/requestedAt": "edit"}});
     namespace.patch(NAME, &json!({"metadata": metadata, "spec": glaze("green")}))?;
     wait_handled(&namespace, NAME, "edit")?;
-    assert_eq!(processes(&namespace)?, 3, "a request together with an edit");
+    assert_eq!(processes(&namespace)?, 4, "a request together with an edit");
 
     namespace.world.block("read", "")?;
     make_due(&namespace, NAME)?;
     namespace.world.wait_blocked("read", "")?;
-    assert_eq!(processes(&namespace)?, 4, "a check");
+    assert_eq!(processes(&namespace)?, 5, "a check");
     namespace.request(NAME, "check")?;
     namespace.world.release()?;
     wait_handled(&namespace, NAME, "check")?;
-    assert_eq!(processes(&namespace)?, 5, "a request during a check");
+    assert_eq!(processes(&namespace)?, 6, "a request during a check");
 
     let earlier = namespace.pending(NAME, "")?;
     namespace.patch(NAME, &json!({"spec": {"suspend": true}}))?;
@@ -142,7 +142,7 @@ fn a_request_or_an_infrequent_check_starts_a_new_process() -> Result<()> {
     spec["suspend"] = json!(false);
     namespace.patch(NAME, &json!({"spec": spec}))?;
     namespace.pending(NAME, &earlier)?;
-    assert_eq!(processes(&namespace)?, 6, "an edit while a check is due");
+    assert_eq!(processes(&namespace)?, 7, "an edit while a check is due");
     Ok(())
 }
 

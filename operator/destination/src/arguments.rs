@@ -122,7 +122,8 @@ fn collect_entries(value: &Value, place: &Place, arguments: &mut Vec<Argument>) 
         return;
     };
     let label = entries.get("name").and_then(Value::as_str).map(|label| &**label);
-    for (key, entry) in entries {
+    // A large provider has hundreds of arguments, most of which are null.
+    for (key, entry) in entries.iter().filter(|(_, entry)| !entry.is_null()) {
         let path = match value.data() {
             Data::Object(_) => place.path.attr(key.clone()),
             _ => place.path.index(Value::shared_string(key)),

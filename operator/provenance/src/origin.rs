@@ -125,6 +125,11 @@ impl Origins {
         }
     }
 
+    /// Whether any argument refers to a data source or an ephemeral resource.
+    pub fn has_suppliers(&self) -> bool {
+        !self.providers.is_empty()
+    }
+
     /// Whether any argument refers to this data source or ephemeral resource.
     pub(crate) fn is_supplier(&self, resource: &ConfigResource) -> bool {
         self.providers.contains_key(resource)

@@ -247,7 +247,10 @@ impl<'a> RunContext<'a> {
         // After any surprise, a shared check is repeated with private processes.
         let for_engine: Arc<dyn Providers> = match self.purpose {
             Purpose::SharedCheck { .. } => plugins.clone(),
-            _ => Arc::new(ConfirmingProviders(plugins.clone())),
+            _ => Arc::new(ConfirmingProviders {
+                plugins: plugins.clone(),
+                is_tested: self.extensions.hides_time,
+            }),
         };
         RunProviders {
             for_engine,

@@ -137,6 +137,7 @@ fn a_new_host_voids_the_approval_and_a_new_password_does_not() -> Result<()> {
     set_login(&site, "host-1", "Secret-3")?;
     for (name, digest) in names.iter().zip(&moved).skip(READ) {
         assert_eq!(&site.plan_again(name, "rotated")?, digest, "{name}");
+        site.assert_warning(name, "Provider settings have changed")?;
     }
     set_windows(&Value::Null)?;
     for (name, digest) in names.iter().zip(&moved) {

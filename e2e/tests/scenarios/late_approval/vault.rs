@@ -229,7 +229,7 @@ fn long_an_approval_outlasts_a_sealed_vault() -> Result<()> {
     let login = "ephemeral \"vault_database_secret\" \"login\" {\n  mount = \"database\"\n  name = \"terraform\"\n}\n";
     let provider = format!(
         "provider \"postgresql\" {{\n  host = \"127.0.0.1\"\n  port = {}\n  username = ephemeral.vault_database_secret.login.username\n  \
-         password = ephemeral.vault_database_secret.login.password\n}}\nresource \"postgresql_database\" \"a\" {{ name = \"orders\" }}\n",
+         password = ephemeral.vault_database_secret.login.password\n}}\nresource \"postgresql_database\" \"a\" {{\n  name = \"orders\"\n  owner = \"app_owner\"\n}}\n",
         servers.postgres.port
     );
     site.put_files(
@@ -243,7 +243,9 @@ fn long_an_approval_outlasts_a_sealed_vault() -> Result<()> {
     site.namespace.approve("app", &digest)?;
     site.namespace
         .wait("app", "the outage is reported", |workspace| {
-            message(workspace, "Ready").contains("sealed").then_some(())
+            message(workspace, "Ready")
+                .contains("Vault is sealed")
+                .then_some(())
         })?;
     servers.vault.unseal()?;
 

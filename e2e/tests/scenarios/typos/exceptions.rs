@@ -88,6 +88,7 @@ pub(super) const EXCEPTIONS: &[(&[&str], Exception, &str)] = &[
             "env[].name=REGION",
             "credentialFiles[].env",
             "serviceAccountToken.audience",
+            "serviceAccountToken.env",
             "require.groups[]",
             "Operation.importID",
         ],

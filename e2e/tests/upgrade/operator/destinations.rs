@@ -19,7 +19,7 @@ use crate::{
     upgrade::Upgrade,
 };
 
-const CHANGED: &str = "differ from those of the previous plan";
+const CHANGED: &str = "differ from those of an earlier plan";
 
 /// Checks plans with version 2 of the digest.
 pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {

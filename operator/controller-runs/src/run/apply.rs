@@ -389,8 +389,7 @@ fn not_begun(
     outcome: ApplyOutcome,
     inputs: &RunInputs,
 ) -> RunError {
-    const RETRY: &str =
-        "Nothing was changed. The apply is retried, and an approval holds while the plan stays the same.";
+    const UNUSED: &str = "The apply failed before it changed anything, so it did not use up an approval.";
 
     let redactor = inputs.redactor.with_engine(outcome.redact);
     if let Some(message) = check.refusal() {
@@ -411,7 +410,7 @@ fn not_begun(
         true => Reason::InvalidConfiguration,
         false => Reason::ApplyFailed,
     };
-    RunError::failed(reason, format!("{RETRY}\n{cause}"))
+    RunError::failed(reason, format!("{UNUSED}\n{cause}"))
 }
 
 fn conclude(

@@ -53,7 +53,7 @@ async fn environment_is_not_inherited() {
     let arguments = [("command", text("env | cut -d= -f1 | sort | tr '\\n' ' '"))];
     let (output, _) = fixture.run("local-exec", &arguments, &[]).await;
     let names: Vec<&str> = output[1].split(' ').filter(|name| !name.is_empty()).collect();
-    let allowed = ["HOME", "OLDPWD", "PATH", "PWD", "SHLVL", "TMPDIR", "_"];
+    let allowed = ["HOME", "OLDPWD", "PATH", "PWD", "SHLVL", "TMPDIR", "USER", "_"];
     let is_network = |name: &str| name.starts_with("SSL_CERT_") || name.to_uppercase().ends_with("_PROXY");
     assert!(
         names

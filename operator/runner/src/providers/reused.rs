@@ -25,16 +25,20 @@ use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 
 /// Supplies the providers of a run, and wraps those that an earlier run has configured.
-pub(crate) struct ConfirmingProviders(pub(crate) Arc<Plugins>);
+pub(crate) struct ConfirmingProviders {
+    pub(crate) plugins: Arc<Plugins>,
+    /// Set for a plan that is only compared with the one just before it, which has tested the same processes.
+    pub(crate) is_tested: bool,
+}
 
 #[async_trait]
 impl Providers for ConfirmingProviders {
     async fn schema(&self, provider: &ashlar_addr::Provider) -> Result<Arc<ProviderSchema>, Diags> {
-        self.0.schema(provider).await
+        self.plugins.schema(provider).await
     }
 
     async fn start(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
-        self.0.start(provider).await
+        self.plugins.start(provider).await
     }
 
     async fn start_for(
@@ -42,11 +46,11 @@ impl Providers for ConfirmingProviders {
         provider: &ashlar_addr::Provider,
         config: &Value,
     ) -> Result<Arc<dyn Provider>, Diags> {
-        self.0.start_for(provider, config).await
+        self.plugins.start_for(provider, config).await
     }
 
     async fn plain(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
-        self.0.plain(provider).await
+        self.plugins.plain(provider).await
     }
 
     async fn configured(
@@ -55,17 +59,20 @@ impl Providers for ConfirmingProviders {
         config: &Value,
         deferral_allowed: bool,
     ) -> Option<(Arc<dyn Provider>, Vec<ProviderDiag>)> {
-        let (old, diags) = self.0.configured(provider, config, deferral_allowed).await?;
+        let (old, diags) = self
+            .plugins
+            .configured(provider, config, deferral_allowed)
+            .await?;
         let reused = Reused {
             old,
             new: OnceCell::new(),
-            plugins: self.0.clone(),
+            plugins: self.plugins.clone(),
             provider: provider.clone(),
             config: config.clone(),
             deferral_allowed,
             address: Mutex::default(),
             opened_by_old: Mutex::default(),
-            is_tested: false.into(),
+            is_tested: self.is_tested.into(),
             has_planned: false.into(),
         };
         Some((Arc::new(reused), diags))

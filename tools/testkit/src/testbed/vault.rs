@@ -113,9 +113,10 @@ impl Vault {
         self.write("database/config/main", &config)?;
 
         // The objects of a login need an owner that outlasts it.
+        server.query("CREATE ROLE app_owner CREATEDB")?;
         let statements = [
-            r#"CREATE ROLE "{{name}}" LOGIN SUPERUSER PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'"#,
-            r#"ALTER ROLE "{{name}}" SET ROLE postgres"#,
+            r#"CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}' IN ROLE app_owner"#,
+            r#"ALTER ROLE "{{name}}" SET ROLE app_owner"#,
         ];
         let role = json!({"db_name": "main", "creation_statements": statements, "default_ttl": lease.as_secs(), "max_ttl": lease.as_secs()});
         self.write("database/roles/terraform", &role)

@@ -101,7 +101,7 @@ fn merge_after_the_lease(mode: Option<&str>) -> Result<()> {
         "mail",
         &[(
             "app/mail.tf",
-            "resource \"postgresql_database\" \"mail\" { name = \"mail\" }\n",
+            "resource \"postgresql_database\" \"mail\" {\n  name = \"mail\"\n  owner = \"app_owner\"\n}\n",
         )],
     )?;
     let number = host.open_pull_request(&NewPullRequest::new("mail"))?;

@@ -25,6 +25,7 @@ use crate::workspace::{
     status::{self, state::consume_approval},
 };
 
+const WAITING: &str = "No plan or apply is in progress, but a plan is waiting to be applied. To stop it, run `kubectl ashlar reject`.";
 const STOPPING: &str = "Waiting for the provider operations in progress to finish.";
 
 pub(super) async fn step(
@@ -54,9 +55,15 @@ pub(super) async fn step(
         }),
     };
     let stopped = match (current, &operation.spec.run) {
-        (None | Some((Stopped::Other, _)), None) if awaits_retry(&status) => Stopped::Apply,
+        // The apply failed before its first change, and awaits a retry.
+        (None | Some((Stopped::Other, _)), None)
+            if has_passed_gate(&status) && status.last_failure.is_some() =>
+        {
+            Stopped::Apply
+        }
         (Some((stopped, name)), wanted) if wanted.is_none() || name == *wanted => stopped,
         (_, Some(wanted)) => return Ok(Some((Failed, format!("Run {wanted:?} is not in progress.")))),
+        (_, None) if has_passed_gate(&status) => return Ok(Some((Succeeded, WAITING.to_owned()))),
         (_, None) => return Ok(Some((Succeeded, "No plan or apply is in progress.".to_owned()))),
     };
     let now = ashlar_clock::now();
@@ -70,8 +77,8 @@ pub(super) async fn step(
     Ok(Some((Running, STOPPING.to_owned())))
 }
 
-/// Whether the pending plan has passed the gate, and is tried again because its apply failed before the first change.
-fn awaits_retry(status: &WorkspaceStatus) -> bool {
+/// Whether the pending plan has all the approvals that it needs, and has not used them.
+fn has_passed_gate(status: &WorkspaceStatus) -> bool {
     let plan = status
         .plan
         .as_ref()
@@ -80,7 +87,7 @@ fn awaits_retry(status: &WorkspaceStatus) -> bool {
         .is_some_and(|plan| plan.standing == Standing::Pending && !status.spent_plans.contains(&plan.digest));
     let state = status.approval.as_ref().map(|approval| approval.state);
     let has_passed = matches!(state, Some(ApprovalState::Approved | ApprovalState::NotRequired));
-    is_unspent && has_passed && status.last_failure.is_some()
+    is_unspent && has_passed
 }
 
 /// The result of a cancellation. It succeeds once the status records the backoff that prevents an immediate retry.

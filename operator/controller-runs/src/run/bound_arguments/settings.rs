@@ -24,6 +24,8 @@ pub(in crate::run) struct BoundDestinations {
     pub(in crate::run) secrets: BTreeMap<String, String>,
     /// By the address of each provider configuration that the apply uses, and of each read that supplies one.
     pub(in crate::run) blocks: BTreeMap<String, BoundArguments>,
+    /// The names of the settings that have changed between plans that were not applied. The digest does not cover them.
+    pub(in crate::run) moved: BTreeSet<String>,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -119,6 +121,13 @@ impl BoundDestinations {
             .filter(|name| self.secrets.get(*name) != current.get(*name))
             .cloned()
             .collect()
+    }
+
+    /// Like [`Self::changed_arguments`], together with the settings from Secrets.
+    pub(in crate::run) fn changes(&self, earlier: &Self, only_locations: bool) -> BTreeSet<String> {
+        let mut names = self.changed_arguments(earlier, only_locations);
+        names.extend(earlier.changed_secrets(&self.secrets));
+        names
     }
 
     /// The names of the arguments that both plans bind to different values.

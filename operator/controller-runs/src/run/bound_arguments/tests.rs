@@ -84,8 +84,8 @@ fn bind(hosts: &[&str], earlier: Option<&BoundDestinations>) -> BoundDestination
     }
     assert!(!draft.needs_read(), "{hosts:?}");
     BoundDestinations {
-        secrets: BTreeMap::new(),
         blocks: draft.blocks,
+        ..BoundDestinations::default()
     }
 }
 

@@ -68,7 +68,7 @@ pub(super) async fn assess(
     let bound = identity::bind(session, params, created, &own, &earlier, &mut further).await?;
 
     // The released digests do not cover every destination.
-    let has_moved = !binding_warnings::changed_since_unapplied(&bound, &earlier).is_empty();
+    let has_moved = !bound.moved.is_empty();
     let unbound = params
         .unbound_digest
         .as_ref()

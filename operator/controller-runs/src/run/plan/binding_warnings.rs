@@ -1,4 +1,4 @@
-//! Tells a reviewer what an approval cannot bind, and which destinations have changed.
+//! Warns about the settings that an approval cannot bind, and about changed destinations.
 
 use std::collections::BTreeSet;
 
@@ -31,28 +31,10 @@ pub(super) fn unbound(bound: &BoundDestinations) -> impl Iterator<Item = Diag> +
     })
 }
 
-/// The names of the settings that differ from those of the last plan that was not applied.
-pub(super) fn changed_since_unapplied(
-    bound: &BoundDestinations,
-    earlier: &EarlierDestinations,
-) -> BTreeSet<String> {
-    let changed = earlier
-        .unapplied
-        .as_ref()
-        .map(|unapplied| changes(bound, unapplied, false));
-    changed.unwrap_or_default()
-}
-
-fn changes(bound: &BoundDestinations, earlier: &BoundDestinations, only_locations: bool) -> BTreeSet<String> {
-    let mut names = bound.changed_arguments(earlier, only_locations);
-    names.extend(earlier.changed_secrets(&bound.secrets));
-    names
-}
-
 pub(super) fn changed(bound: &BoundDestinations, earlier: &EarlierDestinations) -> Option<Diag> {
-    let (names, since) = match changed_since_unapplied(bound, earlier) {
-        names if names.is_empty() => (changes(bound, earlier.applied.as_ref()?, true), "the last apply"),
-        names => (names, "the previous plan, which was not applied"),
+    let (names, since) = match bound.moved.is_empty() {
+        true => (bound.changes(earlier.applied.as_ref()?, true), "the last apply"),
+        false => (bound.moved.clone(), "an earlier plan, which was not applied"),
     };
     let detail = format!(
         "These settings differ from those of {since}: {}. Check that the providers reach the intended destination.",

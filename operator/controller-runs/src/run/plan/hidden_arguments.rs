@@ -131,7 +131,7 @@ mod tests {
             shown("args").unwrap(),
             "[login,--token,*,--api-key=*,--region,west]"
         );
-        assert_eq!(shown("endpoints").unwrap(), "[{s3=https://s3:*@s3},]");
+        assert_eq!(shown("endpoints").unwrap(), "[{s3=https://s3:*@s3}]");
         assert_eq!(
             [shown("session_name"), shown("token")],
             [Some("deploy".to_owned()), None]

@@ -63,10 +63,16 @@ pub(super) async fn bind(
         draft.add_read(&further.reading(reads).await?.arguments, keys);
         reads += 1;
     }
-    Ok(BoundDestinations {
+
+    let mut bound = BoundDestinations {
         secrets: own.secrets.clone(),
         blocks: draft.blocks,
-    })
+        ..BoundDestinations::default()
+    };
+    if let Some(unapplied) = &earlier.unapplied {
+        bound.moved = &bound.changes(unapplied, false) | &unapplied.moved;
+    }
+    Ok(bound)
 }
 
 /// The hash that version 2 of the digest covers. `elsewhere` names the settings with which a preview reached another destination.

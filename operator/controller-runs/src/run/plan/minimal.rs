@@ -38,7 +38,9 @@ pub(super) fn count_argument_changes(created: &Created, earlier: &Baseline) -> O
     }
     let previous = &earlier.provider_arguments;
     let has_changed = !previous.is_empty() && !is_unchanged(&created.argument_hashes, previous);
-    has_changed.then(|| LASTING_CHANGES.min(earlier.argument_changes.unwrap_or(0) + 1))
+    // Without a data source, only an edit can have changed them.
+    (has_changed && created.provenance.origins.has_suppliers())
+        .then(|| LASTING_CHANGES.min(earlier.argument_changes.unwrap_or(0) + 1))
 }
 
 /// Returns `None` if the caller must plan with a full refresh.

@@ -85,7 +85,7 @@ pub fn render_streamed(
         write_actions(plan, schemas, painter, out);
     }
     let shows_outputs = out.section("Changes to Outputs:", outputs);
-    if shows_outputs && !has_actions && !plan.errored {
+    if shows_outputs && !has_actions && !plan.errored && plan.vanished().is_empty() {
         out.paragraph("Only outputs change. No resource is affected.");
     }
     // A diff would suggest that approving this plan also approves the deferred changes.

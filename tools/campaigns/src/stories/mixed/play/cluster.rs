@@ -83,6 +83,9 @@ impl Play<'_> {
             self.facts.approved_hosts.push(plan.host.clone());
         }
 
+        let has_moved = stack == Stack::App && plan.host != self.provider_host;
+        let path = self.workspace(stack);
+
         let mut command = self.environment.testbed.plugin_command(self.namespace(stack));
         command.args([verb, &self.names[&stack], "--yes", "--digest", &plan.digest]);
         match number {
@@ -91,7 +94,11 @@ impl Play<'_> {
             None => self.merged_deletions.clear(),
         }
         sleep(DECISION_INTERVAL);
-        self.write(|_| process::output(&mut command).map(drop))
+        self.write(|api| match process::output(&mut command) {
+            // The plugin fails if it sees that the apply has found another host.
+            Err(_) if has_moved && api.get(&path)?["status"]["approval"]["state"] == "Superseded" => Ok(()),
+            result => result.map(drop),
+        })
     }
 
     pub(super) fn label_namespaces(&self, denies_deletions: bool) -> Result<()> {
