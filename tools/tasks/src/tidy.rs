@@ -37,7 +37,16 @@ pub(crate) struct Args {
 }
 
 /// Lowest first. A crate may depend only on its own layer and those before it.
-const LAYERS: [&str; 5] = ["foundation", "language", "engine", "application", "tools"];
+const LAYERS: [&str; 8] = [
+    "foundation",
+    "language",
+    "engine",
+    "runtime",
+    "workflow",
+    "controller",
+    "frontend",
+    "tools",
+];
 /// The layers that must not perform I/O.
 const PURE: [&str; 3] = ["foundation", "language", "engine"];
 /// Crates that perform I/O or provide an async runtime. An entry also matches names such as `ENTRY-util`.
@@ -438,7 +447,7 @@ mod tests {
                 "engine",
                 &[("value", None), ("testkit", Some("dev")), ("tokio-util", None)],
             ),
-            member("store", "application", &[("plan", None), ("kube", None)]),
+            member("store", "runtime", &[("plan", None), ("kube", None)]),
             member("testkit", "tools", &[]),
             member("lost", "middle", &[]),
         ];
@@ -447,7 +456,7 @@ mod tests {
             [
                 "value (foundation) depends on plan, which is in a higher layer",
                 "plan (engine) must not perform I/O, but depends on tokio-util",
-                "lost: package.metadata.layer must be one of foundation, language, engine, application, tools",
+                "lost: package.metadata.layer must be one of foundation, language, engine, runtime, workflow, controller, frontend, tools",
             ]
         );
     }

@@ -1,0 +1,4 @@
+//! Recognizes text that released operators stored in a status. No other code derives behaviour from a message.
+//!
+//! Earlier releases recorded some facts only in a sentence. The current operator records them in typed form, so the text
+//! in this module is frozen, and rewording a current message never requires a change here.
