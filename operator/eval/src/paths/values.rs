@@ -1,4 +1,10 @@
 //! The strings that an expression can produce, as far as they are known before planning.
+//!
+//! [`Values`] is a set of possible strings ([`Text`]), together with the possible members of a collection.
+//!
+//! A string can be partly known, as in `"${aws_s3_bucket.a.id}/../data"`. The analysis passes such strings to the real
+//! built-in functions, so the missing parts must be marked inside the string. It uses two *placeholders*, [`UNKNOWN`] and
+//! [`TOP`]. Both contain a control character, which does not occur in real paths.
 
 use std::{
     cell::Cell,
@@ -7,20 +13,22 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_value::{Data, Type, Value, convert};
+use ashlar_value::{Type, Value, convert};
 
-/// Stands for a part of a string that is not known.
+/// The placeholder for a part of a string that is not known.
 pub const UNKNOWN: char = '\u{1}';
-/// The absolute path of the source, which differs between runs.
+/// The placeholder for the absolute path of the source's top directory, which differs between runs.
 pub const TOP: &str = "/\u{2}";
 /// The only segment of [`TOP`].
 pub(super) const TOP_NAME: char = '\u{2}';
-/// The key of all elements of a list or set.
-const ELEMENT: &str = "\u{3}";
 
 /// The number of combinations above which strings that cannot leave a directory count as unknown.
 pub(super) const MAX_COMBINATIONS: usize = 1024;
+/// The number of keys of a map above which those that cannot leave a directory count as unknown.
+const MAX_MAP_KEYS: usize = MAX_COMBINATIONS / 16;
+/// The approximate size of a string or key, excluding its contents.
 const NODE_BYTES: usize = 64;
+/// A collection that is nested more deeply is reduced to its strings.
 const MAX_DEPTH: usize = 32;
 
 /// A string, number or bool.
@@ -58,11 +66,36 @@ pub struct Values(Rc<Node>);
 
 #[derive(Debug, Default)]
 struct Node {
+    /// The primitive values that the expression can have.
     texts: BTreeSet<Text>,
-    entries: BTreeMap<Text, Values>,
+    /// The members that it can have if it is a collection.
+    entries: BTreeMap<Key, Values>,
     /// The approximate size, counting shared parts each time.
     bytes: usize,
     depth: usize,
+}
+
+/// Selects members of a collection.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Key {
+    /// All elements of a list or set. Their positions are not tracked.
+    AnyElement,
+    /// An attribute of an object, or an element of a map.
+    Name(Text),
+}
+
+impl Key {
+    fn name(&self) -> Option<&Text> {
+        match self {
+            Self::AnyElement => None,
+            Self::Name(name) => Some(name),
+        }
+    }
+
+    /// The approximate size, excluding [`NODE_BYTES`].
+    fn bytes(&self) -> usize {
+        self.name().map_or(1, |name| name.text.len())
+    }
 }
 
 thread_local! {
@@ -87,15 +120,16 @@ impl Drop for Node {
 }
 
 impl Values {
-    fn new(texts: BTreeSet<Text>, entries: BTreeMap<Text, Values>) -> Self {
-        let own = texts
-            .iter()
-            .chain(entries.keys())
-            .map(|text| NODE_BYTES + text.text.len());
-        let bytes = own
-            .chain(entries.values().map(Self::bytes))
+    fn new(texts: BTreeSet<Text>, entries: BTreeMap<Key, Values>) -> Self {
+        let text_bytes = texts.iter().map(|text| NODE_BYTES + text.text.len());
+        let key_bytes = entries.keys().map(|key| NODE_BYTES + key.bytes());
+        let member_bytes = entries.values().map(Self::bytes);
+        let bytes = text_bytes
+            .chain(key_bytes)
+            .chain(member_bytes)
             .fold(0, usize::saturating_add);
         let depth = entries.values().map(|inner| inner.0.depth + 1).max().unwrap_or(0);
+
         let values = Self(Rc::new(Node {
             texts,
             entries,
@@ -103,6 +137,7 @@ impl Values {
             depth,
         }));
         LIVE_BYTES.set(LIVE_BYTES.get() + values.0.own_bytes());
+
         if depth > MAX_DEPTH {
             Self::of_texts(values.all_texts())
         } else {
@@ -126,41 +161,45 @@ impl Values {
 
     /// A list or set of any of `elements`.
     pub fn list(elements: Self) -> Self {
-        Self::object([(ELEMENT, elements)])
+        Self::new(BTreeSet::new(), BTreeMap::from([(Key::AnyElement, elements)]))
     }
 
     /// An object with these attributes.
     pub fn object<'a>(attributes: impl IntoIterator<Item = (&'a str, Self)>) -> Self {
         let entries = attributes
             .into_iter()
-            .map(|(name, value)| (Text::new(name), value));
+            .map(|(name, value)| (Key::Name(Text::new(name)), value));
         Self::new(BTreeSet::new(), entries.collect())
     }
 
     /// A map in which each of the keys can have any of the values.
     pub fn map(keys: &Self, values: &Self) -> Self {
-        let limit = if values.bytes() > NODE_BYTES * MAX_COMBINATIONS {
-            1
-        } else {
-            MAX_COMBINATIONS / 16
-        };
-        let entries = keys.at_most(limit).into_iter().map(|key| (key, values.clone()));
+        // Each key repeats the values, so large values allow only one.
+        let is_large = values.bytes() > NODE_BYTES * MAX_COMBINATIONS;
+        let max_keys = if is_large { 1 } else { MAX_MAP_KEYS };
+
+        let keys = keys.at_most(max_keys);
+        let entries = keys.into_iter().map(|key| (Key::Name(key), values.clone()));
         Self::new(BTreeSet::new(), entries.collect())
     }
 
     /// The strings of a value, in its structure.
     pub fn of_value(value: &Value, is_from_file: bool) -> Self {
         let nested = |value| Self::of_value(value, is_from_file);
-        match (value.data(), value.as_items(), value.as_entries()) {
-            (Data::Null(_), ..) => Self::default(),
-            (_, Some(items), _) => Self::list(Self::union(items.iter().map(nested))),
-            (_, _, Some(entries)) => Self::object(entries.iter().map(|(key, value)| (&**key, nested(value)))),
-            _ => convert(value, &Type::String)
-                .ok()
-                .and_then(|text| text.as_str().cloned())
-                .map_or_else(Self::unknown, |text| {
-                    Self::of_texts([Text { text, is_from_file }])
-                }),
+        if value.is_null() {
+            return Self::default();
+        }
+        if let Some(items) = value.as_items() {
+            return Self::list(Self::union(items.iter().map(nested)));
+        }
+        if let Some(entries) = value.as_entries() {
+            return Self::object(entries.iter().map(|(key, value)| (&**key, nested(value))));
+        }
+
+        let string = convert(value, &Type::String).ok();
+        match string.and_then(|string| string.as_str().cloned()) {
+            Some(text) => Self::of_texts([Text { text, is_from_file }]),
+            None => Self::unknown(),
         }
     }
 
@@ -171,10 +210,12 @@ impl Values {
         if all.len() <= 1 {
             return all.pop().unwrap_or_default();
         }
-        let mut entries = BTreeMap::<Text, Vec<Self>>::new();
+
+        let mut entries = BTreeMap::<Key, Vec<Self>>::new();
         for (key, inner) in all.iter().flat_map(|values| &values.0.entries) {
             entries.entry(key.clone()).or_default().push(inner.clone());
         }
+
         let texts = all.iter().flat_map(Self::texts).cloned();
         let entries = entries.into_iter().map(|(key, all)| (key, Self::union(all)));
         Self::new(texts.collect(), entries.collect())
@@ -201,6 +242,7 @@ impl Values {
         if self.texts().len() <= limit {
             return self.texts().clone();
         }
+
         let relevant = self.texts().iter().filter(|text| text.can_leave());
         relevant.chain(Self::unknown().texts()).cloned().collect()
     }
@@ -210,7 +252,7 @@ impl Values {
         let mut texts = self.texts().clone();
         for (key, inner) in &self.0.entries {
             texts.extend(inner.all_texts());
-            texts.extend((&*key.text != ELEMENT).then(|| key.clone()));
+            texts.extend(key.name().cloned());
         }
         texts
     }
@@ -221,8 +263,14 @@ impl Values {
             text: change(&text.text).into(),
             ..*text
         };
+
+        let changed_key = |key: &Key| match key {
+            Key::AnyElement => Key::AnyElement,
+            Key::Name(name) => Key::Name(changed(name)),
+        };
+
         let entries = self.0.entries.iter();
-        let entries = entries.map(|(key, inner)| (changed(key), inner.map_texts(change)));
+        let entries = entries.map(|(key, inner)| (changed_key(key), inner.map_texts(change)));
         Self::new(self.texts().iter().map(changed).collect(), entries.collect())
     }
 
@@ -231,7 +279,8 @@ impl Values {
         Self::of_texts(operands.iter().flat_map(Self::all_texts)).or(Self::unknown())
     }
 
-    fn select(&self, wanted: impl Fn(&Text) -> bool) -> Self {
+    /// The members with the `wanted` keys. The result includes the strings, which can stand for a collection.
+    fn select(&self, wanted: impl Fn(&Key) -> bool) -> Self {
         let entries = self.0.entries.iter().filter(|(key, _)| wanted(key));
         let own = Self::of_texts(self.texts().iter().cloned());
         Self::union(entries.map(|(_, inner)| inner.clone()).chain([own]))
@@ -242,8 +291,12 @@ impl Values {
         if !keys.texts().iter().all(Text::is_known) {
             return self.elements();
         }
+
         let names: BTreeSet<&str> = keys.texts().iter().map(|key| &*key.text).collect();
-        self.select(|key| &*key.text == ELEMENT || !key.is_known() || names.contains(&*key.text))
+        self.select(|key| match key {
+            Key::AnyElement => true,
+            Key::Name(name) => !name.is_known() || names.contains(&*name.text),
+        })
     }
 
     pub(super) fn elements(&self) -> Self {
@@ -253,20 +306,20 @@ impl Values {
     /// The elements of nested lists, or the value itself if it is not a list.
     pub(super) fn flattened(&self) -> Self {
         let mut entries = self.0.entries.clone();
-        let nested = entries.remove(&Text::new(ELEMENT)).map(|inner| inner.flattened());
+        let nested = entries.remove(&Key::AnyElement).map(|inner| inner.flattened());
         Self::new(self.texts().clone(), entries).or(nested.unwrap_or_default())
     }
 
     /// The keys of a map. Those of a list are unknown, and a set's are its elements.
     pub(super) fn keys(&self) -> Self {
-        let keys = self.0.entries.iter().map(|(key, inner)| match &*key.text {
-            ELEMENT => Self::of_texts(inner.texts().iter().cloned()),
-            _ => Self::of_texts([key.clone()]),
+        let keys = self.0.entries.iter().map(|(key, inner)| match key {
+            Key::AnyElement => Self::of_texts(inner.texts().iter().cloned()),
+            Key::Name(name) => Self::of_texts([name.clone()]),
         });
         Self::union(keys.chain([Self::of_texts(self.texts().iter().cloned())]))
     }
 
     pub(super) fn can_be_list(&self) -> bool {
-        self.0.entries.contains_key(&Text::new(ELEMENT))
+        self.0.entries.contains_key(&Key::AnyElement)
     }
 }
