@@ -55,12 +55,14 @@ pub(crate) fn index_redacted(
     span: Span,
     inherited: Marks,
 ) -> Result<Value, Diag> {
+    let is_null = collection.is_null() || key.is_null();
+    if !is_null && (is_dynamic_unknown(collection) || is_dynamic_unknown(key)) {
+        return Ok(Value::dynamic().with_marks(collection.marks()));
+    }
+
     let selector = match key_type(collection) {
-        _ if collection.is_null() || key.is_null() => None,
-        _ if is_dynamic_unknown(collection) || is_dynamic_unknown(key) => {
-            return Ok(Value::dynamic().with_marks(collection.marks()));
-        }
-        ty => ty.and_then(|ty| convert(key, &ty).ok()),
+        Some(ty) if !is_null => convert(key, &ty).ok(),
+        _ => None,
     };
     selector
         .and_then(|selector| member(collection, Key::of(&selector), key.marks()))
@@ -139,16 +141,19 @@ fn index_error(container: &Value, key: &Value, inherited: Marks) -> Diag {
         Data::Null(_) => "Attempt to index null value",
         _ => "Invalid index",
     };
+
     let mut usage = Usage::of(container);
     // A splat over primitives of different types reports one error.
     if !container.is_null() && key_type(container).is_none() && container.ty().is_primitive() {
         usage.subject = "A string, number or bool";
     }
+
     // The key is irrelevant to these, and would produce a different error for each instance.
     let given = match container.data() {
         Data::Null(_) | Data::Set(..) | Data::Unknown(Type::Set(_), _) => "an index".to_owned(),
         _ => describe::value(key, inherited),
     };
+
     let detail = usage.explain(&given);
     let hint = key.as_str().map_or("", |name| {
         visible_hint(container, name, key.marks().union(inherited))
@@ -188,6 +193,7 @@ impl Usage {
     fn of(value: &Value) -> Self {
         const NOTHING: &str = "no index or attribute name";
         const POSITION: &str = "a whole number that is at least 0 and less than its length";
+
         let primitive = |subject| (subject, NOTHING, "Use the value directly");
         let (subject, accepts, advice) = match value.data() {
             Data::Null(_) => (

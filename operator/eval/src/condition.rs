@@ -39,10 +39,12 @@ impl CheckRule {
     /// Reads a block of `condition` and `error_message`; `None` if one of them is missing.
     pub fn read(block: &Block) -> (Option<Self>, Diags) {
         static SCHEMA: LazyLock<schema::Block> = LazyLock::new(|| CONDITION_SHAPE.schema());
+
         let mut diags = Diags::new();
         let arguments = match_static_body(&block.body, &SCHEMA, block.open, &mut diags).attributes;
-        let [condition, message] =
-            ["condition", "error_message"].map(|name| Some(&arguments.get(name)?.expr));
+        let condition = arguments.get("condition").map(|argument| &argument.expr);
+        let message = arguments.get("error_message").map(|argument| &argument.expr);
+
         if let Some(constant) = condition.filter(|expr| traversals(expr).is_empty()) {
             let detail = "The condition contains no references, so its result never changes. Refer to the \
                 value that it should check.";
@@ -50,6 +52,7 @@ impl CheckRule {
                 Diag::error(format!("Invalid {} expression", block.kind.name), detail).at(constant.span),
             );
         }
+
         let rule = condition.zip(message).map(|(condition, message)| Self {
             condition: condition.clone(),
             error_message: message.clone(),
@@ -83,13 +86,15 @@ impl CheckRule {
         if scope.dialect() == Dialect::OpenTofu {
             return self.validate_for_resource(scope);
         }
+
         let parts = [&self.condition, &self.error_message];
-        let [(condition, mut diags), (_, message_diags)] =
-            parts.map(|expr| evaluate_tolerantly(expr, &parts, scope));
+        let (condition, mut diags) = evaluate_tolerantly(&self.condition, &parts, scope);
+        let (_, message_diags) = evaluate_tolerantly(&self.error_message, &parts, scope);
         diags.extend(message_diags);
         if diags.has_errors() {
             return diags;
         }
+
         let message = Message::evaluate(&self.error_message, scope, &mut Diags::new());
         let error = match is_violated(&condition) {
             _ if message.has_wrong_type => message.error,
@@ -97,11 +102,8 @@ impl CheckRule {
             Ok(true) => {
                 let text = message.text.unwrap_or_else(|| UNAVAILABLE.to_owned());
                 let error = Diag::error(DiagKind::OutputPreconditionFailed, text);
-                Some(error.at(self.condition.span).with_values(describe_references(
-                    &self.condition,
-                    scope,
-                    ErrorCause::Content,
-                )))
+                let values = describe_references(&self.condition, scope, ErrorCause::Content);
+                Some(error.at(self.condition.span).with_values(values))
             }
             Err(reason) => {
                 let detail = format!("The condition must be true or false: {reason}.");
@@ -117,17 +119,18 @@ impl CheckRule {
 
     /// Checks a variable's value against this rule. A failed condition is reported at `span`.
     pub fn validate_variable(&self, scope: &dyn Scope, span: Span) -> Diags {
-        self.validate(scope, span, true)
+        self.validate(scope, span, UnknownMessage::Reject)
     }
 
     /// Like [`Self::validate_variable`], but accepts an unknown error message. Use it before planning.
     pub fn validate_early(&self, scope: &dyn Scope, span: Span) -> Diags {
-        self.validate(scope, span, false)
+        self.validate(scope, span, UnknownMessage::Accept)
     }
 
-    fn validate(&self, scope: &dyn Scope, span: Span, require_known_message: bool) -> Diags {
+    fn validate(&self, scope: &dyn Scope, span: Span, unknown_message: UnknownMessage) -> Diags {
         let (condition, mut diags) = evaluate(&self.condition, scope);
         let message = Message::evaluate(&self.error_message, scope, &mut diags);
+
         match (is_violated(&condition), message.text) {
             (Ok(true), Some(text)) => {
                 // Each instance stores a copy of the message. If that exceeds the budget, the run reports it.
@@ -140,7 +143,7 @@ impl CheckRule {
                         .with_values(values),
                 );
             }
-            (Ok(true), None) if require_known_message => {
+            (Ok(true), None) if unknown_message == UnknownMessage::Reject => {
                 let detail = "The error message depends on values that are unknown until apply. Remove \
                     them from the message.";
                 diags.push(Diag::error(INVALID_MESSAGE, detail).at(self.error_message.span));
@@ -153,6 +156,13 @@ impl CheckRule {
         }
         diags
     }
+}
+
+/// How to treat a failed condition whose error message is unknown.
+#[derive(Clone, Copy, PartialEq)]
+enum UnknownMessage {
+    Accept,
+    Reject,
 }
 
 /// Returns whether a condition is known to be false, or the reason that it is not a bool.
@@ -170,10 +180,25 @@ const INVALID_MESSAGE: &str = "Invalid error message";
 const REDACTED: &str = "The error message included a sensitive value, so it will not be displayed.";
 const UNAVAILABLE: &str = "Failed to evaluate condition error message.";
 
-/// The marks that hide a message, each with its name and the function that removes it.
-const HIDING_MARKS: [(Mark, &str, &str); 2] = [
-    (Mark::Sensitive, "sensitive", "nonsensitive"),
-    (Mark::Ephemeral, "ephemeral", "ephemeralasnull"),
+/// A mark that hides a message.
+struct HidingMark {
+    mark: Mark,
+    name: &'static str,
+    /// The function that removes the mark.
+    function: &'static str,
+}
+
+const HIDING_MARKS: [HidingMark; 2] = [
+    HidingMark {
+        mark: Mark::Sensitive,
+        name: "sensitive",
+        function: "nonsensitive",
+    },
+    HidingMark {
+        mark: Mark::Ephemeral,
+        name: "ephemeral",
+        function: "ephemeralasnull",
+    },
 ];
 
 /// An evaluated `error_message` argument.
@@ -191,18 +216,22 @@ impl Message {
         let (value, own_diags) = evaluate(expr, scope);
         let absent = own_diags.has_errors() || value.is_null();
         diags.extend(own_diags);
+
         let marks = value.marks_deep();
-        let hidden_by = HIDING_MARKS.into_iter().find(|(mark, ..)| marks.contains(*mark));
+        let hidden_by = HIDING_MARKS
+            .into_iter()
+            .find(|hiding| marks.contains(hiding.mark));
         let string = convert(&value, &Type::String);
+
         let (text, error) = match (&string, hidden_by) {
             _ if absent => (None, None),
             (Ok(string), None) => (string.as_str().map(|text| text.trim()), None),
-            (Ok(_), Some((_, kind, function))) => {
+            (Ok(_), Some(HidingMark { name, function, .. })) => {
                 let detail = format!(
-                    "The error message is hidden because it contains {kind} values. Remove them, or use \
+                    "The error message is hidden because it contains {name} values. Remove them, or use \
                      {function} if that is safe."
                 );
-                let summary = format!("Error message refers to {kind} values");
+                let summary = format!("Error message refers to {name} values");
                 (Some(REDACTED), Some(Diag::error(summary, detail)))
             }
             (Err(error), _) => {
@@ -210,6 +239,7 @@ impl Message {
                 (None, Some(Diag::error(INVALID_MESSAGE, detail)))
             }
         };
+
         let text = text.filter(|text| !text.is_empty()).unwrap_or(UNAVAILABLE);
         Self {
             text: (absent || value.is_known()).then(|| text.to_owned()),

@@ -19,17 +19,19 @@ pub fn evaluate_for_console(expr: &Expr, scope: &dyn Scope) -> (String, Diags) {
     if diags.has_errors() {
         return (String::new(), diags);
     }
-    let ty = value.ty();
+
+    // The result of the `type` function contains the text to print.
     if let Data::Object(attrs) = value.data()
         && let Some(text) = attrs.get(TYPE_ATTRIBUTE).and_then(Value::as_str)
     {
         return (text.to_string(), diags);
     }
-    if contains_type_value(&ty) {
+    if contains_type_value(&value.ty()) {
         let detail = "The result of the type function cannot be part of another value. Call it on its own.";
         diags.push(Diag::error("Invalid use of type function", detail).at(expr.span));
         return (String::new(), diags);
     }
+
     (format_value(&value), diags)
 }
 

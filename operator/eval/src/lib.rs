@@ -26,8 +26,14 @@
 //!
 //! - The evaluator retains no state between calls, except in the scope's [`ExprCache`] and the budget. All I/O goes through
 //!   [`ashlar_funcs::FunctionContext`].
-//! - Steps, memory, nesting and time are limited. `try` and `can` cannot suppress these limits.
+//! - Steps, memory, nesting and time are charged to the run's [`Budget`](ashlar_funcs::Budget). The first exceeded limit ends
+//!   the run, and `try` and `can` cannot suppress it.
+//! - An expression reserves memory before it allocates it. Memory counts while it is in use, caches included, so code that
+//!   copies a value into another form must charge for the copy.
+//! - A cache never hides a changed file.
 //! - Diagnostics never show sensitive or ephemeral values, even in loops and templates that remove their marks.
+//!
+//! [`Scope::caps`] keeps its name, short for "capabilities", because it was released.
 
 mod access;
 mod body;

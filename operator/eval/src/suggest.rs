@@ -2,12 +2,17 @@
 //!
 //! Behavior reference: HCL `didyoumean.go`.
 
+/// The largest Levenshtein distance at which a name counts as similar.
+const MAX_DISTANCE: usize = 2;
+
 /// Returns the first known name within a Levenshtein distance of 2 from `input`.
 pub fn suggest<'a>(input: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     // Comparing the lengths first keeps a very long input cheap.
     let length = input.chars().count();
-    let is_similar =
-        |name: &&str| name.chars().count().abs_diff(length) < 3 && strsim::levenshtein(input, name) < 3;
+    let is_similar = |name: &&str| {
+        name.chars().count().abs_diff(length) <= MAX_DISTANCE
+            && strsim::levenshtein(input, name) <= MAX_DISTANCE
+    };
     known.into_iter().find(is_similar)
 }
 

@@ -42,16 +42,12 @@ impl BlockItem<'_> {
 /// Returns the arguments and nested blocks that the schema declares, excluding `dynamic` blocks.
 pub fn static_items<'b>(body: &'b Body, schema: &schema::Block) -> (Vec<&'b Attribute>, Vec<&'b Block>) {
     let body = interpret(body, schema);
-    let attributes = body.attributes.iter();
-    let blocks = body.blocks.iter();
-    (
-        attributes
-            .filter(|attribute| schema.attributes.contains_key(&*attribute.name.name))
-            .collect(),
-        blocks
-            .filter(|block| schema.blocks.contains_key(&*block.kind.name))
-            .collect(),
-    )
+    let is_argument = |attribute: &&Attribute| schema.attributes.contains_key(&*attribute.name.name);
+    let is_block = |block: &&Block| schema.blocks.contains_key(&*block.kind.name);
+
+    let attributes = body.attributes.iter().filter(is_argument).collect();
+    let blocks = body.blocks.iter().filter(is_block).collect();
+    (attributes, blocks)
 }
 
 /// Returns the bodies of the static and `dynamic` blocks of one type, and the `for_each` and `labels` expressions of
@@ -61,7 +57,8 @@ pub fn nested_bodies<'b>(
     schema: &schema::Block,
     kind: &str,
 ) -> (Vec<&'b Body>, Vec<&'b Expr>) {
-    let (mut bodies, mut exprs) = (Vec::new(), Vec::new());
+    let mut bodies = Vec::new();
+    let mut exprs = Vec::new();
     for block in &interpret(body, schema).blocks {
         if &*block.kind.name == kind {
             bodies.push(&block.body);
@@ -87,6 +84,7 @@ pub(crate) fn interpret_static<'b>(body: &'b Body, schema: &schema::Block) -> &'
     classify_properties(body, schema, None)
 }
 
+/// `dynamic` is the kind of a property with that name, or `None` if the body cannot have one.
 fn classify_properties<'b>(
     body: &'b Body,
     schema: &schema::Block,
@@ -102,6 +100,7 @@ fn classify_properties<'b>(
                 None => dynamic.filter(|_| name == "dynamic"),
             }
         });
+
         let is_set = |name: &str| reading.attributes.iter().any(|set| &*set.name.name == name);
         let unwanted = reading.rest.properties().map(|property| {
             let unset = schema.attributes.keys().filter(|name| !is_set(name));
@@ -109,6 +108,7 @@ fn classify_properties<'b>(
             extraneous_property(property, known)
         });
         let unwanted: Vec<Diag> = unwanted.collect();
+
         Body {
             attributes: reading.attributes,
             blocks: reading.blocks,
@@ -126,7 +126,8 @@ pub(crate) fn match_body<'b>(
     missing_span: Option<Span>,
     diags: &mut Diags,
 ) -> BodyContent<'b> {
-    match_items(interpret(body, schema), schema, missing_span, true, diags)
+    let body = interpret(body, schema);
+    match_items(body, schema, missing_span, DynamicBlocks::Allowed, diags)
 }
 
 /// Like [`match_body`], but rejects `dynamic` blocks. `open` is the opening brace of the block.
@@ -137,71 +138,113 @@ pub(crate) fn match_static_body<'b>(
     diags: &mut Diags,
 ) -> BodyContent<'b> {
     let body = interpret_static(body, schema);
-    match_items(body, schema, body.missing_item().or(Some(open)), false, diags)
+    let missing_span = body.missing_item().or(Some(open));
+    match_items(body, schema, missing_span, DynamicBlocks::Rejected, diags)
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum DynamicBlocks {
+    Allowed,
+    Rejected,
 }
 
 fn match_items<'b>(
     body: &'b Body,
     schema: &schema::Block,
     missing_span: Option<Span>,
-    allows_dynamic: bool,
+    dynamic_blocks: DynamicBlocks,
     diags: &mut Diags,
 ) -> BodyContent<'b> {
     diags.extend(body.faults.iter().cloned());
-    let is_overridden = body.overridden.is_some();
-    if !is_overridden {
+    if !is_overridden(body) {
         diags.extend(body.unwanted.iter().cloned());
     }
-    let override_only = body.overridden.as_deref().unwrap_or_default();
+
+    BodyContent {
+        attributes: match_arguments(body, schema, missing_span, diags),
+        blocks: match_blocks(body, schema, dynamic_blocks, diags),
+        missing_span,
+    }
+}
+
+/// Whether an override file was merged into the body. As in Terraform, its unsupported items are then ignored.
+fn is_overridden(body: &Body) -> bool {
+    body.overridden.is_some()
+}
+
+fn match_arguments<'b>(
+    body: &'b Body,
+    schema: &schema::Block,
+    missing_span: Option<Span>,
+    diags: &mut Diags,
+) -> BTreeMap<Arc<str>, &'b Attribute> {
     let mut attributes = BTreeMap::new();
     for attribute in &body.attributes {
         let name = &attribute.name;
         if schema.attributes.contains_key(&name.name) {
             attributes.insert(name.name.clone(), attribute);
-        } else if !is_overridden {
+        } else if !is_overridden(body) {
             let names = schema.attributes.keys().map(|name| &**name);
             let unset = names.filter(|name| body.attribute(name).is_none());
             let is_block = schema.blocks.contains_key(&name.name);
             diags.push(unsupported_argument(name, unset, is_block));
         }
     }
+
+    // An argument that only an override file sets does not satisfy the requirement.
+    let override_only = body.overridden.as_deref().unwrap_or_default();
     for (name, attribute) in &schema.attributes {
         let is_set = attributes.contains_key(name) && !override_only.contains(name);
         if attribute.required && !is_set && !allows_block_syntax(schema, name) {
             diags.push(missing_argument(name, missing_span));
         }
     }
+    attributes
+}
+
+fn match_blocks<'b>(
+    body: &'b Body,
+    schema: &schema::Block,
+    dynamic_blocks: DynamicBlocks,
+    diags: &mut Diags,
+) -> Vec<BlockItem<'b>> {
     let mut blocks = Vec::new();
     for block in &body.blocks {
         if let Some(nesting) = block_nesting(schema, body, &block.kind.name) {
             if check_labels(block, label_names(nesting), diags) {
                 blocks.push(BlockItem::Block(block));
             }
-        } else if allows_dynamic && &*block.kind.name == "dynamic" {
-            if check_labels(block, &["type"], diags) {
-                let (dynamic, errors) = DynamicBlock::read(block, |kind| is_labeled(schema, kind));
-                let kind = dynamic
-                    .as_ref()
-                    .map(|dynamic| dynamic.kind)
-                    .or(block.labels.first());
-                match kind.filter(|kind| block_nesting(schema, body, &kind.name).is_none()) {
-                    Some(_) if is_overridden => {}
-                    Some(kind) => diags.push(unknown_block_type(kind, schema)),
-                    None => {
-                        diags.extend(errors);
-                        blocks.extend(dynamic.map(BlockItem::Dynamic));
-                    }
-                }
-            }
-        } else if !is_overridden {
+        } else if dynamic_blocks == DynamicBlocks::Allowed && &*block.kind.name == "dynamic" {
+            blocks.extend(match_dynamic_block(block, body, schema, diags).map(BlockItem::Dynamic));
+        } else if !is_overridden(body) {
             diags.push(unknown_block_type(&block.kind, schema));
         }
     }
-    BodyContent {
-        attributes,
-        blocks,
-        missing_span,
+    blocks
+}
+
+/// Reads a `dynamic` block of `body`. If it generates an unsupported block type, its other errors are not reported.
+fn match_dynamic_block<'b>(
+    block: &'b Block,
+    body: &Body,
+    schema: &schema::Block,
+    diags: &mut Diags,
+) -> Option<DynamicBlock<'b>> {
+    if !check_labels(block, &["type"], diags) {
+        return None;
     }
+
+    let generated_kind = block.labels.first()?;
+    let (dynamic, errors) = DynamicBlock::read(block, |kind| is_labeled(schema, kind));
+    if block_nesting(schema, body, &generated_kind.name).is_none() {
+        if !is_overridden(body) {
+            diags.push(unknown_block_type(generated_kind, schema));
+        }
+        return None;
+    }
+
+    diags.extend(errors);
+    dynamic
 }
 
 /// The nesting mode of a block type, or `None` if it is not allowed. An attribute cannot be written both as an argument
@@ -209,9 +252,8 @@ fn match_items<'b>(
 fn block_nesting(schema: &schema::Block, body: &Body, kind: &str) -> Option<Nesting> {
     match schema.blocks.get(kind) {
         Some(nested) => Some(nested.nesting),
-        None => {
-            (allows_block_syntax(schema, kind) && body.attribute(kind).is_none()).then_some(Nesting::List)
-        }
+        None if allows_block_syntax(schema, kind) && body.attribute(kind).is_none() => Some(Nesting::List),
+        None => None,
     }
 }
 

@@ -15,6 +15,7 @@ pub(crate) fn nested_schema<'s>(schema: &'s schema::Block, kind: &str) -> Option
     if !allows_block_syntax(schema, kind) {
         return None;
     }
+
     // Each block represents one element, and all its arguments are optional.
     let ty = schema.attributes.get(kind)?.ty();
     let Type::Object(object) = ty.element()? else {
@@ -27,24 +28,27 @@ pub(crate) fn nested_schema<'s>(schema: &'s schema::Block, kind: &str) -> Option
 
 /// Whether the attribute can be written as blocks: it must be a list or set of objects in a legacy SDK schema.
 pub(crate) fn allows_block_syntax(schema: &schema::Block, name: &str) -> bool {
-    let has_object_elements = |ty: &Type| match ty {
-        Type::List(element) | Type::Set(element) => matches!(&**element, Type::Object(_)),
-        _ => false,
+    let Some(attribute) = schema.attributes.get(name) else {
+        return false;
     };
-    let ty = schema.attributes.get(name).map(|attribute| &attribute.ty);
-    matches!(ty, Some(AttributeType::Plain(ty)) if has_object_elements(ty)) && !rules_out_legacy_sdk(schema)
+    let AttributeType::Plain(Type::List(element) | Type::Set(element)) = &attribute.ty else {
+        return false;
+    };
+    matches!(**element, Type::Object(_)) && !rules_out_legacy_sdk(schema)
 }
 
 /// Whether any attribute, at any depth, has a type that the legacy plugin SDK cannot declare.
 pub(crate) fn rules_out_legacy_sdk(schema: &schema::Block) -> bool {
-    let mut attributes = schema.attributes.values();
-    !attributes.all(|attribute| matches!(&attribute.ty, AttributeType::Plain(ty) if is_legacy_type(ty)))
-        || schema
-            .blocks
-            .values()
-            .any(|nested| rules_out_legacy_sdk(&nested.block))
+    let is_legacy = |attribute: &schema::Attribute| match &attribute.ty {
+        AttributeType::Plain(ty) => is_legacy_type(ty),
+        AttributeType::Nested { .. } => false,
+    };
+    let mut nested_blocks = schema.blocks.values();
+    !schema.attributes.values().all(is_legacy)
+        || nested_blocks.any(|nested| rules_out_legacy_sdk(&nested.block))
 }
 
+/// The legacy SDK has no objects, tuples or maps of objects. A collection inside a collection contains only primitives.
 fn is_legacy_type(ty: &Type) -> bool {
     match (ty, ty.element()) {
         (Type::Tuple(_) | Type::Object(_), _) | (Type::Map(_), Some(Type::Object(_))) => false,

@@ -37,11 +37,10 @@ pub struct ShapeContent {
 impl ShapeContent {
     /// The names of the arguments that are set.
     pub fn names(&self) -> BTreeSet<Arc<str>> {
-        let names = self
-            .attributes
+        self.attributes
             .iter()
-            .map(|attribute| attribute.name.name.clone());
-        names.collect()
+            .map(|attribute| attribute.name.name.clone())
+            .collect()
     }
 
     /// Removes and returns the argument with this name.
@@ -74,8 +73,13 @@ impl Shape {
         if self.arguments().any(|argument| argument == name) {
             return Some(PropertyKind::Argument);
         }
-        let block = self.blocks.iter().find(|(kind, _)| *kind == name);
-        block.map(|(_, labels)| PropertyKind::Blocks(labels))
+        self.block_labels(name).map(PropertyKind::Blocks)
+    }
+
+    /// The names of the labels of a block type, or `None` if the shape does not have that type.
+    fn block_labels(&self, kind: &str) -> Option<&'static [&'static str]> {
+        let (_, labels) = self.blocks.iter().find(|(known, _)| *known == kind)?;
+        Some(labels)
     }
 
     /// Extracts the matching items from a body, and allows others. `open` is the opening brace of the block.
@@ -98,23 +102,28 @@ impl Shape {
         let is_declared =
             |attribute: &mut Attribute| self.arguments().any(|name| name == &*attribute.name.name);
         let mut attributes: Vec<_> = rest.attributes.extract_if(.., is_declared).collect();
+
+        // A JSON body has properties instead, which only the shape can classify.
         if let Some(unread) = rest.unread.take() {
             let reading = unread.decode(|name| self.item_kind(name));
             diags.extend(reading.faults);
-            (attributes, blocks) = (reading.attributes, reading.blocks);
+            attributes = reading.attributes;
+            blocks = reading.blocks;
             rest.unread = Some(Box::new(reading.rest));
         }
-        for name in self.required.iter().filter(|_| required) {
-            if !attributes.iter().any(|attribute| &*attribute.name.name == *name) {
-                diags.push(missing_argument(name, missing_span));
+
+        if required {
+            for name in self.required {
+                if !attributes.iter().any(|attribute| &*attribute.name.name == *name) {
+                    diags.push(missing_argument(name, missing_span));
+                }
             }
         }
-        let labels = |block: &Block| {
-            let entry = self.blocks.iter().find(|(kind, _)| *kind == &*block.kind.name);
-            entry.map(|(_, labels)| *labels)
-        };
+
+        let labels = |block: &Block| self.block_labels(&block.kind.name);
         rest.blocks = blocks.extract_if(.., |block| labels(block).is_none()).collect();
         blocks.retain(|block| labels(block).is_some_and(|labels| check_labels(block, labels, diags)));
+
         ShapeContent {
             attributes,
             blocks,
@@ -139,6 +148,7 @@ impl Shape {
         let kinds = || self.blocks.iter().map(|(kind, _)| *kind);
         let is_set = |name: &str| split.attributes.iter().any(|set| &*set.name.name == name);
         let unset = || self.arguments().filter(|name| !is_set(name));
+
         for property in split.rest.unread.iter().flat_map(|unread| unread.properties()) {
             diags.push(extraneous_property(property, unset().chain(kinds())));
         }
@@ -160,6 +170,7 @@ pub fn only_arguments(body: Body) -> (Vec<Attribute>, Diags) {
         let (attributes, errors) = unread.arguments();
         return (attributes, errors.into_iter().collect());
     }
+
     let errors = body.blocks.first().map(|block| {
         let summary = format!("Unexpected \"{}\" block", block.kind.name);
         let detail = "Expected only name = value arguments, but found a block. Rewrite it as an argument, or remove it.";
@@ -212,6 +223,7 @@ pub(crate) fn check_labels(block: &Block, names: &[&str], diags: &mut Diags) -> 
     } else {
         return true;
     };
+
     diags.push(error.with_context(context));
     false
 }
@@ -245,12 +257,13 @@ fn unsupported_detail<'n>(
     known: impl IntoIterator<Item = &'n str>,
     syntax_fix: Option<&str>,
 ) -> String {
-    let fix = syntax_fix
-        .map(str::to_owned)
-        .or_else(|| suggest(name, known).map(|similar| format!("Did you mean {similar:?}?")));
-    let fix = fix
-        .as_deref()
-        .unwrap_or("Remove it, or check its name and location.");
+    let fix = if let Some(syntax_fix) = syntax_fix {
+        syntax_fix.to_owned()
+    } else if let Some(similar) = suggest(name, known) {
+        format!("Did you mean {similar:?}?")
+    } else {
+        "Remove it, or check its name and location.".to_owned()
+    };
     format!("Found the {item} {name:?}, which does not belong here. {fix}")
 }
 

@@ -35,30 +35,44 @@ pub fn block_attributes<'b>(body: &'b Body, schema: &schema::Block) -> Vec<Block
     let names = schema.attributes.keys();
     let candidates = names.filter(|name| body.attribute(name).is_none() && allows_block_syntax(schema, name));
     candidates
-        .filter_map(|name| {
-            let inner = nested_schema(schema, name)?;
-            let blocks = body.blocks.iter().filter(|block| block.kind.name == *name);
-            let blocks: Vec<&'b Block> = blocks.collect();
-            (!blocks.is_empty()).then(|| BlockAttribute {
-                name: name.clone(),
-                value: constant_value(&blocks, &inner),
-                references: blocks
-                    .iter()
-                    .flat_map(|block| &interpret(&block.body, &inner).attributes)
-                    .filter(|attribute| inner.attributes.contains_key(&attribute.name.name))
-                    .flat_map(|attribute| references(&attribute.expr).0)
-                    .collect(),
-            })
-        })
+        .filter_map(|name| block_attribute(body, schema, name))
         .collect()
+}
+
+/// Returns `None` if the body has no blocks with this name.
+fn block_attribute<'b>(
+    body: &'b Body,
+    schema: &schema::Block,
+    name: &Arc<str>,
+) -> Option<BlockAttribute<'b>> {
+    let inner = nested_schema(schema, name)?;
+    let blocks: Vec<&'b Block> = body
+        .blocks
+        .iter()
+        .filter(|block| block.kind.name == *name)
+        .collect();
+    if blocks.is_empty() {
+        return None;
+    }
+
+    let arguments = blocks
+        .iter()
+        .flat_map(|block| &interpret(&block.body, &inner).attributes)
+        .filter(|attribute| inner.attributes.contains_key(&attribute.name.name));
+    Some(BlockAttribute {
+        name: name.clone(),
+        value: constant_value(&blocks, &inner),
+        references: arguments
+            .flat_map(|attribute| references(&attribute.expr).0)
+            .collect(),
+    })
 }
 
 /// Decodes the blocks without resolving references or calling functions.
 fn constant_value(blocks: &[&Block], schema: &schema::Block) -> Value {
-    let decoder = Decoder::new(
-        Some(Evaluator::new(RootNames::Constant, FunctionSet::None)),
-        schema,
-    );
+    let eval = Evaluator::new(RootNames::Constant, FunctionSet::None);
+    let decoder = Decoder::new(Some(eval), schema);
+
     // The errors are discarded: an argument that fails to evaluate is unknown.
     let mut errors = Diags::new();
     let items = blocks

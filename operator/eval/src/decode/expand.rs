@@ -28,6 +28,7 @@ impl Decoder<'_> {
         if content.blocks.is_empty() {
             return children;
         }
+
         let context = &self.for_nested_blocks(context);
         for item in &content.blocks {
             let blocks = children.entry(item.kind().name.clone()).or_default();
@@ -39,8 +40,10 @@ impl Decoder<'_> {
         children
     }
 
-    /// Marks the iterator of a generated block that is not marked as a whole. Terraform does not, and so reveals the elements
-    /// of a sensitive `for_each` that nested blocks use.
+    /// Returns the context that the nested blocks of a body inherit.
+    ///
+    /// If a marked `for_each` generated the body, but the body is not marked as a whole, the iterator receives the marks.
+    /// Terraform omits this, and so reveals the elements of a sensitive `for_each` that nested blocks use.
     fn for_nested_blocks<'b>(&self, context: &BodyContext<'b>) -> BodyContext<'b> {
         let mut locals = context.locals.clone();
         if let Some((_, iterator)) = locals.last_mut()
@@ -61,22 +64,21 @@ impl Decoder<'_> {
         diags: &mut Diags,
     ) {
         if let Some(error) = label_count_error(dynamic) {
-            return diags.push(error);
+            diags.push(error);
+            return;
         }
-        let Some((collection, marks)) = self
-            .collection(dynamic.for_each, context, diags)
-            .map(Value::unmark)
-        else {
+        let Some(collection) = self.collection(dynamic.for_each, context, diags) else {
             return;
         };
+
+        let (collection, marks) = collection.unmark();
         let has_unknown_count = !collection.is_known();
         let placeholder = has_unknown_count.then(|| (Value::dynamic(), Value::dynamic()));
         let names = ["key", "value"].map(Arc::from);
+
         let child = |(key, value)| {
-            let iterator = (
-                dynamic.iterator.clone(),
-                Value::shared_object(names.iter().zip([key, value])),
-            );
+            let element = Value::shared_object(names.iter().zip([key, value]));
+            let iterator = (dynamic.iterator.clone(), element);
             let context = BodyContext {
                 body: dynamic.content,
                 missing_span: dynamic.content.missing_item(),
@@ -104,6 +106,7 @@ impl Decoder<'_> {
             return Some(Value::dynamic());
         };
         let value = eval.try_expr(for_each, &Frame::with_locals(&context.locals), diags)?;
+
         match block_count(&value) {
             Ok(count) => {
                 let bytes = GENERATED_BLOCK_BYTES.saturating_mul(count as u64);
@@ -120,11 +123,16 @@ impl Decoder<'_> {
         let Some(eval) = &self.eval else {
             return Some("".into());
         };
+
         let _redaction = eval.redact(context.marks);
         let value = eval.try_expr(expr, &Frame::with_locals(&context.locals), diags)?;
-        label_text(&value)
-            .map_err(|detail| diags.push(Diag::error("Invalid dynamic block label", detail).at(expr.span)))
-            .ok()
+        match label_text(&value) {
+            Ok(label) => Some(label),
+            Err(detail) => {
+                diags.push(Diag::error("Invalid dynamic block label", detail).at(expr.span));
+                None
+            }
+        }
     }
 }
 
@@ -167,6 +175,7 @@ fn block_count(value: &Value) -> Result<usize, String> {
             value.ty()
         )),
         _ if value.is_null() => Err(NULL.to_owned()),
+        // An unknown collection generates one placeholder.
         _ => Ok(1),
     }
 }
@@ -177,6 +186,7 @@ fn label_count_error(dynamic: &DynamicBlock<'_>) -> Option<Diag> {
         [_] => return None,
         [_, second, ..] => ("Extraneous dynamic block label", second),
     };
+
     let detail = format!(
         "Set labels to a list of one element, the key of each generated {:?} block.",
         dynamic.kind.name

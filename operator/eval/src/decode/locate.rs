@@ -4,7 +4,7 @@
 //! Behavior reference: Terraform `tfdiags/contextual.go`.
 
 use ashlar_diag::Span;
-use ashlar_syntax::{Body, Expr, ExprKind, ObjectKey};
+use ashlar_syntax::{Block, Body, Expr, ExprKind, ObjectKey};
 use ashlar_value::{Path, PathStep, Value};
 
 use crate::expr::evaluate_constant;
@@ -19,34 +19,52 @@ fn in_body(body: &Body, path: &[PathStep]) -> Option<Span> {
     let [PathStep::Attr(name), rest @ ..] = path else {
         return None;
     };
+
     let body = body.decoded();
     if let Some(argument) = body.attribute(name) {
         return Some(in_expr(&argument.expr, rest));
     }
-    let mut blocks = body.blocks_of(name);
-    let selection = match rest {
-        [PathStep::Index(key), rest @ ..] => match key.as_str() {
-            Some(key) => (
-                blocks.find(|block| block.labels.first().is_some_and(|label| label.name == *key)),
-                rest,
-            ),
-            None => (position(key).and_then(|index| blocks.nth(index)), rest),
-        },
-        [PathStep::Attr(_), ..] => (blocks.next().xor(blocks.next()), rest),
-        [] => (None, rest),
-    };
-    match selection {
+
+    let (block, rest) = select_block(body.blocks_of(name), rest);
+    match (block, rest) {
         (None, _) => body.missing_item(),
         (Some(block), []) => block.body.missing_item(),
         (Some(block), rest) => in_body(&block.body, rest),
     }
 }
 
-fn in_expr(expr: &Expr, path: &[PathStep]) -> Span {
-    let innermost = path
-        .iter()
-        .try_fold(expr, |outer, step| member(outer, step).ok_or(outer));
-    let (Ok(expr) | Err(expr)) = innermost;
+/// Selects one of the blocks of a type, and returns it with the part of the path that applies inside it.
+fn select_block<'b, 'p>(
+    mut blocks: impl Iterator<Item = &'b Block>,
+    path: &'p [PathStep],
+) -> (Option<&'b Block>, &'p [PathStep]) {
+    match path {
+        [PathStep::Index(key), rest @ ..] => {
+            let block = match key.as_str() {
+                Some(key) => {
+                    blocks.find(|block| block.labels.first().is_some_and(|label| label.name == *key))
+                }
+                None => position(key).and_then(|index| blocks.nth(index)),
+            };
+            (block, rest)
+        }
+        // Without a key, the block must be the only one.
+        [PathStep::Attr(_), ..] => match (blocks.next(), blocks.next()) {
+            (Some(only), None) => (Some(only), path),
+            _ => (None, path),
+        },
+        [] => (None, path),
+    }
+}
+
+/// Follows the path as far as the expression spells it out.
+fn in_expr(mut expr: &Expr, path: &[PathStep]) -> Span {
+    for step in path {
+        match member(expr, step) {
+            Some(inner) => expr = inner,
+            None => break,
+        }
+    }
     expr.span
 }
 
@@ -56,26 +74,36 @@ fn member<'e>(expr: &'e Expr, step: &PathStep) -> Option<&'e Expr> {
         PathStep::Attr(name) => Some(&**name),
         PathStep::Index(key) => key.as_str().map(|name| &**name),
     };
+
     match (&expr.kind, step, name) {
         (ExprKind::Tuple { items, .. }, PathStep::Index(key), _) => items.get(position(key)?),
         (ExprKind::JsonObject(object), _, Some(name)) => {
             Some(&object.items.iter().find(|item| &*item.name().name == name)?.value)
         }
-        (ExprKind::Object { items, .. }, _, Some(name)) => items
-            .iter()
-            .map_while(|item| Some(key_equals(&item.key, name)?.then_some(&item.value)))
-            .flatten()
-            .next(),
+        (ExprKind::Object { items, .. }, _, Some(name)) => {
+            // The search ends at a computed key, which could be the wanted one.
+            for item in items {
+                if key_equals(&item.key, name)? {
+                    return Some(&item.value);
+                }
+            }
+            None
+        }
         _ => None,
     }
 }
 
 /// Returns `None` unless the key is a keyword or a constant string.
 fn key_equals(key: &ObjectKey, name: &str) -> Option<bool> {
-    key.keyword().map(|word| word == name).or_else(|| {
-        let (value, diags) = evaluate_constant(&key.expr);
-        (!diags.has_errors()).then_some(&**value.as_str()? == name)
-    })
+    if let Some(word) = key.keyword() {
+        return Some(word == name);
+    }
+
+    let (value, diags) = evaluate_constant(&key.expr);
+    if diags.has_errors() {
+        return None;
+    }
+    Some(&**value.as_str()? == name)
 }
 
 fn position(key: &Value) -> Option<usize> {

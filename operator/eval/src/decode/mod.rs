@@ -31,6 +31,7 @@ pub fn decode_block(body: &Body, schema: &schema::Block, scope: &dyn Scope) -> (
     let Some(eval) = Evaluator::for_module(&traversals_in_block(body, schema), scope, &mut diags) else {
         return (Value::unknown(schema.ty()), diags);
     };
+
     let decoder = Decoder::new(Some(eval), schema);
     let value = decoder.decode_body(&BodyContext::top_level(body), schema, &mut diags);
     if let (Some(eval), Some(span)) = (&decoder.eval, body.span) {
@@ -134,6 +135,7 @@ impl<'e> Decoder<'e> {
         let _redaction = self.eval.as_ref().map(|eval| eval.redact(context.marks));
         let content = match_body(context.body, schema, context.missing_span, diags);
         let mut children = self.children(context, &content, diags);
+
         let mut attrs = BTreeMap::new();
         for (name, attribute) in &schema.attributes {
             let value = match (content.attributes.get(name), children.remove(name)) {
@@ -143,15 +145,14 @@ impl<'e> Decoder<'e> {
             };
             attrs.insert(name.clone(), value);
         }
+
         for (name, nested) in &schema.blocks {
             if attrs.contains_key(name) {
                 continue;
             }
             let blocks = children.remove(name).unwrap_or_default();
-            attrs.insert(
-                name.clone(),
-                self.decode_nested(name, &blocks, nested, &content, diags),
-            );
+            let value = self.decode_nested(name, &blocks, nested, &content, diags);
+            attrs.insert(name.clone(), value);
         }
         attrs
     }
@@ -167,14 +168,13 @@ impl<'e> Decoder<'e> {
         let value = match &self.eval {
             Some(eval) if !context.unknown => {
                 let value = eval.expr(&argument.expr, &frame, diags);
-                match eval.grow_block(value.weight(), argument.expr.span, diags) {
-                    true => value,
-                    false => Value::dynamic(),
-                }
+                let is_within_limit = eval.grow_block(value.weight(), argument.expr.span, diags);
+                if is_within_limit { value } else { Value::dynamic() }
             }
             _ => Value::dynamic(),
         };
         let value = value.with_marks(context.marks);
+
         let inherited = self.inherited_marks();
         convert::convert_described(&value, &argument_type(attribute), inherited).unwrap_or_else(|error| {
             let name = &*argument.name.name;
@@ -199,12 +199,14 @@ fn argument_type(attribute: &schema::Attribute) -> Type {
     let AttributeType::Nested { nesting, attributes } = &attribute.ty else {
         return attribute.ty();
     };
+
     let attrs = attributes.iter().map(|(name, attribute)| ObjectAttr {
         name: name.clone(),
         ty: argument_type(attribute),
         optional: attribute.optional || attribute.computed,
     });
     let object = Type::Object(Arc::new(ObjectType::new(attrs)));
+
     match nesting {
         Nesting::Single | Nesting::Group => object,
         Nesting::List => Type::list(object),

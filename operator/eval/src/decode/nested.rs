@@ -29,12 +29,14 @@ impl Decoder<'_> {
         };
         let decode =
             |context: &BodyContext<'_>, diags: &mut Diags| self.decode_body(context, &nested.block, diags);
+
         match nested.nesting {
             Nesting::Map => self.decode_labeled(name, blocks, nested, diags),
             Nesting::Single | Nesting::Group => {
                 check_count(diags);
                 match (blocks, nested.nesting) {
                     ([first, ..], _) => decode(&first.context, diags),
+                    // An absent group has the value of an empty block, whose required arguments are not reported.
                     ([], Nesting::Group) => {
                         decode(&BodyContext::top_level(&Body::default()), &mut Diags::new())
                     }
@@ -42,14 +44,21 @@ impl Decoder<'_> {
                 }
             }
             Nesting::List | Nesting::Set => {
+                // An unknown `for_each` makes the whole value unknown. The blocks up to its placeholder are still
+                // decoded, so that their errors are reported.
                 let placeholder = blocks.iter().position(|block| block.has_unknown_count);
-                let decoded = blocks
+                let decoded = match placeholder {
+                    Some(index) => &blocks[..=index],
+                    None => blocks,
+                };
+                let items = decoded
                     .iter()
-                    .take(placeholder.map_or(blocks.len(), |index| index + 1));
-                let items = decoded.map(|block| decode(&block.context, diags)).collect();
+                    .map(|block| decode(&block.context, diags))
+                    .collect();
                 if placeholder.is_some() {
                     return Value::unknown(nested.ty());
                 }
+
                 check_count(diags);
                 sequence(items, nested).unwrap_or_else(|| {
                     diags.push(mixed_types_error(name, blocks));
@@ -71,11 +80,14 @@ impl Decoder<'_> {
             .iter()
             .map(|block| block.context.marks)
             .fold(self.inherited_marks(), Marks::union);
+
         let mut entries = BTreeMap::new();
         for block in blocks.iter().take_while(|block| !block.has_unknown_count) {
             let value = self.decode_body(&block.context, &nested.block, diags);
             match entries.entry(block.label.as_deref().unwrap_or_default()) {
-                Entry::Vacant(entry) => _ = entry.insert(value),
+                Entry::Vacant(entry) => {
+                    entry.insert(value);
+                }
                 Entry::Occupied(entry) => {
                     let key = describe::string(entry.key(), marks);
                     let detail = format!(
@@ -85,10 +97,15 @@ impl Decoder<'_> {
                 }
             }
         }
-        match nested.block.ty() {
-            _ if blocks.iter().any(|block| block.has_unknown_count) => Value::unknown(nested.ty()),
-            ty if ty.has_dynamic() => Value::object(entries),
-            ty => Value::map(ty, entries),
+
+        if blocks.iter().any(|block| block.has_unknown_count) {
+            return Value::unknown(nested.ty());
+        }
+        let ty = nested.block.ty();
+        if ty.has_dynamic() {
+            Value::object(entries)
+        } else {
+            Value::map(ty, entries)
         }
     }
 
@@ -107,9 +124,13 @@ impl Decoder<'_> {
         attribute: &schema::Attribute,
         diags: &mut Diags,
     ) -> Value {
-        let Some(inner) = nested_schema(schema, name).filter(|_| !blocks.is_empty()) else {
+        if blocks.is_empty() {
+            return Value::null(attribute.ty());
+        }
+        let Some(inner) = nested_schema(schema, name) else {
             return Value::null(attribute.ty());
         };
+
         let items: Vec<Value> = blocks
             .iter()
             .map(|block| self.decode_body(&block.context, &inner, diags))
@@ -146,7 +167,10 @@ fn count_error(
     nested: &NestedBlock,
     missing_span: Option<Span>,
 ) -> Option<Diag> {
-    let (count, min, max) = (blocks.len() as u64, nested.min_items, nested.max_items);
+    let count = blocks.len() as u64;
+    let min = nested.min_items;
+    let max = nested.max_items;
+
     let (summary, detail, subject) = match (nested.nesting, blocks) {
         (Nesting::Single, []) if min == 1 => (
             format!("Missing {name} block"),
@@ -163,7 +187,8 @@ fn count_error(
             format!("Too few {name} blocks: the minimum is {min}."),
             missing_span,
         ),
-        (Nesting::List | Nesting::Set, _) if (1..count).contains(&max) => (
+        // A maximum of 0 means that there is none.
+        (Nesting::List | Nesting::Set, _) if max > 0 && count > max => (
             format!("Too many {name} blocks"),
             format!("Too many {name} blocks: the maximum is {max}."),
             blocks

@@ -39,7 +39,9 @@ impl Writer {
             Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
                 self.line.push('[');
                 for (index, item) in items.iter().enumerate() {
-                    self.line += if index == 0 { "" } else { ", " };
+                    if index > 0 {
+                        self.line += ", ";
+                    }
                     self.value(item, depth + 1);
                 }
                 self.line.push(']');
@@ -60,13 +62,15 @@ impl Writer {
         };
         let width = |label: &str| label.graphemes(true).count();
         let rows: Vec<_> = entries.iter().map(|(key, value)| (label(key), value)).collect();
+
         self.line.push('{');
         self.end_line(depth);
         for group in rows.chunk_by(|(_, a), (_, b)| is_single_line(a) && is_single_line(b)) {
             let column = group.iter().map(|(label, _)| width(label)).max().unwrap_or(0);
             for (label, value) in group {
-                self.line
-                    .extend([label.as_str(), &" ".repeat(column - width(label)), " = "]);
+                self.line += label;
+                self.line += &" ".repeat(column - width(label));
+                self.line += " = ";
                 self.value(value, depth);
                 self.end_line(depth);
             }
@@ -77,9 +81,11 @@ impl Writer {
     /// Ends the line at bracket depth `depth`. A line that increases the depth starts one indentation level.
     fn end_line(&mut self, depth: usize) {
         self.levels.retain(|end| *end < depth);
-        self.output
-            .extend(self.levels.iter().map(|_| "  ").chain([self.line.as_str(), "\n"]));
+        self.output += &"  ".repeat(self.levels.len());
+        self.output += &self.line;
+        self.output.push('\n');
         self.line.clear();
+
         if depth > self.line_depth {
             self.levels.push(self.line_depth);
         }
@@ -98,11 +104,12 @@ fn is_single_line(value: &Value) -> bool {
 fn quoted(text: &str) -> String {
     let mut literal = String::from('"');
     for c in text.replace("${", "$${").replace("%{", "%%{").chars() {
-        match u32::from(c) {
-            _ if "\"\\\t\r\n".contains(c) => literal.extend(c.escape_default()),
+        let code = u32::from(c);
+        match c {
+            '"' | '\\' | '\t' | '\r' | '\n' => literal.extend(c.escape_default()),
             _ if is_printable(c) => literal.push(c),
-            code @ ..=0xffff => literal += &format!("\\u{code:04x}"),
-            code => literal += &format!("\\U{code:08x}"),
+            ..='\u{ffff}' => literal += &format!("\\u{code:04x}"),
+            _ => literal += &format!("\\U{code:08x}"),
         }
     }
     literal + "\""

@@ -18,42 +18,81 @@ fn is_type_value(ty: &Type) -> bool {
 }
 
 pub(crate) fn contains_type_value(ty: &Type) -> bool {
-    is_type_value(ty)
-        || match ty {
-            Type::List(element) | Type::Set(element) | Type::Map(element) => contains_type_value(element),
-            Type::Tuple(items) => items.iter().any(contains_type_value),
-            Type::Object(object) => object.attrs().iter().any(|attr| contains_type_value(&attr.ty)),
-            Type::Dynamic | Type::Bool | Type::Number | Type::String => false,
-        }
+    if is_type_value(ty) {
+        return true;
+    }
+    match ty {
+        Type::List(element) | Type::Set(element) | Type::Map(element) => contains_type_value(element),
+        Type::Tuple(items) => items.iter().any(contains_type_value),
+        Type::Object(object) => object.attrs().iter().any(|attr| contains_type_value(&attr.ty)),
+        Type::Dynamic | Type::Bool | Type::Number | Type::String => false,
+    }
 }
 
-/// Writes a type as two delimiters around its members. Attribute types are labeled with their names.
+/// A type inside another one. Only the attributes of an object have names.
+struct Member<'t> {
+    name: Option<&'t str>,
+    ty: &'t Type,
+}
+
+/// Writes a type at an indentation level.
 fn write_type(ty: &Type, level: usize, out: &mut String) {
-    let (open, members, close): (_, Vec<(Option<&str>, &Type)>, _) = match ty {
-        _ if is_type_value(ty) => return out.push_str("type"),
-        Type::List(element) => ("list(", vec![(None, &**element)], ")"),
-        Type::Set(element) => ("set(", vec![(None, &**element)], ")"),
-        Type::Map(element) => ("map(", vec![(None, &**element)], ")"),
-        Type::Tuple(items) => ("tuple([", items.iter().map(|item| (None, item)).collect(), "])"),
-        Type::Object(object) => {
-            let attrs = object.attrs().iter().map(|attr| (Some(&*attr.name), &attr.ty));
-            ("object({", attrs.collect(), "})")
+    let unnamed = |ty| Member { name: None, ty };
+    match ty {
+        _ if is_type_value(ty) => out.push_str("type"),
+        Type::List(element) | Type::Set(element) | Type::Map(element) => {
+            out.push_str(match ty {
+                Type::List(_) => "list(",
+                Type::Set(_) => "set(",
+                _ => "map(",
+            });
+            if matches!(**element, Type::Object(_) | Type::Tuple(_)) {
+                write_lines(&[unnamed(element)], level, out);
+            } else {
+                write_type(element, level, out);
+            }
+            out.push(')');
         }
-        _ => return out.push_str(&ty.friendly_name()),
-    };
-    let multiline =
-        matches!(ty.element().unwrap_or(ty), Type::Object(_) | Type::Tuple(_)) && !members.is_empty();
-    let (line_break, indent, comma) = if multiline {
-        (format!("\n{}", "    ".repeat(level)), "    ", ",")
-    } else {
-        (String::new(), "", "")
-    };
-    out.push_str(open);
-    for (label, member) in members {
-        out.extend([line_break.as_str(), indent]);
-        out.extend(label.into_iter().flat_map(|label| [label, ": "]));
-        write_type(member, level + usize::from(multiline), out);
-        out.push_str(comma);
+        Type::Tuple(items) => {
+            let members: Vec<_> = items.iter().map(unnamed).collect();
+            out.push_str("tuple([");
+            write_lines(&members, level, out);
+            out.push_str("])");
+        }
+        Type::Object(object) => {
+            let members: Vec<_> = object
+                .attrs()
+                .iter()
+                .map(|attr| Member {
+                    name: Some(&attr.name),
+                    ty: &attr.ty,
+                })
+                .collect();
+            out.push_str("object({");
+            write_lines(&members, level, out);
+            out.push_str("})");
+        }
+        Type::Dynamic | Type::Bool | Type::Number | Type::String => out.push_str(&ty.friendly_name()),
     }
-    out.extend([line_break.as_str(), close]);
+}
+
+/// Writes each member on its own line, and starts the line of the closing delimiter. Writes nothing if there are no members.
+fn write_lines(members: &[Member<'_>], level: usize, out: &mut String) {
+    const INDENT: &str = "    ";
+    if members.is_empty() {
+        return;
+    }
+
+    let line_break = format!("\n{}", INDENT.repeat(level));
+    for member in members {
+        out.push_str(&line_break);
+        out.push_str(INDENT);
+        if let Some(name) = member.name {
+            out.push_str(name);
+            out.push_str(": ");
+        }
+        write_type(member.ty, level + 1, out);
+        out.push(',');
+    }
+    out.push_str(&line_break);
 }

@@ -32,6 +32,7 @@ impl Lines {
         let (open, close) = delimiters(value, depth);
         self.append(&open, depth);
         let Some(close) = close else { return };
+
         let keyed = value.as_entries().is_some();
         let mut before_close = "";
         for (key, element) in ops::elements(value) {
@@ -41,7 +42,9 @@ impl Lines {
                 self.0.push_str(" = ");
             }
             self.value(&element, depth + 1);
-            self.0.extend((!keyed).then_some(','));
+            if !keyed {
+                self.0.push(',');
+            }
             before_close = "\n";
         }
         self.append(&[before_close, close].concat(), depth);
@@ -87,43 +90,58 @@ fn heredoc(text: &str, indented: bool) -> String {
         .map(|count| "_".repeat(count))
         .find(|suffix| !used_suffixes.contains(suffix.as_str()))
         .unwrap_or_default();
+
     let dash = if indented { "-" } else { "" };
     format!("<<{dash}EOT{suffix}\n{text}\nEOT{suffix}")
 }
 
 /// Quotes a string and escapes its unprintable characters, in the format of Go's `strconv.Quote`.
 pub fn quote(text: &str) -> String {
-    const CONTROL_LETTERS: [char; 7] = ['a', 'b', 't', 'n', 'v', 'f', 'r'];
     let is_plain = |byte: u8| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\');
-    let mut quoted = String::with_capacity(text.len() + 2) + "\"";
-    let mut unread = text.chars();
-    loop {
-        let rest = unread.as_str();
-        let (plain, rest) = rest.split_at(
-            rest.bytes()
-                .position(|byte| !is_plain(byte))
-                .unwrap_or(rest.len()),
-        );
-        quoted.push_str(plain);
-        unread = rest.chars();
-        let Some(c) = unread.next() else {
-            return quoted + "\"";
-        };
-        match c as usize {
-            code @ 7..=13 => quoted.extend(['\\', CONTROL_LETTERS[code - 7]]),
-            _ if matches!(c, '"' | '\\') => quoted.extend(['\\', c]),
-            _ if is_printable(c) => quoted.push(c),
-            code @ ..=0x7f => _ = write!(quoted, "\\x{code:02x}"),
-            code @ 0x80..=0xffff => _ = write!(quoted, "\\u{code:04x}"),
-            code => _ = write!(quoted, "\\U{code:08x}"),
+    let mut quoted = String::with_capacity(text.len() + 2);
+    quoted.push('"');
+
+    // Plain ASCII is copied in runs, which is faster than one character at a time.
+    let mut rest = text;
+    while let Some(plain_end) = rest.bytes().position(|byte| !is_plain(byte)) {
+        quoted.push_str(&rest[..plain_end]);
+        let mut chars = rest[plain_end..].chars();
+        if let Some(c) = chars.next() {
+            push_escaped(&mut quoted, c);
         }
+        rest = chars.as_str();
+    }
+
+    quoted.push_str(rest);
+    quoted.push('"');
+    quoted
+}
+
+fn push_escaped(quoted: &mut String, c: char) {
+    let code = u32::from(c);
+    match c {
+        '\x07' => quoted.push_str("\\a"),
+        '\x08' => quoted.push_str("\\b"),
+        '\t' => quoted.push_str("\\t"),
+        '\n' => quoted.push_str("\\n"),
+        '\x0b' => quoted.push_str("\\v"),
+        '\x0c' => quoted.push_str("\\f"),
+        '\r' => quoted.push_str("\\r"),
+        '"' | '\\' => quoted.extend(['\\', c]),
+        _ if is_printable(c) => quoted.push(c),
+        ..='\x7f' => _ = write!(quoted, "\\x{code:02x}"),
+        '\u{80}'..='\u{ffff}' => _ = write!(quoted, "\\u{code:04x}"),
+        _ => _ = write!(quoted, "\\U{code:08x}"),
     }
 }
 
 /// Approximates Go's `unicode.IsPrint` with the characters that Rust does not escape. A space is the only printable
 /// whitespace.
 pub(crate) fn is_printable(c: char) -> bool {
-    c == ' ' || (!c.is_whitespace() && (matches!(c, '\'') || c.escape_debug().count() == 1))
+    match c {
+        ' ' | '\'' => true,
+        _ => !c.is_whitespace() && c.escape_debug().count() == 1,
+    }
 }
 
 #[cfg(test)]

@@ -1,4 +1,8 @@
 //! Decides which subexpressions to store in an [`ExprCache`], and computes their inputs.
+//!
+//! With the cache, `element(a[*].id, count.index)` builds its list a constant number of times for all instances or loop
+//! iterations. A result is reused only if each reference in it has the identical value, which also makes the cache safe while
+//! values change during an apply. Results with diagnostics, and calls of impure or provider functions, are never cached.
 
 use std::sync::Arc;
 
@@ -7,12 +11,13 @@ use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::Value;
 
 use super::evaluator::Evaluator;
+use super::limits::BYTES_PER_WORK_UNIT;
 use super::resolve::{Binding, Frame, RootNames};
 use crate::access;
 use crate::reference::find::traversals;
-use crate::scope::cache::{ExprCache, Inputs, Outcome, ResultKind, cache_key};
+use crate::scope::cache::{CachedResult, ExprCache, Inputs, ResultKind, cache_key};
 
-/// Less work than this is cheaper to repeat than to cache. One unit is 64 bytes of an intermediate value.
+/// Less work than this is cheaper to repeat than to cache. See [`BYTES_PER_WORK_UNIT`].
 const MIN_WORK: u64 = 256;
 
 impl Evaluator<'_> {
@@ -34,6 +39,7 @@ impl Evaluator<'_> {
         ) {
             return None;
         }
+
         let shared = match &self.root {
             RootNames::Module { scope, .. } => scope.cache(),
             // The syntax tree of a template is temporary, so it must not enter the scope's cache.
@@ -51,16 +57,17 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         diags: &mut Diags,
     ) -> Option<Value> {
-        let outcome = cache.get(cache_key(expr, ResultKind::Value), || self.inputs(expr, frame))?;
+        let cached = cache.get(cache_key(expr, ResultKind::Value), || self.inputs(expr, frame))?;
         // The reads up to the first changed one are those that a new evaluation would make.
-        if !outcome.reads.iter().all(|read| self.repeat_read(read)) {
+        if !cached.reads.iter().all(|read| self.repeat_read(read)) {
             return None;
         }
         if !self.take_step(expr.span, diags) {
             return Some(Value::dynamic());
         }
+
         let reservations = self.reservations();
-        let value = self.enforce_result_limits(outcome.value, expr, diags);
+        let value = self.enforce_result_limits(cached.value, expr, diags);
         if let Some(reservations) = reservations {
             reservations.assign(Some(&value), 0);
         }
@@ -82,19 +89,15 @@ impl Evaluator<'_> {
         if work < MIN_WORK || self.has_failed() || !effects.is_repeatable_since(position) {
             return;
         }
-        let outcome = || Outcome {
+
+        let key = cache_key(expr, ResultKind::Value);
+        let is_cacheable = || !uses_splat_element(expr);
+        let inputs = || self.inputs(expr, frame);
+        let cached = || CachedResult {
             value: result.clone(),
             reads: effects.reads_since(position),
         };
-        let key = cache_key(expr, ResultKind::Value);
-        let is_cacheable = || !uses_splat_element(expr);
-        cache.record(
-            self.budget(),
-            key,
-            is_cacheable,
-            || self.inputs(expr, frame),
-            outcome,
-        );
+        cache.record(self.budget(), key, is_cacheable, inputs, cached);
     }
 
     /// Caches one step of an expression, if its `operands` are large. They alone must determine the result.
@@ -106,21 +109,25 @@ impl Evaluator<'_> {
         operands: [&Value; 2],
         compute: impl FnOnce() -> Result<Value, E>,
     ) -> Result<Value, E> {
-        let is_large = operands.iter().any(|operand| operand.weight() / 64 >= MIN_WORK);
+        let is_large = operands
+            .iter()
+            .any(|operand| operand.weight() / BYTES_PER_WORK_UNIT >= MIN_WORK);
         let Some(cache) = self.cache_for(expr, frame).filter(|_| is_large) else {
             return compute();
         };
+
         let inputs = || Inputs(operands.iter().copied().cloned().map(Some).collect());
         let key = cache_key(expr, kind);
         if let Some(result) = cache.get(key, inputs) {
             return Ok(result.value);
         }
+
         let result = compute()?;
-        let outcome = || Outcome {
+        let cached = || CachedResult {
             value: result.clone(),
             reads: Arc::default(),
         };
-        cache.record(self.budget(), key, || true, inputs, outcome);
+        cache.record(self.budget(), key, || true, inputs, cached);
         Ok(result)
     }
 
@@ -129,6 +136,7 @@ impl Evaluator<'_> {
             let (start, consumed) = self.root_value(traversal, frame)?;
             access::follow(start, traversal.steps.get(consumed..)?).ok()
         });
+
         // The key includes `reads_skipped_files` and the inherited marks, because they affect how file reads are reported.
         let context = Value::bool(self.reads_skipped_files()).with_marks(self.inherited.get());
         Inputs(values.chain([Some(context)]).collect())

@@ -33,7 +33,9 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         diags: &mut Diags,
     ) -> Value {
-        let (if_true, if_false) = (self.operand(if_true, frame), self.operand(if_false, frame));
+        let if_true = self.operand(if_true, frame);
+        let if_false = self.operand(if_false, frame);
+
         let (value, error) = match Branches::new(self, expr, frame, if_true, if_false) {
             Ok(branches) => {
                 let selector = self.expr(condition, frame, diags);
@@ -55,6 +57,7 @@ impl<'a> Branches<'a> {
         if_false: Operand,
     ) -> Result<Self, Diag> {
         let values = [&if_true.value, &if_false.value];
+        // The cache stores values, so a null carries the type.
         let typed_null = || common_type(values).map(Value::null).ok_or(());
         if let Ok(null) = eval.reuse(expr, frame, ResultKind::CommonType, values, typed_null) {
             return Ok(Self {
@@ -65,15 +68,8 @@ impl<'a> Branches<'a> {
                 ty: null.ty(),
             });
         }
-        let inherited = eval.inherited.get();
-        let [a, b] = values.map(Value::ty);
-        let is_hidden = |value: &Value| describe::has_hidden_keys(&value.clone().with_marks(inherited));
-        let reason = if values.into_iter().any(is_hidden) {
-            let (a, b) = (a.friendly_name(), b.friendly_name());
-            format!("the types are {a} and {b}, and their contents cannot be shown")
-        } else {
-            describe_difference(&a, &b)
-        };
+
+        let reason = mismatch_reason(&if_true.value, &if_false.value, eval.inherited.get());
         let detail = format!(
             "No single type fits both branches: {reason}. Change or convert one branch to match the other."
         );
@@ -98,14 +94,17 @@ impl<'a> Branches<'a> {
             Ok(None) => return (self.join().with_marks(marks), None),
             Err(error) => return (Value::unknown(self.ty), Some(error.at(span))),
         };
-        let (branch, other) = match is_true {
-            true => (self.if_true, self.if_false),
-            false => (self.if_false, self.if_true),
+
+        let (branch, other) = if is_true {
+            (self.if_true, self.if_false)
+        } else {
+            (self.if_false, self.if_true)
         };
         diags.extend(branch.diags);
         if self.ty == Type::Dynamic {
             return (branch.value.with_marks(marks), None);
         }
+
         let convert = || {
             // The conversion can copy a shared value.
             eval.convert(&branch.value.clone().unmark().0, &self.ty)
@@ -134,6 +133,7 @@ impl<'a> Branches<'a> {
         if values.iter().all(Value::is_null) {
             return Value::null(self.ty);
         }
+
         // Bounds are comparable only if neither branch needs a conversion.
         let bounded = self.ty == Type::Number || self.ty.is_collection();
         let [a, b] = values.each_ref().map(|value| {
@@ -143,6 +143,7 @@ impl<'a> Branches<'a> {
                 Refinement::default()
             }
         });
+
         // Of two bounds at the same number, the inclusive one is wider.
         let lower = |a: &Bound, b: &Bound| a.value.compare(&b.value).then(b.inclusive.cmp(&a.inclusive));
         let upper = |a: &Bound, b: &Bound| a.value.compare(&b.value).then(a.inclusive.cmp(&b.inclusive));
@@ -158,6 +159,20 @@ impl<'a> Branches<'a> {
     }
 }
 
+/// Explains why two branches have no common type, without revealing the keys of a marked value.
+fn mismatch_reason(if_true: &Value, if_false: &Value, inherited: Marks) -> String {
+    let is_hidden = |value: &Value| describe::has_hidden_keys(&value.clone().with_marks(inherited));
+    if is_hidden(if_true) || is_hidden(if_false) {
+        format!(
+            "the types are {} and {}, and their contents cannot be shown",
+            if_true.ty().friendly_name(),
+            if_false.ty().friendly_name()
+        )
+    } else {
+        describe_difference(&if_true.ty(), &if_false.ty())
+    }
+}
+
 /// Unifies the types of the values. A plain `null` does not constrain the result.
 fn common_type(values: [&Value; 2]) -> Option<Type> {
     let mut types = Vec::new();
@@ -169,10 +184,11 @@ fn common_type(values: [&Value; 2]) -> Option<Type> {
             ty => types.push(ty),
         }
     }
+
     if types.len() > 1 {
         unify(&types)
     } else {
-        types.pop().or(Some(Type::Dynamic))
+        Some(types.pop().unwrap_or(Type::Dynamic))
     }
 }
 

@@ -46,10 +46,9 @@ impl Evaluator<'_> {
     pub(crate) fn attach_values(&self, expr: &Expr, frame: &Frame<'_>, since: usize, diags: &mut Diags) {
         for diag in diags.since(since) {
             if diag.values.is_none() && diag.is_error() {
-                diag.values = Some(
-                    self.describe_traversals(&relevant_traversals(expr, diag), frame, ErrorCause::Content)
-                        .into(),
-                );
+                let traversals = relevant_traversals(expr, diag);
+                let values = self.describe_traversals(&traversals, frame, ErrorCause::Content);
+                diag.values = Some(values.into());
             }
         }
     }
@@ -61,22 +60,34 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         cause: ErrorCause,
     ) -> Vec<ReferencedValue> {
-        let resolve = |traversal: &&Traversal| {
-            let (mut value, mut length) = self.root_value(traversal, frame)?;
-            while let Some(Ok(part)) = traversal.steps.get(length).map(|step| access::step(&value, step)) {
-                (value, length) = (part, length + 1);
-            }
-            let steps = traversal.steps.get(..length).filter(|steps| !steps.is_empty())?;
-            Some((reference_text(&traversal.root.name, steps)?, value))
-        };
         // An iterator lacks the marks of its collection, so its value must not be shown.
         let unbound = traversals
             .iter()
             .filter(|traversal| frame.lookup(&traversal.root.name).is_none());
         // A description copies its string, so repeated references are merged first.
-        let values: BTreeMap<_, _> = unbound.filter_map(resolve).collect();
+        let values: BTreeMap<_, _> = unbound
+            .filter_map(|traversal| self.longest_resolved_prefix(traversal, frame))
+            .collect();
+
         let entry = |(name, value)| describe_value(&value, cause).map(|is| ReferencedValue { name, is });
         values.into_iter().filter_map(entry).collect()
+    }
+
+    /// Returns the text and the value of the prefix, or `None` if only the root resolves.
+    fn longest_resolved_prefix(&self, traversal: &Traversal, frame: &Frame<'_>) -> Option<(String, Value)> {
+        let (mut value, mut length) = self.root_value(traversal, frame)?;
+        while let Some(step) = traversal.steps.get(length)
+            && let Ok(part) = access::step(&value, step)
+        {
+            value = part;
+            length += 1;
+        }
+        if length == 0 {
+            return None;
+        }
+
+        let text = reference_text(&traversal.root.name, traversal.steps.get(..length)?)?;
+        Some((text, value))
     }
 }
 
@@ -94,9 +105,10 @@ fn relevant_traversals<'a>(expr: &'a Expr, diag: &Diag) -> Vec<&'a Traversal> {
             | ExprKind::For(_)
             | ExprKind::Template(_)
     );
-    if let Some(subject) = diag
-        .subject
-        .filter(|subject| has_independent_parts && *subject != expr.span)
+
+    if has_independent_parts
+        && let Some(subject) = diag.subject
+        && subject != expr.span
     {
         relevant.retain(|traversal| {
             let span = traversal.span();
@@ -129,11 +141,11 @@ fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
 /// A container is reduced to its kind and size, because its elements can have marks of their own.
 fn describe_unmarked(value: &Value, cause: ErrorCause) -> Option<String> {
     match value.data() {
-        Data::Unknown(ty, _) => {
-            let timing = (cause == ErrorCause::Unknown).then(|| "unknown until apply".to_owned());
-            let facts = type_phrase(ty).into_iter().chain(timing);
-            facts.reduce(|ty, timing| format!("{ty} that is {timing}"))
-        }
+        Data::Unknown(ty, _) => match (type_phrase(ty), cause) {
+            (Some(ty), ErrorCause::Unknown) => Some(format!("{ty} that is unknown until apply")),
+            (None, ErrorCause::Unknown) => Some("unknown until apply".to_owned()),
+            (ty, _) => ty,
+        },
         Data::String(text) => Some(quote(text)),
         _ => Some(describe::value(value, Marks::NONE)),
     }

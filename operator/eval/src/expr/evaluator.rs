@@ -141,7 +141,9 @@ impl<'a> Evaluator<'a> {
         if let Some(value) = self.cached_result(cache, expr, frame, diags) {
             return value;
         }
-        let (work_before, reported) = (self.total_work.get(), diags.len());
+
+        let work_before = self.total_work.get();
+        let reported = diags.len();
         let position = self.file_calls.effects.position();
         let value = self.compute(expr, frame, diags);
         if diags.len() == reported {
@@ -165,8 +167,10 @@ impl<'a> Evaluator<'a> {
         if !self.take_step(expr.span, diags) {
             return Value::dynamic();
         }
+
         self.progress.depth.set(depth + 1);
-        let (reported, reservations) = (diags.len(), self.reservations());
+        let reported = diags.len();
+        let reservations = self.reservations();
         let value = match &expr.kind {
             ExprKind::Literal(literal) | ExprKind::JsonScalar(literal) => self.literal(literal, expr.span),
             ExprKind::Traversal(traversal) => self.traversal(traversal, frame, diags),
@@ -207,9 +211,11 @@ impl<'a> Evaluator<'a> {
             ExprKind::Broken => Value::dynamic(),
         };
         self.progress.depth.set(depth);
+
         if diags.len() > reported {
             self.attach_values(expr, frame, reported, diags);
         }
+
         self.charge_collection(&value, expr, diags);
         let value = self.enforce_result_limits(value, expr, diags);
         if let Some(reservations) = reservations {
@@ -233,6 +239,7 @@ impl<'a> Evaluator<'a> {
         if let Some((value, consumed)) = self.root_value(traversal, frame) {
             return Self::apply_steps(value, traversal.steps.get(consumed..).unwrap_or_default(), diags);
         }
+
         let name = &*traversal.root.name;
         let error = match &self.root {
             RootNames::Module { .. } => {

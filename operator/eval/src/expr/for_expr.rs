@@ -34,16 +34,15 @@ impl Clause {
         null_summary: "Invalid object key",
     };
 
-    fn filter(checks_unknown: bool) -> Self {
-        Self {
-            ty: Type::Bool,
-            checks_unknown,
-            subject: "The 'if' clause",
-            expected: "true or false",
-            summary: "Invalid 'for' condition",
-            null_summary: "Invalid 'for' condition",
-        }
-    }
+    /// The `if` clause, for one element.
+    const FILTER: Self = Self {
+        ty: Type::Bool,
+        checks_unknown: false,
+        subject: "The 'if' clause",
+        expected: "true or false",
+        summary: "Invalid 'for' condition",
+        null_summary: "Invalid 'for' condition",
+    };
 
     fn check(&self, eval: &Evaluator<'_>, value: &Value) -> Result<Value, Diag> {
         let Self {
@@ -75,17 +74,23 @@ struct Output {
 
 impl Output {
     fn into_value(self, syntax: &For) -> Value {
-        let groups = self.keyed.into_iter();
-        match (self.incomplete, &syntax.key, syntax.group) {
-            (true, ..) => Value::dynamic(),
-            (_, None, _) => Value::tuple(self.unkeyed),
-            (_, _, true) => Value::object_of(groups.map(|(key, group)| (key, Value::tuple(group))).collect()),
-            (_, _, false) => Value::object_of(
-                groups
-                    .filter_map(|(key, group)| Some((key, group.into_iter().next()?)))
-                    .collect(),
-            ),
+        if self.incomplete {
+            return Value::dynamic();
         }
+        if syntax.key.is_none() {
+            return Value::tuple(self.unkeyed);
+        }
+
+        let groups = self.keyed.into_iter();
+        let attributes = if syntax.group {
+            groups.map(|(key, group)| (key, Value::tuple(group))).collect()
+        } else {
+            // A repeated key has been reported, and its first value wins.
+            groups
+                .filter_map(|(key, group)| Some((key, group.into_iter().next()?)))
+                .collect()
+        };
+        Value::object_of(attributes)
     }
 }
 
@@ -116,6 +121,7 @@ impl Evaluator<'_> {
 }
 
 impl Comprehension<'_, '_> {
+    /// Returns `None` if nothing is known about the result, not even its marks.
     fn run(mut self, source: &Value, frame: &Frame<'_>) -> Option<Value> {
         self.require_iterable(source)?;
         let filter_marks = self.check_filter(frame)?;
@@ -123,6 +129,7 @@ impl Comprehension<'_, '_> {
             self.read_files_early(frame);
             return Some(Value::dynamic().with_marks(self.marks.union(filter_marks)));
         }
+
         for (key, value) in ops::elements(source) {
             let bindings = self.bindings(key, value);
             let reported = self.diags.len();
@@ -131,6 +138,7 @@ impl Comprehension<'_, '_> {
             if added.is_none() {
                 self.read_files_early(&frame);
             }
+
             self.eval.charge_diagnostics(reported, self.span, self.diags);
             if self.eval.is_exhausted() {
                 return None;
@@ -151,21 +159,21 @@ impl Comprehension<'_, '_> {
     }
 
     fn bindings(&self, key: Value, value: Value) -> Vec<(Arc<str>, Value)> {
-        let pairs = [
-            (self.syntax.key_name.as_ref(), key),
-            (Some(&self.syntax.value_name), value),
-        ];
-        pairs
-            .into_iter()
-            .filter_map(|(ident, value)| Some((ident?.name.clone(), value)))
-            .collect()
+        let mut bindings = Vec::with_capacity(2);
+        if let Some(key_name) = &self.syntax.key_name {
+            bindings.push((key_name.name.clone(), key));
+        }
+        bindings.push((self.syntax.value_name.name.clone(), value));
+        bindings
     }
 
     /// Returns `None` unless the source is known to have an iterable type.
     fn require_iterable(&mut self, source: &Value) -> Option<()> {
+        // A known container needs no further check, which would build its type.
         if source.depth() > 0 {
             return Some(());
         }
+
         let error = match (source.is_null(), source.ty()) {
             (false, ty) if !ty.is_primitive() => return (ty != Type::Dynamic).then_some(()),
             (false, ty) => Diag::error(
@@ -189,14 +197,17 @@ impl Comprehension<'_, '_> {
         let Some(filter) = &self.syntax.condition else {
             return Some(Marks::NONE);
         };
+
         let bindings = self.bindings(Value::dynamic(), Value::dynamic());
         let start = self.diags.len();
         let value = self
             .eval
             .expr(filter, &frame.child(Binding::List(&bindings)), self.diags);
+
         let clause = Clause {
+            checks_unknown: true,
             null_summary: "Condition is null",
-            ..Clause::filter(true)
+            ..Clause::FILTER
         };
         self.accept(&clause, &value, filter);
         self.diags
@@ -229,27 +240,29 @@ impl Comprehension<'_, '_> {
     /// The value itself never comes from the cache, so that each element counts towards the memory limit.
     fn add_element(&mut self, frame: &Frame<'_>) -> Option<()> {
         let syntax = self.syntax;
-        let included = match &syntax.condition {
-            Some(filter) => self
-                .evaluate(&Clause::filter(syntax.key.is_some()), filter, frame)?
-                .as_bool()?,
-            None => true,
-        };
-        match (included, &syntax.key) {
-            (false, _) => {}
-            (true, None) => self
-                .output
-                .unkeyed
-                .push(self.eval.compute(&syntax.value, frame, self.diags)),
-            (true, Some(key_expr)) => {
-                let key = self.evaluate(&Clause::KEY, key_expr, frame)?;
-                let key = key.as_str()?;
-                let group = self.output.keyed.entry(key.clone()).or_default();
-                group.push(self.eval.compute(&syntax.value, frame, self.diags));
-                if group.len() > 1 && !syntax.group {
-                    self.report_duplicate(key, key_expr);
-                }
+        if let Some(filter) = &syntax.condition {
+            let clause = Clause {
+                checks_unknown: syntax.key.is_some(),
+                ..Clause::FILTER
+            };
+            let is_included = self.evaluate(&clause, filter, frame)?.as_bool()?;
+            if !is_included {
+                return Some(());
             }
+        }
+
+        let Some(key_expr) = &syntax.key else {
+            let value = self.eval.compute(&syntax.value, frame, self.diags);
+            self.output.unkeyed.push(value);
+            return Some(());
+        };
+
+        let key = self.evaluate(&Clause::KEY, key_expr, frame)?;
+        let key = key.as_str()?;
+        let group = self.output.keyed.entry(key.clone()).or_default();
+        group.push(self.eval.compute(&syntax.value, frame, self.diags));
+        if group.len() > 1 && !syntax.group {
+            self.report_duplicate(key, key_expr);
         }
         Some(())
     }

@@ -1,4 +1,7 @@
 //! Enforces the limits on an evaluation: steps, time, cancellation, memory, and the size and nesting of values.
+//!
+//! Reading the clock is slow, so the evaluator estimates its *work* from the sizes of its results, and reads the clock only
+//! at intervals.
 
 use std::{
     cell::{Cell, RefCell},
@@ -30,8 +33,14 @@ pub(super) struct Progress {
     out_of_memory: RefCell<Option<Diag>>,
 }
 
-/// The amount of work between two reads of the clock. A step is one unit, plus one for each 64 bytes of its result.
+/// A result counts as one unit of work for each this many bytes.
+pub(super) const BYTES_PER_WORK_UNIT: u64 = 64;
+
+/// The amount of work between two reads of the clock.
 pub(crate) const CLOCK_INTERVAL: u64 = 4096;
+
+/// The work that a call adds, because a function can be slow even if its arguments and result are small.
+const CALL_WORK: u64 = CLOCK_INTERVAL / 16;
 
 /// The approximate size of a diagnostic, excluding its detail.
 const DIAGNOSTIC_BYTES: usize = 512;
@@ -80,11 +89,16 @@ impl Evaluator<'_> {
         let Some(budget) = self.budget() else {
             return true;
         };
+
         let passed = check(budget).is_ok();
         if !passed && let Some(error) = budget.error_at(span) {
             self.stop_at_limit(error, diags);
         }
         passed
+    }
+
+    fn add_work(&self, work: u64) {
+        self.work.set(self.work.get().saturating_add(work));
     }
 
     /// Checks the time limit and cancellation, if enough work was done since the last check.
@@ -99,8 +113,10 @@ impl Evaluator<'_> {
     /// Checks the size and nesting of a result.
     pub(crate) fn check_value(&self, value: &Value, span: Span, diags: &mut Diags) -> bool {
         let weight = value.weight();
-        self.work.set(self.work.get().saturating_add(weight / 64));
-        self.total_work.update(|total| total.saturating_add(weight / 64));
+        let work = weight / BYTES_PER_WORK_UNIT;
+        self.add_work(work);
+        self.total_work.update(|total| total.saturating_add(work));
+
         self.enforce(span, diags, |budget| budget.check_value(weight, value.depth()))
     }
 
@@ -109,8 +125,10 @@ impl Evaluator<'_> {
         let Some(timer) = &self.timer else {
             return true;
         };
+
         let (bytes, depth) = value.type_extent(timer.budget().limits().value_bytes());
-        self.work.set(self.work.get().saturating_add(bytes / 64));
+        self.add_work(bytes / BYTES_PER_WORK_UNIT);
+
         let uncharged = usize::try_from(bytes.saturating_sub(value.weight())).unwrap_or(usize::MAX);
         self.enforce(span, diags, |budget| budget.check_value(bytes, depth))
             && self.charge(uncharged, span, diags)
@@ -134,6 +152,7 @@ impl Evaluator<'_> {
     /// Ends an evaluation. Reports exceeded limits and uncatchable errors, even if `try` or `can` discarded them.
     pub(crate) fn finish(&self, span: Span, diags: &mut Diags) {
         self.charge_diagnostics(0, span, diags);
+
         if let Some(limit) = self.progress.out_of_memory.take() {
             // The error may have been repeated by enclosing expressions, or discarded by `try`.
             let is_repeat = |kind: DiagKind| kind == DiagKind::MemoryLimit || Some(kind) == limit.kind();
@@ -148,20 +167,25 @@ impl Evaluator<'_> {
             );
             diags.push(Diag::error("Expression takes too long", detail).at(span));
         }
+
         diags.extend(self.progress.uncatchable_errors.take());
     }
 
     /// Stops the evaluation at a memory limit. Only the first limit reached is reported.
     pub(crate) fn stop_at_limit(&self, limit: Diag, diags: &mut Diags) {
-        if self.progress.steps.replace(MAX_STEPS) < MAX_STEPS {
-            // The budget's error has the numbers and the name of the setting.
-            let recorded = self.timer.as_ref().zip(limit.subject);
-            let limit = recorded
-                .and_then(|(timer, span)| timer.budget().error_at(span))
-                .unwrap_or(limit);
-            self.progress.out_of_memory.replace(Some(limit.clone()));
-            diags.push(limit);
+        if self.is_exhausted() {
+            return;
         }
+        self.progress.steps.set(MAX_STEPS);
+
+        // The budget's error has the numbers and the name of the setting.
+        let budget_error = match (self.budget(), limit.subject) {
+            (Some(budget), Some(span)) => budget.error_at(span),
+            _ => None,
+        };
+        let limit = budget_error.unwrap_or(limit);
+        self.progress.out_of_memory.replace(Some(limit.clone()));
+        diags.push(limit);
     }
 
     /// Whether a step or memory limit has stopped the evaluation.
@@ -230,12 +254,12 @@ impl Evaluator<'_> {
         let derives_type = match expr.kind {
             ExprKind::Conditional { .. } => true,
             ExprKind::Call(_) => {
-                // A function can be slow even if its arguments and result are small.
-                self.work.set(self.work.get().saturating_add(CLOCK_INTERVAL / 16));
+                self.add_work(CALL_WORK);
                 !value.is_known() || value.is_null()
             }
             _ => false,
         };
+
         if derives_type && !self.check_types(&value, expr.span, diags) {
             return Value::dynamic();
         }

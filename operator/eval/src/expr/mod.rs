@@ -21,7 +21,7 @@ mod template;
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, DiagKind, Diags};
-use ashlar_syntax::Expr;
+use ashlar_syntax::{Expr, Traversal};
 use ashlar_value::{Marks, Type, Value, convert};
 
 use self::describe::{ErrorCause, describe_references};
@@ -71,37 +71,60 @@ pub fn evaluate_with(expr: &Expr, scope: &dyn Scope, locals: &[(Arc<str>, Value)
 /// expressions, and so reports the same follow-up errors as Terraform.
 pub(crate) fn evaluate_tolerantly(expr: &Expr, related: &[&Expr], scope: &dyn Scope) -> (Value, Diags) {
     let _timer = start_timer(scope.caps());
-    let (mut resolved, mut diags) = (ResolvedReferences::new(), Diags::new());
+    let mut resolved = ResolvedReferences::new();
+    let mut diags = Diags::new();
     let mut is_resolvable = true;
-    let with_owner = |owner| std::iter::repeat(owner).zip(traversals(owner));
-    for (owner, traversal) in related.iter().copied().flat_map(with_owner) {
-        let mut errors = Diags::new();
-        let mut value = Some((Value::dynamic(), traversal.steps.len()));
-        if let Some(Some(reference)) = errors.take(Reference::parse(traversal).map_err(Diags::from)) {
-            errors.extend(scope.check(&reference));
-            if errors.has_errors() {
+
+    for &owner in related {
+        for traversal in traversals(owner) {
+            let mut errors = Diags::new();
+            match resolve_tolerantly(traversal, scope, &mut errors) {
+                Some(value) => {
+                    resolved.insert(address(traversal), value);
+                }
                 // A misplaced `self` hides only itself. Any other static error hides all names.
-                is_resolvable &= errors.iter().any(|error| {
-                    matches!(
-                        error.kind(),
-                        Some(DiagKind::InvalidSelf | DiagKind::InvalidCaller)
-                    )
-                });
-                value = None;
-            } else if let Some(known) = errors.take(scope.lookup(&reference)) {
-                value = Some((known, reference.consumed));
+                None => is_resolvable &= errors.iter().any(is_misplaced_self),
             }
-        }
-        resolved.extend(value.map(|value| (address(traversal), value)));
-        if std::ptr::eq(owner, expr) {
-            diags.extend(errors);
+            if std::ptr::eq(owner, expr) {
+                diags.extend(errors);
+            }
         }
     }
     if !is_resolvable {
         resolved.clear();
     }
+
     let eval = Evaluator::new(RootNames::Module { scope, resolved }, FunctionSet::All);
     eval.run(expr, &Frame::EMPTY, diags)
+}
+
+/// Returns the value of a reference and the number of steps that it covers, or `None` if the scope's static check fails. The
+/// value is unknown after any other error.
+fn resolve_tolerantly(
+    traversal: &Traversal,
+    scope: &dyn Scope,
+    errors: &mut Diags,
+) -> Option<(Value, usize)> {
+    let unknown = (Value::dynamic(), traversal.steps.len());
+    let Some(Some(reference)) = errors.take(Reference::parse(traversal).map_err(Diags::from)) else {
+        return Some(unknown);
+    };
+
+    errors.extend(scope.check(&reference));
+    if errors.has_errors() {
+        return None;
+    }
+    match errors.take(scope.lookup(&reference)) {
+        Some(value) => Some((value, reference.consumed)),
+        None => Some(unknown),
+    }
+}
+
+fn is_misplaced_self(error: &Diag) -> bool {
+    matches!(
+        error.kind(),
+        Some(DiagKind::InvalidSelf | DiagKind::InvalidCaller)
+    )
 }
 
 /// Evaluates an expression that can refer only to `names` and cannot call functions.
@@ -143,6 +166,7 @@ pub fn decode_constant(expr: &Expr, ty: &Type, diags: &mut Diags) -> Option<Valu
         Ok(value) => return Some(value),
         Err(error) => error.message,
     };
+
     let detail = format!("Invalid value for this argument: {reason}.");
     diags.push(
         Diag::error("Unsuitable value type", detail)

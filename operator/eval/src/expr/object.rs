@@ -19,19 +19,21 @@ impl Evaluator<'_> {
     pub(crate) fn object(&self, items: &[ObjectItem], frame: &Frame<'_>, diags: &mut Diags) -> Value {
         let mut marks = Marks::NONE;
         let field = |item: &ObjectItem| {
-            let key = self
-                .object_key(&item.key, frame, diags)
-                .map_or(StringConversion::Unknown, |key| {
+            let key = match self.object_key(&item.key, frame, diags) {
+                Some(key) => {
                     let (key, key_marks) = key.unmark();
                     marks = marks.union(key_marks);
                     StringConversion::of_nullable(&key)
-                });
+                }
+                None => StringConversion::Unknown,
+            };
             let value = self.expr(&item.value, frame, diags);
             if let Some(error) = key_error(&key, item) {
                 diags.push(error);
             }
             (key, value)
         };
+
         let fields: Vec<_> = items.iter().map(field).collect();
         object_from(fields, marks)
     }
@@ -103,11 +105,15 @@ impl Evaluator<'_> {
         let mut marks = Marks::NONE;
         for item in &object.items {
             let (key, key_marks) = self.expr(&item.key, frame, diags).unmark();
-            let (key, value) = (StringConversion::of(&key), self.expr(&item.value, frame, diags));
+            let key = StringConversion::of(&key);
+            let value = self.expr(&item.value, frame, diags);
             marks = marks.union(key_marks);
+
             match self.json_key_error(&key, marks, &fields) {
                 Some(error) => diags.push(error.at(item.key.span)),
-                None => fields.extend([(key, value)]),
+                None => {
+                    fields.insert(key, value);
+                }
             }
         }
         object_from(fields, marks)
@@ -126,6 +132,7 @@ impl Evaluator<'_> {
                 format!("An object key must be a string: {reason}."),
             )
         };
+
         match key {
             StringConversion::Null => Some(invalid("the key is null")),
             StringConversion::Invalid(reason) => Some(invalid(reason)),

@@ -31,6 +31,7 @@ impl Evaluator<'_> {
             chain.push((*op, &**right, innermost.span));
             innermost = left;
         }
+
         let mut left = self.operand(innermost, frame);
         while let Some((op, right, span)) = chain.pop() {
             let right = self.operand(right, frame);
@@ -39,6 +40,7 @@ impl Evaluator<'_> {
                 left.diags = left.diags.into_iter().take(MAX_CHAIN_DIAGS).collect();
             }
         }
+
         diags.extend(left.diags);
         left.value
     }
@@ -71,27 +73,29 @@ impl Evaluator<'_> {
 impl Operand {
     /// Converts the value in place, or returns the type error.
     fn coerce(&mut self, eval: &Evaluator<'_>, ty: &Type, label: &str, context: Span) -> Option<Diag> {
-        let error = eval
-            .convert(&self.value, ty)
-            .map(|value| self.value = value)
-            .err()?;
-        let detail = format!("{label} has the wrong type: {error}.");
-        Some(
-            Diag::error("Invalid operand", detail)
-                .at(self.span)
-                .with_context(context),
-        )
+        match eval.convert(&self.value, ty) {
+            Ok(value) => {
+                self.value = value;
+                None
+            }
+            Err(error) => {
+                let detail = format!("{label} has the wrong type: {error}.");
+                Some(
+                    Diag::error("Invalid operand", detail)
+                        .at(self.span)
+                        .with_context(context),
+                )
+            }
+        }
     }
 
     /// Stores the result of an operation. An error leaves an unknown value of type `ty`.
     fn store(&mut self, result: Result<Value, Failure>, ty: Type, span: Span) {
         self.span = span;
         self.value = result.unwrap_or_else(|failure| {
-            self.diags.extend(
-                failure
-                    .detail()
-                    .map(|detail| Diag::error("Operation failed", detail).at(span)),
-            );
+            if let Some(detail) = failure.detail() {
+                self.diags.push(Diag::error("Operation failed", detail).at(span));
+            }
             Value::unknown(ty)
         });
     }
@@ -104,6 +108,7 @@ impl Operand {
         };
         let type_error = self.coerce(eval, &ty, "The operand", span);
         self.diags.extend(type_error);
+
         let result = match (op, self.value.data()) {
             _ if self.diags.has_errors() => Err(Failure::Reported),
             (_, Data::Null(_)) => Err(Failure::Null),
@@ -117,26 +122,38 @@ impl Operand {
 
     /// Replaces this operand with `self op right`.
     fn combine(&mut self, eval: &Evaluator<'_>, op: BinaryOp, mut right: Self, span: Span) {
-        let type_errors: Diags = [
-            (&mut *self, "The left operand"),
-            (&mut right, "The right operand"),
-        ]
-        .into_iter()
-        .filter_map(|(operand, label)| operand.coerce(eval, &operand_type(op), label, span))
-        .collect();
+        let ty = operand_type(op);
+        let mut type_errors = Diags::new();
+        if let Some(error) = self.coerce(eval, &ty, "The left operand", span) {
+            type_errors.push(error);
+        }
+        if let Some(error) = right.coerce(eval, &ty, "The right operand", span) {
+            type_errors.push(error);
+        }
+
         let (result, relevant) = if type_errors.is_empty() {
             binary_result(op, self, &right)
         } else {
-            (Err(Failure::Reported), [true; 2])
+            (Err(Failure::Reported), Relevant::Both)
         };
-        let pending = [std::mem::replace(&mut self.diags, type_errors), right.diags];
-        for (diags, relevant) in pending.into_iter().zip(relevant) {
-            if relevant {
-                self.diags.extend(diags);
-            }
+
+        let left_diags = std::mem::replace(&mut self.diags, type_errors);
+        if relevant != Relevant::Right {
+            self.diags.extend(left_diags);
+        }
+        if relevant != Relevant::Left {
+            self.diags.extend(right.diags);
         }
         self.store(result, result_type(op), span);
     }
+}
+
+/// The operands whose diagnostics are reported.
+#[derive(Clone, Copy, PartialEq)]
+enum Relevant {
+    Left,
+    Right,
+    Both,
 }
 
 /// The reason that an operation has no result.
@@ -195,31 +212,39 @@ impl Influence {
     }
 }
 
-/// Returns the result for converted operands and, for each operand, whether its diagnostics are relevant.
-fn binary_result(op: BinaryOp, left: &Operand, right: &Operand) -> (Result<Value, Failure>, [bool; 2]) {
+/// Returns the result for converted operands.
+fn binary_result(op: BinaryOp, left: &Operand, right: &Operand) -> (Result<Value, Failure>, Relevant) {
     let marks = left.value.marks().union(right.value.marks());
-    let [a, b] = [left, right].map(|operand| Influence::of(op, &operand.value));
-    let (stronger, both) = ([a >= b, a < b], [true; 2]);
+    let left_influence = Influence::of(op, &left.value);
+    let right_influence = Influence::of(op, &right.value);
+    let stronger = if left_influence >= right_influence {
+        Relevant::Left
+    } else {
+        Relevant::Right
+    };
+
     let unknown = || Value::unknown(result_type(op));
-    let (result, relevant) = match a.max(b) {
+    let (result, relevant) = match left_influence.max(right_influence) {
         Influence::Absorbing(truth) => (Ok(Value::bool(truth)), stronger),
-        Influence::Unknown if a != b || !left.diags.has_errors() => {
+        Influence::Unknown if left_influence != right_influence || !left.diags.has_errors() => {
             (Ok(ops::refine_not_null(unknown())), stronger)
         }
-        _ if left.diags.has_errors() || right.diags.has_errors() => (Ok(unknown()), both),
-        _ => (strict_result(op, [&left.value, &right.value]), both),
+        _ if left.diags.has_errors() || right.diags.has_errors() => (Ok(unknown()), Relevant::Both),
+        _ => (strict_result(op, &left.value, &right.value), Relevant::Both),
     };
     (result.map(|value| value.with_marks(marks)), relevant)
 }
 
 /// Computes a result that depends on both operands, and therefore has all their nested marks.
-fn strict_result(op: BinaryOp, operands: [&Value; 2]) -> Result<Value, Failure> {
-    if operand_type(op) != Type::Dynamic && operands.into_iter().any(Value::is_null) {
+fn strict_result(op: BinaryOp, left: &Value, right: &Value) -> Result<Value, Failure> {
+    if operand_type(op) != Type::Dynamic && (left.is_null() || right.is_null()) {
         return Err(Failure::Null);
     }
-    let [(a, a_marks), (b, b_marks)] = operands.map(|value| value.clone().unmark_deep());
-    let value = compute(op, &a, &b).map_err(Failure::Undefined)?;
-    Ok(value.with_marks(a_marks.union(b_marks)))
+
+    let (left, left_marks) = left.clone().unmark_deep();
+    let (right, right_marks) = right.clone().unmark_deep();
+    let value = compute(op, &left, &right).map_err(Failure::Undefined)?;
+    Ok(value.with_marks(left_marks.union(right_marks)))
 }
 
 fn compute(op: BinaryOp, a: &Value, b: &Value) -> Result<Value, OpError> {
@@ -227,6 +252,7 @@ fn compute(op: BinaryOp, a: &Value, b: &Value) -> Result<Value, OpError> {
     if result_type(op) == Type::Number && !(a.is_known() && b.is_known()) {
         return Ok(ops::refine_not_null(Value::unknown(Type::Number)));
     }
+
     match op {
         BinaryOp::Or => ops::or(a, b),
         BinaryOp::And => ops::and(a, b),

@@ -22,6 +22,7 @@ pub(crate) fn resolve_references(
 ) -> Option<ResolvedReferences> {
     let (references, errors) = parse_references(traversals);
     diags.extend(errors);
+
     let mut checks = Diags::new();
     for reference in &references {
         checks.extend(scope.check(reference));
@@ -31,6 +32,7 @@ pub(crate) fn resolve_references(
     if stop {
         return None;
     }
+
     let mut resolved = ResolvedReferences::with_capacity(references.len());
     let mut failed = diags.has_errors();
     for reference in &references {
@@ -47,6 +49,7 @@ pub(crate) fn resolve_references(
     (!failed).then_some(resolved)
 }
 
+/// Identifies a traversal by its location in memory, which is stable while its syntax tree is borrowed.
 pub(super) fn address(traversal: &Traversal) -> usize {
     std::ptr::from_ref(traversal) as usize
 }

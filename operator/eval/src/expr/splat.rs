@@ -32,26 +32,26 @@ impl Evaluator<'_> {
             frame,
             diags,
         };
+
         let result = match value.data() {
-            Data::Null(Type::List(_) | Type::Set(_) | Type::Tuple(_)) => {
-                let detail = "A splat expression ([*] or .*) cannot iterate over a null list, set or tuple. \
-                    Check for null first.";
-                Err(Diag::error("Splat of null value", detail).at(source.span).with_context(source.span.to(marker)))
-            }
+            Data::Null(Type::List(_) | Type::Set(_) | Type::Tuple(_)) => Err(null_error(source.span, marker)),
             Data::Null(_) => Ok(Value::tuple(Vec::new())),
-            Data::List(element, items) | Data::Set(element, items) => {
-                projection.list(element, items).ok_or_else(|| {
-                    let detail =
-                        "The results have different types and cannot form a list. Use a for expression instead.";
-                    Diag::error("Invalid nested splat expressions", detail).at(each.span).with_context(expr.span)
-                })
-            }
+            Data::List(element, items) | Data::Set(element, items) => projection
+                .list(element, items)
+                .ok_or_else(|| mixed_types_error(each.span, expr.span)),
             Data::Tuple(items) => Ok(projection.tuple(items)),
             Data::Unknown(Type::Dynamic, _) => Ok(Value::dynamic()),
             Data::Unknown(Type::List(element) | Type::Set(element), _) => {
-                let Refinement { length_min, length_max, .. } = ops::range(&value);
-                let refinement = Refinement { length_min, length_max, ..Refinement::not_null() };
-                Ok(ops::unknown_refined(Type::list(projection.ty(element)), refinement))
+                let range = ops::range(&value);
+                let refinement = Refinement {
+                    length_min: range.length_min,
+                    length_max: range.length_max,
+                    ..Refinement::not_null()
+                };
+                Ok(ops::unknown_refined(
+                    Type::list(projection.ty(element)),
+                    refinement,
+                ))
             }
             Data::Unknown(Type::Tuple(types), _) => {
                 let ty = Type::tuple(types.iter().map(|ty| projection.ty(ty)));
@@ -65,9 +65,30 @@ impl Evaluator<'_> {
                 Ok(Value::dynamic())
             }
         };
-        let result = diags.take(result.map_err(Diags::from));
-        result.map_or_else(Value::dynamic, |result| result.with_marks(value.marks()))
+
+        match result {
+            Ok(result) => result.with_marks(value.marks()),
+            Err(error) => {
+                diags.push(error);
+                Value::dynamic()
+            }
+        }
     }
+}
+
+fn null_error(source: Span, marker: Span) -> Diag {
+    let detail = "A splat expression ([*] or .*) cannot iterate over a null list, set or tuple. \
+                  Check for null first.";
+    Diag::error("Splat of null value", detail)
+        .at(source)
+        .with_context(source.to(marker))
+}
+
+fn mixed_types_error(each: Span, splat: Span) -> Diag {
+    let detail = "The results have different types and cannot form a list. Use a for expression instead.";
+    Diag::error("Invalid nested splat expressions", detail)
+        .at(each)
+        .with_context(splat)
 }
 
 /// The expression that a splat applies to each element.

@@ -68,6 +68,14 @@ impl<'a> Scope<'a> {
     }
 }
 
+/// How the receiver of an argument uses it.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum ArgumentKind {
+    Data,
+    /// The argument is executed.
+    Command,
+}
+
 /// Records the paths that the visited expressions use.
 pub struct Analysis<'a> {
     resolver: &'a dyn Resolver,
@@ -97,21 +105,24 @@ impl<'a> Analysis<'a> {
 
     /// Records strings that a provider or provisioner receives.
     pub fn pass(&mut self, values: &Values) {
-        self.pass_in(values, false, &BTreeSet::new());
+        self.pass_in(values, ArgumentKind::Data, &BTreeSet::new());
     }
 
-    pub(super) fn pass_in(&mut self, values: &Values, is_command: bool, directories: &BTreeSet<Text>) {
-        let (texts, directories) = (values.all_texts(), Rc::new(directories.clone()));
-        texts.iter().for_each(|text| self.uses.add_local_argument(text));
-        let arguments = texts
-            .into_iter()
-            .filter(|text| is_command || text.can_leave())
-            .map(|text| Argument {
+    /// Like [`Self::pass`], for an argument of a block whose `working_dir` can be any of `directories`.
+    pub(super) fn pass_in(&mut self, values: &Values, kind: ArgumentKind, directories: &BTreeSet<Text>) {
+        let texts = values.all_texts();
+        for text in &texts {
+            self.uses.add_local_argument(text);
+        }
+
+        let is_command = kind == ArgumentKind::Command;
+        let directories = Rc::new(directories.clone());
+        for text in texts.into_iter().filter(|text| is_command || text.can_leave()) {
+            let argument = Argument {
                 text,
                 is_command,
                 directories: directories.clone(),
-            });
-        for argument in arguments {
+            };
             if self.uses.arguments.insert(argument) {
                 self.context.grant(2 * size_of::<Argument>());
             }
@@ -126,6 +137,7 @@ impl<'a> Analysis<'a> {
         if self.context.is_exhausted() {
             return Values::unknown();
         }
+
         self.depth += 1;
         let values = self.evaluate(expr, scope);
         self.depth -= 1;
@@ -202,9 +214,13 @@ impl<'a> Analysis<'a> {
         let collection = self.expr(&for_.collection, scope);
         let mut scope = scope.with(&for_.value_name.name, collection.elements());
         if let Some(name) = &for_.key_name {
-            let indexes = collection.can_be_list().then(Values::unknown);
-            scope = scope.with(&name.name, collection.keys().or(indexes.unwrap_or_default()));
+            let mut keys = collection.keys();
+            if collection.can_be_list() {
+                keys = keys.or(Values::unknown());
+            }
+            scope = scope.with(&name.name, keys);
         }
+
         self.all(&for_.condition, &scope);
         let values = self.expr(&for_.value, &scope);
         match &for_.key {
@@ -221,6 +237,7 @@ impl<'a> Analysis<'a> {
         let Some((Step::Attr { name, .. }, steps)) = traversal.steps.split_first() else {
             return Values::unknown();
         };
+
         let values = match (&*traversal.root.name, &**name) {
             ("path", "cwd") => Values::text(&self.context.working_directory()),
             (root, name) => self.resolver.resolve(self, scope.module, root, name, steps),
@@ -249,7 +266,7 @@ fn follow(values: Values, steps: &[Step]) -> Values {
     })
 }
 
-/// Uses a loop, because a chain of operators is as deep as it is long.
+/// The operands of a chain of operators. This uses a loop, because the chain is as deep as it is long.
 fn operands(mut expr: &Expr) -> Vec<&Expr> {
     let mut operands = Vec::new();
     loop {

@@ -3,7 +3,7 @@
 use ashlar_syntax::{Block, Body, Expr, ExprKind};
 
 use super::{
-    analysis::{Analysis, Scope},
+    analysis::{Analysis, ArgumentKind, Scope},
     values::Values,
 };
 
@@ -14,11 +14,13 @@ pub const MAX_DIRECTORIES: usize = 256;
 pub fn visit_body(analysis: &mut Analysis<'_>, content: &Body, scope: &Scope<'_>, is_command: bool) {
     let mut values = Vec::new();
     for (name, expr) in arguments(content) {
-        match name {
-            "dynamic" if expr.is_json() => values.push((name, json_dynamic(analysis, expr, scope))),
-            _ => values.push((name, analysis.expr(expr, scope))),
-        }
+        let value = match name {
+            "dynamic" if expr.is_json() => json_dynamic(analysis, expr, scope),
+            _ => analysis.expr(expr, scope),
+        };
+        values.push((name, value));
     }
+
     // These are the argument names of `local-exec` and the `external` data source.
     let directories = values.iter().filter(|(name, _)| *name == "working_dir");
     let directories = directories
@@ -28,9 +30,13 @@ pub fn visit_body(analysis: &mut Analysis<'_>, content: &Body, scope: &Scope<'_>
     for (name, values) in &values {
         match *name {
             "working_dir" => analysis.pass(values),
-            _ => analysis.pass_in(values, is_command || *name == "program", &directories),
+            _ if is_command || *name == "program" => {
+                analysis.pass_in(values, ArgumentKind::Command, &directories)
+            }
+            _ => analysis.pass_in(values, ArgumentKind::Data, &directories),
         }
     }
+
     for block in nested_blocks(content) {
         match &*block.kind.name {
             "dynamic" => dynamic(analysis, block, scope),
@@ -54,6 +60,7 @@ fn dynamic(analysis: &mut Analysis<'_>, block: &Block, scope: &Scope<'_>) {
     let iterator = argument("iterator").and_then(Expr::keyword).or(label);
     let collection = Values::union(analysis.all(argument("for_each"), scope));
     let scope = scope.with_iterator(iterator.unwrap_or_default(), &collection);
+
     analysis.all(argument("labels"), &scope);
     for content in &block.body.blocks {
         visit_body(analysis, &content.body, &scope, false);
@@ -70,10 +77,12 @@ fn json_dynamic(analysis: &mut Analysis<'_>, expr: &Expr, scope: &Scope<'_>) -> 
                 .filter(move |(key, _)| *key == name)
                 .map(|(_, expr)| *expr)
         };
+
         let iterator = setting("iterator").find_map(Expr::keyword).unwrap_or(label);
         let collection = Values::union(analysis.all(setting("for_each"), scope));
         let scope = scope.with_iterator(iterator, &collection);
         analysis.all(setting("labels"), &scope);
+
         let content = setting("content").flat_map(json_properties);
         Values::union(content.map(|(name, expr)| match name {
             "dynamic" => json_dynamic(analysis, expr, &scope),
@@ -99,15 +108,10 @@ fn json_properties(expr: &Expr) -> Vec<(&str, &Expr)> {
 /// The arguments of a body, in increasing precedence. In JSON, they include the nested blocks.
 pub fn arguments(body: &Body) -> Vec<(&str, &Expr)> {
     let unread = body.unread.as_deref();
-    let own = body
-        .attributes
-        .iter()
-        .chain(unread.into_iter().flat_map(|unread| unread.properties()));
-    let layers = unread
-        .into_iter()
-        .flat_map(|unread| unread.layers())
-        .flat_map(arguments);
-    own.map(|argument| (&*argument.name.name, &argument.expr))
-        .chain(layers)
-        .collect()
+    let properties = unread.into_iter().flat_map(|unread| unread.properties());
+    let own = body.attributes.iter().chain(properties);
+    let own = own.map(|argument| (&*argument.name.name, &argument.expr));
+
+    let layers = unread.into_iter().flat_map(|unread| unread.layers());
+    own.chain(layers.flat_map(arguments)).collect()
 }

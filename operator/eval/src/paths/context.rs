@@ -15,12 +15,19 @@ use ashlar_funcs::{Budget, FileError, FileKind, FunctionContext, Timer, clean_pa
 use super::values::{TOP, Text, Values, live_bytes};
 use crate::scope::constant::ConstantContext;
 
-/// The evaluation limits of the process apply too.
+// The evaluation limits of the process apply in addition to these.
+
+/// Limits the memory that the analysis allocates.
 const MAX_CREATED_BYTES: usize = 128 << 20;
+/// Limits the time of the analysis, measured as the total size of its intermediate results.
 const MAX_VISITED_BYTES: usize = 2 << 30;
+/// Limits the size of one intermediate result.
 const MAX_VALUE_BYTES: usize = 16 << 20;
+/// What each step adds to the visited bytes, so that small results count too.
 const STEP_BYTES: usize = 256;
+/// Limits the number of [`Uses::local_arguments`].
 const MAX_LOCAL_ARGUMENTS: usize = 20_000;
+/// A longer argument is not considered a local path.
 const MAX_LOCAL_ARGUMENT_BYTES: usize = 512;
 
 /// How a configuration uses paths. Relative paths start in the root module, and absolute ones with [`TOP`].
@@ -81,6 +88,7 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// Checks the limits. Once one has been exceeded, the analysis stays exhausted.
     pub(super) fn is_exhausted(&self) -> bool {
         let memory = self.created.load(Ordering::Relaxed) + live_bytes();
         let exceeds = |budget: &Budget| {
@@ -89,6 +97,7 @@ impl<'a> Context<'a> {
                 .and(budget.check_time(Duration::ZERO))
                 .is_err()
         };
+
         if memory > MAX_CREATED_BYTES || self.timer.as_ref().map(Timer::budget).is_some_and(exceeds) {
             self.exhaust();
         }
@@ -107,6 +116,7 @@ impl<'a> Context<'a> {
         if self.is_exhausted() {
             return Values::unknown();
         }
+
         self.visited
             .fetch_add(STEP_BYTES + values.bytes(), Ordering::Relaxed);
         values

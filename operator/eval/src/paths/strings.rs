@@ -32,7 +32,7 @@ pub(super) fn call(context: &Context<'_>, builtin: &Builtin, args: &[Values]) ->
         "zipmap" => Values::map(&arg(0).elements(), &arg(1).elements()),
         "setproduct" => Values::list(Values::union(args.to_vec())),
         "formatlist" => {
-            let elements = Vec::from_iter(args.iter().map(Values::elements));
+            let elements: Vec<_> = args.iter().map(Values::elements).collect();
             Values::list(format(context, &elements))
         }
         "format" => format(context, args),
@@ -45,22 +45,31 @@ pub(super) fn call(context: &Context<'_>, builtin: &Builtin, args: &[Values]) ->
 
 /// Every concatenation of one string from each part.
 pub(super) fn concatenate(context: &Context<'_>, parts: &[Values]) -> Values {
-    let (mut start, mut lines) = (Values::text(""), Vec::new());
+    let mut prefixes = Values::text("");
+    let mut lines = Vec::new();
+
+    // Adjacent parts with only one string each are appended in one step.
     for run in parts.chunk_by(|a, b| a.texts().len() == 1 && b.texts().len() == 1) {
-        let operands = [std::slice::from_ref(&start), run].concat();
-        let texts = combinations(context, &operands).into_iter().map_while(|parts| {
-            let bytes = parts.iter().map(|part| part.text.len()).sum();
-            context.grant(bytes).then(|| Text {
-                text: parts.iter().map(|part| &*part.text).collect::<String>().into(),
-                is_from_file: parts.iter().any(|part| part.is_from_file),
-            })
-        });
-        start = Values::of_texts(texts);
-        if start.texts().len() > 1 && start.bytes() > MAX_VARIANT_BYTES {
-            start = Values::of_texts(start.texts().iter().map(|text| last_line(text, &mut lines)));
+        let operands = [std::slice::from_ref(&prefixes), run].concat();
+        let texts = combinations(context, &operands)
+            .into_iter()
+            .map_while(|parts| join(context, &parts));
+        prefixes = Values::of_texts(texts);
+
+        if prefixes.texts().len() > 1 && prefixes.bytes() > MAX_VARIANT_BYTES {
+            prefixes = Values::of_texts(prefixes.texts().iter().map(|text| last_line(text, &mut lines)));
         }
     }
-    start.or(Values::of_texts(lines))
+    prefixes.or(Values::of_texts(lines))
+}
+
+/// Concatenates strings, unless that exceeds the memory limit.
+fn join(context: &Context<'_>, parts: &[Text]) -> Option<Text> {
+    let bytes = parts.iter().map(|part| part.text.len()).sum();
+    context.grant(bytes).then(|| Text {
+        text: parts.iter().map(|part| &*part.text).collect::<String>().into(),
+        is_from_file: parts.iter().any(|part| part.is_from_file),
+    })
 }
 
 /// Replaces the complete lines of a text with unknown text. Those that can contain a path are added to `lines`.
@@ -80,14 +89,24 @@ fn last_line(text: &Text, lines: &mut Vec<Text>) -> Text {
 pub(super) fn combinations(context: &Context<'_>, operands: &[Values]) -> Vec<Vec<Text>> {
     let mut all = vec![Vec::new()];
     for operand in operands {
-        let texts = operand.at_most((MAX_COMBINATIONS / all.len().max(1)).max(1));
+        let max_texts = (MAX_COMBINATIONS / all.len().max(1)).max(1);
+        let texts = operand.at_most(max_texts);
         if !context.grant(all.len() * texts.len() * size_of::<Text>()) {
             return Vec::new();
         }
-        if let (1, Some(text)) = (texts.len(), texts.first()) {
-            all.iter_mut().for_each(|start| start.push(text.clone()));
-        } else if context.grant(all.iter().map(|start| size_of_val(&start[..])).sum::<usize>() * texts.len())
+
+        // With only one choice, the combinations grow in place.
+        if texts.len() == 1
+            && let Some(text) = texts.first()
         {
+            for start in &mut all {
+                start.push(text.clone());
+            }
+            continue;
+        }
+
+        let bytes_per_copy: usize = all.iter().map(|start| size_of_val(&start[..])).sum();
+        if context.grant(bytes_per_copy * texts.len()) {
             let pairs = all
                 .iter()
                 .flat_map(|start| texts.iter().map(move |text| (start, text)));
@@ -96,6 +115,7 @@ pub(super) fn combinations(context: &Context<'_>, operands: &[Values]) -> Vec<Ve
                 .collect();
         }
     }
+
     if context.is_exhausted() { Vec::new() } else { all }
 }
 
@@ -104,6 +124,7 @@ fn evaluate(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values
     if !args.iter().all(Values::is_primitive) {
         return Values::transformed(args);
     }
+
     let results = combinations(context, args).into_iter().map_while(|texts| {
         let bytes = texts.iter().map(|text| text.text.len()).sum();
         context
@@ -115,13 +136,15 @@ fn evaluate(context: &Context<'_>, builtin: &Builtin, args: &[Values]) -> Values
 
 fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Values {
     let is_decoder = matches!(builtin.name, "jsondecode" | "yamldecode" | "csvdecode");
-    let args: Vec<Value> = texts
-        .iter()
-        .map(|text| match is_decoder {
-            true => Value::string(translate(&text.text, PLACEHOLDER_SUBSTITUTES)),
-            false => Value::shared_string(&text.text),
-        })
-        .collect();
+    let argument = |text: &Text| {
+        if is_decoder {
+            Value::string(translate(&text.text, PLACEHOLDER_SUBSTITUTES))
+        } else {
+            Value::shared_string(&text.text)
+        }
+    };
+    let args: Vec<Value> = texts.iter().map(argument).collect();
+
     let Ok(result) = ashlar_funcs::call(builtin, &args, context) else {
         // Any word of a document that could not be decoded can be one of its values.
         let texts = texts.iter().map(|text| Text {
@@ -133,11 +156,14 @@ fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Va
     if matches!(result.data(), Data::Bool(_)) {
         return Values::unknown();
     }
+
     let mut values = Values::of_value(&result, texts.iter().any(|text| text.is_from_file));
     if is_decoder {
-        values =
-            values.map_texts(&|text| translate(text, PLACEHOLDER_SUBSTITUTES.map(|(from, to)| (to, from))));
+        let restoration = PLACEHOLDER_SUBSTITUTES.map(|(from, to)| (to, from));
+        values = values.map_texts(&|text| translate(text, restoration));
     }
+
+    // A result that was computed from unknown text, but has lost the placeholder, cannot be trusted.
     let retains_unknown = result.as_str().is_some() && !values.texts().iter().all(Text::is_known);
     if retains_unknown || texts.iter().all(Text::is_known) {
         values
@@ -159,40 +185,53 @@ fn format(context: &Context<'_>, args: &[Values]) -> Values {
     let Some((patterns, args)) = args.split_first() else {
         return Values::default();
     };
-    Values::union(patterns.texts().iter().map(|pattern| {
-        let literal = |text: &str| {
-            Values::of_texts([Text {
-                text: text.into(),
-                ..*pattern
-            }])
-        };
-        let (mut parts, mut rest, mut next) = (Vec::new(), &*pattern.text, 0);
-        while let Some((before, after)) = rest.split_once('%')
-            && let Some(end) = after.find(|c: char| c.is_ascii_alphabetic() || c == '%')
-        {
-            let (verb, after) = after.split_at(end + 1);
-            rest = after;
-            parts.push(literal(before));
-            if verb == "%" {
-                parts.push(literal(verb));
-                continue;
-            }
-            let index = verb.split(['[', ']']).nth(1);
-            let position = index.and_then(|index| index.parse::<usize>().ok());
-            next = position.unwrap_or(next + 1);
-            let arg = args
-                .get(next.wrapping_sub(1))
-                .or(args.last())
-                .cloned()
-                .unwrap_or_default();
-            let is_plain = matches!(verb.rsplit(']').next(), Some("s" | "v")) && arg.is_primitive();
-            parts.push(if is_plain {
-                arg
-            } else {
-                Values::transformed(&[arg])
-            });
+    Values::union(
+        patterns
+            .texts()
+            .iter()
+            .map(|pattern| format_once(context, pattern, args)),
+    )
+}
+
+fn format_once(context: &Context<'_>, pattern: &Text, args: &[Values]) -> Values {
+    let literal = |text: &str| {
+        Values::of_texts([Text {
+            text: text.into(),
+            ..*pattern
+        }])
+    };
+    let mut parts = Vec::new();
+    let mut rest = &*pattern.text;
+    // The position of the argument that was used last. Positions start at 1.
+    let mut position: usize = 0;
+
+    while let Some((before, after)) = rest.split_once('%')
+        && let Some(end) = after.find(|c: char| c.is_ascii_alphabetic() || c == '%')
+    {
+        let (verb, after) = after.split_at(end + 1);
+        rest = after;
+        parts.push(literal(before));
+        if verb == "%" {
+            parts.push(literal(verb));
+            continue;
         }
-        parts.push(literal(rest));
-        concatenate(context, &parts)
-    }))
+
+        position = explicit_position(verb).unwrap_or(position + 1);
+        let arg = args.get(position.wrapping_sub(1)).or(args.last());
+        let arg = arg.cloned().unwrap_or_default();
+        let is_plain = matches!(verb.rsplit(']').next(), Some("s" | "v")) && arg.is_primitive();
+        parts.push(if is_plain {
+            arg
+        } else {
+            Values::transformed(&[arg])
+        });
+    }
+
+    parts.push(literal(rest));
+    concatenate(context, &parts)
+}
+
+/// The position in a verb such as `[2]s`.
+fn explicit_position(verb: &str) -> Option<usize> {
+    verb.split(['[', ']']).nth(1)?.parse().ok()
 }

@@ -55,6 +55,7 @@ pub fn self_referencing_local(name: &str, expr: &Expr) -> Diags {
     let is_self_reference =
         |reference: &Reference<'_>| matches!(&reference.subject, Subject::Local(named) if &**named == name);
     let (references, _) = references(expr);
+
     references
         .iter()
         .filter(|reference| is_self_reference(reference))
@@ -77,6 +78,7 @@ pub fn resource(reference: &Reference<'_>, resource: &Resource, has_data_source:
         Mode::Managed => "resource",
         mode => mode.as_str(),
     };
+
     let data_source = || Resource::new(Mode::Data, resource.kind.clone(), resource.name.clone()).to_string();
     // A data source is no substitute for an ephemeral resource, because its result is stored.
     let alternative = (has_data_source && resource.mode == Mode::Managed).then(data_source);
@@ -114,18 +116,23 @@ pub fn instance_key(reference: &Reference<'_>, resource: &Resource, repetition: 
         Repetition::Count => ("count", "0"),
         Repetition::ForEach => ("for_each", "\"KEY\""),
     };
-    (!keyed && !reference.remaining.is_empty()).then(|| {
-        let detail = format!(
-            "{resource} uses {keyword}. Select an instance before reading an attribute, \
-            as in {resource}[{example}]."
-        );
-        error_at("Missing resource instance key", detail, reference)
-    })
+
+    if keyed || reference.remaining.is_empty() {
+        return None;
+    }
+    let detail = format!(
+        "{resource} uses {keyword}. Select an instance before reading an attribute, \
+         as in {resource}[{example}]."
+    );
+    Some(error_at("Missing resource instance key", detail, reference))
 }
 
 /// Explains that `name` is not one of the fixed attributes of the built-in object `root`.
 fn unexpected_attribute(root: &str, name: &str, attributes: &[&str]) -> String {
-    let expected = Vec::from_iter(attributes.iter().map(|attribute| format!("{root}.{attribute}")));
+    let expected: Vec<_> = attributes
+        .iter()
+        .map(|attribute| format!("{root}.{attribute}"))
+        .collect();
     format!("Expected {}, but found {root}.{name}.", expected.join(" or "))
 }
 
@@ -260,10 +267,15 @@ impl<'s> Position<'s> {
     }
 
     fn member(block: &'s schema::Block, name: &str) -> Option<Self> {
-        match (block.attributes.get(name), block.blocks.get_key_value(name)) {
-            (Some(attribute), _) => Some(Self::Attribute(Value::unknown(attribute.ty()))),
-            (_, Some((_, nested))) if nested.nesting.is_one() => Some(Self::Block(&nested.block)),
-            (_, blocks) => blocks.map(|(kind, nested)| Self::Blocks(kind, nested)),
+        if let Some(attribute) = block.attributes.get(name) {
+            return Some(Self::Attribute(Value::unknown(attribute.ty())));
+        }
+
+        let (kind, nested) = block.blocks.get_key_value(name)?;
+        if nested.nesting.is_one() {
+            Some(Self::Block(&nested.block))
+        } else {
+            Some(Self::Blocks(kind, nested))
         }
     }
 }

@@ -69,6 +69,7 @@ fn collect_in_body<'a>(
             collect_in_expr(&attribute.expr, shadowed, output);
         }
     }
+
     for nested in &body.blocks {
         if let Some(inner) = nested_schema(schema, &nested.kind.name) {
             collect_in_body(&nested.body, &inner, shadowed, output);
@@ -90,6 +91,18 @@ fn collect_in_body<'a>(
 struct LoopNames<'a> {
     names: Vec<&'a str>,
     outer: Option<usize>,
+}
+
+/// Whether the `for` expression with the index `innermost`, or one that encloses it, binds `name`.
+fn is_bound(name: &str, loops: &[LoopNames<'_>], innermost: Option<usize>) -> bool {
+    let mut index = innermost;
+    while let Some(current) = index.and_then(|index| loops.get(index)) {
+        if current.names.contains(&name) {
+            return true;
+        }
+        index = current.outer;
+    }
+    false
 }
 
 /// Like [`traversals`], but omits those that start with a name in `shadowed`.
@@ -139,6 +152,7 @@ pub(crate) fn node_count(expr: &Expr) -> usize {
     count
 }
 
+/// Calls `on_node` for each node, and returns the traversals whose root is neither in `shadowed` nor bound by a loop.
 fn walk<'h, 'a: 'h>(
     expr: &'a Expr,
     shadowed: &[&'h str],
@@ -146,21 +160,19 @@ fn walk<'h, 'a: 'h>(
 ) -> Vec<&'a Traversal> {
     let mut output = Vec::new();
     let mut scopes: Vec<LoopNames<'a>> = Vec::new();
+    // Each entry has an expression and the index of its innermost loop. The root is separate, to save an allocation.
     let mut pending: Vec<(&Expr, Option<usize>)> = Vec::new();
     let mut first = Some((expr, None));
+
     while let Some((expr, scope)) = first.take().or_else(|| pending.pop()) {
         on_node(expr);
+
         // Pushed in reverse, so that parts are visited in order.
         let mut push = |parts: &[&'a Expr]| pending.extend(parts.iter().rev().map(|part| (*part, scope)));
         match &expr.kind {
             ExprKind::Traversal(traversal) => {
-                let mut index = scope;
-                let mut is_local = shadowed.contains(&&*traversal.root.name);
-                while let Some(current) = index.and_then(|index| scopes.get(index)) {
-                    is_local |= current.names.contains(&&*traversal.root.name);
-                    index = current.outer;
-                }
-                if !is_local {
+                let name = &*traversal.root.name;
+                if !shadowed.contains(&name) && !is_bound(name, &scopes, scope) {
                     output.push(traversal);
                 }
             }
@@ -171,9 +183,7 @@ fn walk<'h, 'a: 'h>(
                 pending.extend(call.args.iter().rev().map(|arg| (arg, scope)));
             }
             ExprKind::Conditional { condition, yes, no } => push(&[condition, yes, no]),
-            ExprKind::Binary {
-                left: a, right: b, ..
-            } => push(&[a, b]),
+            ExprKind::Binary { left, right, .. } => push(&[left, right]),
             ExprKind::Unary { operand, .. } => push(&[operand]),
             ExprKind::Parens(inner) | ExprKind::Wrap(inner) | ExprKind::Join(inner) => push(&[inner]),
             ExprKind::Tuple { items, .. } | ExprKind::Template(items) => {
@@ -202,7 +212,9 @@ fn walk<'h, 'a: 'h>(
                 pending.push((&for_.collection, scope));
             }
             ExprKind::JsonString(string) => {
-                pending.extend(string.template().ok().flatten().map(|expr| (expr, scope)))
+                if let Ok(Some(template)) = string.template() {
+                    push(&[template]);
+                }
             }
             ExprKind::JsonObject(object) => {
                 for item in object.items.iter().rev() {

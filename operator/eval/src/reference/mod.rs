@@ -93,38 +93,11 @@ impl<'a> Reference<'a> {
     /// error.
     pub fn parse(traversal: &'a Traversal) -> Result<Option<Self>, Diag> {
         let Traversal { root, steps } = traversal;
-        let resource = |mode, kind, name| Subject::Resource(Resource { mode, kind, name });
-        let name = || match steps.first() {
-            Some(Step::Attr { name, .. }) => Ok(name.clone()),
-            _ => Err(malformed(traversal, &["NAME"])),
-        };
-        let typed = |subject: &dyn Fn(Arc<str>, Arc<str>) -> Subject| match &**steps {
-            [Step::Attr { name: kind, .. }, Step::Attr { name, .. }, ..] => {
-                Ok(subject(kind.clone(), name.clone()))
-            }
-            _ => Err(malformed(traversal, &["TYPE", "NAME"])),
-        };
-        let (consumed, mut subject) = match &*root.name {
-            "any" | "bool" | "number" | "string" if steps.is_empty() => return Ok(None),
-            "arg" | "lazy" | "template" => return Err(reserved(root)),
-            "caller" => (0, Subject::Caller),
-            "self" => (0, Subject::SelfRef),
-            "count" => (1, Subject::Count(name()?)),
-            "each" => (1, Subject::Each(name()?)),
-            "local" => (1, Subject::Local(name()?)),
-            "module" => (1, name().map(|call| Subject::Module { call, output: None })?),
-            "path" => (1, Subject::Path(name()?)),
-            "terraform" => (1, Subject::Terraform(name()?)),
-            // OpenTofu's alias. Validation rejects it in the Terraform dialect.
-            "tofu" if matches!(&*name()?, "applying" | "workspace") => (1, Subject::Terraform(name()?)),
-            "var" => (1, Subject::Var(name()?)),
-            "action" => (2, typed(&|kind, name| Subject::Action { kind, name })?),
-            "data" => (2, typed(&|kind, name| resource(Mode::Data, kind, name))?),
-            "ephemeral" => (2, typed(&|kind, name| resource(Mode::Ephemeral, kind, name))?),
-            "list" => (2, typed(&|kind, name| Subject::List { kind, name })?),
-            "resource" => (2, typed(&|kind, name| resource(Mode::Managed, kind, name))?),
-            _ => (1, resource(Mode::Managed, root.name.clone(), name()?)),
-        };
+        if steps.is_empty() && matches!(&*root.name, "any" | "bool" | "number" | "string") {
+            return Ok(None);
+        }
+
+        let (consumed, mut subject) = parse_subject(traversal)?;
         let (key, mut remaining) = match steps.get(consumed..).unwrap_or_default() {
             [Step::Index { key, span }, rest @ ..] if let Some(noun) = subject.instance_noun() => {
                 (instance_key(key, noun, *span)?, rest)
@@ -134,6 +107,7 @@ impl<'a> Reference<'a> {
         if let Subject::Module { output, .. } = &mut subject {
             *output = remaining.split_off_first().map(output_name).transpose()?;
         }
+
         let last = steps.iter().nth_back(remaining.len());
         let span = last.map_or(root.span, |step| root.span.to(step.span()));
         Ok(Some(Self {
@@ -145,6 +119,44 @@ impl<'a> Reference<'a> {
             traversal,
         }))
     }
+}
+
+/// Returns the number of steps that identify the subject, and the subject. That of a module has no output yet.
+#[inline]
+fn parse_subject(traversal: &Traversal) -> Result<(usize, Subject), Diag> {
+    let Traversal { root, steps } = traversal;
+    let resource = |mode, kind, name| Subject::Resource(Resource { mode, kind, name });
+    let name = || match steps.first() {
+        Some(Step::Attr { name, .. }) => Ok(name.clone()),
+        _ => Err(malformed(traversal, &["NAME"])),
+    };
+    let typed = |subject: &dyn Fn(Arc<str>, Arc<str>) -> Subject| match &**steps {
+        [Step::Attr { name: kind, .. }, Step::Attr { name, .. }, ..] => {
+            Ok(subject(kind.clone(), name.clone()))
+        }
+        _ => Err(malformed(traversal, &["TYPE", "NAME"])),
+    };
+
+    Ok(match &*root.name {
+        "arg" | "lazy" | "template" => return Err(reserved(root)),
+        "caller" => (0, Subject::Caller),
+        "self" => (0, Subject::SelfRef),
+        "count" => (1, Subject::Count(name()?)),
+        "each" => (1, Subject::Each(name()?)),
+        "local" => (1, Subject::Local(name()?)),
+        "module" => (1, name().map(|call| Subject::Module { call, output: None })?),
+        "path" => (1, Subject::Path(name()?)),
+        "terraform" => (1, Subject::Terraform(name()?)),
+        // OpenTofu's alias. Validation rejects it in the Terraform dialect.
+        "tofu" if matches!(&*name()?, "applying" | "workspace") => (1, Subject::Terraform(name()?)),
+        "var" => (1, Subject::Var(name()?)),
+        "action" => (2, typed(&|kind, name| Subject::Action { kind, name })?),
+        "data" => (2, typed(&|kind, name| resource(Mode::Data, kind, name))?),
+        "ephemeral" => (2, typed(&|kind, name| resource(Mode::Ephemeral, kind, name))?),
+        "list" => (2, typed(&|kind, name| Subject::List { kind, name })?),
+        "resource" => (2, typed(&|kind, name| resource(Mode::Managed, kind, name))?),
+        _ => (1, resource(Mode::Managed, root.name.clone(), name()?)),
+    })
 }
 
 fn instance_key(key: &Literal, noun: &str, span: Span) -> Result<InstanceKey, Diag> {
@@ -173,8 +185,11 @@ fn output_name(step: &Step) -> Result<Arc<str>, Diag> {
 fn malformed(traversal: &Traversal, placeholders: &[&str]) -> Diag {
     let steps = traversal.steps.get(..placeholders.len()).unwrap_or_default();
     let index = steps.iter().find(|step| matches!(step, Step::Index { .. }));
-    let (root, names) = (&traversal.root.name, placeholders.join("."));
-    let detail = format!("Expected a reference of the form {root}.{names}.");
+    let detail = format!(
+        "Expected a reference of the form {}.{}.",
+        traversal.root.name,
+        placeholders.join(".")
+    );
     Diag::error(INVALID, detail).at(index.map_or(traversal.span(), Step::span))
 }
 

@@ -37,8 +37,15 @@ struct Entries {
     overhead: u64,
 }
 
-/// The address and the source range of an expression. The range guards against the reuse of an address.
-type Key = (usize, Span, ResultKind);
+/// Identifies one cached result of an expression.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Key {
+    /// The location of the expression in memory.
+    address: usize,
+    /// Guards against the reuse of an address.
+    span: Span,
+    kind: ResultKind,
+}
 
 /// What is cached for an expression.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,12 +70,12 @@ struct Results(VecDeque<Evaluation>);
 struct Evaluation {
     inputs: Inputs,
     /// Set when the inputs occur for the second time, so that a result that is needed only once is not retained.
-    result: Option<Outcome>,
+    result: Option<CachedResult>,
 }
 
 /// A result, which is valid as long as the reads are.
 #[derive(Clone)]
-pub(crate) struct Outcome {
+pub(crate) struct CachedResult {
     pub(crate) value: Value,
     pub(crate) reads: Arc<[FileRead]>,
 }
@@ -88,10 +95,11 @@ impl Inputs {
 
 impl Results {
     /// Calls `inputs` only if there is a result to compare with.
-    fn get(&self, inputs: impl FnOnce() -> Inputs) -> Option<Outcome> {
+    fn get(&self, inputs: impl FnOnce() -> Inputs) -> Option<CachedResult> {
         if self.0.iter().all(|earlier| earlier.result.is_none()) {
             return None;
         }
+
         let inputs = inputs();
         let earlier = self
             .0
@@ -100,12 +108,12 @@ impl Results {
         earlier.result.clone()
     }
 
-    fn record(&mut self, inputs: Inputs, result: impl FnOnce() -> Outcome) {
-        match self
+    fn record(&mut self, inputs: Inputs, result: impl FnOnce() -> CachedResult) {
+        let earlier = self
             .0
             .iter_mut()
-            .find(|earlier| earlier.inputs.is_identical(&inputs))
-        {
+            .find(|earlier| earlier.inputs.is_identical(&inputs));
+        match earlier {
             Some(earlier) => earlier.result = Some(result()),
             None => {
                 self.0.truncate(MAX_RESULTS - 1);
@@ -134,7 +142,7 @@ impl Contents for Entries {
 
 impl ExprCache {
     /// Returns the result that is stored for identical inputs.
-    pub(crate) fn get(&self, key: Key, inputs: impl FnOnce() -> Inputs) -> Option<Outcome> {
+    pub(crate) fn get(&self, key: Key, inputs: impl FnOnce() -> Inputs) -> Option<CachedResult> {
         self.entries.read(|entries| match entries.by_key.get(&key)? {
             Entry::Results(results) => results.get(inputs),
             Entry::Uncacheable => None,
@@ -148,12 +156,15 @@ impl ExprCache {
         key: Key,
         is_cacheable: impl FnOnce() -> bool,
         inputs: impl FnOnce() -> Inputs,
-        result: impl FnOnce() -> Outcome,
+        result: impl FnOnce() -> CachedResult,
     ) {
         self.entries.update(budget, |entries| {
-            let entry = entries.by_key.entry(key).or_insert_with(|| match is_cacheable() {
-                true => Entry::Results(Results::default()),
-                false => Entry::Uncacheable,
+            let entry = entries.by_key.entry(key).or_insert_with(|| {
+                if is_cacheable() {
+                    Entry::Results(Results::default())
+                } else {
+                    Entry::Uncacheable
+                }
             });
             if let Entry::Results(results) = entry {
                 entries.overhead -= results.overhead();
@@ -165,7 +176,11 @@ impl ExprCache {
 }
 
 pub(crate) fn cache_key(expr: &Expr, kind: ResultKind) -> Key {
-    (std::ptr::from_ref(expr) as usize, expr.span, kind)
+    Key {
+        address: std::ptr::from_ref(expr) as usize,
+        span: expr.span,
+        kind,
+    }
 }
 
 #[cfg(test)]

@@ -24,6 +24,7 @@ pub fn with_budget<T>(bytes: usize, work: impl FnOnce() -> T) -> T {
             REMAINING_BYTES.set(self.0);
         }
     }
+
     let _restore = Restore(REMAINING_BYTES.replace(Some(bytes)));
     work()
 }
@@ -36,6 +37,7 @@ pub fn with_run_budget<T>(budget: &Arc<Budget>, work: impl FnOnce() -> T) -> T {
             BUDGET.set(self.0.take());
         }
     }
+
     let _restore = Restore(BUDGET.replace(Some(budget.clone())));
     work()
 }
@@ -47,10 +49,12 @@ impl FunctionContext for ConstantContext {
     fn grant(&self, bytes: usize) -> bool {
         let remaining = REMAINING_BYTES.get();
         REMAINING_BYTES.set(remaining.map(|remaining| remaining.saturating_sub(bytes)));
-        remaining.is_none_or(|remaining| bytes <= remaining)
-            && self
-                .budget()
-                .is_none_or(|budget| budget.reserve(bytes as u64).is_ok())
+        if remaining.is_some_and(|remaining| bytes > remaining) {
+            return false;
+        }
+
+        self.budget()
+            .is_none_or(|budget| budget.reserve(bytes as u64).is_ok())
     }
 
     fn largest(&self) -> u64 {

@@ -118,6 +118,7 @@ impl Scope for MapScope {
             let error = unknown_name(&traversal.root.name, std::iter::empty());
             return Err(error.at(traversal.root.span).into());
         };
+
         let steps = traversal
             .steps
             .get(..reference.consumed)

@@ -4,7 +4,7 @@
 //!
 //! Behavior reference: HCL `ext/typeexpr`.
 
-use std::{collections::BTreeMap, slice, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::{Call, Expr, ExprKind, ObjectItem};
@@ -19,6 +19,9 @@ const MAX_DEPTH: u32 = 100;
 
 /// Evaluates the default of an optional attribute. It is a parameter because the evaluator itself parses constraints.
 type Evaluate = fn(&Expr) -> (Value, Diags);
+
+/// A type, and the defaults of its optional attributes.
+type Constraint = (Type, Option<Defaults>);
 
 pub(crate) fn parse_constraint(expr: &Expr, evaluate: Evaluate) -> Result<Constraint, Diags> {
     let mut diags = Diags::new();
@@ -81,8 +84,6 @@ impl Keyword {
     }
 }
 
-type Constraint = (Type, Option<Defaults>);
-
 fn report(diags: &mut Diags, diag: Diag) -> Constraint {
     diags.push(diag);
     (Type::Dynamic, None)
@@ -102,6 +103,7 @@ fn parse(expr: &Expr, depth: u32, evaluate: Evaluate, diags: &mut Diags) -> Cons
         let detail = format!("Types can be nested at most {MAX_DEPTH} levels deep.");
         return report(diags, invalid_type(detail, expr.span));
     }
+
     let arguments = as_call(expr).map(|call| &*call.args);
     match (keyword_name(expr).and_then(Keyword::parse), arguments) {
         (Some(Keyword::Simple(ty)), None) => (ty, None),
@@ -137,6 +139,7 @@ fn constraint_error(expr: &Expr) -> Diag {
         let detail = "Expected string, number, bool, any or a type constructor such as list(string).";
         return invalid_type(detail, expr.span);
     };
+
     match (Keyword::parse(name), as_call(expr)) {
         (Some(keyword), None) => invalid_type(keyword.usage(name), expr.span),
         (Some(keyword), Some(call)) => {
@@ -182,24 +185,29 @@ fn object(
     for item in items {
         let key_error = |detail: &str| invalid_type(detail, item.key.expr.span).with_context(context);
         match item.key.keyword() {
-            Some(name) if members.contains_key(name) => diags.push(key_error(&format!(
-                "The attribute {name:?} appears more than once in this object type."
-            ))),
-            Some(name) => members.extend(
-                AttributeConstraint::parse(&item.value, depth, evaluate, diags)
-                    .map(|member| (name.into(), member)),
-            ),
-            None => diags.push(key_error(
-                "Each key of an object type must be an unquoted attribute name.",
-            )),
+            Some(name) if members.contains_key(name) => {
+                let detail = format!("The attribute {name:?} appears more than once in this object type.");
+                diags.push(key_error(&detail));
+            }
+            Some(name) => {
+                if let Some(member) = AttributeConstraint::parse(&item.value, depth, evaluate, diags) {
+                    members.insert(name.into(), member);
+                }
+            }
+            None => {
+                let detail = "Each key of an object type must be an unquoted attribute name.";
+                diags.push(key_error(detail));
+            }
         }
     }
+
     let attrs = members.iter().map(|(name, member)| ObjectAttr {
         name: name.clone(),
         ty: member.ty.clone(),
         optional: member.optional,
     });
     let ty = Type::Object(Arc::new(ObjectType::new(attrs)));
+
     let values = members
         .iter()
         .filter_map(|(name, member)| Some((name.clone(), member.default.clone()?)))
@@ -222,46 +230,64 @@ struct AttributeConstraint {
 impl AttributeConstraint {
     /// An invalid modifier leaves the attribute required. Returns `None` if it names no type.
     fn parse(expr: &Expr, depth: u32, evaluate: Evaluate, diags: &mut Diags) -> Option<Self> {
-        let modifier = as_call(expr).filter(|call| &*call.name.name == "optional");
-        let arguments = modifier.map_or(slice::from_ref(expr), |call| &*call.args);
-        let misuse = |detail: &str| {
-            modifier.map(|call| invalid_type(detail, call.open.to(call.close)).with_context(expr.span))
+        let Some(modifier) = as_call(expr).filter(|call| &*call.name.name == "optional") else {
+            return Some(Self::required(parse(expr, depth, evaluate, diags)));
         };
-        let (default, errors) = match arguments {
-            [_] => (None, Diags::new()),
-            [_, default] => {
-                let (value, errors) = evaluate(default);
-                (Some((value, default.span)), errors)
-            }
+        let misuse =
+            |detail: &str| invalid_type(detail, modifier.open.to(modifier.close)).with_context(expr.span);
+
+        match &*modifier.args {
             [] => {
-                let detail = "The optional modifier requires a type, as in optional(string).";
-                (None, Diags::from_iter(misuse(detail)))
+                diags.push(misuse(
+                    "The optional modifier requires a type, as in optional(string).",
+                ));
+                None
             }
-            _ => {
+            [ty] => Some(Self {
+                optional: true,
+                ..Self::required(parse(ty, depth, evaluate, diags))
+            }),
+            [ty, default] => {
+                let (value, errors) = evaluate(default);
+                let is_valid = !errors.has_errors();
+                diags.extend(errors);
+
+                let mut attribute = Self::required(parse(ty, depth, evaluate, diags));
+                if is_valid {
+                    attribute.optional = true;
+                    attribute.default = convert_default(&value, &attribute.ty, default.span, diags);
+                }
+                Some(attribute)
+            }
+            [ty, ..] => {
                 let detail = "Remove the extra arguments. Write optional(TYPE) or optional(TYPE, DEFAULT).";
-                (None, Diags::from_iter(misuse(detail)))
+                diags.push(misuse(detail));
+                Some(Self::required(parse(ty, depth, evaluate, diags)))
             }
-        };
-        let optional = modifier.is_some() && !errors.has_errors();
-        diags.extend(errors);
-        let (ty, nested) = parse(arguments.first()?, depth, evaluate, diags);
-        let default = default.filter(|_| optional).and_then(|(value, span)| {
-            diags.take(convert(&value, &ty).map_err(|error| {
-                let detail = format!(
-                    "The default value does not match the attribute's type: {}.",
-                    error.message
-                );
-                Diag::error("Invalid default value for optional attribute", detail)
-                    .at(span)
-                    .into()
-            }))
-        });
-        Some(Self {
+        }
+    }
+
+    fn required((ty, nested): Constraint) -> Self {
+        Self {
             ty,
-            optional,
-            default,
+            optional: false,
+            default: None,
             nested,
-        })
+        }
+    }
+}
+
+fn convert_default(value: &Value, ty: &Type, span: Span, diags: &mut Diags) -> Option<Value> {
+    match convert(value, ty) {
+        Ok(value) => Some(value),
+        Err(error) => {
+            let detail = format!(
+                "The default value does not match the attribute's type: {}.",
+                error.message
+            );
+            diags.push(Diag::error("Invalid default value for optional attribute", detail).at(span));
+            None
+        }
     }
 }
 

@@ -6,7 +6,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_value::{Data, Value, convert, ops, unify};
+use ashlar_value::{Data, Type, Value, convert, ops, unify};
 
 /// The defaults of the optional attributes in a type, at any depth.
 #[derive(Clone, Debug, PartialEq)]
@@ -18,8 +18,12 @@ enum Kind {
     Elements(Defaults),
     /// The defaults for the elements of a tuple, by index.
     Tuple(BTreeMap<usize, Defaults>),
-    /// The default values of an object's attributes, and the defaults nested in those attributes.
-    Object(BTreeMap<Arc<str>, Value>, BTreeMap<Arc<str>, Defaults>),
+    Object {
+        /// The default values of the attributes.
+        values: BTreeMap<Arc<str>, Value>,
+        /// The defaults inside the types of the attributes.
+        nested: BTreeMap<Arc<str>, Defaults>,
+    },
 }
 
 impl Defaults {
@@ -33,9 +37,12 @@ impl Defaults {
 
     pub(crate) fn of_object(
         values: BTreeMap<Arc<str>, Value>,
-        children: BTreeMap<Arc<str>, Defaults>,
+        nested: BTreeMap<Arc<str>, Defaults>,
     ) -> Option<Self> {
-        (!values.is_empty() || !children.is_empty()).then(|| Self(Box::new(Kind::Object(values, children))))
+        if values.is_empty() && nested.is_empty() {
+            return None;
+        }
+        Some(Self(Box::new(Kind::Object { values, nested })))
     }
 
     /// The value with defaults filled in. It may not have its final type yet; convert it afterwards.
@@ -48,21 +55,21 @@ impl Defaults {
                 *member = defaults.apply(member);
             }
         };
+
         match (&*self.0, &mut entries) {
             (Kind::Elements(nested), entries) => {
-                let members = entries
-                    .iter_mut()
-                    .flat_map(BTreeMap::values_mut)
-                    .chain(&mut items);
-                members.for_each(|member| descend(nested, Some(member)));
+                let members = entries.iter_mut().flat_map(BTreeMap::values_mut);
+                for member in members.chain(&mut items) {
+                    *member = nested.apply(member);
+                }
             }
             (Kind::Tuple(nested), _) => {
                 for (index, nested) in nested {
                     descend(nested, items.get_mut(*index));
                 }
             }
-            (Kind::Object(defaults, nested), Some(entries)) => {
-                for (name, default) in defaults {
+            (Kind::Object { values, nested }, Some(entries)) => {
+                for (name, default) in values {
                     entries
                         .entry(name.clone())
                         .and_modify(|member| fall_back(member, default))
@@ -72,8 +79,9 @@ impl Defaults {
                     descend(nested, entries.get_mut(name));
                 }
             }
-            (Kind::Object(..), None) => {}
+            (Kind::Object { .. }, None) => {}
         }
+
         rebuild(value, items, entries.unwrap_or_default()).with_marks(value.marks())
     }
 
@@ -87,14 +95,15 @@ impl Defaults {
             values.iter_mut().for_each(|(steps, _)| steps.push(step));
             values
         }
+
         match &*self.0 {
             Kind::Elements(nested) => nested_values(nested, None),
             Kind::Tuple(nested) => nested
                 .values()
                 .flat_map(|nested| nested_values(nested, None))
                 .collect(),
-            Kind::Object(defaults, nested) => {
-                let own = defaults.iter().map(|(name, value)| (vec![Some(&**name)], value));
+            Kind::Object { values, nested } => {
+                let own = values.iter().map(|(name, value)| (vec![Some(&**name)], value));
                 let inner = nested
                     .iter()
                     .flat_map(|(name, nested)| nested_values(nested, Some(name)));
@@ -134,6 +143,7 @@ fn rebuild(original: &Value, items: Vec<Value>, entries: BTreeMap<Arc<str>, Valu
 
 /// Converts values to their common type, if they have one.
 pub(crate) fn unified<'v>(values: impl Iterator<Item = &'v Value> + Clone) -> Option<Vec<Value>> {
-    let ty = unify(&Vec::from_iter(values.clone().map(Value::ty)))?;
+    let types: Vec<Type> = values.clone().map(Value::ty).collect();
+    let ty = unify(&types)?;
     values.map(|value| convert(value, &ty).ok()).collect()
 }

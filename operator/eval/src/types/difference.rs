@@ -2,12 +2,14 @@
 
 use std::mem::discriminant;
 
-use ashlar_value::Type;
+use ashlar_value::{ObjectType, Type};
 
 /// Returns the path to the first difference, followed by the difference itself.
 pub(crate) fn describe_difference(if_true: &Type, if_false: &Type) -> String {
-    let (mut a, mut b) = (if_true, if_false);
+    let mut a = if_true;
+    let mut b = if_false;
     let mut path = String::new();
+
     while discriminant(a) == discriminant(b) {
         if let Some(difference) = shape_difference(a, b) {
             return path + &difference;
@@ -17,10 +19,15 @@ pub(crate) fn describe_difference(if_true: &Type, if_false: &Type) -> String {
             break;
         };
         path.extend(["in ", &label, ", "]);
-        (a, b) = (left, right);
+        a = left;
+        b = right;
     }
-    let (a, b) = (a.friendly_name(), b.friendly_name());
-    format!("{path}the true result has type {a} and the false result has type {b}")
+
+    format!(
+        "{path}the true result has type {} and the false result has type {}",
+        a.friendly_name(),
+        b.friendly_name()
+    )
 }
 
 /// Lists the directly nested types with their labels.
@@ -36,7 +43,10 @@ fn children(ty: &Type) -> Vec<(String, &Type)> {
             .enumerate()
             .map(|(index, ty)| (format!("element {index}"), ty))
             .collect(),
-        _ => Vec::from_iter(ty.element().map(|element| ("the elements".to_owned(), element))),
+        Type::List(element) | Type::Set(element) | Type::Map(element) => {
+            vec![("the elements".to_owned(), &**element)]
+        }
+        Type::Dynamic | Type::Bool | Type::Number | Type::String => Vec::new(),
     }
 }
 
@@ -49,17 +59,17 @@ fn shape_difference(a: &Type, b: &Type) -> Option<String> {
             b.len()
         )),
         (Type::Object(a), Type::Object(b)) => {
-            [("true", a, b), ("false", b, a)]
-                .into_iter()
-                .find_map(|(branch, own, other)| {
-                    let name = &own
-                        .attrs()
-                        .iter()
-                        .find(|attr| other.get(&attr.name).is_none())?
-                        .name;
-                    Some(format!("only the {branch} result has the attribute {name:?}"))
-                })
+            extra_attribute("true", a, b).or_else(|| extra_attribute("false", b, a))
         }
         _ => None,
     }
+}
+
+/// Describes the first attribute that the result of `branch` has and the other result lacks.
+fn extra_attribute(branch: &str, own: &ObjectType, other: &ObjectType) -> Option<String> {
+    let extra = own.attrs().iter().find(|attr| other.get(&attr.name).is_none())?;
+    Some(format!(
+        "only the {branch} result has the attribute {:?}",
+        extra.name
+    ))
 }

@@ -70,14 +70,24 @@ impl Variable {
         let [label] = &*block.labels else {
             return (None, Diags::new());
         };
-        let mut diags = Diags::from_iter(name_error(label));
+        let mut diags = Diags::new();
+        diags.extend(name_error(label));
         let content = match_static_body(&block.body, &SCHEMA, block.open, &mut diags);
         let expr = |name: &str| Some(&content.attributes.get(name)?.expr);
-        let mut scalar = |name, ty| decode_constant(expr(name)?, &ty, &mut diags);
-        let [constant, ephemeral, nullable, sensitive] =
-            ["const", "ephemeral", "nullable", "sensitive"].map(|name| scalar(name, Type::Bool)?.as_bool());
-        let [deprecated, description] =
-            ["deprecated", "description"].map(|name| Some(scalar(name, Type::String)?.as_str()?.to_string()));
+
+        let mut flag = |name| decode_constant(expr(name)?, &Type::Bool, &mut diags)?.as_bool();
+        let constant = flag("const");
+        let ephemeral = flag("ephemeral");
+        let nullable = flag("nullable");
+        let sensitive = flag("sensitive");
+
+        let mut text = |name| {
+            let value = decode_constant(expr(name)?, &Type::String, &mut diags)?;
+            Some(value.as_str()?.to_string())
+        };
+        let deprecated = text("deprecated");
+        let description = text("description");
+
         let (ty, defaults) = expr("type")
             .and_then(|expr| diags.take(declared_type(expr)))
             .unwrap_or((Type::Dynamic, None));
@@ -85,6 +95,7 @@ impl Variable {
             BlockItem::Block(block) => validation(block, label, &mut diags),
             BlockItem::Dynamic(_) => None,
         });
+
         let mut variable = Self {
             name: label.name.clone(),
             parse: match expr("type") {
@@ -106,18 +117,12 @@ impl Variable {
             declared: block.header(),
         };
         variable.default = expr("default").map(|expr| variable.read_default(expr, &mut diags));
-        for (keyword, is_set) in [
-            ("ephemeral", variable.ephemeral),
-            ("sensitive", variable.sensitive),
-        ] {
-            if is_set && variable.constant {
-                let detail = format!(
-                    "A const variable is evaluated while the configuration is loaded, so it cannot be {keyword}."
-                );
-                diags.push(
-                    Diag::error(format!("Const variable cannot be {keyword}"), detail).at(block.header()),
-                );
-            }
+
+        if variable.constant && variable.ephemeral {
+            diags.push(const_conflict("ephemeral", block));
+        }
+        if variable.constant && variable.sensitive {
+            diags.push(const_conflict("sensitive", block));
         }
         (Some(variable), diags)
     }
@@ -125,6 +130,7 @@ impl Variable {
     fn read_default(&self, expr: &Expr, diags: &mut Diags) -> Value {
         let (value, errors) = evaluate_constant(expr);
         diags.extend(errors);
+
         let (default, detail) = match self.convert_input(&value) {
             Ok(value) if self.nullable || !value.is_null() => return value,
             Ok(null) => (
@@ -139,6 +145,13 @@ impl Variable {
         diags.push(Diag::error("Invalid default value for variable", detail).at(expr.span));
         default
     }
+}
+
+fn const_conflict(keyword: &str, block: &Block) -> Diag {
+    let detail = format!(
+        "A const variable is evaluated while the configuration is loaded, so it cannot be {keyword}."
+    );
+    Diag::error(format!("Const variable cannot be {keyword}"), detail).at(block.header())
 }
 
 fn name_error(Ident { name, span }: &Ident) -> Option<Diag> {
@@ -174,6 +187,7 @@ fn quoted_type_errors(expr: &Expr) -> Diags {
             "Write the type directly, as in type = list(string)".to_owned(),
         ),
     };
+
     let detail = format!("Expected a type, but found a quoted string. {advice}.");
     Diag::error(summary, detail).at(expr.span).into()
 }
@@ -181,13 +195,11 @@ fn quoted_type_errors(expr: &Expr) -> Diags {
 fn validation(block: &Block, variable: &Ident, diags: &mut Diags) -> Option<CheckRule> {
     let (rule, errors) = CheckRule::read(block);
     diags.extend(errors);
+
     let condition = &block.body.decoded().attribute("condition")?.expr;
     let subject = Subject::Var(variable.name.clone());
-    if references(condition)
-        .0
-        .iter()
-        .all(|reference| reference.subject != subject)
-    {
+    let (references, _) = references(condition);
+    if references.iter().all(|reference| reference.subject != subject) {
         let detail = format!(
             "Use var.{} in this condition. Without it, the rule checks nothing about the variable.",
             variable.name

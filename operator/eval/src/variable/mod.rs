@@ -85,6 +85,7 @@ pub fn module_call_arguments<'b, 'v>(
 ) -> (BTreeMap<Arc<str>, &'b Expr>, Diags) {
     let parameter = |variable: &Variable| (variable.name.clone(), Type::Dynamic, variable.default.is_none());
     let schema = arguments_schema(variables.into_iter().map(parameter));
+
     let mut diags = Diags::new();
     let attributes = match_static_body(body, &schema, open, &mut diags).attributes;
     let arguments = attributes
@@ -100,6 +101,7 @@ impl Variable {
             (false, true) => Marks::EPHEMERAL,
             (false, false) => Marks::NONE,
         };
+
         let completed = self.defaults.as_ref().map(|defaults| defaults.apply(value));
         convert::convert_described(completed.as_ref().unwrap_or(value), &self.ty, redaction)
             .map_err(|error| error.message)
@@ -108,46 +110,61 @@ impl Variable {
     /// Returns the converted value or the default, without the marks that the declaration adds. The result is unknown
     /// if there is no usable value.
     pub fn value(&self, input: Option<&VariableInput>) -> (Value, Diags) {
-        let name = &*self.name;
-        let span = input.and_then(|input| input.place).unwrap_or(self.declared);
-        let accept = |value: Value| {
-            let leaks = !self.ephemeral && value.marks_deep().contains(Mark::Ephemeral);
-            let error = leaks.then(|| {
-                let detail = format!(
-                    "The variable {name:?} received an ephemeral value. Set ephemeral = true in its \
-                     declaration to allow this."
-                );
-                Diag::error("Ephemeral value not allowed", detail).at(span)
-            });
-            (value, error.into_iter().collect())
-        };
-        let reject = |summary: &'static str, detail: String, span| {
-            let error = Diag::error(summary, detail).at(span);
-            (Value::unknown(self.ty.without_optional()), error.into())
-        };
-        let input = input.map(|input| &input.value).or(self.default.as_ref());
-        match (input.map(|input| self.convert_input(input)), &self.default) {
-            (Some(Ok(value)), _) if self.nullable || !value.is_null() => accept(value),
-            (Some(Ok(_)), Some(default)) => accept(default.clone()),
-            (Some(Ok(_)), None) => reject(
-                "Required variable not set",
-                format!(
-                    "The variable {name:?} is not nullable and has no default value. Set it to a non-null value."
-                ),
-                span,
-            ),
-            (None, _) => reject(
-                "Required variable not set",
-                format!("The variable {name:?} has no default value and must be set."),
-                self.declared,
-            ),
-            (Some(Err(reason)), _) => reject(
-                "Invalid value for input variable",
-                format!("The value does not match the type of variable {name:?}: {reason}."),
-                // A source snippet would disclose a sensitive value.
-                if self.sensitive { self.declared } else { span },
-            ),
+        match self.usable_value(input) {
+            Ok(value) => {
+                let diags = self.ephemeral_error(&value, input).into_iter().collect();
+                (value, diags)
+            }
+            Err(error) => (Value::unknown(self.ty.without_optional()), error.into()),
         }
+    }
+
+    fn usable_value(&self, input: Option<&VariableInput>) -> Result<Value, Diag> {
+        let name = &*self.name;
+        let Some(given) = input.map(|input| &input.value).or(self.default.as_ref()) else {
+            let detail = format!("The variable {name:?} has no default value and must be set.");
+            return Err(Diag::error("Required variable not set", detail).at(self.declared));
+        };
+
+        let value = self.convert_input(given).map_err(|reason| {
+            let detail = format!("The value does not match the type of variable {name:?}: {reason}.");
+            // A source snippet would disclose a sensitive value.
+            let span = if self.sensitive {
+                self.declared
+            } else {
+                self.input_span(input)
+            };
+            Diag::error("Invalid value for input variable", detail).at(span)
+        })?;
+        if self.nullable || !value.is_null() {
+            return Ok(value);
+        }
+
+        // A variable that is not nullable replaces null with its default.
+        self.default.clone().ok_or_else(|| {
+            let detail = format!(
+                "The variable {name:?} is not nullable and has no default value. Set it to a non-null value."
+            );
+            Diag::error("Required variable not set", detail).at(self.input_span(input))
+        })
+    }
+
+    /// Rejects an ephemeral value for a variable that is not ephemeral.
+    fn ephemeral_error(&self, value: &Value, input: Option<&VariableInput>) -> Option<Diag> {
+        if self.ephemeral || !value.marks_deep().contains(Mark::Ephemeral) {
+            return None;
+        }
+        let detail = format!(
+            "The variable {:?} received an ephemeral value. Set ephemeral = true in its \
+             declaration to allow this.",
+            &*self.name
+        );
+        Some(Diag::error("Ephemeral value not allowed", detail).at(self.input_span(input)))
+    }
+
+    /// Where to report an error in the value.
+    fn input_span(&self, input: Option<&VariableInput>) -> Span {
+        input.and_then(|input| input.place).unwrap_or(self.declared)
     }
 
     /// Adds the sensitive and ephemeral marks that the declaration requires.
@@ -168,13 +185,16 @@ impl Variable {
         if self.parse == ParseMode::Literal {
             return (Value::string(text), Diags::new());
         }
+
         let name = &self.name;
         let file = sources.add(format!("<value for var.{name}>"), text);
         let (expr, syntax) = parse_expression(sources, file);
-        let (value, evaluation) = match syntax.has_errors() {
-            true => (Value::dynamic(), Diags::new()),
-            false => evaluate_constant(&expr),
+        let (value, evaluation) = if syntax.has_errors() {
+            (Value::dynamic(), Diags::new())
+        } else {
+            evaluate_constant(&expr)
         };
+
         // The detail, the source snippet and the referenced values can each disclose a secret.
         let redact = |diag: Diag| {
             if !self.sensitive && !self.ephemeral {

@@ -53,11 +53,10 @@ impl Evaluator<'_> {
             [ordinary @ .., last] if call.expand_last => (ordinary, self.spread(last, expr, frame, diags)?),
             ordinary => (ordinary, Vec::new()),
         };
-        let (name, actual, expected) = (
-            &call.name.name,
-            ordinary.len() + expanded.len(),
-            names.names.len(),
-        );
+
+        let name = &call.name.name;
+        let actual = ordinary.len() + expanded.len();
+        let expected = names.names.len();
         let error = match names.names.get(actual) {
             None if actual == expected || names.variadic.is_some() => return Some((ordinary, expanded)),
             None => {
@@ -75,6 +74,8 @@ impl Evaluator<'_> {
                 Diag::error(FuncErrorKind::TooFew.summary(), detail).at(call.close)
             }
         };
+
+        // As in HCL, this error replaces the diagnostics of the expanded argument.
         *diags = error.with_context(expr.span).into();
         None
     }
@@ -87,6 +88,7 @@ impl Evaluator<'_> {
             start: list.span,
             diag_count: 0,
         };
+
         match value.data() {
             Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
                 Some(items.iter().map(argument).collect())

@@ -1,5 +1,8 @@
 //! Records what an evaluation depends on apart from its references: the files that it reads, and the calls that can
 //! return a different result each time.
+//!
+//! The effects form a log. The cache notes its *position* before it evaluates an expression. Afterwards, the expression is
+//! *repeatable* if the log has only file reads from that position on.
 
 use std::{
     cell::{Cell, RefCell},
@@ -15,7 +18,7 @@ const MAX_READS: usize = 1 << 16;
 #[derive(Default)]
 pub(crate) struct Effects {
     reads: RefCell<Vec<FileRead>>,
-    /// The position of the first of `reads`. No earlier position can be repeated.
+    /// The position of the first of `reads`. An evaluation that started earlier is not repeatable.
     start: Cell<usize>,
 }
 

@@ -19,6 +19,7 @@ pub(crate) fn call_diagnostic(
             .at(expr.start())
             .with_context(expr.span);
     }
+
     // If the error names no argument, use an out-of-range index, so that the diagnostic covers the whole call.
     let index = error.arg.unwrap_or(usize::MAX);
     let span = args.get(index).map_or(expr.span, |arg| arg.start);

@@ -19,9 +19,16 @@ use crate::expr::{
     resolve::Frame,
 };
 use crate::reference::find::calls;
-use crate::scope::cache::files::{Call, FileCache, FileRead, FileResult, Slot};
+use crate::scope::cache::files::{Call, FileCache, FileRead, FileResult, ReadUsage, Slot};
 
 type CallResult = Result<Value, Vec<FuncError>>;
+
+/// The result of a call that has been reported to the run.
+struct ReportedRead {
+    result: CallResult,
+    /// The revision of the result, if it is stored and consistent. See [`FileResult::revision`].
+    revision: Option<Arc<Call>>,
+}
 
 /// Shared by an evaluation and the templates that it renders.
 #[derive(Default)]
@@ -63,11 +70,12 @@ impl Evaluator<'_> {
             // An unknown or invalid argument prevents any access.
             return ashlar_funcs::call_redacted(builtin, args, self.caps(), self.inherited.get());
         };
+
         let call = Call {
             function: builtin.name,
             args: texts,
         };
-        self.read_and_report(builtin, &call, args).0
+        self.read_and_report(builtin, &call, args).result
     }
 
     /// Repeats a call of a cached expression, and returns whether it has the same result.
@@ -76,12 +84,14 @@ impl Evaluator<'_> {
         let Some(builtin) = ashlar_funcs::find(call.function, self.dialect()) else {
             return false;
         };
+
         let args: Vec<Value> = call.args.iter().map(Value::shared_string).collect();
         let _redaction = self.redact(read.marks);
-        let repeat = || self.read_and_report(builtin, call, &args).1;
-        let revision = match read.is_early {
-            true => self.with_early_reads(repeat),
-            false => repeat(),
+        let repeat = || self.read_and_report(builtin, call, &args).revision;
+        let revision = if read.is_early {
+            self.with_early_reads(repeat)
+        } else {
+            repeat()
         };
         revision.is_some_and(|revision| Arc::ptr_eq(&revision, &read.revision))
     }
@@ -91,21 +101,18 @@ impl Evaluator<'_> {
         shared.map_or(&self.file_calls.cache, |shared| &shared.files)
     }
 
-    /// Also returns the revision of the result, if it is stored and consistent.
-    fn read_and_report(
-        &self,
-        builtin: &Builtin,
-        call: &Call,
-        args: &[Value],
-    ) -> (CallResult, Option<Arc<Call>>) {
+    /// Makes a call, has the run check its result, and adds it to the effects.
+    fn read_and_report(&self, builtin: &Builtin, call: &Call, args: &[Value]) -> ReportedRead {
         let own_marks = args.iter().map(Value::marks).fold(Marks::NONE, Marks::union);
         let marks = own_marks.union(self.inherited.get());
+
         let reservations = self.reservations();
         let (result, stored) = self.read(builtin, call, args);
         let result = result.map(|value| value.with_marks(own_marks));
         if let Some(reservations) = reservations {
             reservations.assign(result.as_ref().ok(), 0);
         }
+
         let effects = &self.file_calls.effects;
         if !self.is_consistent(call, result.as_ref().ok(), marks, stored.as_deref()) {
             effects.add_unrepeatable();
@@ -115,8 +122,14 @@ impl Evaluator<'_> {
                 "inconsistent result: {path} changed after planning. Create a new plan. To read a file that the \
                  run itself writes, use a data source with depends_on"
             ));
-            return (result.and(Err(vec![error])), None);
+            // A call that failed keeps its own error.
+            let result = result.and(Err(vec![error]));
+            return ReportedRead {
+                result,
+                revision: None,
+            };
         }
+
         let revision = stored.map(|stored| stored.revision.clone());
         match revision.clone() {
             Some(revision) => effects.add_read(FileRead {
@@ -126,12 +139,16 @@ impl Evaluator<'_> {
             }),
             None => effects.add_unrepeatable(),
         }
-        (result, revision)
+        ReportedRead { result, revision }
     }
 
-    /// Calls the function, unless the cache has its current result. The result can lack the marks of the arguments.
+    /// Calls the function, unless the cache has its current result. The result can lack the marks of the arguments. Also
+    /// returns the cache's entry, if the call has one.
     fn read(&self, builtin: &Builtin, call: &Call, args: &[Value]) -> (CallResult, Option<Arc<FileResult>>) {
-        let (cache, context, inherited) = (self.file_cache(), self.caps(), self.inherited.get());
+        let cache = self.file_cache();
+        let context = self.caps();
+        let inherited = self.inherited.get();
+
         match cache.look_up(self.budget(), call) {
             Slot::Counted(_) => (
                 ashlar_funcs::call_redacted(builtin, args, context, inherited),
@@ -147,12 +164,16 @@ impl Evaluator<'_> {
                 let (result, watch) = FileWatch::call(builtin, args, context, inherited);
                 let value = result.as_ref().ok().map(|value| value.clone().unmark().0);
                 let stored = cache.store(self.budget(), call, value, watch);
-                (stored.value.clone().map_or(result, Ok), Some(stored))
+                let result = match &stored.value {
+                    Some(value) => Ok(value.clone()),
+                    None => result,
+                };
+                (result, Some(stored))
             }
         }
     }
 
-    /// The run compares whole results, so a stored one is reported only once.
+    /// Asks the run whether the result matches the plan. It compares whole results, so a stored one is reported only once.
     fn is_consistent(
         &self,
         call: &Call,
@@ -164,34 +185,35 @@ impl Evaluator<'_> {
         if !self.tracks_files() || marks.contains(Mark::Ephemeral) {
             return true;
         }
-        let usage @ (is_early, is_sensitive) = (self.file_calls.is_early.get(), !marks.is_empty());
+
+        let usage = ReadUsage {
+            is_early: self.file_calls.is_early.get(),
+            is_sensitive: !marks.is_empty(),
+        };
         if stored.is_some_and(|stored| stored.accepted.lock().contains(&usage)) {
             return true;
         }
+
         let is_consistent = self.caps().is_consistent(FileCall {
             function: call.function,
             args: &call.args,
             result,
-            is_early,
-            is_sensitive,
+            is_early: usage.is_early,
+            is_sensitive: usage.is_sensitive,
             span: self.file_calls.span.get(),
         });
-        if let Some(stored) = stored.filter(|_| is_consistent) {
+        if is_consistent && let Some(stored) = stored {
             stored.accepted.lock().push(usage);
         }
         is_consistent
     }
 
     /// Reads the text of a template, with the checks of the `file` function.
-    pub(crate) fn read_template(&self, path: &Value, is_early: bool) -> Result<Value, FuncError> {
+    pub(crate) fn read_template(&self, path: &Value) -> Result<Value, FuncError> {
         let unavailable = || FuncError::call("file access is not available in this context");
         let file = ashlar_funcs::find("file", self.dialect()).ok_or_else(unavailable)?;
-        let read = || self.call_file_function(file, std::slice::from_ref(path));
-        let result = if is_early {
-            self.with_early_reads(read)
-        } else {
-            read()
-        };
+
+        let result = self.call_file_function(file, std::slice::from_ref(path));
         result.map_err(|errors| errors.into_iter().next().unwrap_or_else(unavailable))
     }
 
@@ -212,9 +234,10 @@ impl Evaluator<'_> {
         if !self.tracks_files() {
             return;
         }
-        let Ok(text) = self.read_template(path, true) else {
+        let Ok(text) = self.with_early_reads(|| self.read_template(path)) else {
             return;
         };
+
         // A template may include itself in OpenTofu, so this descends only one level.
         if self.functions == FunctionSet::All
             && let Some(text) = text.unmark().0.as_str()
@@ -226,6 +249,7 @@ impl Evaluator<'_> {
         }
     }
 
+    /// Evaluates the calls of filesystem functions in a skipped expression, and discards their results and errors.
     fn evaluate_file_calls(&self, skipped: &Expr, frame: &Frame<'_>) {
         let mut reads_files = false;
         for expr in calls(skipped) {
@@ -236,6 +260,7 @@ impl Evaluator<'_> {
             let Some(builtin) = builtin.filter(|builtin| builtin.purity == Purity::Files) else {
                 continue;
             };
+
             reads_files = true;
             let is_outermost = self.file_calls.enter(builtin, expr.span);
             match (builtin.name, call.args.first()) {
@@ -247,13 +272,15 @@ impl Evaluator<'_> {
             }
             self.file_calls.leave(is_outermost);
         }
+
         // This finds the paths that come from the variables of an inner `for` expression or of a template.
         if reads_files {
             self.expr(skipped, frame, &mut Diags::new());
         }
     }
 
-    fn with_early_reads<T>(&self, work: impl FnOnce() -> T) -> T {
+    /// Runs `work`, and reports the files that it reads as [early](FileCall::is_early).
+    pub(super) fn with_early_reads<T>(&self, work: impl FnOnce() -> T) -> T {
         let before = self.file_calls.is_early.replace(true);
         let result = work();
         self.file_calls.is_early.set(before);

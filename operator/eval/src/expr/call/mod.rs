@@ -33,6 +33,7 @@ impl Evaluator<'_> {
             diags.push(Diag::error("Function calls not allowed", detail).at(expr.span));
             return Value::dynamic();
         }
+
         let mut errors = Diags::new();
         let name = &*call.name.name;
         let builtin = ashlar_funcs::find(name, self.dialect()).filter(|builtin| self.is_available(builtin));
@@ -49,12 +50,12 @@ impl Evaluator<'_> {
             self.file_calls.effects.add_unrepeatable();
             self.provider_function(expr, call, frame, &mut errors)
         } else {
-            errors.extend(
-                self.unknown_function(call)
-                    .map(|error| error.with_context(expr.span)),
-            );
+            if let Some(error) = self.unknown_function(call) {
+                errors.push(error.with_context(expr.span));
+            }
             None
         };
+
         if result.is_none() && call.expand_last {
             // An unknown expanded argument skips the other arguments.
             self.read_early(expr, frame);
@@ -80,30 +81,24 @@ impl Evaluator<'_> {
                     .param(index)
                     .map_or(Type::Dynamic, |param| param.ty.to_type());
                 let reason = self.convert(&arg.value, &ty).err()?.message;
-                Some(argument_diagnostic(
-                    expr,
-                    call,
-                    names.name_at(index),
-                    &reason,
-                    arg.start,
-                ))
+                let name = names.name_at(index);
+                Some(argument_diagnostic(expr, call, name, &reason, arg.start))
             });
             return None;
         }
+
         if let Some(error) = self.template_restriction(builtin) {
             diags.push(call_diagnostic(&error, expr, call, &names, &args));
             return None;
         }
+
         let values: Vec<Value> = args.iter().map(|arg| arg.value.clone()).collect();
         match self.call_builtin(builtin, &values) {
             Ok(value) => Some(value),
             Err(errors) => {
                 for error in &errors {
-                    self.report(
-                        error.fault,
-                        call_diagnostic(error, expr, call, &names, &args),
-                        diags,
-                    );
+                    let diag = call_diagnostic(error, expr, call, &names, &args);
+                    self.report(error.fault, diag, diags);
                 }
                 None
             }
@@ -158,6 +153,7 @@ impl Evaluator<'_> {
             }
             _ => return None,
         };
+
         let message = format!(
             "call {} outside the template and pass the result in as a variable, because {reason}",
             builtin.name
@@ -167,14 +163,19 @@ impl Evaluator<'_> {
 
     /// Returns the error for a name that is neither a built-in nor a provider function, unless the scope tolerates it.
     fn unknown_function(&self, call: &Call) -> Option<Diag> {
-        let (name, dialect) = (&*call.name.name, self.dialect());
-        let (namespace, function) = name.rsplit_once("::").unzip();
-        let function = function.unwrap_or(name);
+        let name = &*call.name.name;
+        let dialect = self.dialect();
+        let (namespace, function) = match name.rsplit_once("::") {
+            Some((namespace, function)) => (Some(namespace), function),
+            None => (None, name),
+        };
+
         let summary = match (namespace, dialect) {
             (None, _) | (Some("core"), Dialect::OpenTofu) => DiagKind::UnknownFunction.summary(),
             (Some(_), Dialect::OpenTofu) => "Unknown function namespace",
             (Some(_), Dialect::Terraform) => DiagKind::UnknownProviderFunction.summary(),
         };
+
         let exists_in = |dialect| ashlar_funcs::find(function, dialect).is_some();
         let builtins = ashlar_funcs::all().filter(|builtin| builtin.is_in(dialect));
         let detail = match namespace {

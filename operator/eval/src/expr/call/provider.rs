@@ -49,33 +49,39 @@ impl Evaluator<'_> {
             Ok(Some(callee)) => callee,
             Ok(None) => return None,
             Err(error) => {
-                let tolerated = self.scope().is_some_and(Scope::tolerates_unknown_functions);
-                let error = error.at(call.name.span).with_context(expr.span);
-                match self.dialect() {
-                    _ if tolerated => {}
-                    Dialect::Terraform => diags.push(error),
-                    // OpenTofu treats this as an invalid reference, which `try` cannot catch.
-                    Dialect::OpenTofu => self.report_uncatchable(error),
-                }
+                self.report_missing_function(error.at(call.name.span).with_context(expr.span), diags);
                 return None;
             }
         };
+
         let signature = callee.signature()?;
         let names = Parameters {
             names: signature.params.iter().map(|param| &*param.name).collect(),
             variadic: signature.variadic.as_ref().map(|param| &*param.name),
         };
         let args = self.evaluate_arguments(expr, call, &names, frame, diags)?;
+
         let mut values = Vec::with_capacity(args.len());
         check_each_argument(&args, diags, |index, arg| {
             let param = signature.param(index)?;
-            let converted = self.convert(&arg.value, &param.ty);
-            let reason = converted.map(|value| values.push(value)).err()?.message;
-            Some(argument_diagnostic(expr, call, &param.name, &reason, arg.start))
+            match self.convert(&arg.value, &param.ty) {
+                Ok(value) => {
+                    values.push(value);
+                    None
+                }
+                Err(error) => Some(argument_diagnostic(
+                    expr,
+                    call,
+                    &param.name,
+                    &error.message,
+                    arg.start,
+                )),
+            }
         });
         if diags.has_errors() {
             return None;
         }
+
         match self.invoke_provider(&callee, signature, values) {
             Ok(value) => {
                 let size = usize::try_from(value.own_size()).unwrap_or(usize::MAX);
@@ -90,6 +96,17 @@ impl Evaluator<'_> {
         }
     }
 
+    fn report_missing_function(&self, error: Diag, diags: &mut Diags) {
+        if self.scope().is_some_and(Scope::tolerates_unknown_functions) {
+            return;
+        }
+        match self.dialect() {
+            Dialect::Terraform => diags.push(error),
+            // OpenTofu treats this as an invalid reference, which `try` cannot catch.
+            Dialect::OpenTofu => self.report_uncatchable(error),
+        }
+    }
+
     /// Calls the provider with arguments that are already converted.
     fn invoke_provider(
         &self,
@@ -97,14 +114,17 @@ impl Evaluator<'_> {
         signature: &Function,
         values: Vec<Value>,
     ) -> Result<Value, FuncError> {
-        let params = || (0..values.len()).filter_map(|index| signature.param(index));
-        let mut pairs = params().zip(&values).enumerate();
-        if let Some((index, _)) = pairs.find(|(_, (param, value))| value.is_null() && !param.null) {
-            return Err(null_argument(index));
+        let mut has_unaccepted_unknown = false;
+        for (index, value) in values.iter().enumerate() {
+            let Some(param) = signature.param(index) else {
+                break;
+            };
+            if value.is_null() && !param.null {
+                return Err(null_argument(index));
+            }
+            has_unaccepted_unknown |= !param.unknown && !value.is_wholly_known();
         }
-        let unknown = params()
-            .zip(&values)
-            .any(|(param, value)| !param.unknown && !value.is_wholly_known());
+
         let mut marks = Marks::NONE;
         let unmarked: Vec<Value> = values
             .into_iter()
@@ -114,22 +134,24 @@ impl Evaluator<'_> {
                 value
             })
             .collect();
-        let result = if unknown {
-            Value::unknown(signature.result.clone())
-        } else {
-            untimed(self.caps(), || {
-                self.caps()
-                    .call_provider(&callee.provider, callee.name, &unmarked)
-            })
-            .map_err(|mut error| {
+        if has_unaccepted_unknown {
+            return Ok(Value::unknown(signature.result.clone()).with_marks(marks));
+        }
+
+        let call = || {
+            self.caps()
+                .call_provider(&callee.provider, callee.name, &unmarked)
+        };
+        match untimed(self.caps(), call) {
+            Ok(result) => Ok(result.with_marks(marks)),
+            Err(mut error) => {
                 // A provider can quote any part of its arguments.
                 if let Some(placeholder) = describe::placeholder(marks.union(self.inherited.get())) {
                     error.message = format!("the provider's message is hidden {placeholder}");
                 }
-                error
-            })?
-        };
-        Ok(result.with_marks(marks))
+                Err(error)
+            }
+        }
     }
 
     /// OpenTofu attributes a plugin's error to the first argument if the error names none.
@@ -162,6 +184,7 @@ impl Evaluator<'_> {
                 return Err(Diag::error(DiagKind::UnknownProviderFunction, detail));
             }
         };
+
         let Some((provider, schema)) = self.scope().and_then(|scope| scope.provider(local)) else {
             let summary = match dialect {
                 Dialect::Terraform => DiagKind::UnknownProviderFunction.summary(),
@@ -173,6 +196,7 @@ impl Evaluator<'_> {
             );
             return Err(Diag::error(summary, detail));
         };
+
         let callee = ProviderFunction {
             provider,
             schema,

@@ -50,6 +50,7 @@ impl Evaluator<'_> {
             STRING_TEMPLATE_NAME => ("string template", marks),
             _ => ("template", marks),
         };
+
         let parse = || Template::parse(name, text, marks).map(Arc::new);
         let size =
             |template: &Arc<Template>| (2 * text.len() + NODE_BYTES * node_count(&template.expr)) as u64;
@@ -86,11 +87,13 @@ impl Template {
         let names = self
             .bindings(&vars, eval.inherited.get())
             .map_err(|message| FuncError::argument(1, message))?;
+
         let mut diags = Diags::new();
         let inner = eval.for_template(names, functions, &self.cache);
         let result = inner.expr(&self.expr, &Frame::EMPTY, &mut diags);
         eval.total_work
             .update(|total| total.saturating_add(inner.total_work.get()));
+
         match (diags.iter().find(|diag| diag.is_error()), eval.dialect()) {
             (Some(error), _) => Err(FuncError::call(format_error(error, &self.sources, self.marks))),
             (None, Dialect::Terraform) if result.is_null() => {
@@ -109,22 +112,25 @@ impl Template {
         let names = vars
             .as_entries()
             .ok_or("the template variables must be a map or an object")?;
-        let unusable = names.keys().find(|key| !is_identifier(key));
+
+        if let Some(key) = names.keys().find(|key| !is_identifier(key)) {
+            let key = describe::string(key, key_marks);
+            return Err(format!(
+                "a template cannot refer to the key {key}: it is not an identifier"
+            ));
+        }
+
         let mut roots = traversals(&self.expr)
             .into_iter()
             .map(|traversal| &traversal.root);
-        match (unusable, roots.find(|root| !names.contains_key(&root.name))) {
-            (None, None) => Ok(names),
-            (Some(key), _) => Err(format!(
-                "a template cannot refer to the key {}: it is not an identifier",
-                describe::string(key, key_marks)
-            )),
-            (None, Some(unset)) => Err(format!(
-                "the template uses the variable {}, which is not set{}",
-                describe::string(&unset.name, self.marks),
-                format_location(unset.span, &self.sources)
-            )),
+        if let Some(unset) = roots.find(|root| !names.contains_key(&root.name)) {
+            let name = describe::string(&unset.name, self.marks);
+            let location = format_location(unset.span, &self.sources);
+            return Err(format!(
+                "the template uses the variable {name}, which is not set{location}"
+            ));
         }
+        Ok(names)
     }
 }
 

@@ -46,6 +46,7 @@ impl Evaluator<'_> {
                 .into_iter()
                 .map(|arg| LazyArg::Expanded(arg.value, arg.start)),
         );
+
         let form = FormCall {
             eval: self,
             builtin,
@@ -59,6 +60,7 @@ impl Evaluator<'_> {
             "templatefile" | "templatestring" => form.template_form(diags),
             _ => Ok(form.type_form(diags)),
         };
+
         match result {
             Ok(value) => Some(value),
             Err(FormError::Reported) => None,
@@ -71,11 +73,8 @@ impl Evaluator<'_> {
                         diag_count: 0,
                     })
                     .collect();
-                self.report(
-                    error.fault,
-                    call_diagnostic(&error, expr, call, &names, &locations),
-                    diags,
-                );
+                let diag = call_diagnostic(&error, expr, call, &names, &locations);
+                self.report(error.fault, diag, diags);
                 None
             }
         }
@@ -105,6 +104,7 @@ impl FormCall<'_> {
         let changed = self.eval.file_calls.changed.get();
         let mut errors = Diags::new();
         let value = self.evaluate_arg(arg, &mut errors);
+
         if !errors.has_errors() {
             Ok(Ok(value))
         } else if self.eval.file_calls.changed.get() == changed {
@@ -117,7 +117,8 @@ impl FormCall<'_> {
 
     /// Evaluates the arguments up to the first that has no errors.
     fn first_success(&self, diags: &mut Diags) -> Result<Attempts<'_>, FormError> {
-        let (mut untried, mut failures) = (self.args, Diags::new());
+        let mut untried = self.args;
+        let mut failures = Diags::new();
         while let Some(arg) = untried.split_off_first() {
             match self.attempt(arg, diags)? {
                 Ok(value) if value.is_wholly_known() => return Ok(Attempts::Succeeded(value)),
@@ -174,6 +175,7 @@ impl FormCall<'_> {
         let Some((ty, defaults)) = constraint.filter(|_| !diags.has_errors()) else {
             return Err(FormError::Reported);
         };
+
         // OpenTofu converts the value like that of a variable, so nested marks stay where they are.
         if self.eval.dialect() == Dialect::OpenTofu {
             let _redaction = self.eval.redact(value.marks_deep());
@@ -181,11 +183,13 @@ impl FormCall<'_> {
             let converted = self.eval.convert(completed.as_ref().unwrap_or(&value), &ty);
             return converted.map_err(|error| FuncError::argument(0, error.message).into());
         }
+
         // Like an ordinary function, Terraform's `convert` moves the marks at every depth to the result as a whole.
         let (value, marks) = value.unmark_deep();
         if !value.is_known() {
             return Ok(Value::unknown(ty.without_optional()).with_marks(marks));
         }
+
         let _redaction = self.eval.redact(marks);
         let mut value = self
             .eval
@@ -212,13 +216,16 @@ fn try_error(errors: &Diags) -> FuncError {
     if errors.is_empty() {
         return FuncError::call("pass one or more expressions as arguments");
     }
-    let bullets = errors.iter().map(|error| match &*error.detail {
-        "" => format!("\n- {}", error.summary),
-        detail => format!("\n- {detail} ({})", error.summary),
-    });
+
+    let bullets: String = errors
+        .iter()
+        .map(|error| match &*error.detail {
+            "" => format!("\n- {}", error.summary),
+            detail => format!("\n- {detail} ({})", error.summary),
+        })
+        .collect();
     FuncError::call(format!(
-        "every argument failed, so add a fallback or fix one of these errors:{}",
-        String::from_iter(bullets)
+        "every argument failed, so add a fallback or fix one of these errors:{bullets}"
     ))
 }
 

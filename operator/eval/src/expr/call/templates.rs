@@ -2,11 +2,7 @@
 //!
 //! Behavior reference: Terraform `lang/funcs`.
 
-use std::{
-    iter::successors,
-    ops::ControlFlow::{self, Break, Continue},
-    sync::Arc,
-};
+use std::{iter::successors, sync::Arc};
 
 use ashlar_diag::Diags;
 use ashlar_funcs::FuncError;
@@ -29,8 +25,16 @@ enum Source {
     Text,
 }
 
-/// The values of both arguments, or the result of the call if one of them is unknown.
-type Inputs = ControlFlow<Value, [Value; 2]>;
+/// The evaluated arguments of a call.
+enum Inputs {
+    Known {
+        /// The path or the text of the template.
+        first: Value,
+        vars: Value,
+    },
+    /// An argument is unknown, so the call has this unknown result.
+    Unknown(Value),
+}
 
 impl FormCall<'_> {
     pub(super) fn template_form(&self, diags: &mut Diags) -> Result<Value, FormError> {
@@ -40,19 +44,23 @@ impl FormCall<'_> {
             (_, Dialect::Terraform) => (Source::Reference, FunctionSet::TemplateString),
             (_, Dialect::OpenTofu) => (Source::Text, FunctionSet::All),
         };
+
         let inputs = match (source, self.args) {
             (Source::Reference, [first, vars]) => self.reference_inputs(first, vars, diags),
             (_, [first, vars]) => self.value_inputs(source, first, vars, diags),
             _ => Err(FormError::Reported),
         };
-        let [first, vars] = match inputs? {
-            Continue(values) => values,
-            Break(unknown) => return Ok(unknown),
+        let (first, vars) = match inputs? {
+            Inputs::Known { first, vars } => (first, vars),
+            Inputs::Unknown(result) => return Ok(result),
         };
+
         let text = match source {
-            Source::File => self.eval.read_template(&first, !vars.is_wholly_known())?,
+            Source::File if vars.is_wholly_known() => self.eval.read_template(&first)?,
+            Source::File => self.eval.with_early_reads(|| self.eval.read_template(&first))?,
             Source::Reference | Source::Text => first.clone(),
         };
+
         let marks = text.marks().union(vars.marks_deep());
         let result = match text.as_str() {
             Some(text) => self
@@ -63,6 +71,7 @@ impl FormCall<'_> {
         Ok(source.convert_result(result)?.with_marks(marks))
     }
 
+    /// Evaluates the arguments if the first is an ordinary value.
     fn value_inputs(
         &self,
         source: Source,
@@ -73,6 +82,7 @@ impl FormCall<'_> {
         let first = convert(&self.evaluate_arg(first, diags), &Type::String)
             .map_err(|error| FuncError::argument(0, error.message))?;
         let vars = self.evaluate_arg(vars, diags);
+
         let is_file = source == Source::File;
         let unknown = match (first.data(), vars.data()) {
             _ if diags.has_errors() => return Err(FormError::Reported),
@@ -85,14 +95,16 @@ impl FormCall<'_> {
             (Data::Unknown(..), _) | (_, Data::Unknown(..)) => {
                 Value::dynamic().with_marks(first.marks().union(vars.marks_deep()))
             }
-            _ => return Ok(Continue([first, vars])),
+            _ => return Ok(Inputs::Known { first, vars }),
         };
+
         if is_file {
             self.eval.read_template_early(&first);
         }
-        Ok(Break(unknown))
+        Ok(Inputs::Unknown(unknown))
     }
 
+    /// Evaluates the arguments of Terraform's `templatestring`, which checks the variables before the reference.
     fn reference_inputs(
         &self,
         first: &LazyArg<'_>,
@@ -100,22 +112,22 @@ impl FormCall<'_> {
         diags: &mut Diags,
     ) -> Result<Inputs, FormError> {
         let vars = self.evaluate_arg(vars, diags);
+
         let unknown_type = match (vars.data(), self.eval.template_restriction(self.builtin)) {
             _ if diags.has_errors() => return Err(FormError::Reported),
             (Data::Null(_), _) => return Err(null_argument(1).into()),
             (_, Some(error)) => return Err(error.into()),
             (Data::Unknown(Type::Dynamic, _), _) => Type::Dynamic,
             (Data::Unknown(..), _) => Type::String,
-            _ => match self
-                .dereference(first)
-                .map_err(|message| FuncError::argument(0, message))?
-            {
-                Some(text) => return Ok(Continue([text, vars])),
-                None => Type::String,
+            _ => match self.dereference(first) {
+                Ok(Some(first)) => return Ok(Inputs::Known { first, vars }),
+                Ok(None) => Type::String,
+                Err(message) => return Err(FuncError::argument(0, message).into()),
             },
         };
+
         let unknown = ops::refine_not_null(Value::unknown(unknown_type));
-        Ok(Break(unknown.with_marks(vars.marks_deep())))
+        Ok(Inputs::Unknown(unknown.with_marks(vars.marks_deep())))
     }
 
     /// Returns the string that an argument refers to, or `None` if it is unknown.
@@ -123,6 +135,7 @@ impl FormCall<'_> {
         if let Some(hint) = reference_hint(arg) {
             return Err(format!("expected a reference, such as local.template; {hint}"));
         }
+
         let mut diags = Diags::new();
         let value = self.evaluate_arg(arg, &mut diags);
         match (diags.iter().find(|diag| diag.is_error()), value.data()) {
@@ -174,6 +187,7 @@ fn reference_hint(arg: &LazyArg<'_>) -> Option<&'static str> {
         ExprKind::Index { collection, .. } => Some(&collection.kind),
         _ => None,
     });
+
     match (outermost, operands.last()) {
         (_, Some(ExprKind::Traversal(_))) => None,
         (Some(ExprKind::Wrap(_)), _) => Some("remove the quotes and ${ } around the reference"),

@@ -21,17 +21,20 @@ impl Analysis<'_> {
         if let Some(joined) = self.join(call, scope) {
             return joined;
         }
+
         let mut args = self.all(&call.args, scope);
         if call.expand_last
             && let Some(last) = args.last_mut()
         {
             *last = last.elements();
         }
+
         let Some(builtin) = ashlar_funcs::find(&call.name.name, scope.dialect) else {
             let result = Values::transformed(&args);
             self.pass(&result);
             return result;
         };
+
         let arg = |index: usize| args.get(index).cloned().unwrap_or_default();
         match builtin.name {
             "fileset" => self.search(&arg(0), &arg(1)),
@@ -57,59 +60,74 @@ impl Analysis<'_> {
         let ExprKind::Tuple { items, .. } = &list.kind else {
             return None;
         };
+
         let separator = self.expr(separator, scope);
         let items = self.all(items, scope).into_iter();
         let parts: Vec<Values> = items.flat_map(|item| [separator.clone(), item]).skip(1).collect();
         Some(concatenate(&self.context, &parts))
     }
 
+    /// Records paths that a function reads or tests.
     fn record(&mut self, paths: &Values) {
         self.uses
             .files
             .extend(paths.texts().iter().map(|path| path.text.clone()));
     }
 
+    /// Records the paths, and returns the possible contents of their files.
     fn read(&mut self, paths: &Values) -> Values {
         self.record(paths);
-        Values::union(paths.texts().iter().map(|path| {
-            if !path.is_known() || self.context.is_exhausted() {
-                return Values::unknown();
-            }
-            let Ok(bytes) = self.context.read_file(&clean_path(&path.text)) else {
-                return Values::default();
-            };
-            match String::from_utf8(bytes) {
-                Ok(text)
-                    if self.context.grant(text.len().min(MAX_FILE_BYTES)) && text.len() <= MAX_FILE_BYTES =>
-                {
-                    Values::of_value(&Value::string(text), true)
-                }
-                _ => Values::unknown(),
-            }
-        }))
+        Values::union(paths.texts().iter().map(|path| self.file_content(path)))
     }
 
+    fn file_content(&self, path: &Text) -> Values {
+        if !path.is_known() || self.context.is_exhausted() {
+            return Values::unknown();
+        }
+        let Ok(bytes) = self.context.read_file(&clean_path(&path.text)) else {
+            return Values::default();
+        };
+        let Ok(text) = String::from_utf8(bytes) else {
+            return Values::unknown();
+        };
+
+        let is_granted = self.context.grant(text.len().min(MAX_FILE_BYTES));
+        if !is_granted || text.len() > MAX_FILE_BYTES {
+            return Values::unknown();
+        }
+        let is_from_file = true;
+        Values::of_value(&Value::string(text), is_from_file)
+    }
+
+    /// Records the patterns of a `fileset` call, and returns the possible file names.
     fn search(&mut self, directories: &Values, patterns: &Values) -> Values {
-        let fileset = ashlar_funcs::find("fileset", Dialect::Terraform);
         let all = combinations(&self.context, &[directories.clone(), patterns.clone()]);
-        Values::union(all.into_iter().map(|args| {
-            let parts: Vec<&str> = args.iter().map(|arg| &*arg.text).collect();
-            let pattern = parts.join("/");
-            self.uses.searches.insert(match parts.first() {
-                Some(&"") => format!(".{pattern}"),
-                _ => pattern,
-            });
-            let values: Vec<Value> = parts.iter().map(Value::string).collect();
-            let is_in_source = parts
-                .first()
-                .is_some_and(|path| !path.starts_with('/') || path.starts_with(TOP));
-            fileset
-                .filter(|_| is_in_source && args.iter().all(Text::is_known))
-                .and_then(|fileset| ashlar_funcs::call(fileset, &values, &self.context).ok())
-                .map_or_else(Values::unknown, |names| Values::of_value(&names, false))
+        Values::union(all.iter().map(|args| match &args[..] {
+            [directory, pattern] => self.search_once(directory, pattern),
+            _ => Values::unknown(),
         }))
     }
 
+    fn search_once(&mut self, directory: &Text, pattern: &Text) -> Values {
+        let start = if directory.text.is_empty() {
+            "."
+        } else {
+            &directory.text
+        };
+        self.uses.searches.insert(format!("{start}/{}", pattern.text));
+
+        let is_in_source = !directory.text.starts_with('/') || directory.text.starts_with(TOP);
+        if !is_in_source || !directory.is_known() || !pattern.is_known() {
+            return Values::unknown();
+        }
+
+        let args = [Value::string(&*directory.text), Value::string(&*pattern.text)];
+        let names = ashlar_funcs::find("fileset", Dialect::Terraform)
+            .and_then(|fileset| ashlar_funcs::call(fileset, &args, &self.context).ok());
+        names.map_or_else(Values::unknown, |names| Values::of_value(&names, false))
+    }
+
+    /// The possible results of rendering any of the templates.
     fn render(&mut self, templates: &Values, variables: &Values, scope: &Scope<'_>) -> Values {
         let mut scope = Scope::new(scope.module, scope.dialect);
         for name in variables.keys().texts() {
@@ -119,14 +137,16 @@ impl Analysis<'_> {
                 .index(&Values::text(&name.text));
             scope.names.push((name.text.to_string(), values));
         }
+
         Values::union(templates.texts().iter().map(|template| {
             let mut sources = Sources::new();
             let file = sources.add("template", template.text.clone());
             let rendered = self.expr(&parse_template(&sources, file).0, &scope);
             let rendered = rendered.all_texts();
-            let paths = match template.is_from_file {
-                true => self.inserted_paths(&rendered, variables),
-                false => Vec::new(),
+            let paths = if template.is_from_file {
+                self.inserted_paths(&rendered, variables)
+            } else {
+                Vec::new()
             };
             let texts = rendered.into_iter().map(|text| Text {
                 is_from_file: text.is_from_file || template.is_from_file,
@@ -145,6 +165,7 @@ impl Analysis<'_> {
         let words = rendered.iter().flat_map(|text| text.text.split(is_separator));
         let words: BTreeSet<Text> = words.map(Text::new).filter(Text::can_leave).collect();
         let bytes = words.iter().map(|word| word.text.len()).sum();
+
         let mut paths = Vec::new();
         for variable in variables.all_texts().into_iter().filter(Text::can_leave) {
             if !self.context.grant(bytes) {

@@ -1,6 +1,9 @@
 //! Stores the results of filesystem functions that are called repeatedly, and what is computed from a file's text.
 //!
-//! Files can change during a run. A result is reused only after its [`FileWatch`] shows that they have not.
+//! A file that is used repeatedly is thus read, decoded or parsed a constant number of times.
+//!
+//! Files can change during a run. A result is reused only after its [`FileWatch`] has compared their metadata. A file that
+//! was written within the resolution of its timestamps is read again.
 
 use std::{any::Any, collections::BTreeMap, sync::Arc};
 
@@ -53,8 +56,15 @@ pub(crate) struct FileResult {
     /// The unmarked value, or `None` if the call failed.
     pub(crate) value: Option<Value>,
     pub(crate) watch: Option<FileWatch>,
-    /// The combinations of `is_early` and `is_sensitive` with which the run has accepted this result as consistent.
-    pub(crate) accepted: Mutex<Vec<(bool, bool)>>,
+    /// The usages for which the run has accepted this result as consistent.
+    pub(crate) accepted: Mutex<Vec<ReadUsage>>,
+}
+
+/// The circumstances of a read. See the fields of [`ashlar_funcs::FileCall`] that have the same names.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct ReadUsage {
+    pub(crate) is_early: bool,
+    pub(crate) is_sensitive: bool,
 }
 
 /// A call that an expression made, with what is needed to repeat it.
@@ -136,10 +146,13 @@ impl FileCache {
             Some(found.and_then(|derived| derived.result.downcast_ref::<T>().cloned()))
         });
         let result = match earlier {
+            // The text is not a stored result.
             None => return compute(),
             Some(Some(result)) => return Ok(result),
+            // The text is stored, but this derivation is not yet.
             Some(None) => compute()?,
         };
+
         self.0.update(budget, |files| {
             if let Some(derived) = files.derived.get_mut(&address(text)) {
                 let overhead = ENTRY_BYTES + overhead(&result);
@@ -162,13 +175,19 @@ impl Files {
         if let Some(text) = text {
             self.derived.entry(text).or_default();
         }
+
         let Some(old) = self.calls.insert(call.clone(), slot) else {
             return;
         };
-        let outdated = old.text_address().filter(|old| Some(*old) != text);
-        let derived = outdated.and_then(|old| self.derived.remove(&old));
-        let derived: u64 = derived.iter().flatten().map(|derived| derived.overhead).sum();
-        self.overhead -= old.overhead(call) + derived;
+
+        // What was derived from the old text stays valid only if the new slot has the same text.
+        self.overhead -= old.overhead(call);
+        if let Some(old_text) = old.text_address()
+            && Some(old_text) != text
+            && let Some(outdated) = self.derived.remove(&old_text)
+        {
+            self.overhead -= outdated.iter().map(|derived| derived.overhead).sum::<u64>();
+        }
     }
 }
 

@@ -32,12 +32,16 @@ impl<T: Contents> Store<T> {
             }
             shared
         });
+
         let mut contents = shared.0.lock();
         let before = contents.overhead();
         let result = update(&mut contents);
         let growth = contents.overhead().saturating_sub(before);
         drop(contents);
-        if let Some(budget) = budget.filter(|_| growth > 0) {
+
+        if growth > 0
+            && let Some(budget) = budget
+        {
             budget.grow_cache(growth);
         }
         result
