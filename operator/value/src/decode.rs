@@ -122,6 +122,7 @@ pub(crate) trait Format<'b> {
     fn read_sequence(&mut self, ty: &Type, end: Self::End, capacity: usize, depth: usize) -> Decoded {
         self.budget().container()?;
         self.budget().elements(capacity)?;
+
         let mut items = Vec::with_capacity(capacity);
         while self.has_next(items.len(), end)? {
             let index = items.len();
@@ -132,13 +133,16 @@ pub(crate) trait Format<'b> {
             if index >= capacity {
                 self.budget().elements(1)?;
             }
-            items.push(self.value(member, descend(depth)?).map_err(|failure| {
-                failure.under(PathStep::Index(match ty {
+            let item = self.value(member, descend(depth)?).map_err(|failure| {
+                let key = match ty {
                     Type::Set(_) if !Self::INDEXES_SETS => Value::unknown(member.clone()),
                     _ => Value::number(index),
-                }))
-            })?);
+                };
+                failure.under(PathStep::Index(key))
+            })?;
+            items.push(item);
         }
+
         match ty {
             Type::Tuple(types) if items.len() < types.len() => Err(tuple_length("few", types)),
             Type::Tuple(_) => Ok(Value::tuple(items)),
@@ -149,12 +153,14 @@ pub(crate) trait Format<'b> {
     }
 
     /// Reads the members of a map or object.
-    fn keyed(&mut self, ty: &Type, end: Self::End, depth: usize) -> Decoded {
+    fn read_entries(&mut self, ty: &Type, end: Self::End, depth: usize) -> Decoded {
         self.budget().container()?;
         if let Type::Object(object) = ty {
             self.budget().attributes(object.attrs().len())?;
         }
-        let (mut entries, mut count) = (BTreeMap::new(), 0);
+
+        let mut entries = BTreeMap::new();
+        let mut count = 0;
         while self.has_next(count, end)? {
             let (name, member) = self.member_name(ty, count)?;
             let value = self.value(member, descend(depth)?).map_err(|failure| {
@@ -166,6 +172,7 @@ pub(crate) trait Format<'b> {
             entries.insert(name, value);
             count += 1;
         }
+
         match ty {
             Type::Object(object) if entries.len() == object.attrs().len() => Ok(Value::object_of(entries)),
             Type::Object(object) => {
@@ -190,6 +197,7 @@ pub(crate) trait Format<'b> {
             self.budget().resize(key.len(), normalized.len())?;
             return Ok((normalized, ty.element().unwrap_or(ty)));
         };
+
         match object.get_at(index, &key) {
             Some(attr) => Ok((attr.name.clone(), &attr.ty)),
             None => Err(format!("the object type has no attribute {key:?}").into()),

@@ -89,11 +89,10 @@ impl DecodeBudget {
     }
 
     pub(crate) fn number(&mut self, number: &Number) -> Result<(), BudgetExceeded> {
-        self.charge(if number.to_i64().is_some() {
-            0
-        } else {
-            NUMBER_BYTES
-        })
+        if number.to_i64().is_some() {
+            return Ok(());
+        }
+        self.charge(NUMBER_BYTES)
     }
 
     /// Charges a refinement whose encoding is `bytes` long.

@@ -12,8 +12,10 @@ const MAX_QUOTED_CHARS: usize = 200;
 pub fn placeholder(marks: Marks) -> Option<&'static str> {
     if marks.contains(Mark::Sensitive) {
         Some("(sensitive value)")
+    } else if marks.contains(Mark::Ephemeral) {
+        Some("(ephemeral value)")
     } else {
-        marks.contains(Mark::Ephemeral).then_some("(ephemeral value)")
+        None
     }
 }
 
@@ -37,6 +39,7 @@ pub fn value(value: &Value, inherited: Marks) -> String {
     if let Some(placeholder) = placeholder(value.marks().union(inherited)) {
         return placeholder.to_owned();
     }
+
     let (kind, count, member) = match value.data() {
         Data::Null(_) => return "null".to_owned(),
         Data::Unknown(..) => return "(known after apply)".to_owned(),
@@ -49,10 +52,8 @@ pub fn value(value: &Value, inherited: Marks) -> String {
         Data::Map(_, entries) => ("a map", entries.len(), "element"),
         Data::Object(entries) => ("an object", entries.len(), "attribute"),
     };
-    format!(
-        "{kind} with {count} {member}{}",
-        if count == 1 { "" } else { "s" }
-    )
+    let plural = if count == 1 { "" } else { "s" };
+    format!("{kind} with {count} {member}{plural}")
 }
 
 /// Avoids the decimal expansion of extreme numbers, which can have millions of digits.
@@ -78,6 +79,7 @@ pub fn has_hidden_keys(value: &Value) -> bool {
     let mut found = false;
     value.walk(&mut |_, part| {
         found |= placeholder(part.marks()).is_some() && !part.ty().is_primitive();
+        // Descend only where a hidden part remains to be found.
         !found && placeholder(part.marks_deep()).is_some()
     });
     found

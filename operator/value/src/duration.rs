@@ -21,10 +21,12 @@ pub fn parse_duration(text: &str) -> Option<i128> {
     if unsigned == "0" {
         return Some(0);
     }
+
     let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
     if !unsigned.starts_with(is_numeric) || unsigned.ends_with(is_numeric) {
         return None;
     }
+
     // Numbers and units alternate, so each kind separates the other.
     let numbers = unsigned.split(|c| !is_numeric(c)).filter(|run| !run.is_empty());
     let units = unsigned.split(is_numeric).filter(|run| !run.is_empty());
@@ -41,16 +43,29 @@ fn term(number: &str, unit: &str) -> Option<i128> {
     if number == "." || fraction.contains('.') {
         return None;
     }
+
     let whole: i128 = if whole.is_empty() { 0 } else { whole.parse().ok()? };
-    // To round as Terraform does, use the digits that fit in an `i64`, and scale them in floating point.
-    let significant = fraction.trim_start_matches('0');
-    let (length, numerator) = (1..=significant.len())
-        .map_while(|length| Some((length, significant[..length].parse::<i64>().ok()?)))
-        .last()
-        .unwrap_or_default();
-    let denominator: f64 = std::iter::repeat_n(10.0, fraction.len() - significant.len() + length).product();
-    let partial = numerator as f64 * (unit as f64 / denominator);
-    whole.checked_mul(unit.into())?.checked_add(partial as i128)
+    whole
+        .checked_mul(unit.into())?
+        .checked_add(fraction_nanoseconds(fraction, unit))
+}
+
+/// Converts the digits after the decimal point. To round as Terraform does, it uses the digits that fit in an `i64`, and scales
+/// them in floating point.
+fn fraction_nanoseconds(fraction: &str, unit: i64) -> i128 {
+    let mut numerator: i64 = 0;
+    let mut denominator = 1.0;
+    for digit in fraction.bytes().map(|byte| i64::from(byte - b'0')) {
+        let Some(next) = numerator
+            .checked_mul(10)
+            .and_then(|shifted| shifted.checked_add(digit))
+        else {
+            break;
+        };
+        numerator = next;
+        denominator *= 10.0;
+    }
+    (numerator as f64 * (unit as f64 / denominator)) as i128
 }
 
 #[cfg(test)]

@@ -95,11 +95,9 @@ impl<T> fmt::Debug for LazyMap<T> {
 
 impl<T> FromIterator<(Arc<str>, T)> for LazyMap<T> {
     fn from_iter<I: IntoIterator<Item = (Arc<str>, T)>>(entries: I) -> Self {
-        let entries = entries.into_iter();
+        let loaded = |(name, value)| (name, OnceLock::from(Some(value)));
         Self {
-            entries: entries
-                .map(|(name, value)| (name, OnceLock::from(Some(value))))
-                .collect(),
+            entries: entries.into_iter().map(loaded).collect(),
             loader: None,
         }
     }

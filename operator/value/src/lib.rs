@@ -19,7 +19,8 @@
 //!
 //! - Values are immutable and share their contents, so cloning is cheap.
 //! - `Debug` and [`describe`] never show sensitive or ephemeral content.
-//! - Decoders limit depth and memory, and do not panic on malformed input.
+//! - A large collection computes its type, and its index for `contains` and `index`, only once.
+//! - Decoders limit depth and memory, do not panic on malformed input, and are fuzzed.
 //! - The crate performs no I/O.
 
 mod compat;

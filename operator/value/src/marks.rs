@@ -33,7 +33,6 @@ impl Marks {
     pub const SENSITIVE: Marks = Marks(Mark::Sensitive.bit());
     /// Only [`Mark::Ephemeral`].
     pub const EPHEMERAL: Marks = Marks(Mark::Ephemeral.bit());
-
     /// Only [`Mark::Deprecated`].
     pub const DEPRECATED: Marks = Marks(Mark::Deprecated.bit());
 

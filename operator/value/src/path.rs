@@ -52,16 +52,20 @@ impl Path {
     /// Returns the part of `value` at this path, with the marks of its ancestors added. Unknown values are handled as
     /// in [`ops::index`]. In a set, a step selects the member that equals its key.
     pub fn apply(&self, value: &Value) -> Result<Value, ops::OpError> {
-        self.0
-            .iter()
-            .try_fold(value.clone(), |value, step| match (step, value.data()) {
-                (PathStep::Attr(name), _) => ops::get_attr(&value, name),
-                (PathStep::Index(key), Data::Set(_, items)) => items
-                    .contains(key)
-                    .then(|| key.clone().with_marks(value.marks()))
-                    .ok_or_else(|| ops::OpError::new("the set does not contain this element")),
-                (PathStep::Index(key), _) => ops::index(&value, key),
-            })
+        let mut part = value.clone();
+        for step in &self.0 {
+            part = match (step, part.data()) {
+                (PathStep::Attr(name), _) => ops::get_attr(&part, name)?,
+                (PathStep::Index(key), Data::Set(_, items)) => {
+                    if !items.contains(key) {
+                        return Err(ops::OpError::new("the set does not contain this element"));
+                    }
+                    key.clone().with_marks(part.marks())
+                }
+                (PathStep::Index(key), _) => ops::index(&part, key)?,
+            };
+        }
+        Ok(part)
     }
 
     /// Whether the path starts with `prefix`.

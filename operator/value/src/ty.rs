@@ -99,13 +99,12 @@ impl Type {
 
     /// An object type without optional attributes.
     pub fn object<N: Into<Arc<str>>>(attrs: impl IntoIterator<Item = (N, Type)>) -> Self {
-        Type::Object(Arc::new(ObjectType::new(attrs.into_iter().map(|(name, ty)| {
-            ObjectAttr {
-                name: name.into(),
-                ty,
-                optional: false,
-            }
-        }))))
+        let required = attrs.into_iter().map(|(name, ty)| ObjectAttr {
+            name: name.into(),
+            ty,
+            optional: false,
+        });
+        Type::Object(Arc::new(ObjectType::new(required)))
     }
 
     /// Whether the type is `bool`, `number` or `string`.
@@ -156,6 +155,7 @@ impl Type {
         if !self.has_optional() {
             return self.clone();
         }
+
         match self {
             Type::Dynamic | Type::Bool | Type::Number | Type::String => self.clone(),
             Type::List(element) => Type::list(element.without_optional()),

@@ -1,5 +1,7 @@
 //! Traversals that track the path to each part of a value.
 
+use std::{collections::BTreeMap, sync::Arc};
+
 use crate::{Data, Marks, Path, PathStep, Value, ops::OpError};
 
 impl Value {
@@ -23,6 +25,7 @@ impl Value {
         if self.marks_deep().is_empty() {
             return (self, marked_paths);
         }
+
         self.walk(&mut |path, value| {
             if !value.marks().is_empty() {
                 marked_paths.push((path.clone(), value.marks()));
@@ -38,7 +41,7 @@ impl Value {
         if marks.is_empty() {
             return self;
         }
-        let marks: Vec<(&[PathStep], Marks)> = marks
+        let marks: Vec<PathMarks<'_>> = marks
             .iter()
             .map(|(path, marks)| (path.0.as_slice(), *marks))
             .collect();
@@ -50,11 +53,13 @@ fn walk_at(value: &Value, path: &mut Path, visit: &mut dyn FnMut(&Path, &Value) 
     if !visit(path, value) {
         return;
     }
+
     let mut visit_child = |step: PathStep, item: &Value| {
         path.0.push(step);
         walk_at(item, path, visit);
         path.0.pop();
     };
+
     match value.data() {
         Data::List(_, items) | Data::Tuple(items) => {
             for (index, item) in items.iter().enumerate() {
@@ -96,6 +101,7 @@ fn transform_at<E: From<OpError>>(
         changed
     };
     let mixed_types_error = || E::from(OpError::new("the transformed elements have different types"));
+
     let rebuilt = match value.data() {
         Data::List(_, items) if !items.is_empty() => {
             let items = items
@@ -135,75 +141,92 @@ fn transform_at<E: From<OpError>>(
     change(path, rebuilt.with_marks(value.marks()))
 }
 
+/// The remaining steps of a path, and the marks for the value at its end.
+type PathMarks<'p> = (&'p [PathStep], Marks);
+
 /// Applies the marks whose path is empty, and passes the others to the corresponding children.
-fn mark_at(value: &Value, marks: &[(&[PathStep], Marks)]) -> Value {
+fn mark_at(value: &Value, marks: &[PathMarks<'_>]) -> Value {
     let mut own_marks = Marks::NONE;
-    let mut nested: Vec<(&PathStep, &[PathStep], Marks)> = Vec::new();
+    let mut nested: Vec<(&PathStep, PathMarks<'_>)> = Vec::new();
     for (path, path_marks) in marks {
         match path.split_first() {
             None => own_marks = own_marks.union(*path_marks),
-            Some((step, rest)) => nested.push((step, rest, *path_marks)),
+            Some((step, rest)) => nested.push((step, (rest, *path_marks))),
         }
     }
     if nested.is_empty() {
         return value.clone().with_marks(own_marks);
     }
-    let name_of = |step: &PathStep| match step {
-        PathStep::Attr(name) => Some(name.clone()),
-        PathStep::Index(key) => key.as_str().cloned(),
-    };
-    let mark_entries = |entries: &std::collections::BTreeMap<_, Value>| {
-        let mut entries = entries.clone();
-        let mut by_name = std::collections::BTreeMap::<_, Vec<(&[PathStep], Marks)>>::new();
-        for (step, rest, path_marks) in &nested {
-            if let Some(name) = name_of(step) {
-                by_name.entry(name).or_default().push((rest, *path_marks));
-            }
-        }
-        for (name, marks) in by_name {
-            if let Some(item) = entries.get_mut(&name) {
-                *item = mark_at(item, &marks);
-            }
-        }
-        entries
-    };
-    let mark_items = |items: &[Value]| {
-        let mut items = items.to_vec();
-        let mut by_position = std::collections::BTreeMap::<usize, Vec<(&[PathStep], Marks)>>::new();
-        for (step, rest, path_marks) in &nested {
-            if let PathStep::Index(key) = step
-                && let Some(index) = key
-                    .as_number()
-                    .and_then(|index| index.to_i64())
-                    .and_then(|index| usize::try_from(index).ok())
-            {
-                by_position.entry(index).or_default().push((rest, *path_marks));
-            }
-        }
-        for (index, marks) in by_position {
-            if let Some(item) = items.get_mut(index) {
-                *item = mark_at(item, &marks);
-            }
-        }
-        items
-    };
+
     let marked = match value.data() {
-        Data::List(element, items) => Value::list(element.clone(), mark_items(items)),
-        Data::Tuple(items) => Value::tuple(mark_items(items)),
-        Data::Map(element, entries) => Value::map_of(element.clone(), mark_entries(entries)),
-        Data::Object(attrs) => Value::object_of(mark_entries(attrs)),
+        Data::List(element, items) => Value::list(element.clone(), mark_items(items, &nested)),
+        Data::Tuple(items) => Value::tuple(mark_items(items, &nested)),
+        Data::Map(element, entries) => Value::map_of(element.clone(), mark_entries(entries, &nested)),
+        Data::Object(attrs) => Value::object_of(mark_entries(attrs, &nested)),
         Data::Set(_, items) => {
-            own_marks = nested
-                .iter()
-                .fold(own_marks, |own_marks, (step, _, path_marks)| match step {
-                    PathStep::Index(key) if items.contains(key) => own_marks.union(*path_marks),
-                    _ => own_marks,
-                });
+            // Members cannot have marks, so the set receives them.
+            for (step, (_, path_marks)) in &nested {
+                if let PathStep::Index(key) = step
+                    && items.contains(key)
+                {
+                    own_marks = own_marks.union(*path_marks);
+                }
+            }
             Value::from(value.data().clone())
         }
         other => Value::from(other.clone()),
     };
     marked.with_marks(value.marks()).with_marks(own_marks)
+}
+
+/// Marks the entries that the steps select.
+fn mark_entries(
+    entries: &BTreeMap<Arc<str>, Value>,
+    nested: &[(&PathStep, PathMarks<'_>)],
+) -> BTreeMap<Arc<str>, Value> {
+    let mut by_name = BTreeMap::<&str, Vec<PathMarks<'_>>>::new();
+    for (step, marks) in nested {
+        let name = match step {
+            PathStep::Attr(name) => Some(name),
+            PathStep::Index(key) => key.as_str(),
+        };
+        if let Some(name) = name {
+            by_name.entry(name).or_default().push(*marks);
+        }
+    }
+
+    let mut entries = entries.clone();
+    for (name, marks) in by_name {
+        if let Some(item) = entries.get_mut(name) {
+            *item = mark_at(item, &marks);
+        }
+    }
+    entries
+}
+
+/// Marks the elements that the steps select.
+fn mark_items(items: &[Value], nested: &[(&PathStep, PathMarks<'_>)]) -> Vec<Value> {
+    let mut by_position = BTreeMap::<usize, Vec<PathMarks<'_>>>::new();
+    for (step, marks) in nested {
+        if let Some(index) = position(step) {
+            by_position.entry(index).or_default().push(*marks);
+        }
+    }
+
+    let mut items = items.to_vec();
+    for (index, marks) in by_position {
+        if let Some(item) = items.get_mut(index) {
+            *item = mark_at(item, &marks);
+        }
+    }
+    items
+}
+
+fn position(step: &PathStep) -> Option<usize> {
+    match step {
+        PathStep::Index(key) => key.as_number()?.to_i64()?.try_into().ok(),
+        PathStep::Attr(_) => None,
+    }
 }
 
 #[cfg(test)]

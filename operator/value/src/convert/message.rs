@@ -10,25 +10,40 @@ pub fn mismatch(from: &Type, to: &Type) -> String {
 }
 
 /// Like [`mismatch`], for a value whose keys have the marks `keys`.
-pub(super) fn explain(keys: Marks, from: &Type, to: &Type) -> String {
+pub(super) fn explain<'t>(keys: Marks, mut from: &'t Type, mut to: &'t Type) -> String {
     let mut location = String::new();
-    let mut types = (from, to);
-    while let Some((label, source, target)) = find_part(keys, types.0, types.1) {
-        location.extend([label.as_str(), ": "]);
-        types = (source, target);
+    while let Some(part) = find_part(keys, from, to) {
+        location += &part.label;
+        location += ": ";
+        from = part.from;
+        to = part.to;
     }
-    location + reason(types.0, types.1).as_str()
+    location + reason(from, to).as_str()
 }
 
-/// The label, source type and target type of the part to report, or `None` if the location ends here.
-fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<(String, &'t Type, &'t Type)> {
+/// An element or attribute that cannot be converted.
+struct Part<'t> {
+    label: String,
+    from: &'t Type,
+    to: &'t Type,
+}
+
+impl<'t> Part<'t> {
+    fn new(label: String, from: &'t Type, to: &'t Type) -> Self {
+        Self { label, from, to }
+    }
+}
+
+/// The part to report, or `None` if the location ends here.
+fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<Part<'t>> {
     use Type::{List, Map, Object, Set, Tuple};
     let element = |index: usize, source: &'t Type, target: &'t Type| {
-        (!is_possible(source, target)).then(|| (format!("element {index}"), source, target))
+        (!is_possible(source, target)).then(|| Part::new(format!("element {index}"), source, target))
     };
+
     match (from, to) {
         (Map(source), Map(target)) | (List(source) | Set(source), List(target) | Set(target)) => {
-            Some(("in each element".to_owned(), source.as_ref(), target.as_ref()))
+            Some(Part::new("in each element".to_owned(), source, target))
         }
         (Tuple(sources), List(target) | Set(target)) => {
             (0..sources.len()).find_map(|index| element(index, &sources[index], target.as_ref()))
@@ -42,7 +57,7 @@ fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<(String, &
                 .iter()
                 .find(|attr| !is_possible(&attr.ty, target))?;
             let key = describe::string(&attr.name, keys);
-            Some((format!("element {key}"), &attr.ty, target.as_ref()))
+            Some(Part::new(format!("element {key}"), &attr.ty, target))
         }
         (Object(source), Object(target)) => {
             let wanted = target.attrs().iter().find(|attr| match source.get(&attr.name) {
@@ -50,7 +65,11 @@ fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<(String, &
                 None => !attr.optional,
             })?;
             let found = source.get(&wanted.name)?;
-            Some((format!("attribute {:?}", wanted.name), &found.ty, &wanted.ty))
+            Some(Part::new(
+                format!("attribute {:?}", wanted.name),
+                &found.ty,
+                &wanted.ty,
+            ))
         }
         _ => None,
     }
@@ -60,6 +79,7 @@ fn find_part<'t>(keys: Marks, from: &'t Type, to: &'t Type) -> Option<(String, &
 fn reason(from: &Type, to: &Type) -> String {
     use Type::{Bool, List, Map, Number, Object, Set, Tuple};
     let general = || format!("expected {}, found {}", to.friendly_name(), from.friendly_name());
+
     match (from, to) {
         (_, Bool | Number) if from.is_primitive() => format!("expected a {}", to.friendly_name()),
         (Tuple(_), List(_) | Set(_)) | (Object(_), Map(_)) => "the elements have no common type".to_owned(),

@@ -41,6 +41,7 @@ pub fn convert(value: &Value, to: &Type) -> Result<Value, ConvertError> {
     if *to == Type::Dynamic || value.has_cached_type(to) {
         return Ok(value.clone());
     }
+
     let has_type = if to.has_optional() {
         crate::ops::has_exact_type(value, &to.without_optional())
     } else {
@@ -49,6 +50,7 @@ pub fn convert(value: &Value, to: &Type) -> Result<Value, ConvertError> {
     if has_type {
         return Ok(value.clone());
     }
+
     let from = value.ty();
     match plan::plan(&from, to, Safety::Unsafe) {
         Some(plan) => run::run(&plan, value),
@@ -62,31 +64,37 @@ pub fn convert(value: &Value, to: &Type) -> Result<Value, ConvertError> {
 /// Like [`convert()`], but the message also names the path and the value that failed, unless they are sensitive or
 /// ephemeral. `inherited` holds marks that were removed from the value or from its container.
 pub fn convert_described(value: &Value, to: &Type, inherited: Marks) -> Result<Value, ConvertError> {
-    convert(value, to).map_err(|ConvertError { path, mut message }| {
-        let part = path
-            .apply(value)
-            .ok()
-            .filter(|part| part.is_known() && part.ty().is_primitive());
-        if describe::placeholder(inherited).is_some() || describe::has_hidden_keys(value) {
-            let marks = inherited.union(value.marks_deep());
-            if !is_possible(&value.ty(), to) {
-                message = message::explain(marks, &value.ty(), to);
-            } else if part.is_none() {
-                message = format!("cannot convert {} to {to}", describe::value(value, marks));
-            }
-            return ConvertError {
-                path: Path::root(),
-                message,
-            };
+    convert(value, to).map_err(|error| describe_error(error, value, to, inherited))
+}
+
+fn describe_error(error: ConvertError, value: &Value, to: &Type, inherited: Marks) -> ConvertError {
+    let ConvertError { path, mut message } = error;
+    let failed_primitive = path
+        .apply(value)
+        .ok()
+        .filter(|part| part.is_known() && part.ty().is_primitive());
+
+    // The path and the original message can both contain keys, so a hidden value gets neither.
+    if describe::placeholder(inherited).is_some() || describe::has_hidden_keys(value) {
+        let marks = inherited.union(value.marks_deep());
+        if !is_possible(&value.ty(), to) {
+            message = message::explain(marks, &value.ty(), to);
+        } else if failed_primitive.is_none() {
+            message = format!("cannot convert {} to {to}", describe::value(value, marks));
         }
-        if let Some(part) = part {
-            message = format!("{message}; the value is {}", describe::value(&part, inherited));
-        }
-        if !path.is_root() {
-            message = format!("at {path}: {message}");
-        }
-        ConvertError { path, message }
-    })
+        return ConvertError {
+            path: Path::root(),
+            message,
+        };
+    }
+
+    if let Some(part) = failed_primitive {
+        message = format!("{message}; the value is {}", describe::value(&part, inherited));
+    }
+    if !path.is_root() {
+        message = format!("at {path}: {message}");
+    }
+    ConvertError { path, message }
 }
 
 /// Whether the types are equal or have a conversion that cannot fail.

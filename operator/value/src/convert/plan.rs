@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::Type;
+use crate::{ObjectAttr, Type};
 
 use super::unify::unify;
 
@@ -74,7 +74,10 @@ pub(super) fn member_types(ty: &Type) -> Cow<'_, [Type]> {
 
 /// Plans the conversion between two different types. Returns `None` if there is none.
 pub(super) fn plan(from: &Type, to: &Type, safety: Safety) -> Option<Plan> {
-    outer_safety(from, to).filter(|required| *required == Safety::Safe || safety == Safety::Unsafe)?;
+    if outer_safety(from, to)? == Safety::Unsafe && safety == Safety::Safe {
+        return None;
+    }
+
     let deferred = *from == Type::Dynamic;
     let action = |from: &Type, to: &Type| Action::between(from, to, safety);
     let mut reunify = None;
@@ -89,15 +92,7 @@ pub(super) fn plan(from: &Type, to: &Type, safety: Safety) -> Option<Plan> {
         Type::Object(object) => object
             .attrs()
             .iter()
-            .map(|attr| {
-                let omitted = || attr.optional.then_some(Action::Reject);
-                match from {
-                    Type::Object(source) => source
-                        .get(&attr.name)
-                        .map_or_else(omitted, |source| action(&source.ty, &attr.ty)),
-                    _ => action(from.element()?, &attr.ty).or_else(omitted),
-                }
-            })
+            .map(|attr| attribute_action(from, attr, safety))
             .collect(),
         Type::List(element) | Type::Set(element) | Type::Map(element) => {
             let sources = member_types(from);
@@ -111,6 +106,7 @@ pub(super) fn plan(from: &Type, to: &Type, safety: Safety) -> Option<Plan> {
             sources.iter().map(|source| action(source, &element)).collect()
         }
     };
+
     Some(Plan {
         to: to.clone(),
         deferred,
@@ -119,14 +115,28 @@ pub(super) fn plan(from: &Type, to: &Type, safety: Safety) -> Option<Plan> {
     })
 }
 
+/// Plans one attribute of the target. `from` is an object or a map.
+fn attribute_action(from: &Type, attr: &ObjectAttr, safety: Safety) -> Option<Action> {
+    let omitted = || attr.optional.then_some(Action::Reject);
+    match from {
+        Type::Object(source) => match source.get(&attr.name) {
+            Some(source) => Action::between(&source.ty, &attr.ty, safety),
+            None => omitted(),
+        },
+        _ => Action::between(from.element()?, &attr.ty, safety).or_else(omitted),
+    }
+}
+
 /// Resolves an element type of `any` from the members of a tuple or object.
 fn element_type(from: &Type, members: &[Type], declared: &Type, safety: Safety) -> Option<Type> {
     let is_dynamic = |ty: &Type| *ty == Type::Dynamic;
     if !is_dynamic(declared) || from.is_collection() || members.is_empty() {
         return Some(declared.clone());
     }
+
     // A tuple must resolve to a concrete type unless none of its members has one.
-    unify(members, safety).filter(|common| {
-        !is_dynamic(common) || matches!(from, Type::Object(_)) || members.iter().all(is_dynamic)
-    })
+    let common = unify(members, safety)?;
+    let is_resolved =
+        !is_dynamic(&common) || matches!(from, Type::Object(_)) || members.iter().all(is_dynamic);
+    is_resolved.then_some(common)
 }

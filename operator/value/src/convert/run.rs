@@ -69,8 +69,10 @@ fn member(action: &Action, value: &Value, step: impl FnOnce() -> PathStep) -> Re
 
 /// Returns the path step to the element of `source` at `index`, in iteration order.
 fn element_step(source: &Value, index: usize) -> PathStep {
-    let key = source.as_entries().and_then(|entries| entries.keys().nth(index));
-    PathStep::Index(key.map_or_else(|| Value::number(index), |key| Data::String(key.clone()).into()))
+    match source.as_entries().and_then(|entries| entries.keys().nth(index)) {
+        Some(key) => PathStep::Index(Data::String(key.clone()).into()),
+        None => PathStep::Index(Value::number(index)),
+    }
 }
 
 /// Terraform drops the marks of a null that becomes part of an object, a set, or a list converted from a collection.
@@ -113,10 +115,12 @@ fn convert_elements<'a>(
     source: &Value,
     members: impl ExactSizeIterator<Item = &'a Value>,
 ) -> Result<Value, ConvertError> {
+    // The elements of a source collection share one action, which `cycle` repeats.
     let mut items = Vec::with_capacity(members.len());
     for (index, (value, action)) in members.zip(plan.members.iter().cycle()).enumerate() {
         items.push(member(action, value, || element_step(source, index))?);
     }
+
     if let Some(safety) = plan.reunify {
         unify_in_place(&mut items, source, safety)?;
     }
@@ -153,10 +157,14 @@ fn empty_collection(to: &Type, source: &Value) -> Value {
 
 /// Gives all items one type. They can differ wherever the target type contains `any`.
 fn unify_in_place(items: &mut [Value], source: &Value, safety: Safety) -> Result<(), ConvertError> {
-    let first = items.first().map(Value::ty);
-    if first.is_none_or(|first| items.iter().skip(1).all(|item| ops::has_exact_type(item, &first))) {
+    let Some((first, rest)) = items.split_first() else {
+        return Ok(());
+    };
+    let first_type = first.ty();
+    if rest.iter().all(|item| ops::has_exact_type(item, &first_type)) {
         return Ok(());
     }
+
     let types: Vec<Type> = items.iter().map(Value::ty).collect();
     let common = unify(&types, safety).ok_or_else(|| error("the elements have no common type"))?;
     for (index, (item, ty)) in items.iter_mut().zip(&types).enumerate() {

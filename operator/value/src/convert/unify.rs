@@ -18,6 +18,7 @@ pub(super) fn unify(types: &[Type], safety: Safety) -> Option<Type> {
     if rest.iter().all(|ty| ty == first) {
         return Some(first.clone());
     }
+
     // `by_preference` is at least quadratic, so it must receive only distinct types.
     let mut seen = HashSet::new();
     let types: Vec<&Type> = types.iter().filter(|ty| seen.insert(*ty)).collect();
@@ -142,36 +143,38 @@ fn same_layout(a: &Type, b: &Type) -> bool {
 /// their last more general type, then by input order. Generality is not transitive: types in or below a cycle are omitted.
 fn by_preference<'t>(types: &[&'t Type]) -> Vec<&'t Type> {
     let indexes = || 0..types.len();
-    let more_general: Vec<Vec<usize>> = types
-        .iter()
-        .map(|ty| {
-            indexes()
-                .filter(|other| generality(types[*other], ty).is_gt())
-                .collect()
-        })
-        .collect();
+    let more_general_than = |ty: &&Type| {
+        indexes()
+            .filter(|other| generality(types[*other], ty).is_gt())
+            .collect()
+    };
+    let more_general: Vec<Vec<usize>> = types.iter().map(more_general_than).collect();
+
+    // The position of each type in `sorted`, counting from 1.
     let mut positions: Vec<Option<usize>> = vec![None; types.len()];
     let mut sorted = Vec::new();
     loop {
-        let sort_key = |index: usize| {
-            let mut above = more_general[index].iter().map(|other| positions[*other]);
-            Some((
-                above.try_fold(0, |last, position| Some(position?.max(last)))?,
-                index,
-            ))
-        };
-        let tier: BTreeSet<_> = indexes()
-            .filter(|index| positions[*index].is_none())
-            .filter_map(sort_key)
-            .collect();
+        let unsorted = indexes().filter(|index| positions[*index].is_none());
+        let sort_key = |index: usize| Some((last_position(&more_general[index], &positions)?, index));
+        let tier: BTreeSet<_> = unsorted.filter_map(sort_key).collect();
         if tier.is_empty() {
             return sorted;
         }
+
         for (_, index) in tier {
             sorted.push(types[index]);
             positions[index] = Some(sorted.len());
         }
     }
+}
+
+/// The highest position of the types with these indexes, or 0 if there are none. Returns `None` if one has no position yet.
+fn last_position(indexes: &[usize], positions: &[Option<usize>]) -> Option<usize> {
+    let mut last = 0;
+    for &index in indexes {
+        last = last.max(positions[index]?);
+    }
+    Some(last)
 }
 
 /// The family of a type, and its rank in that family. A higher rank is more general.
@@ -190,20 +193,22 @@ fn rank(ty: &Type) -> (Constructor, u8) {
 
 /// Compares by rank, then by members. Every type is more general than `any`. Unrelated types compare as equal.
 fn generality(a: &Type, b: &Type) -> Ordering {
-    let ((family_a, rank_a), (family_b, rank_b)) = (rank(a), rank(b));
+    let (family_a, rank_a) = rank(a);
+    let (family_b, rank_b) = rank(b);
     if family_a != family_b {
         return (*a != Type::Dynamic).cmp(&(*b != Type::Dynamic));
     }
     if !same_layout(a, b) {
         return rank_a.cmp(&rank_b);
     }
+
     // The members that differ must agree on the direction.
     let pairs = members(a).into_iter().zip(members(b));
     let mut directions = pairs
         .map(|(a, b)| generality(&a, &b))
         .filter(|direction| direction.is_ne());
-    let first = directions.next();
-    first
-        .filter(|first| directions.all(|other| other == *first))
-        .unwrap_or(Ordering::Equal)
+    match directions.next() {
+        Some(first) if directions.all(|other| other == first) => first,
+        _ => Ordering::Equal,
+    }
 }

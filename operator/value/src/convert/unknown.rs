@@ -39,10 +39,13 @@ pub(super) fn convert_unknown(value: &Value, from: &Type, to: Type) -> Value {
         not_null: source.not_null,
         ..Refinement::default()
     };
+
     if to.is_collection() && layout(from) == layout(&to) {
         let exact = fixed_members(from).map(|members| members.len() as u64);
-        let distinct = if matches!(to, Type::Set(_)) { 1 } else { u64::MAX };
-        result.length_min = exact.or(source.length_min).map(|length| length.min(distinct));
+        let max_guaranteed = if matches!(to, Type::Set(_)) { 1 } else { u64::MAX };
+        result.length_min = exact
+            .or(source.length_min)
+            .map(|length| length.min(max_guaranteed));
         result.length_max = exact.or(source.length_max);
     }
     ops::unknown_refined(to, result)
@@ -100,9 +103,9 @@ pub(super) fn replace_dynamic(from: &Type, to: &Type) -> Type {
     match to {
         Type::Dynamic => from.clone(),
         _ if from == to || *from == Type::Dynamic => to.clone(),
-        _ if layout(from) == layout(to) => map_slots(to, |slot, member| {
-            slot.source_type(from)
-                .map_or_else(|| member.clone(), |source| replace_dynamic(&source, member))
+        _ if layout(from) == layout(to) => map_slots(to, |slot, member| match slot.source_type(from) {
+            Some(source) => replace_dynamic(&source, member),
+            None => member.clone(),
         }),
         // Terraform yields an empty object type for an optional attribute that a map's elements cannot convert to.
         Type::Object(_) => Type::object::<&str>([]),

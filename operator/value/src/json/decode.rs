@@ -43,9 +43,12 @@ fn document(
 ) -> Result<Value, (WireError, usize)> {
     let reader = Reader::new(json).map_err(|message| (WireError::at(&[], message), 0))?;
     let mut decoder = Decoder { reader, budget };
-    read(&mut decoder)
-        .and_then(|value| Ok(decoder.reader.finish().map(|()| value)?))
-        .map_err(|failure| (*failure.0, decoder.reader.offset()))
+
+    let result = read(&mut decoder).and_then(|value| {
+        decoder.reader.finish()?;
+        Ok(value)
+    });
+    result.map_err(|failure| (*failure.0, decoder.reader.offset()))
 }
 
 /// Decodes the type that accompanies a dynamic value. It is JSON text in both formats.
@@ -85,7 +88,7 @@ impl<'t> Format<'t> for Decoder<'t> {
             (ValueKind::Array, Type::List(_) | Type::Set(_) | Type::Tuple(_)) => {
                 self.read_sequence(ty, b']', 0, depth)
             }
-            (ValueKind::Object, Type::Map(_) | Type::Object(_)) => self.keyed(ty, b'}', depth),
+            (ValueKind::Object, Type::Map(_) | Type::Object(_)) => self.read_entries(ty, b'}', depth),
             (ValueKind::Object, Type::Dynamic) => {
                 let (ty, text) = self.wrapper()?;
                 let outer = std::mem::replace(&mut self.reader, Reader::from_text(text));
@@ -108,7 +111,8 @@ impl<'t> Decoder<'t> {
         let mismatch = || Failure::expected(kind_name(ty));
         let text = match (kind, ty) {
             (ValueKind::Null, _) => {
-                return Ok(self.reader.keyword(kind).map(|()| Value::null(ty.clone()))?);
+                self.reader.keyword(kind)?;
+                return Ok(Value::null(ty.clone()));
             }
             (ValueKind::String, _) if ty.is_primitive() => self.reader.string()?,
             (ValueKind::Number, Type::Number | Type::String) => self.reader.number()?.into(),
@@ -118,6 +122,7 @@ impl<'t> Decoder<'t> {
             }
             _ => return Err(mismatch()),
         };
+
         match (ty, &*text) {
             (Type::String, text) => self.string(text),
             (Type::Number, text) => {
@@ -147,11 +152,12 @@ impl<'t> Decoder<'t> {
 
     /// Reads `{"value":…,"type":…}`. The value remains text, because it can precede its type.
     fn wrapper(&mut self) -> Decoded<(Type, &'t str)> {
-        let (mut ty, mut value) = (Err("type"), Err("value"));
+        let mut ty = None;
+        let mut value = None;
         self.each_member(b'}', |Self { reader, budget }, _| {
             match (&*reader.key()?, reader.skip()?) {
-                ("value", text) => value = Ok(text),
-                ("type", text) => ty = Ok(wrapper_type(text.as_bytes(), budget)?),
+                ("value", text) => value = Some(text),
+                ("type", text) => ty = Some(wrapper_type(text.as_bytes(), budget)?),
                 _ => {
                     return Err(
                         r#"a dynamic value can contain only the properties "value" and "type""#.into(),
@@ -160,8 +166,11 @@ impl<'t> Decoder<'t> {
             }
             Ok(())
         })?;
-        ty.and_then(|ty| Ok((ty, value?)))
-            .map_err(|name| format!("the dynamic value is missing its {name:?} property").into())
+
+        let missing = |name: &str| format!("the dynamic value is missing its {name:?} property");
+        let ty = ty.ok_or_else(|| missing("type"))?;
+        let value = value.ok_or_else(|| missing("value"))?;
+        Ok((ty, value))
     }
 
     /// Reads a value whose type follows from its syntax.
@@ -171,38 +180,43 @@ impl<'t> Decoder<'t> {
             kind @ (ValueKind::True | ValueKind::False) => self.scalar(kind, &Type::Bool),
             kind @ ValueKind::Number => self.scalar(kind, &Type::Number),
             kind @ ValueKind::String => self.scalar(kind, &Type::String),
-            ValueKind::Array => {
-                self.budget.container()?;
-                let mut items = Vec::new();
-                self.each_member(b']', |decoder, index| {
-                    decoder.budget.elements(1)?;
-                    let item = decoder.implied(descend(depth)?);
-                    items.push(item.map_err(|failure| failure.under(PathStep::from(index as i64)))?);
-                    Ok(())
-                })?;
-                Ok(Value::tuple(items))
-            }
-            ValueKind::Object => {
-                self.budget.container()?;
-                let mut attrs = BTreeMap::new();
-                self.each_member(b'}', |decoder, index| {
-                    let key = decoder.key()?;
-                    decoder.budget.entry(index, &key)?;
-                    let name = nfc(&key);
-                    if *name != *key {
-                        return Err(format!("the property name {key:?} is not in Unicode form NFC").into());
-                    }
-                    let value = decoder.implied(descend(depth)?);
-                    let value = value.map_err(|failure| failure.under(PathStep::Attr(name.clone())))?;
-                    match attrs.insert(name, value) {
-                        Some(earlier) if earlier.ty() != attrs[&*key].ty() => {
-                            Err(format!("the property {key:?} appears twice with different types").into())
-                        }
-                        _ => Ok(()),
-                    }
-                })?;
-                Ok(Value::object_of(attrs))
-            }
+            ValueKind::Array => self.implied_tuple(depth),
+            ValueKind::Object => self.implied_object(depth),
         }
+    }
+
+    fn implied_tuple(&mut self, depth: usize) -> Decoded {
+        self.budget.container()?;
+        let mut items = Vec::new();
+        self.each_member(b']', |decoder, index| {
+            decoder.budget.elements(1)?;
+            let item = decoder.implied(descend(depth)?);
+            items.push(item.map_err(|failure| failure.under(PathStep::from(index as i64)))?);
+            Ok(())
+        })?;
+        Ok(Value::tuple(items))
+    }
+
+    fn implied_object(&mut self, depth: usize) -> Decoded {
+        self.budget.container()?;
+        let mut attrs = BTreeMap::new();
+        self.each_member(b'}', |decoder, index| {
+            let key = decoder.key()?;
+            decoder.budget.entry(index, &key)?;
+            let name = nfc(&key);
+            if *name != *key {
+                return Err(format!("the property name {key:?} is not in Unicode form NFC").into());
+            }
+
+            let value = decoder.implied(descend(depth)?);
+            let value = value.map_err(|failure| failure.under(PathStep::Attr(name.clone())))?;
+            match attrs.insert(name, value) {
+                Some(earlier) if earlier.ty() != attrs[&*key].ty() => {
+                    Err(format!("the property {key:?} appears twice with different types").into())
+                }
+                _ => Ok(()),
+            }
+        })?;
+        Ok(Value::object_of(attrs))
     }
 }

@@ -9,8 +9,9 @@ use super::{DEPTH_LIMIT, WireError, string::quote, types::write_with};
 /// Encodes a value as type `ty`, converting it first if necessary. Parts whose declared type is dynamic become
 /// `{"value":…,"type":…}`. Marks are dropped. Unknown values and infinities are errors.
 pub fn encode(value: &Value, ty: &Type) -> Result<Vec<u8>, WireError> {
+    let value = convert_if_needed(value, ty)?;
     let mut out = String::with_capacity(512);
-    write_value(&convert_if_needed(value, ty)?, ty, 0, &mut out).map_err(|failure| *failure.0)?;
+    write_value(&value, ty, 0, &mut out).map_err(|failure| *failure.0)?;
     Ok(out.into_bytes())
 }
 

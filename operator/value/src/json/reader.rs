@@ -22,6 +22,13 @@ pub(super) enum ValueKind {
     Object,
 }
 
+/// An array or object whose closing bracket has not been read yet.
+struct OpenContainer {
+    close: u8,
+    /// The number of elements that have been started.
+    count: usize,
+}
+
 /// A cursor over JSON text.
 pub(super) struct Reader<'t> {
     text: &'t str,
@@ -99,6 +106,7 @@ impl<'t> Reader<'t> {
                 return Err(UNEXPECTED_CHARACTER);
             }
         };
+
         let rest = self.text.get(self.offset..).ok_or(UNEXPECTED_END)?.bytes();
         let matched = rest.zip(keyword.bytes()).take_while(|(a, b)| a == b).count();
         self.offset += matched;
@@ -112,36 +120,40 @@ impl<'t> Reader<'t> {
     /// Consumes a number and returns its source text.
     pub(super) fn number(&mut self) -> Result<&'t str, SyntaxError> {
         let from = self.offset;
-        let bytes = self.text.as_bytes();
-        let mut digits = |offset: &mut usize| {
-            let first = *offset;
-            while bytes.get(*offset).is_some_and(u8::is_ascii_digit) {
-                *offset += 1;
-            }
-            if *offset > first {
-                Ok(())
-            } else {
-                self.offset = *offset;
-                Err("expected a digit in a JSON number")
-            }
-        };
-        let mut offset = from + usize::from(bytes.get(from) == Some(&b'-'));
-        if bytes.get(offset) == Some(&b'0') {
-            offset += 1;
-        } else {
-            digits(&mut offset)?;
+        self.eat_if(|byte| byte == b'-');
+        if !self.eat_if(|byte| byte == b'0') {
+            self.digits()?;
         }
-        if bytes.get(offset) == Some(&b'.') {
-            offset += 1;
-            digits(&mut offset)?;
+        if self.eat_if(|byte| byte == b'.') {
+            self.digits()?;
         }
-        if let Some(b'e' | b'E') = bytes.get(offset) {
-            offset += 1;
-            offset += usize::from(matches!(bytes.get(offset), Some(b'+' | b'-')));
-            digits(&mut offset)?;
+        if self.eat_if(|byte| matches!(byte, b'e' | b'E')) {
+            self.eat_if(|byte| matches!(byte, b'+' | b'-'));
+            self.digits()?;
         }
-        self.offset = offset;
-        self.text.get(from..offset).ok_or(UNEXPECTED_END)
+        self.text.get(from..self.offset).ok_or(UNEXPECTED_END)
+    }
+
+    /// Consumes the next byte if it is `wanted`. Unlike [`Self::eat`], it skips no whitespace.
+    fn eat_if(&mut self, wanted: impl Fn(u8) -> bool) -> bool {
+        let matches = self
+            .text
+            .as_bytes()
+            .get(self.offset)
+            .is_some_and(|byte| wanted(*byte));
+        self.offset += usize::from(matches);
+        matches
+    }
+
+    /// Consumes one or more digits.
+    fn digits(&mut self) -> Result<(), SyntaxError> {
+        let rest = &self.text.as_bytes()[self.offset..];
+        let count = rest.iter().take_while(|byte| byte.is_ascii_digit()).count();
+        if count == 0 {
+            return Err("expected a digit in a JSON number");
+        }
+        self.offset += count;
+        Ok(())
     }
 
     /// Consumes a string. An unpaired surrogate becomes U+FFFD.
@@ -149,6 +161,7 @@ impl<'t> Reader<'t> {
         if !self.eat(b'"') {
             return Err("expected a double-quoted JSON string");
         }
+
         let mut content = Cow::Borrowed(self.plain_text());
         loop {
             match self.text.as_bytes()[self.offset..] {
@@ -203,7 +216,7 @@ impl<'t> Reader<'t> {
         let unit = digits
             .chars()
             .try_fold(0_u16, |unit, c| Some(unit * 16 + c.to_digit(16)? as u16))?;
-        self.offset += 6;
+        self.offset += r"\uXXXX".len();
         Some(unit)
     }
 
@@ -242,8 +255,8 @@ impl<'t> Reader<'t> {
     pub(super) fn skip(&mut self) -> Result<&'t str, SyntaxError> {
         self.peek();
         let from = self.offset;
-        // The closing bracket of each open container, and how many elements it has.
-        let mut open: Vec<(u8, usize)> = Vec::new();
+        let mut open: Vec<OpenContainer> = Vec::new();
+
         loop {
             if open.len() > 2 * DEPTH_LIMIT {
                 return Err("the JSON input is nested too deeply");
@@ -254,21 +267,28 @@ impl<'t> Reader<'t> {
                 ValueKind::String => drop(self.string()?),
                 ValueKind::Array => {
                     self.open();
-                    open.push((b']', 0));
+                    open.push(OpenContainer {
+                        close: b']',
+                        count: 0,
+                    });
                 }
                 ValueKind::Object => {
                     self.open();
-                    open.push((b'}', 0));
+                    open.push(OpenContainer {
+                        close: b'}',
+                        count: 0,
+                    });
                 }
             }
+
+            // Close the containers that end here, and move to the next value.
             loop {
-                let Some((close, count)) = open.last_mut() else {
+                let Some(container) = open.last_mut() else {
                     return self.text.get(from..self.offset).ok_or(UNEXPECTED_END);
                 };
-                let (close, read) = (*close, *count);
-                *count += 1;
-                if self.has_next(read, close)? {
-                    if close == b'}' {
+                if self.has_next(container.count, container.close)? {
+                    container.count += 1;
+                    if container.close == b'}' {
                         self.key()?;
                     }
                     break;

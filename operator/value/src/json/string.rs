@@ -10,11 +10,9 @@ fn plain_prefix(text: &str, is_special: impl Fn(u8) -> bool) -> usize {
     let (chunks, _) = text.as_bytes().as_chunks::<CHUNK>();
     let is_plain = |chunk: &&[u8; CHUNK]| !chunk.iter().fold(false, |found, byte| found | is_special(*byte));
     let skipped = chunks.iter().take_while(is_plain).count() * CHUNK;
-    skipped
-        + text.as_bytes()[skipped..]
-            .iter()
-            .take_while(|byte| !is_special(**byte))
-            .count()
+
+    let rest = &text.as_bytes()[skipped..];
+    skipped + rest.iter().take_while(|byte| !is_special(**byte)).count()
 }
 
 #[inline]
@@ -24,7 +22,8 @@ fn needs_escape(byte: u8) -> bool {
 
 /// The offset of the first quote, backslash or control character.
 pub(super) fn find_special(text: &str) -> Option<usize> {
-    Some(plain_prefix(text, needs_escape)).filter(|offset| *offset < text.len())
+    let offset = plain_prefix(text, needs_escape);
+    (offset < text.len()).then_some(offset)
 }
 
 /// Quotes text like Go's `encoding/json`, which also escapes `<`, `>`, `&`, U+2028 and U+2029.
@@ -47,6 +46,7 @@ fn quote_where(mut text: &str, out: &mut String, is_special: impl Fn(u8) -> bool
     loop {
         let (plain, rest) = text.split_at(plain_prefix(text, is_special));
         out.push_str(plain);
+
         let mut chars = rest.chars();
         match chars.next() {
             None => return out.push('"'),

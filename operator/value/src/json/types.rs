@@ -1,6 +1,6 @@
 //! The JSON form of types: `"string"`, `["list",T]`, `["object",{name:T},[optional names]]`, `["tuple",[T]]`.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, sync::Arc};
 
 use crate::{ObjectAttr, ObjectType, Type, value::nfc};
 
@@ -76,31 +76,41 @@ pub(super) fn write_with(ty: &Type, out: &mut String, quote: Quote) {
         Type::Tuple(items) => {
             out.push_str("[\"tuple\",[");
             for (index, item) in items.iter().enumerate() {
-                out.push_str(if index > 0 { "," } else { "" });
+                write_separator(index, out);
                 write_with(item, out, quote);
             }
             out.push_str("]]");
         }
-        Type::Object(object) => {
-            out.push_str("[\"object\",{");
-            for (index, attr) in object.attrs().iter().enumerate() {
-                out.push_str(if index > 0 { "," } else { "" });
-                quote(&attr.name, out);
-                out.push(':');
-                write_with(&attr.ty, out, quote);
-            }
-            out.push('}');
-            let optional = optional_names(object);
-            if !optional.is_empty() {
-                out.push_str(",[");
-                for (index, name) in optional.into_iter().enumerate() {
-                    out.push_str(if index > 0 { "," } else { "" });
-                    quote(name, out);
-                }
-                out.push(']');
-            }
-            out.push(']');
+        Type::Object(object) => write_object(object, out, quote),
+    }
+}
+
+fn write_object(object: &ObjectType, out: &mut String, quote: Quote) {
+    out.push_str("[\"object\",{");
+    for (index, attr) in object.attrs().iter().enumerate() {
+        write_separator(index, out);
+        quote(&attr.name, out);
+        out.push(':');
+        write_with(&attr.ty, out, quote);
+    }
+    out.push('}');
+
+    let optional = optional_names(object);
+    if !optional.is_empty() {
+        out.push_str(",[");
+        for (index, name) in optional.into_iter().enumerate() {
+            write_separator(index, out);
+            quote(name, out);
         }
+        out.push(']');
+    }
+    out.push(']');
+}
+
+/// Writes the comma before each element but the first.
+fn write_separator(index: usize, out: &mut String) {
+    if index > 0 {
+        out.push(',');
     }
 }
 
@@ -119,9 +129,11 @@ pub fn type_from_json(json: &serde_json::Value) -> Result<Type, WireError> {
 
 /// Decodes a type from untrusted JSON text.
 pub fn type_from_text(text: &[u8]) -> Result<Type, WireError> {
+    // This is the most common type.
     if text == b"\"string\"" {
         return Ok(Type::String);
     }
+
     let read = || -> Result<Type, SyntaxError> {
         let mut reader = Reader::new(text)?;
         let ty = read_type(&mut reader, 0)?;
@@ -137,6 +149,7 @@ fn read_type(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
     if depth >= DEPTH_LIMIT {
         return Err("the encoded type is nested too deeply");
     }
+
     match reader.peek_kind()? {
         ValueKind::String => match &*reader.string()? {
             "bool" => Ok(Type::Bool),
@@ -197,6 +210,7 @@ fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
             optional: false,
         });
     }
+
     if reader.eat(b',') {
         let optional = read_names(reader)?;
         for attr in &mut attrs {
@@ -210,7 +224,7 @@ fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
     Ok(Type::Object(ObjectType::new(attrs).into()))
 }
 
-fn read_names(reader: &mut Reader) -> Result<BTreeSet<std::sync::Arc<str>>, SyntaxError> {
+fn read_names(reader: &mut Reader) -> Result<BTreeSet<Arc<str>>, SyntaxError> {
     open(reader, ValueKind::Array)?;
     let mut names = BTreeSet::new();
     let mut count = 0;

@@ -17,6 +17,8 @@ use super::{REFINEMENT_EXT, refinement};
 /// declaring such a list takes only a few bytes.
 const MAX_UNKNOWN_ELEMENTS: u64 = 1 << 18;
 
+const UNEXPECTED_END: &str = "unexpected end of MessagePack data";
+
 /// Decodes untrusted bytes as a value of type `ty`. As in go-cty, bytes after the value are ignored.
 pub fn decode(bytes: &[u8], ty: &Type) -> Result<Value, WireError> {
     decode_with_budget(bytes, ty, DecodeBudget::for_msgpack())
@@ -75,7 +77,7 @@ impl<'b> Format<'b> for Decoder<'b> {
                     let declared = object.attrs().len();
                     Err(format!("expected an object with {declared} attributes, found {length}").into())
                 }
-                (length, _) => self.keyed(ty, length, depth),
+                (length, _) => self.read_entries(ty, length, depth),
             },
             (_, Type::Dynamic) => {
                 const WRAPPER: &str = "a [type, value] array";
@@ -107,7 +109,7 @@ impl<'b> Decoder<'b> {
         self.rest
             .first()
             .map(|byte| Marker::from_u8(*byte))
-            .ok_or_else(|| "unexpected end of MessagePack data".into())
+            .ok_or_else(|| UNEXPECTED_END.into())
     }
 
     pub(super) fn marker(&mut self) -> Decoded<Marker> {
@@ -117,24 +119,19 @@ impl<'b> Decoder<'b> {
     }
 
     pub(super) fn take(&mut self, length: usize) -> Decoded<&'b [u8]> {
-        let (taken, rest) = self
-            .rest
-            .split_at_checked(length)
-            .ok_or("unexpected end of MessagePack data")?;
+        let (taken, rest) = self.rest.split_at_checked(length).ok_or(UNEXPECTED_END)?;
         self.rest = rest;
         Ok(taken)
     }
 
     fn array<const N: usize>(&mut self) -> Decoded<[u8; N]> {
-        self.take(N)?
-            .try_into()
-            .map_err(|_| "unexpected end of MessagePack data".into())
+        self.take(N)?.try_into().map_err(|_| UNEXPECTED_END.into())
     }
 
     /// Reads a big-endian unsigned integer that is `bytes` long.
     pub(super) fn unsigned(&mut self, bytes: usize) -> Decoded<u64> {
-        Ok(self
-            .take(bytes)?
+        let bytes = self.take(bytes)?;
+        Ok(bytes
             .iter()
             .fold(0, |number, byte| number << 8 | u64::from(*byte)))
     }
@@ -225,13 +222,14 @@ impl<'b> Decoder<'b> {
             | Marker::I32
             | Marker::I64 => {
                 let number = self.integer()?;
-                i64::try_from(number)
-                    .map(Number::from)
-                    .or_else(|_| u64::try_from(number).map(Number::from))
-                    .ok()
+                match i64::try_from(number) {
+                    Ok(signed) => Some(Number::from(signed)),
+                    Err(_) => u64::try_from(number).ok().map(Number::from),
+                }
             }
             _ => Number::parse(self.text("a number")?),
         };
+
         let number = number.ok_or_else(|| Failure::expected("a number"))?;
         self.budget.number(&number)?;
         Ok(number)
@@ -243,8 +241,10 @@ impl<'b> Decoder<'b> {
         if kind != REFINEMENT_EXT || payload.len() <= 1 {
             return Ok(Value::unknown(ty.clone()));
         }
+
         self.budget.refinement(payload.len())?;
         let (value, unknown_elements) = refinement::read(payload, ty).map_err(|failure| failure.0.message)?;
+
         self.unknown_elements_left = self
             .unknown_elements_left
             .checked_sub(unknown_elements)
@@ -267,6 +267,7 @@ impl<'b> Decoder<'b> {
             Marker::Ext32 => self.length(4)?,
             _ => return Err(Failure::expected("a MessagePack extension")),
         };
+
         let kind = i8::from_be_bytes(self.array()?);
         Ok((kind, self.take(length)?))
     }
@@ -306,6 +307,7 @@ impl<'b> Decoder<'b> {
                     self.extension()?;
                     continue;
                 }
+                // The lengths of scalars include the marker.
                 Marker::FixPos(_) | Marker::FixNeg(_) | Marker::Null | Marker::True | Marker::False => 1,
                 Marker::U8 | Marker::I8 => 2,
                 Marker::U16 | Marker::I16 => 3,

@@ -1,4 +1,6 @@
 //! Encodes values as MessagePack.
+//!
+//! Writing to a `ByteBuf` cannot fail, so the results of `rmp` are matched with `let Ok(..)`.
 
 use rmp::encode::{self, ByteBuf};
 
@@ -31,6 +33,7 @@ fn write_value(value: &Value, declared: &Type, depth: usize, out: &mut ByteBuf) 
     if depth > DEPTH_LIMIT {
         return Err("the value is nested too deeply".into());
     }
+
     let actual = matches!(declared, Type::Dynamic).then(|| value.ty());
     if let Some(ty) = &actual
         && *ty != Type::Dynamic
@@ -40,6 +43,7 @@ fn write_value(value: &Value, declared: &Type, depth: usize, out: &mut ByteBuf) 
         let Ok(_) = encode::write_bin_len(out, header_length(text.len())?);
         out.as_mut_vec().extend_from_slice(text.as_bytes());
     }
+
     let ty = actual.as_ref().unwrap_or(declared);
     match (value.data(), ty) {
         (Data::List(_, items) | Data::Set(_, items), Type::List(_) | Type::Set(_))
@@ -94,15 +98,15 @@ fn write_leaf(data: &Data, out: &mut ByteBuf) -> Result<(), Failure> {
 
 /// Writes a number as text unless it is a 64-bit integer, or a non-integer that `f64` holds exactly.
 fn write_number(number: &Number, out: &mut ByteBuf) {
-    let Ok(()) = match number.to_i64() {
-        Some(integer) => encode::write_sint(out, integer).map(|_| ()),
-        None if !number.is_integer()
-            && let Some(float) = number.to_f64_exact() =>
-        {
-            encode::write_f64(out, float)
-        }
-        None => encode::write_str(out, &number.to_string()),
-    };
+    if let Some(integer) = number.to_i64() {
+        let Ok(_) = encode::write_sint(out, integer);
+    } else if !number.is_integer()
+        && let Some(float) = number.to_f64_exact()
+    {
+        let Ok(()) = encode::write_f64(out, float);
+    } else {
+        let Ok(()) = encode::write_str(out, &number.to_string());
+    }
 }
 
 /// Encodes the map of refinements, or nothing if it would be empty.
@@ -111,14 +115,16 @@ fn encode_refinement(refinement: &Refinement) -> Vec<u8> {
     if refinement.not_null {
         let Ok(()) = encode::write_bool(add_key(&mut payload, key::NULLNESS), false);
     }
+
     if let Some(prefix) = refinement.prefix.as_deref().filter(|prefix| !prefix.is_empty()) {
-        let short =
-            (prefix.len() > MAX_PREFIX_BYTES).then(|| ops::shorten_prefix(prefix, MAX_PREFIX_BYTES - 1));
-        let Ok(()) = encode::write_str(
-            add_key(&mut payload, key::PREFIX),
-            short.as_deref().unwrap_or(prefix),
-        );
+        let prefix = if prefix.len() > MAX_PREFIX_BYTES {
+            &ops::shorten_prefix(prefix, MAX_PREFIX_BYTES - 1)
+        } else {
+            prefix
+        };
+        let Ok(()) = encode::write_str(add_key(&mut payload, key::PREFIX), prefix);
     }
+
     for (key, bound) in [(key::MIN, &refinement.min), (key::MAX, &refinement.max)] {
         let Some(bound) = bound else { continue };
         let mut limit = ByteBuf::new();
@@ -129,6 +135,7 @@ fn encode_refinement(refinement: &Refinement) -> Vec<u8> {
             let Ok(()) = encode::write_bool(&mut payload, bound.inclusive);
         }
     }
+
     for (key, length) in [
         (key::LENGTH_MIN, refinement.length_min),
         (key::LENGTH_MAX, refinement.length_max),

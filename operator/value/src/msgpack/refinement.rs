@@ -16,18 +16,26 @@ pub(super) fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
     if payload.len() > MAX_PAYLOAD_BYTES {
         return Err("the refinements of an unknown value exceed the size limit".into());
     }
+
     let mut decoder = Decoder::new(payload);
     let count = decoder.map_length("a map of refinements")?;
     if *ty == Type::Dynamic {
         return Ok((Value::dynamic(), 0));
     }
-    let (mut latest, mut combined, mut null) = (Refinement::default(), Refinement::default(), false);
+
+    // `latest` has the last value of each key, and `combined` has the intersection of all values.
+    let mut latest = Refinement::default();
+    let mut combined = Refinement::default();
+    let mut is_null = false;
     for _ in 0..count {
         match (i64::try_from(decoder.integer()?), ty) {
-            (Ok(key::NULLNESS), _) => match decoder.boolean()? {
-                true => null = true,
-                false => latest.not_null = true,
-            },
+            (Ok(key::NULLNESS), _) => {
+                if decoder.boolean()? {
+                    is_null = true;
+                } else {
+                    latest.not_null = true;
+                }
+            }
             (Ok(key::PREFIX), Type::String) => latest.prefix = Some(decoder.text("a string prefix")?.into()),
             (Ok(key::MIN), Type::Number) => latest.min = Some(bound(&mut decoder)?),
             (Ok(key::MAX), Type::Number) => latest.max = Some(bound(&mut decoder)?),
@@ -38,6 +46,7 @@ pub(super) fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
             }
             _ => decoder.skip()?,
         }
+
         if latest.length_min > Some(i64::MAX.unsigned_abs()) {
             return Err("the minimum collection length is out of range".into());
         }
@@ -45,10 +54,14 @@ pub(super) fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
         ops::check_bounds(&latest)?;
         ops::intersect(&mut combined, &latest, ty)?;
     }
-    let value = match (null, combined.not_null) {
-        (true, true) => return Err("the value is refined as both null and non-null".into()),
-        (true, false) => Value::null(ty.clone()),
-        (false, _) => ops::constrained(ty, combined),
+
+    if is_null && combined.not_null {
+        return Err("the value is refined as both null and non-null".into());
+    }
+    let value = if is_null {
+        Value::null(ty.clone())
+    } else {
+        ops::constrained(ty, combined)
     };
     let elements = value.as_items().map_or(0, |items| items.len() as u64);
     Ok((value, elements))
@@ -63,7 +76,11 @@ fn bound(decoder: &mut Decoder<'_>) -> Decoded<Bound> {
     let Some([limit, inclusive]) = pair.as_items() else {
         return Err("a numeric bound needs two elements: its value, and whether it is inclusive".into());
     };
-    let members = limit.as_number().cloned().zip(inclusive.as_bool());
-    let (value, inclusive) = members.ok_or("a bound must consist of a known number and a known bool")?;
-    Ok(Bound { value, inclusive })
+    match (limit.as_number(), inclusive.as_bool()) {
+        (Some(value), Some(inclusive)) => Ok(Bound {
+            value: value.clone(),
+            inclusive,
+        }),
+        _ => Err("a bound must consist of a known number and a known bool".into()),
+    }
 }

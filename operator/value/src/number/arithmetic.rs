@@ -1,4 +1,7 @@
 //! Arithmetic on numbers. Results have the same precision as in go-cty, which uses Go's `big.Float`.
+//!
+//! Each operation first tries `i64` arithmetic, where that gives the same result. It then converts the operands to floats,
+//! for which `None` stands for infinity.
 
 use dashu_base::BitTest;
 
@@ -75,6 +78,7 @@ impl Number {
         {
             return Some(Self::new(Kind::Small(sum), precision));
         }
+
         match (self.float(), other.float()) {
             (Some(a), Some(b)) if a.mantissa.is_zero() && b.mantissa.is_zero() => {
                 let kind = Kind::zero(a.negative && b.negative);
@@ -89,14 +93,14 @@ impl Number {
 
     /// Subtracts at the higher of the two precisions. Returns `None` for infinity minus infinity.
     pub fn subtract(&self, other: &Self) -> Option<Self> {
+        let precision = self.precision.max(other.precision);
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind)
             && let Some(difference) = a.checked_sub(*b)
+            && precision >= INTEGER_PRECISION
         {
-            let precision = self.precision.max(other.precision);
-            if precision >= INTEGER_PRECISION {
-                return Some(Self::new(Kind::Small(difference), precision));
-            }
+            return Some(Self::new(Kind::Small(difference), precision));
         }
+
         self.add(&other.negate())
     }
 
@@ -104,6 +108,7 @@ impl Number {
     /// bits. Returns `None` for zero times infinity.
     pub fn multiply(&self, other: &Self) -> Option<Self> {
         let precision = self.precision.max(other.precision);
+        // A zero product with a negative operand is negative zero, which `i64` lacks.
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind)
             && let Some(product) = a.checked_mul(*b)
             && precision >= INTEGER_PRECISION
@@ -111,6 +116,7 @@ impl Number {
         {
             return Some(Self::new(Kind::Small(product), precision));
         }
+
         match (self.float(), other.float()) {
             (Some(a), Some(b)) => {
                 let product = a.multiply(&b).rounded(TEXT_PRECISION);
@@ -137,6 +143,7 @@ impl Number {
         {
             return Some(Self::new(Kind::Small(quotient), precision));
         }
+
         let negative = self.is_sign_negative() != other.is_sign_negative();
         match (self.float(), other.float()) {
             (Some(_), Some(_)) if self.is_zero() && other.is_zero() => None,
@@ -163,6 +170,7 @@ impl Number {
         if self.is_infinite() || other.is_infinite() {
             return None;
         }
+
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind)
             && self.precision >= INTEGER_PRECISION
             && other.precision >= INTEGER_PRECISION
@@ -170,6 +178,7 @@ impl Number {
         {
             return Some(Self::new(Kind::Small(remainder), self.precision));
         }
+
         let quotient = self.divide(other)?.trunc().with_precision(self.precision);
         // Truncating to an integer drops the sign of negative zero.
         let quotient = if quotient.is_zero() {
@@ -177,6 +186,7 @@ impl Number {
         } else {
             quotient
         };
+
         let product = quotient
             .float()?
             .multiply(&other.float()?)

@@ -5,6 +5,9 @@ use std::cmp::Ordering;
 use dashu_base::{BitTest, DivRem};
 use dashu_int::UBig;
 
+/// The exponent of the smallest subnormal `f64`.
+pub(super) const F64_MIN_EXPONENT: i64 = -1074;
+
 /// The number `±mantissa · 2^exponent`. After rounding, the mantissa is odd or zero.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Float {
@@ -47,22 +50,30 @@ impl Float {
     pub(super) fn rounded(mut self, precision: u32) -> Self {
         let bits = self.mantissa.bit_len();
         let precision = precision as usize;
-        if bits > precision {
-            let excess = bits - precision;
-            let round_up = precision > 0
-                && self.mantissa.bit(excess - 1)
-                && (self.mantissa.bit(excess)
-                    || self
-                        .mantissa
-                        .trailing_zeros()
-                        .is_some_and(|zeros| zeros < excess - 1));
-            self.mantissa >>= excess;
-            self.exponent += excess as i64;
-            if round_up {
-                self.mantissa += 1u8;
-            }
+        if bits <= precision {
+            return self.reduced();
+        }
+
+        let excess = bits - precision;
+        let round_up = precision > 0 && self.rounds_up(excess);
+        self.mantissa >>= excess;
+        self.exponent += excess as i64;
+        if round_up {
+            self.mantissa += 1u8;
         }
         self.reduced()
+    }
+
+    /// Whether dropping the lowest `excess` bits rounds the mantissa up.
+    fn rounds_up(&self, excess: usize) -> bool {
+        let half_bit = excess - 1;
+        let is_odd = self.mantissa.bit(excess);
+        let has_lower_bits = || {
+            self.mantissa
+                .trailing_zeros()
+                .is_some_and(|zeros| zeros < half_bit)
+        };
+        self.mantissa.bit(half_bit) && (is_odd || has_lower_bits())
     }
 
     /// The smallest `n` for which the absolute value is less than `2^n`.
@@ -74,6 +85,7 @@ impl Float {
         if self.exponent < 0 || self.magnitude() > 64 {
             return None;
         }
+
         let magnitude = u64::try_from(&self.mantissa << usize::try_from(self.exponent).ok()?).ok()?;
         if self.negative {
             0i64.checked_sub_unsigned(magnitude)
@@ -92,15 +104,16 @@ impl Float {
 
     pub(super) fn to_f64(&self) -> f64 {
         // Subnormal numbers have fewer than 53 bits of precision.
-        let precision = (self.magnitude() + 1074).clamp(0, 53);
+        let precision = (self.magnitude() - F64_MIN_EXPONENT).clamp(0, f64::MANTISSA_DIGITS.into());
         let float = if precision == 0 {
             // Round up to the smallest subnormal only if the number exceeds half of it.
-            let up = self.magnitude() == -1074 && self.mantissa.bit_len() > 1;
-            Self::new(self.negative, UBig::from(u8::from(up)), -1074)
+            let up = self.magnitude() == F64_MIN_EXPONENT && self.mantissa.bit_len() > 1;
+            Self::new(self.negative, UBig::from(u8::from(up)), F64_MIN_EXPONENT)
         } else {
             self.clone().rounded(precision as u32)
         };
-        let magnitude = if float.magnitude() > 1024 {
+
+        let magnitude = if float.magnitude() > f64::MAX_EXP.into() {
             f64::INFINITY
         } else {
             let mantissa = u64::try_from(&float.mantissa).unwrap_or(0) as f64;
@@ -129,6 +142,7 @@ impl Float {
         if self.negative == other.negative {
             return Self::new(self.negative, a + b, exponent);
         }
+
         match a.cmp(&b) {
             // Rounding to nearest makes a sum of zero positive.
             Ordering::Equal => Self::new(false, UBig::ZERO, 0),

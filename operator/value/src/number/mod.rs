@@ -16,7 +16,7 @@ use std::{cmp::Ordering, fmt, sync::Arc};
 use dashu_base::{BitTest, Sign};
 use dashu_int::{IBig, UBig};
 
-use self::float::Float;
+use self::float::{F64_MIN_EXPONENT, Float};
 
 /// Precision of numbers read from text, in bits.
 const TEXT_PRECISION: u32 = 512;
@@ -27,6 +27,8 @@ const FLOAT_PRECISION: u32 = 53;
 /// The maximum absolute binary exponent, which allows about 78,000 digits. Beyond it, parsing fails and arithmetic
 /// produces infinity or zero.
 const EXPONENT_LIMIT: i64 = 1 << 18;
+/// The minimum exponent of a mantissa's last bit. It is lower than the limit on the magnitude, to allow for long mantissas.
+const MIN_LAST_BIT_EXPONENT: i64 = -EXPONENT_LIMIT - (1 << 16);
 
 /// An immutable number that is never NaN. Cloning is cheap.
 ///
@@ -95,13 +97,16 @@ impl Number {
             let kind = Kind::zero(value.is_sign_negative());
             return Some(Self::new(kind, FLOAT_PRECISION));
         }
+
+        // An `f64` has a sign bit, 11 bits of biased exponent and 52 bits of fraction.
         let bits = value.to_bits();
         let fraction = bits & ((1 << 52) - 1);
         let biased = i64::try_from((bits >> 52) & 0x7ff).unwrap_or(0);
-        let (mantissa, exponent) = if biased == 0 {
-            (fraction, -1074)
+        let is_subnormal = biased == 0;
+        let (mantissa, exponent) = if is_subnormal {
+            (fraction, F64_MIN_EXPONENT)
         } else {
-            (fraction | (1 << 52), biased - 1075)
+            (fraction | (1 << 52), F64_MIN_EXPONENT + biased - 1)
         };
         let mantissa = UBig::from(mantissa);
         Some(Self::rounded(value < 0.0, mantissa, exponent, FLOAT_PRECISION))
@@ -148,7 +153,7 @@ impl Number {
             Kind::Small(small)
         } else if float.magnitude() > EXPONENT_LIMIT {
             Kind::Infinite(negative)
-        } else if float.magnitude() < -EXPONENT_LIMIT || float.exponent < -EXPONENT_LIMIT - (1 << 16) {
+        } else if float.magnitude() < -EXPONENT_LIMIT || float.exponent < MIN_LAST_BIT_EXPONENT {
             Kind::zero(negative)
         } else {
             Kind::Big(Arc::new(float))
@@ -257,10 +262,12 @@ impl Number {
         if let (Kind::Small(a), Kind::Small(b)) = (&self.kind, &other.kind) {
             return a.cmp(b);
         }
+
         let signs = self.sign().cmp(&other.sign());
         if signs != Ordering::Equal || self.sign() == 0 {
             return signs;
         }
+
         let magnitudes = match (self.float(), other.float()) {
             (Some(a), Some(b)) => a.compare_magnitude(&b),
             (None, Some(_)) => Ordering::Greater,
@@ -359,7 +366,8 @@ impl Eq for Number {}
 /// A cheap test that avoids formatting fractions that are clearly different. The shortest text is within half a unit in
 /// the last place, which is below this tolerance at 53 bits or more.
 fn may_share_text(a: &Number, b: &Number) -> bool {
-    let (near_a, near_b) = (a.to_f64(), b.to_f64());
+    let near_a = a.to_f64();
+    let near_b = b.to_f64();
     a.precision.min(b.precision) < FLOAT_PRECISION
         || !near_a.is_normal()
         || !near_b.is_normal()

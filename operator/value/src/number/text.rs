@@ -9,11 +9,13 @@ use super::{Digits, Float, Kind, Number};
 
 /// Implements `Display` for [`Number`].
 pub(super) fn shortest(number: &Number, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    // An integer that fits in the precision needs all of its digits.
     if let Kind::Small(integer) = number.kind
         && integer.unsigned_abs().unbounded_shr(number.precision) == 0
     {
         return write!(f, "{integer}");
     }
+
     let negative = number.is_sign_negative();
     match decimal(number, Digits::Shortest) {
         Some((digits, point)) => f.write_str(&positional(negative, &digits, point)),
@@ -23,11 +25,13 @@ pub(super) fn shortest(number: &Number, f: &mut fmt::Formatter<'_>) -> fmt::Resu
 
 /// See [`Number::to_general`].
 pub(super) fn general(number: &Number, count: usize) -> String {
+    // An integer with at most `count` digits needs no rounding.
     if let Kind::Small(integer) = number.kind
         && (integer.unsigned_abs().max(1).ilog10() as usize) < count
     {
         return integer.to_string();
     }
+
     let negative = number.is_sign_negative();
     match decimal(number, Digits::Significant(count)) {
         Some((digits, point)) if (-3..=signed(count)).contains(&point) => {
@@ -62,10 +66,12 @@ pub(super) fn decimal(number: &Number, digits: Digits) -> Option<(String, i64)> 
         Digits::Significant(count) => nearest_multiple(&float, decimal_point(&float) - signed(count)),
         Digits::Places(count) => nearest_multiple(&float, -signed(count)),
     };
+
     if multiple.is_zero() {
         let point = if decimal_point(&float) == place { place } else { 0 };
         return Some((String::new(), point));
     }
+
     let mut text = multiple.to_string();
     let point = place + text.len() as i64;
     text.truncate(text.trim_end_matches('0').len());
@@ -79,8 +85,9 @@ fn signed(count: usize) -> i64 {
 
 /// The numerator and denominator of `2^twos / 10^tens`.
 fn ratio(twos: i64, tens: i64) -> [UBig; 2] {
-    [(-tens, twos - tens), (tens, tens - twos)]
-        .map(|(fives, twos)| UBig::from(5u8).pow(fives.max(0) as usize) << twos.max(0) as usize)
+    // Negative exponents count as zero, because those factors belong to the other part.
+    let product = |fives: i64, twos: i64| UBig::from(5u8).pow(fives.max(0) as usize) << twos.max(0) as usize;
+    [product(-tens, twos - tens), product(tens, tens - twos)]
 }
 
 /// The least `n` for which `10^n` exceeds `2^binary_exponent`.
@@ -114,7 +121,8 @@ impl Neighbors {
 
     /// The nearer integer, with ties to even.
     fn nearest(self) -> UBig {
-        let up = self.above < self.below || self.above == self.below && self.floor.bit(0);
+        let is_tie = self.above == self.below;
+        let up = self.above < self.below || (is_tie && self.floor.bit(0));
         self.floor + u8::from(up)
     }
 }
@@ -132,12 +140,15 @@ fn nearest_multiple(float: &Float, place: i64) -> (UBig, i64) {
 /// The search starts at the first power of ten that is wider than this interval. At most one of its multiples is inside,
 /// so a shorter decimal can only be that multiple without its trailing zeros. Two places lower there is always a match.
 fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
+    // `halves` is the number in halves of its last binary place, so the interval extends by one in each direction. Scaled to
+    // the current decimal place, that distance is `tolerance / unit`.
     let spare_bits = (precision as usize).saturating_sub(float.mantissa.bit_len());
     let last_bit = float.exponent - spare_bits as i64;
     let halves = &float.mantissa << (spare_bits + 1);
     let mut place = decimal_exponent_above(last_bit);
     let [mut tolerance, unit] = ratio(last_bit - 1, place);
     let mut truncate = false;
+
     loop {
         let neighbors = Neighbors::of(&halves * &tolerance, &unit);
         if !neighbors.floor.is_zero() {
@@ -146,7 +157,8 @@ fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
             } else {
                 (&neighbors.below).min(&neighbors.above)
             };
-            if *distance < tolerance || *distance == tolerance && spare_bits > 0 {
+            // The ends of the interval round to this number only if its last bit is zero.
+            if *distance < tolerance || (*distance == tolerance && spare_bits > 0) {
                 let multiple = if truncate {
                     neighbors.floor
                 } else {

@@ -14,9 +14,10 @@ use super::{
 /// Evaluates `collection[key]` for a list, tuple, map or object. The key is not converted. If either operand is
 /// unknown, so is the result. It has the marks of both, except that indexing an object drops the key's marks.
 pub fn index(collection: &Value, key: &Value) -> Result<Value, OpError> {
-    if matches!(collection.data(), Data::Null(_)) || key.is_null() {
+    if collection.is_null() || key.is_null() {
         return Err(OpError::new("the collection and the key must not be null"));
     }
+
     let marks = match collection.data() {
         Data::Object(_) | Data::Unknown(Type::Object(_), _) => collection.marks(),
         _ => collection.marks().union(key.marks()),
@@ -96,37 +97,42 @@ fn name(key: &Value) -> Result<Option<&Arc<str>>, OpError> {
 /// Whether [`index`] would find an element. The result is false if either operand has the wrong type, and unknown if it
 /// depends on an unknown value.
 pub fn has_index(collection: &Value, key: &Value) -> Value {
-    let marks = collection.marks().union(key.marks());
-    let result = match (collection.data(), key.data()) {
-        (Data::Unknown(Type::Dynamic, _), _) => None,
-        (
-            Data::List(..) | Data::Unknown(Type::List(_) | Type::Tuple(_), _) | Data::Tuple(_),
-            Data::Number(number),
-        ) => {
-            let index = number.to_i64().and_then(|index| usize::try_from(index).ok());
-            match (collection.data(), index) {
-                (Data::Unknown(Type::List(_), _), _) => None,
-                (_, None) => Some(false),
-                (Data::Unknown(Type::Tuple(types), _), Some(index)) => Some(index < types.len()),
-                (_, Some(index)) => Some(collection.as_items().is_some_and(|items| index < items.len())),
-            }
+    use Data::Unknown;
+    let result = match collection.data() {
+        Unknown(Type::Dynamic, _) => None,
+        Data::List(_, items) | Data::Tuple(items) => has_position(key, Some(items.len())),
+        Unknown(Type::Tuple(types), _) => has_position(key, Some(types.len())),
+        Unknown(Type::List(_), _) => has_position(key, None),
+        Data::Map(_, entries) | Data::Object(entries) => {
+            has_name(key, |name| Some(entries.contains_key(name)))
         }
-        (
-            Data::List(..) | Data::Tuple(_) | Data::Unknown(Type::List(_) | Type::Tuple(_), _),
-            Data::Unknown(Type::Number | Type::Dynamic, _),
-        )
-        | (
-            Data::Map(..) | Data::Object(_) | Data::Unknown(Type::Map(_) | Type::Object(_), _),
-            Data::Unknown(Type::String | Type::Dynamic, _),
-        )
-        | (Data::Unknown(Type::Map(_), _), Data::String(_)) => None,
-        (Data::Map(_, entries) | Data::Object(entries), Data::String(name)) => {
-            Some(entries.contains_key(name))
-        }
-        (Data::Unknown(Type::Object(object), _), Data::String(name)) => Some(object.get(name).is_some()),
+        Unknown(Type::Object(object), _) => has_name(key, |name| Some(object.get(name).is_some())),
+        Unknown(Type::Map(_), _) => has_name(key, |_| None),
         _ => Some(false),
     };
-    bool_result(result, marks)
+    bool_result(result, collection.marks().union(key.marks()))
+}
+
+/// Whether `key` is a position in a sequence. `None` stands for an unknown length or result.
+fn has_position(key: &Value, length: Option<usize>) -> Option<bool> {
+    match key.data() {
+        Data::Number(number) => {
+            let length = length?;
+            let index = number.to_i64().and_then(|index| usize::try_from(index).ok());
+            Some(index.is_some_and(|index| index < length))
+        }
+        Data::Unknown(Type::Number | Type::Dynamic, _) => None,
+        _ => Some(false),
+    }
+}
+
+/// Whether `key` is a name that a map or object `contains`. `None` stands for an unknown result.
+fn has_name(key: &Value, contains: impl FnOnce(&str) -> Option<bool>) -> Option<bool> {
+    match key.data() {
+        Data::String(name) => contains(name),
+        Data::Unknown(Type::String | Type::Dynamic, _) => None,
+        _ => Some(false),
+    }
 }
 
 /// Whether a set contains a value. The result is unknown if the value is unknown, or if there is no match and the set
@@ -135,7 +141,7 @@ pub fn has_element(set: &Value, member: &Value) -> Result<Value, OpError> {
     let result = match (set.data(), member.data()) {
         (Data::Unknown(Type::Set(_) | Type::Dynamic, _), _) => None,
         (Data::Set(element, _), Data::Unknown(ty, _))
-            if ty == element || [ty, element].contains(&&Type::Dynamic) =>
+            if ty == element || *ty == Type::Dynamic || *element == Type::Dynamic =>
         {
             None
         }
@@ -170,6 +176,7 @@ pub fn get_attr(object: &Value, name: &str) -> Result<Value, OpError> {
             return Err(OpError::new(format!("a value of type {ty} has no attributes")));
         }
     };
+
     let value = value.ok_or_else(|| {
         OpError::new(format!(
             "{name:?} is not among the attributes; check the spelling"
@@ -227,6 +234,7 @@ pub fn elements(value: &Value) -> Elements<'_> {
 pub struct Elements<'a>(Source<'a>);
 
 enum Source<'a> {
+    /// The next index, and the remaining elements.
     Positions(i64, slice::Iter<'a, Value>),
     Members(slice::Iter<'a, Value>),
     Names(btree_map::Iter<'a, Arc<str>, Value>),

@@ -71,6 +71,7 @@ type Operation = fn(&Number, &Number) -> Option<Number>;
 fn binary(a: &Value, b: &Value, operation: Operation, result_range: ResultRange) -> Result<Value, OpError> {
     check_number(a)?;
     check_number(b)?;
+
     let result = match (a.data(), b.data()) {
         (Data::Number(a), Data::Number(b)) => operation(a, b)
             .map(Value::number)
@@ -93,12 +94,18 @@ fn unknown_number(refinement: Refinement) -> Value {
 
 /// Bounds the results at the ends of the operands' intervals. Returns `None` if one of them is undefined.
 fn result_bounds(a: &Value, b: &Value, operation: Operation) -> Option<Refinement> {
-    let [low, high] = interval(b);
-    let [first, second] = interval(a).map(|end| Some([operation(&end, &low)?, operation(&end, &high)?]));
-    let corners = [first?, second?];
+    let a = interval(a);
+    let b = interval(b);
+    let corners = [
+        operation(&a.low, &b.low)?,
+        operation(&a.low, &b.high)?,
+        operation(&a.high, &b.low)?,
+        operation(&a.high, &b.high)?,
+    ];
+
     // `min_by` selects the earliest of equal results, which determines the precision and the sign of zero.
     let extreme = |order: fn(&&Number, &&Number) -> _| {
-        let limit = corners.iter().flatten().min_by(order)?;
+        let limit = corners.iter().min_by(order)?;
         (!limit.is_infinite()).then(|| Bound::inclusive(limit.clone()))
     };
     Some(Refinement {

@@ -64,6 +64,7 @@ fn has_type(item: &Value, ty: &Type) -> bool {
     }
 }
 
+/// Whether the value has type `ty`. Unlike in [`has_type`], a dynamic value matches only the dynamic type.
 pub(crate) fn has_exact_type(item: &Value, ty: &Type) -> bool {
     match item.data() {
         Data::Null(Type::Dynamic) | Data::Unknown(Type::Dynamic, _) => *ty == Type::Dynamic,

@@ -5,7 +5,7 @@ use crate::{Data, Type, Value, ops::OpError};
 use super::{
     equal,
     logic::{bool_result, or},
-    refine::interval,
+    refine::{Interval, interval},
 };
 
 /// Fails unless the value is a number, or an unknown that may become one.
@@ -24,14 +24,23 @@ pub(super) fn check_number(value: &Value) -> Result<(), OpError> {
 pub fn less(a: &Value, b: &Value) -> Result<Value, OpError> {
     check_number(a)?;
     check_number(b)?;
-    let result = match a.as_number().zip(b.as_number()) {
-        Some((a, b)) => Some(a.compare(b).is_lt()),
-        None => match (interval(a), interval(b)) {
-            ([_, high], [low, _]) if high.compare(&low).is_lt() => Some(true),
-            ([low, _], [_, high]) => high.compare(&low).is_lt().then_some(false),
-        },
+
+    let result = match (a.as_number(), b.as_number()) {
+        (Some(a), Some(b)) => Some(a.compare(b).is_lt()),
+        _ => is_below(&interval(a), &interval(b)),
     };
     Ok(bool_result(result, a.marks().union(b.marks())))
+}
+
+/// Returns `None` if the intervals overlap.
+fn is_below(a: &Interval, b: &Interval) -> Option<bool> {
+    if a.high.compare(&b.low).is_lt() {
+        Some(true)
+    } else if b.high.compare(&a.low).is_lt() {
+        Some(false)
+    } else {
+        None
+    }
 }
 
 /// `a > b`

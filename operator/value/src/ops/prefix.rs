@@ -70,16 +70,23 @@ const COMPOSING_CHARS: &[RangeInclusive<u32>] = &[
 /// the first lone CR or LF, or before its last grapheme cluster unless that is a delimiter.
 pub fn safe_prefix(text: &str) -> String {
     let text = nfc(text);
-    let length = last_boundary(&text).unwrap_or_else(|| {
-        text.grapheme_indices(true)
-            .find(|&(offset, cluster)| match cluster.as_bytes() {
-                [b'\r' | b'\n'] => true,
-                [byte] if DELIMITERS.as_bytes().contains(byte) => false,
-                _ => offset + cluster.len() == text.len(),
-            })
-            .map_or(text.len(), |(offset, _)| offset)
-    });
+    let length = last_boundary(&text).unwrap_or_else(|| stable_clusters_end(&text));
     text[..length].to_owned()
+}
+
+/// The offset of the first lone CR or LF, or of the last grapheme cluster unless that is a delimiter.
+fn stable_clusters_end(text: &str) -> usize {
+    for (offset, cluster) in text.grapheme_indices(true) {
+        let can_change = match cluster.as_bytes() {
+            [b'\r' | b'\n'] => true,
+            [byte] if DELIMITERS.as_bytes().contains(byte) => false,
+            _ => offset + cluster.len() == text.len(),
+        };
+        if can_change {
+            return offset;
+        }
+    }
+    text.len()
 }
 
 /// The offset of the last combining sequence, or `None` if the last character takes no part in normalization.
@@ -115,15 +122,13 @@ fn is_inert(c: char) -> bool {
 /// A cut between characters is followed by [`safe_prefix`]. A cut inside a character keeps the preceding text, except
 /// for a final sequence that could compose.
 pub(crate) fn shorten_prefix(prefix: &str, max_bytes: usize) -> String {
-    let mut cut = prefix
-        .get(..prefix.floor_char_boundary(max_bytes))
-        .unwrap_or_default()
-        .to_owned();
+    let cut = &prefix[..prefix.floor_char_boundary(max_bytes)];
     if cut.len() == max_bytes {
-        return safe_prefix(&cut);
+        return safe_prefix(cut);
     }
-    cut.truncate(last_boundary(&cut).unwrap_or(cut.len()));
-    cut
+
+    let length = last_boundary(cut).unwrap_or(cut.len());
+    cut[..length].to_owned()
 }
 
 #[cfg(test)]

@@ -65,49 +65,67 @@ pub(crate) fn intersect(current: &mut Refinement, new: &Refinement, ty: &Type) -
 
 /// Selects the stricter bound. `inward` is how a stricter limit compares with a looser one.
 fn tighten(current: &mut Option<Bound>, new: Option<&Bound>, inward: Ordering) {
-    let unlimited = Number::infinity(inward.is_gt());
-    if let Some(new) = new.filter(|new| new.value != unlimited)
-        && current.as_ref().is_none_or(|old| {
-            new.value.compare(&old.value) == inward
-                || new.value == old.value && (old.inclusive || !new.inclusive)
-        })
-    {
+    let Some(new) = new else { return };
+    let is_lower_bound = inward.is_gt();
+    if new.value == Number::infinity(is_lower_bound) {
+        return;
+    }
+
+    let is_at_least_as_strict = |old: &Bound| {
+        new.value.compare(&old.value) == inward
+            || (new.value == old.value && (old.inclusive || !new.inclusive))
+    };
+    if current.as_ref().is_none_or(is_at_least_as_strict) {
         *current = Some(new.clone());
     }
 }
 
 /// Fails if a minimum contradicts its maximum. For compatibility, equal exclusive limits are accepted.
 pub(crate) fn check_bounds(refinement: &Refinement) -> Result<(), &'static str> {
-    match (
-        &refinement.min,
-        &refinement.max,
-        refinement.length_min.zip(refinement.length_max),
-    ) {
-        (Some(min), Some(max), _) if min.value.compare(&max.value).is_ge() && min != max => {
-            Err("no number satisfies both limits; widen the range")
-        }
-        (.., Some((min, max))) if min > max => Err("the minimum length exceeds the maximum length"),
-        _ => Ok(()),
+    if let (Some(min), Some(max)) = (&refinement.min, &refinement.max)
+        && min.value.compare(&max.value).is_ge()
+        && min != max
+    {
+        return Err("no number satisfies both limits; widen the range");
     }
+    if let (Some(min), Some(max)) = (refinement.length_min, refinement.length_max)
+        && min > max
+    {
+        return Err("the minimum length exceeds the maximum length");
+    }
+    Ok(())
 }
 
 /// The most specific value that a result of [`intersect`] describes.
 pub(crate) fn constrained(ty: &Type, refinement: Refinement) -> Value {
-    let length = refinement
+    if refinement.not_null {
+        if let Some(value) = determined_value(ty, &refinement) {
+            return value;
+        }
+    } else if refinement.is_empty() {
+        return Value::unknown(ty.clone());
+    }
+    Data::Unknown(ty.clone(), Some(Arc::new(refinement))).into()
+}
+
+/// The known value that a non-null refinement leaves, if any: its only number, or a collection of its only length.
+fn determined_value(ty: &Type, refinement: &Refinement) -> Option<Value> {
+    let exact_length = refinement
         .length_max
         .filter(|max| *max == refinement.length_min.unwrap_or(0));
     let unknowns = |element: &Type, count| vec![Value::unknown(element.clone()); count as usize];
-    match (refinement.not_null, ty, length, &refinement.min) {
-        (true, _, Some(0), _) => Value::empty(ty),
-        (true, Type::Set(element), Some(1), _) => Value::set(Type::clone(element), unknowns(element, 1)),
-        (true, Type::List(element), Some(count @ ..=MAX_COLLAPSED_LENGTH), _) => {
-            Value::list(Type::clone(element), unknowns(element, count))
+
+    match (ty, exact_length) {
+        (_, Some(0)) => Some(Value::empty(ty)),
+        (Type::Set(element), Some(1)) => Some(Value::set(Type::clone(element), unknowns(element, 1))),
+        (Type::List(element), Some(count @ ..=MAX_COLLAPSED_LENGTH)) => {
+            Some(Value::list(Type::clone(element), unknowns(element, count)))
         }
-        (true, .., Some(min)) if min.inclusive && refinement.min == refinement.max => {
-            Value::number(min.value.clone())
+        _ => {
+            let min = refinement.min.as_ref()?;
+            let is_only_number = min.inclusive && refinement.min == refinement.max;
+            is_only_number.then(|| Value::number(min.value.clone()))
         }
-        (false, ..) if refinement.is_empty() => Value::unknown(ty.clone()),
-        _ => Data::Unknown(ty.clone(), Some(Arc::new(refinement))).into(),
     }
 }
 
@@ -117,6 +135,7 @@ pub fn range(value: &Value) -> Refinement {
     if let Some(refinement) = value.refinement() {
         return refinement.clone();
     }
+
     let limit = value.as_number().cloned().map(Bound::inclusive);
     let length = possible_lengths(value).and_then(|(min, max)| (min == max).then_some(min));
     Refinement {
@@ -144,24 +163,32 @@ fn possible_lengths(value: &Value) -> Option<(u64, u64)> {
 pub(super) fn admits(refinement: &Refinement, value: &Value) -> bool {
     match value.data() {
         Data::String(text) => text.starts_with(refinement.prefix.as_deref().unwrap_or("")),
-        Data::Number(number) => [
-            (&refinement.min, Ordering::Greater),
-            (&refinement.max, Ordering::Less),
-        ]
-        .into_iter()
-        .filter_map(|(bound, inward)| bound.as_ref().zip(Some(inward)))
-        .all(|(bound, inward)| {
-            number.compare(&bound.value) == inward || bound.inclusive && *number == bound.value
-        }),
+        Data::Number(number) => {
+            let satisfies = |bound: &Option<Bound>, inward: Ordering| {
+                bound.as_ref().is_none_or(|bound| {
+                    number.compare(&bound.value) == inward || (bound.inclusive && *number == bound.value)
+                })
+            };
+            satisfies(&refinement.min, Ordering::Greater) && satisfies(&refinement.max, Ordering::Less)
+        }
         _ => possible_lengths(value).is_none_or(|(min, max)| {
             refinement.length_min.unwrap_or(0) <= max && min <= refinement.length_max.unwrap_or(u64::MAX)
         }),
     }
 }
 
-/// The ends of the closed interval that contains a known or unknown number.
-pub(super) fn interval(value: &Value) -> [Number; 2] {
+/// A closed interval, whose ends can be infinite.
+pub(super) struct Interval {
+    pub(super) low: Number,
+    pub(super) high: Number,
+}
+
+/// The interval that contains a known or unknown number.
+pub(super) fn interval(value: &Value) -> Interval {
     let Refinement { min, max, .. } = range(value);
-    [(min, true), (max, false)]
-        .map(|(bound, negative)| bound.map_or(Number::infinity(negative), |bound| bound.value))
+    let infinity = Number::infinity(false);
+    Interval {
+        low: min.map_or_else(|| infinity.negate(), |bound| bound.value),
+        high: max.map_or(infinity, |bound| bound.value),
+    }
 }

@@ -36,6 +36,7 @@ impl Value {
     pub fn string_positions(&self) -> Option<&HashMap<Arc<str>, usize>> {
         let items = self.as_items()?;
         let positions = self.cache()?.positions.get_or_init(|| {
+            // A later entry replaces an earlier one, so the reverse order retains the first position.
             let reversed = items.iter().enumerate().rev();
             reversed
                 .map(|(index, item)| Some((item.as_str()?.clone(), index)))

@@ -35,21 +35,24 @@ fn identical(one: &Value, other: &Value, max_weight: u64) -> bool {
                     .zip(b.values())
                     .all(|(a, b)| identical(a, b, max_weight)))
     };
-    one.marks() == other.marks()
-        && match (one.data(), other.data()) {
-            (Data::Number(a), Data::Number(b)) => a.is_identical(b),
-            (Data::String(a), Data::String(b)) => Arc::ptr_eq(a, b) || a == b,
-            (Data::Unknown(a_type, Some(a)), Data::Unknown(b_type, Some(b))) => {
-                Arc::ptr_eq(a, b) && a_type == b_type
-            }
-            (Data::List(a_type, a), Data::List(b_type, b)) | (Data::Set(a_type, a), Data::Set(b_type, b)) => {
-                items(a, b) && a_type == b_type
-            }
-            (Data::Map(a_type, a), Data::Map(b_type, b)) => entries(a, b) && a_type == b_type,
-            (Data::Tuple(a), Data::Tuple(b)) => items(a, b),
-            (Data::Object(a), Data::Object(b)) => entries(a, b),
-            (a, b) => a == b,
+
+    if one.marks() != other.marks() {
+        return false;
+    }
+    match (one.data(), other.data()) {
+        (Data::Number(a), Data::Number(b)) => a.is_identical(b),
+        (Data::String(a), Data::String(b)) => Arc::ptr_eq(a, b) || a == b,
+        (Data::Unknown(a_type, Some(a)), Data::Unknown(b_type, Some(b))) => {
+            Arc::ptr_eq(a, b) && a_type == b_type
         }
+        (Data::List(a_type, a), Data::List(b_type, b)) | (Data::Set(a_type, a), Data::Set(b_type, b)) => {
+            items(a, b) && a_type == b_type
+        }
+        (Data::Map(a_type, a), Data::Map(b_type, b)) => entries(a, b) && a_type == b_type,
+        (Data::Tuple(a), Data::Tuple(b)) => items(a, b),
+        (Data::Object(a), Data::Object(b)) => entries(a, b),
+        (a, b) => a == b,
+    }
 }
 
 #[cfg(test)]

@@ -398,6 +398,7 @@ impl fmt::Debug for Value {
         if self.marks.contains(crate::Mark::Ephemeral) {
             return f.write_str("(ephemeral value)");
         }
+
         match &self.data {
             Data::Null(ty) => write!(f, "null({ty})"),
             Data::Unknown(ty, None) => write!(f, "unknown({ty})"),

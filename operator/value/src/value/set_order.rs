@@ -26,6 +26,7 @@ pub(super) fn set_elements(items: Vec<Value>) -> (Vec<Value>, Marks) {
             _ => known.push(item),
         }
     }
+
     let mut members = match known.first().map(Value::data) {
         Some(Data::Bool(_) | Data::String(_) | Data::Number(_)) => distinct_primitives(known),
         _ => distinct_compounds(known),
@@ -42,6 +43,7 @@ fn distinct_primitives(mut members: Vec<Value>) -> Vec<Value> {
         Data::Number(number) if !number.is_integer() => seen.insert(number.equality_key()),
         _ => true,
     });
+
     members.sort_by(compare_primitives);
     members.dedup_by(|later, first| compare_primitives(later, first).is_eq() && later == first);
     members
@@ -66,11 +68,13 @@ fn distinct_compounds(members: Vec<Value>) -> Vec<Value> {
         .into_iter()
         .map(|member| {
             let mut key = String::new();
-            write_key(&member, Digits::Ten, &mut key);
+            write_key(&member, KeyDigits::Ten, &mut key);
             (key, member)
         })
         .collect();
     keyed.sort_by(|(a, _), (b, _)| a.cmp(b));
+
+    // Members with the same sort key are adjacent, but can still differ after their tenth digit.
     let mut distinct: Vec<Value> = Vec::with_capacity(keyed.len());
     let mut keyed = keyed.into_iter().peekable();
     while let Some((key, first)) = keyed.next() {
@@ -78,6 +82,7 @@ fn distinct_compounds(members: Vec<Value>) -> Vec<Value> {
             distinct.push(first);
             continue;
         }
+
         let mut seen = HashSet::new();
         let mut keep = |member: Value| {
             // A member that contains an unknown equals no other member.
@@ -95,7 +100,7 @@ fn distinct_compounds(members: Vec<Value>) -> Vec<Value> {
 
 /// How numbers are written in a key.
 #[derive(Clone, Copy)]
-enum Digits {
+enum KeyDigits {
     /// Ten significant digits, for go-cty's ordering.
     Ten,
     /// All digits, for detecting duplicates.
@@ -104,41 +109,47 @@ enum Digits {
 
 fn exact_key(member: &Value) -> String {
     let mut key = String::new();
-    write_key(member, Digits::All, &mut key);
+    write_key(member, KeyDigits::All, &mut key);
     key
 }
 
 /// Appends the sort key. Its exact text determines the order of members, so it must not change.
-fn write_key(value: &Value, digits: Digits, key: &mut String) {
-    let (open, close) = match (value.data(), digits) {
-        (Data::Tuple(_) | Data::Object(_), _) => ('<', '>'),
-        (Data::List(..) | Data::Set(..), _) => ('[', ']'),
-        (Data::Map(..), _) => ('{', '}'),
-        (Data::String(text), _) => return write_quoted(text, key),
-        (Data::Number(number), Digits::Ten) => return key.push_str(&number.to_general(10)),
-        (Data::Number(number), Digits::All) => return key.push_str(&number.equality_key()),
-        (Data::Bool(boolean), _) => return key.push(if *boolean { 'T' } else { 'F' }),
-        (Data::Unknown(..), _) => return key.push('?'),
-        (Data::Null(_), _) => return key.push('~'),
-    };
-    key.push(open);
-    let mut write_member = |name: Option<&str>, member| {
-        if let (Some(name), Data::Map(..)) = (name, value.data()) {
-            write_quoted(name, key);
-            key.push(':');
+fn write_key(value: &Value, digits: KeyDigits, key: &mut String) {
+    match value.data() {
+        Data::Null(_) => key.push('~'),
+        Data::Unknown(..) => key.push('?'),
+        Data::Bool(boolean) => key.push(if *boolean { 'T' } else { 'F' }),
+        Data::Number(number) => match digits {
+            KeyDigits::Ten => key.push_str(&number.to_general(10)),
+            KeyDigits::All => key.push_str(&number.equality_key()),
+        },
+        Data::String(text) => write_quoted(text, key),
+        Data::List(_, items) | Data::Set(_, items) => write_members(['[', ']'], items.iter(), digits, key),
+        Data::Tuple(items) => write_members(['<', '>'], items.iter(), digits, key),
+        Data::Object(attrs) => write_members(['<', '>'], attrs.values(), digits, key),
+        Data::Map(_, entries) => {
+            key.push('{');
+            for (name, member) in entries.iter() {
+                write_quoted(name, key);
+                key.push(':');
+                write_key(member, digits, key);
+                key.push(';');
+            }
+            key.push('}');
         }
+    }
+}
+
+fn write_members<'v>(
+    [open, close]: [char; 2],
+    members: impl Iterator<Item = &'v Value>,
+    digits: KeyDigits,
+    key: &mut String,
+) {
+    key.push(open);
+    for member in members {
         write_key(member, digits, key);
         key.push(';');
-    };
-    match value.as_entries() {
-        Some(entries) => entries
-            .iter()
-            .for_each(|(name, member)| write_member(Some(name), member)),
-        None => value
-            .as_items()
-            .unwrap_or_default()
-            .iter()
-            .for_each(|member| write_member(None, member)),
     }
     key.push(close);
 }
@@ -148,12 +159,14 @@ fn write_quoted(text: &str, key: &mut String) {
     let (plain, rest) = text.split_at(text.bytes().take_while(is_plain).count());
     key.push('"');
     key.push_str(plain);
+
     for c in rest.chars() {
         let code = c as usize;
         // Writing to a string cannot fail.
         let _ = match c {
             '"' | '\\' => key.write_char('\\').and(key.write_char(c)),
             ' '..='~' => key.write_char(c),
+            // The characters from 7 to 13 have the escapes `\a`, `\b`, `\t`, `\n`, `\v`, `\f` and `\r`.
             '\x07'..='\r' => write!(key, "\\{}", char::from(b"abtnvfr"[code - 7])),
             ..='\x7f' => write!(key, "\\x{code:02x}"),
             _ if is_printable(c) => key.write_char(c),

@@ -22,6 +22,7 @@ impl Value {
                 _ => 0,
             }
         }
+
         self.weight()
             .saturating_add(count_maps(self) * Self::MAP_OVERHEAD as u64)
     }
@@ -69,7 +70,8 @@ impl Value {
             Data::Map(_, entries) | Data::Object(entries) if Arc::strong_count(entries) == 1 => {
                 let sizes = entries.iter().map(|(key, item)| {
                     let is_owned = Arc::strong_count(key) == 1;
-                    NODE_BYTES + item.own_size() + if is_owned { key.len() as u64 } else { 0 }
+                    let key_bytes = if is_owned { key.len() as u64 } else { 0 };
+                    NODE_BYTES + item.own_size() + key_bytes
                 });
                 let overhead = if entries.is_empty() { 0 } else { Self::MAP_OVERHEAD };
                 sizes.sum::<u64>() + overhead as u64
@@ -79,6 +81,7 @@ impl Value {
     }
 }
 
+/// Measures a type. Each method returns `false` once the size exceeds `max_bytes`, which stops the counting.
 struct TypeExtent {
     bytes: u64,
     depth: u32,
@@ -93,10 +96,12 @@ impl TypeExtent {
         self.bytes <= self.max_bytes
     }
 
+    /// Counts the type of a value, using the cached extent of a large tuple or object.
     fn add_value(&mut self, value: &Value, depth: u32) -> bool {
         let Some(cache) = value.structural_cache() else {
             return self.count_value(value, depth);
         };
+
         if let Some(&(bytes, levels)) = cache.type_extent.get()
             && self.bytes.saturating_add(bytes) <= self.max_bytes
         {
@@ -104,7 +109,10 @@ impl TypeExtent {
             self.depth = self.depth.max(depth + levels);
             return true;
         }
-        let (bytes_before, depth_before) = (self.bytes, std::mem::replace(&mut self.depth, depth));
+
+        // Measure the value on its own, so that its extent can be cached.
+        let bytes_before = self.bytes;
+        let depth_before = std::mem::replace(&mut self.depth, depth);
         let is_complete = self.count_value(value, depth);
         if is_complete {
             let _ = cache
@@ -130,17 +138,20 @@ impl TypeExtent {
     }
 
     fn add_type(&mut self, ty: &Type, depth: u32) -> bool {
-        self.add_node(depth)
-            && match ty {
-                Type::Tuple(items) => items.iter().all(|item| self.add_type(item, depth + 1)),
-                Type::Object(object) => object
-                    .attrs()
-                    .iter()
-                    .all(|attr| self.add_type(&attr.ty, depth + 1)),
-                _ => ty
-                    .element()
-                    .is_none_or(|element| self.add_type(element, depth + 1)),
+        if !self.add_node(depth) {
+            return false;
+        }
+        match ty {
+            Type::List(element) | Type::Set(element) | Type::Map(element) => {
+                self.add_type(element, depth + 1)
             }
+            Type::Tuple(items) => items.iter().all(|item| self.add_type(item, depth + 1)),
+            Type::Object(object) => object
+                .attrs()
+                .iter()
+                .all(|attr| self.add_type(&attr.ty, depth + 1)),
+            Type::Dynamic | Type::Bool | Type::Number | Type::String => true,
+        }
     }
 }
 
