@@ -16,6 +16,7 @@ pub fn enclosing_block(sources: &Sources, span: Span) -> Option<String> {
     if Source::is_json(source) {
         return None;
     }
+
     let offset = span.start.checked_sub(1)?;
     let (body, _) = parse_file(sources, span.file);
     let contains = |from: Span, to: Span| from.start <= offset && offset < to.end;
@@ -23,6 +24,7 @@ pub fn enclosing_block(sources: &Sources, span: Span) -> Option<String> {
         .blocks
         .into_iter()
         .find(|block| contains(block.kind.span, block.close))?;
+
     let labels = block.labels.iter().map(|label| format!(" {:?}", &*label.name));
     Some(format!("{}{}", block.kind.name, labels.collect::<String>()))
 }

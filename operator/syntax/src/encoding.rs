@@ -2,23 +2,31 @@
 
 use ashlar_diag::{Diag, Diags, display_text};
 
+/// The syntax of a file.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Syntax {
+    Native,
+    Json,
+}
+
 /// Replaces the details of the diagnostics if the file is UTF-16, or JSON with a byte order mark. Summaries and
 /// ranges are unchanged, because they match Terraform's.
-pub(crate) fn explain(diags: Diags, text: &str, is_json: bool) -> Diags {
+pub(crate) fn explain(diags: Diags, text: &str, syntax: Syntax) -> Diags {
     let start: Vec<char> = display_text(&text[..text.floor_char_boundary(16)])
         .chars()
         .collect();
     let detail = match start[..] {
-        // The two bytes of a UTF-16 byte order mark are invalid in UTF-8.
+        // The two bytes of a UTF-16 byte order mark are invalid in UTF-8. Without one, every second byte of ASCII text is NUL.
         ['\u{fffd}', '\u{fffd}', '\0', ..]
         | ['\u{fffd}', '\u{fffd}', _, '\0', ..]
         | ['\0', '\t'..='~', '\0', ..]
         | ['\t'..='~', '\0', _, '\0', ..] => "The file is encoded as UTF-16. Save it as UTF-8.",
-        ['\u{feff}', ..] if is_json => {
+        ['\u{feff}', ..] if syntax == Syntax::Json => {
             "The file starts with a byte order mark, which JSON does not allow. Save it as UTF-8 without one."
         }
         _ => return diags,
     };
+
     diags.map(|diag| Diag {
         detail: detail.to_owned(),
         ..diag

@@ -6,7 +6,7 @@ use ashlar_diag::Source;
 
 use crate::{
     lexer::{StartMode, tokens},
-    token::Kind,
+    token::{Kind, Token},
 };
 
 const MASK: &str = "…";
@@ -28,17 +28,21 @@ pub fn masked_lines(
             .get(index)
             .map_or(source.text.len(), |start| *start as usize)
     };
-    let (start, end) = (offset(lines.start().saturating_sub(1)), offset(*lines.end()));
+    let start = offset(lines.start().saturating_sub(1));
+    let end = offset(*lines.end());
     let tokens = tokens(&source.text, StartMode::Code);
-    let (mut text, mut copied) = (String::new(), start);
+
+    // `text` has the source up to the offset `copied`, with its replacements.
+    let mut text = String::new();
+    let mut copied = start;
     for line in tokens.split_inclusive(|token| token.kind == Kind::Newline) {
-        let kinds = Vec::from_iter(line.iter().map(|token| token.kind));
-        let header_length = block_header_length(&kinds);
+        let header_length = block_header_length(line);
         for (index, token) in line.iter().enumerate() {
             let range = (token.start as usize).max(start)..(token.end as usize).min(end);
             let Some(lexeme) = source.text.get(range.clone()).filter(|_| !range.is_empty()) else {
                 continue;
             };
+
             let replacement = match token.kind {
                 // A line comment is part of its line break.
                 Kind::Comment | Kind::Newline => "",
@@ -47,30 +51,41 @@ pub fn masked_lines(
                 Kind::QuotedText | Kind::PlainText | Kind::Number if !is_public(lexeme.trim()) => MASK,
                 _ => continue,
             };
+
             text.push_str(source.text.get(copied..range.start).unwrap_or_default());
-            for piece in lexeme.split_inclusive('\n') {
-                if !piece.trim().is_empty() && !text.ends_with(MASK) {
-                    text.push_str(replacement);
-                }
-                text.extend(piece.ends_with('\n').then_some('\n'));
-            }
+            push_replaced(&mut text, lexeme, replacement);
             copied = range.end;
         }
     }
+
     text.push_str(source.text.get(copied..end).unwrap_or_default());
     text.lines().map(|line| line.trim_end().to_owned()).collect()
 }
 
+/// Replaces each non-blank line of a token, and retains its line breaks. Adjacent masks are merged.
+fn push_replaced(text: &mut String, lexeme: &str, replacement: &str) {
+    for line in lexeme.split_inclusive('\n') {
+        if !line.trim().is_empty() && !text.ends_with(MASK) {
+            text.push_str(replacement);
+        }
+        if line.ends_with('\n') {
+            text.push('\n');
+        }
+    }
+}
+
 /// The number of tokens in the block type and labels that begin a line.
-fn block_header_length(line: &[Kind]) -> usize {
-    let is_label = |kind: &Kind| {
+fn block_header_length(line: &[Token]) -> usize {
+    let is_label = |token: &&Token| {
         matches!(
-            kind,
+            token.kind,
             Kind::Ident | Kind::OpenQuote | Kind::QuotedText | Kind::CloseQuote
         )
     };
-    let length = line.iter().take_while(|kind| is_label(kind)).count();
-    match (line.first(), line.get(length)) {
+    let length = line.iter().take_while(is_label).count();
+
+    let kind_at = |index: usize| line.get(index).map(|token| token.kind);
+    match (kind_at(0), kind_at(length)) {
         (Some(Kind::Ident), Some(Kind::OpenBrace)) => length,
         _ => 0,
     }

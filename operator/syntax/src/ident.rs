@@ -18,42 +18,46 @@ pub(crate) fn length(text: &str) -> usize {
     if !matches!(bytes.first(), Some(b'a'..=b'z' | b'A'..=b'Z' | b'_' | 0x80..)) {
         return 0;
     }
+
     // HCL adds `-` to Unicode's set.
     let ascii = |byte: &u8| matches!(byte, b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'_' | b'-');
     let mut end = 0;
     loop {
         let rest = text.get(end..).unwrap_or("");
         end += rest.bytes().take_while(|byte| ascii(byte)).count();
-        let rest = text.get(end..).unwrap_or("");
-        match letter_length(rest, end == 0) {
+        match letter_length(text, end) {
             0 => return end,
             length => end += length,
         }
     }
 }
 
-/// The byte length of the non-ASCII identifier character at the start of the text, or zero if there is none.
+/// The byte length of the non-ASCII identifier character at `offset` in an identifier, or zero if there is none.
 ///
 /// HCL's scanner compares raw bytes with the bounds of each range, without validating UTF-8. A lead byte therefore
 /// consumes the following bytes even if they are not continuation bytes.
-fn letter_length(text: &str, first: bool) -> usize {
+fn letter_length(identifier: &str, offset: usize) -> usize {
+    let text = identifier.get(offset..).unwrap_or("");
     let is_letter =
-        |bytes: &[u8]| table_contains(&START, bytes) || !first && table_contains(&CONTINUE, bytes);
+        |bytes: &[u8]| table_contains(&START, bytes) || (offset > 0 && table_contains(&CONTINUE, bytes));
     let Some(next) = text.chars().next().filter(|c| !c.is_ascii()) else {
         return 0;
     };
+
     let length = next.len_utf8();
     let Some(lead) = invalid_byte(next) else {
         let letter = text.as_bytes().get(..length).is_some_and(is_letter);
         return if letter { length } else { 0 };
     };
+
     let sequence_length = match lead {
         0xc2..=0xdf => 2,
         0xe0..=0xef => 3,
         0xf0..=0xf4 => 4,
         _ => return 0,
     };
-    let (mut bytes, mut consumed) = (Vec::with_capacity(sequence_length), 0);
+    let mut bytes = Vec::with_capacity(sequence_length);
+    let mut consumed = 0;
     for c in text.chars() {
         if bytes.len() >= sequence_length {
             break;
@@ -64,6 +68,7 @@ fn letter_length(text: &str, first: bool) -> usize {
         }
         consumed += c.len_utf8();
     }
+
     // There are extra bytes if the sequence ends inside a valid character, where a `str` cannot be split.
     if bytes.len() == sequence_length && is_letter(&bytes) {
         consumed

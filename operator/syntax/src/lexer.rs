@@ -21,7 +21,7 @@ pub(crate) enum StartMode {
 /// An unclosed construct. The innermost one selects the rules for the next token.
 #[derive(Clone, Copy)]
 enum Scope<'t> {
-    /// Code, with the meaning of `}` in it.
+    /// Code, with the kind of token that `}` is in it.
     Code(Kind),
     Quoted,
     /// A heredoc with its delimiter, or a whole-input template.
@@ -47,8 +47,10 @@ pub(crate) fn tokens(text: &str, start: StartMode) -> Vec<Token> {
             end: (offset + length) as u32,
         });
     };
+
     let mut comments_close = true;
     let mut rest = text.strip_prefix('\u{feff}').unwrap_or(text);
+
     loop {
         let scope = *scopes.last().unwrap_or(&root);
         if let Scope::Code(_) = scope {
@@ -61,15 +63,17 @@ pub(crate) fn tokens(text: &str, start: StartMode) -> Vec<Token> {
             Scope::Lines(None) => unquoted(rest).unwrap_or((Kind::PlainText, rest.len())),
             Scope::Lines(Some(delimiter)) => heredoc(&text[..text.len() - rest.len()], rest, delimiter),
         };
+
         emit(kind, rest, length);
         let (lexeme, after) = rest.split_at(length);
         match kind {
             Kind::OpenBrace => scopes.push(Scope::Code(Kind::CloseBrace)),
             Kind::Interpolation | Kind::Directive => scopes.push(Scope::Code(Kind::SequenceEnd)),
             Kind::OpenQuote => scopes.push(Scope::Quoted),
-            Kind::OpenHeredoc => scopes.push(Scope::Lines(Some(
-                lexeme.trim_start_matches(['<', '-']).trim_end(),
-            ))),
+            Kind::OpenHeredoc => {
+                let delimiter = lexeme.trim_start_matches(['<', '-']).trim_end();
+                scopes.push(Scope::Lines(Some(delimiter)));
+            }
             Kind::CloseBrace | Kind::SequenceEnd | Kind::CloseQuote | Kind::CloseHeredoc => {
                 scopes.pop();
             }
@@ -94,14 +98,7 @@ fn code(text: &str, brace: Kind, comments_close: &mut bool) -> Lexeme {
             *comments_close = content.is_some();
             content.map_or((Kind::Slash, 1), |length| (Kind::Comment, length + 4))
         }
-        [b'<', b'<', rest @ ..] => {
-            let start = 2 + usize::from(rest.starts_with(b"-"));
-            let end = start + ident::length(&text[start..]);
-            match line_break(&text.as_bytes()[end..]) {
-                length @ 1.. if end > start => (Kind::OpenHeredoc, end + length),
-                _ => (Kind::Less, 1),
-            }
-        }
+        [b'<', b'<', ..] => heredoc_start(text).unwrap_or((Kind::Less, 1)),
         [b'!', b'=', ..] => (Kind::NotEqual, 2),
         [b'!', ..] => (Kind::Bang, 1),
         [b'"', ..] => (Kind::OpenQuote, 1),
@@ -141,17 +138,29 @@ fn code(text: &str, brace: Kind, comments_close: &mut bool) -> Lexeme {
     }
 }
 
-/// Skips the rest of a number. Repeated periods and exponents are included, so that the parser can report them.
-fn after_number(mut bytes: &[u8]) -> &[u8] {
-    while let [b'0'..=b'9', rest @ ..]
-    | [b'e' | b'E', b'0'..=b'9', rest @ ..]
-    | [b'e' | b'E', b'+' | b'-', b'0'..=b'9', rest @ ..] = &bytes[run(bytes, |byte| byte == b'.')..]
-    {
-        bytes = rest;
-    }
-    bytes
+/// Scans `<<NAME` or `<<-NAME` and the line break that must follow.
+fn heredoc_start(text: &str) -> Option<Lexeme> {
+    let name_start = if text.starts_with("<<-") { 3 } else { 2 };
+    let name_end = name_start + ident::length(&text[name_start..]);
+    let break_length = line_break(&text.as_bytes()[name_end..]);
+    (name_end > name_start && break_length > 0).then_some((Kind::OpenHeredoc, name_end + break_length))
 }
 
+/// Skips the rest of a number. Repeated periods and exponents are included, so that the parser can report them.
+fn after_number(mut bytes: &[u8]) -> &[u8] {
+    loop {
+        // Periods belong to the number only if a digit or an exponent follows.
+        let periods = run(bytes, |byte| byte == b'.');
+        match &bytes[periods..] {
+            [b'0'..=b'9', rest @ ..]
+            | [b'e' | b'E', b'0'..=b'9', rest @ ..]
+            | [b'e' | b'E', b'+' | b'-', b'0'..=b'9', rest @ ..] => bytes = rest,
+            _ => return bytes,
+        }
+    }
+}
+
+/// Scans template text inside quotes.
 fn quoted(text: &str) -> Lexeme {
     let bytes = text.as_bytes();
     match bytes {
@@ -180,6 +189,7 @@ fn unquoted(text: &str) -> Option<Lexeme> {
         (None, [b'$' | b'%', _, ..]) => return Some((Kind::PlainText, 1)),
         (None, _) => ordinary_length::<false>(text),
     };
+
     match content + line_break(&bytes[content..]) {
         0 => text.starts_with(is_invalid_byte).then(|| invalid_character(text)),
         length => Some((Kind::PlainText, length)),
@@ -191,6 +201,7 @@ fn heredoc(before: &str, text: &str, delimiter: &str) -> Lexeme {
     let Some((kind, length)) = unquoted(text) else {
         return (Kind::Invalid, text.len());
     };
+
     match text[..length].strip_suffix('\n') {
         Some(line)
             if line.trim() == delimiter && before.trim_end_matches(is_invalid_byte).ends_with('\n') =>

@@ -7,6 +7,9 @@
 //! JSON produces the same tree. Only a schema can distinguish arguments from blocks there, so a JSON body remains
 //! a [`JsonBody`] until the caller provides one.
 //!
+//! Ashlar has its own parser because it needs Terraform's error recovery and source ranges. Tests cross-check it against
+//! `hcl-rs`.
+//!
 //! # Modules
 //!
 //! Imports point downward in this list.
@@ -21,7 +24,8 @@
 //! # Invariants
 //!
 //! - Node kinds, ranges, error recovery and the order of diagnostics follow HCL 2.24's `hclsyntax` and `json`.
-//! - No input causes a panic. Nesting is limited, so parsing, walking and dropping a tree cannot overflow the stack.
+//! - No input causes a panic, and the parsers are fuzzed. Nesting is limited, so parsing, walking and dropping a tree cannot
+//!   overflow the stack.
 //! - The crate neither reads files nor evaluates expressions.
 
 mod ast;

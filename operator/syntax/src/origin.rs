@@ -46,6 +46,8 @@ impl<'t> Origin<'t> {
                 None => return self.start.saturating_sub(1),
             }
         }
+
+        // Each escape is longer in the file than in the text. `shift` is the total difference up to its end.
         let preceding = self.escapes.partition_point(|escape| escape.end <= offset);
         let last = preceding.checked_sub(1).and_then(|last| self.escapes.get(last));
         offset

@@ -2,19 +2,30 @@
 
 use ashlar_diag::{Diags, FileId, Source, Sources};
 
-use crate::{Body, Expr, Traversal, encoding, json, lexer::StartMode, origin::Origin, parser::Parser};
+use crate::{
+    Body, Expr, Traversal,
+    encoding::{self, Syntax},
+    json,
+    lexer::StartMode,
+    origin::Origin,
+    parser::Parser,
+};
 
 /// Parses a configuration file as JSON or native syntax, depending on its name. If there are errors, the body is
 /// partial.
 pub fn parse_file(sources: &Sources, file: FileId) -> (Body, Diags) {
     if sources.get(file).is_some_and(Source::is_json) {
         let (body, diags) = json::parse(text(sources, file), file);
-        return (body, encoding::explain(diags, text(sources, file), true));
+        return (body, encoding::explain(diags, text(sources, file), Syntax::Json));
     }
+
     let mut parser = parser(sources, file, StartMode::Code);
     let body = parser.body();
     let diags = parser.finish().into_iter().collect();
-    (body, encoding::explain(diags, text(sources, file), false))
+    (
+        body,
+        encoding::explain(diags, text(sources, file), Syntax::Native),
+    )
 }
 
 /// Parses the whole input as one expression, such as a `-var` value or a console line.

@@ -105,27 +105,33 @@ const MAX_ERRORS: usize = 1_000;
 /// Reports the tokens that are invalid in any context.
 pub(crate) fn errors(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<Diag> {
     let mut occurrences = BTreeMap::new();
-    tokens
-        .iter()
-        .filter(|token| {
-            matches!(
-                token.kind,
-                Kind::Invalid | Kind::QuotedNewline | Kind::Unsupported
-            )
-        })
-        .filter_map(|token| {
-            let lexeme = text.get(token.start as usize..token.end as usize)?;
-            if let Some((group, reported)) = sampling(lexeme.chars().next()?) {
-                let count = occurrences.entry(group).or_insert(0);
-                *count += 1;
-                if !reported.contains(count) {
-                    return None;
-                }
+    let mut errors = Vec::new();
+    let is_invalid = |token: &&Token| {
+        matches!(
+            token.kind,
+            Kind::Invalid | Kind::QuotedNewline | Kind::Unsupported
+        )
+    };
+
+    for token in tokens.iter().filter(is_invalid) {
+        let lexeme = text.get(token.start as usize..token.end as usize).unwrap_or("");
+        let Some(first) = lexeme.chars().next() else {
+            continue;
+        };
+        if let Some((group, reported)) = sampling(first) {
+            let count = occurrences.entry(group).or_insert(0);
+            *count += 1;
+            if !reported.contains(count) {
+                continue;
             }
-            Some(describe(token.kind, lexeme).at(origin.span(token.start, token.end)))
-        })
-        .take(MAX_ERRORS)
-        .collect()
+        }
+
+        errors.push(describe(token.kind, lexeme).at(origin.span(token.start, token.end)));
+        if errors.len() == MAX_ERRORS {
+            break;
+        }
+    }
+    errors
 }
 
 /// Limits the errors for an invalid character that tends to repeat. Returns the key under which `c` is counted, and

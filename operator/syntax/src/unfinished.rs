@@ -11,16 +11,20 @@ use crate::{
 /// invalid token, which more input cannot fix.
 pub fn is_unfinished(text: &str) -> bool {
     let mut closers = Vec::new();
-    let tokens = lexer::tokens(text, StartMode::Code);
-    let can_continue = tokens.iter().all(|token| match token.kind {
-        Kind::Invalid | Kind::QuotedNewline => false,
-        Kind::OpenQuote | Kind::CloseQuote => true,
-        kind => {
-            closers.extend(kind.closer());
-            !kind.is_closer() || closers.pop() == Some(kind)
+    for token in lexer::tokens(text, StartMode::Code) {
+        match token.kind {
+            Kind::Invalid | Kind::QuotedNewline => return false,
+            // A quoted string cannot continue on the next line.
+            Kind::OpenQuote | Kind::CloseQuote => {}
+            kind if kind.is_closer() => {
+                if closers.pop() != Some(kind) {
+                    return false;
+                }
+            }
+            kind => closers.extend(kind.closer()),
         }
-    });
-    can_continue && !closers.is_empty()
+    }
+    !closers.is_empty()
 }
 
 #[cfg(test)]

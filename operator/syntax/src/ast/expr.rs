@@ -274,16 +274,19 @@ pub enum UnaryOp {
 /// Follows a chain of binary operators in a loop, because its tree is as deep as the chain is long.
 impl Clone for Expr {
     fn clone(&self) -> Self {
-        let (mut first, mut links) = (self, Vec::new());
+        let mut first = self;
+        let mut links = Vec::new();
         while let ExprKind::Binary { op, left, right } = &first.kind {
             links.push((*op, right.clone(), first.span));
             first = left;
         }
-        let first = Self::new(first.kind.clone(), first.span);
-        links.into_iter().rfold(first, |left, (op, right, span)| {
-            let left = Box::new(left);
-            Self::new(ExprKind::Binary { op, left, right }, span)
-        })
+
+        let mut chain = Self::new(first.kind.clone(), first.span);
+        for (op, right, span) in links.into_iter().rev() {
+            let left = Box::new(chain);
+            chain = Self::new(ExprKind::Binary { op, left, right }, span);
+        }
+        chain
     }
 }
 

@@ -53,26 +53,40 @@ pub struct JsonContent {
     seen: HashSet<Arc<str>>,
 }
 
+/// Where a value that is not an object was found.
+#[derive(Clone, Copy)]
+enum Location {
+    TopLevel,
+    InArray,
+}
+
 impl JsonBody {
     fn new(value: Expr) -> Self {
-        Self::flatten(value, |in_array| {
-            let alternative = if in_array { "" } else { ", or an array of objects," };
+        Self::flatten(value, |location| {
+            let alternative = match location {
+                Location::TopLevel => ", or an array of objects,",
+                Location::InArray => "",
+            };
             format!("Expected an object{alternative} containing arguments and blocks.")
         })
     }
 
-    /// Collects the properties of an object or an array of objects. `detail` describes any other value, given whether
-    /// it is an array element.
-    fn flatten(value: Expr, detail: impl Fn(bool) -> String) -> Self {
-        let in_array = matches!(value.kind, ExprKind::Tuple { .. });
+    /// Collects the properties of an object or an array of objects. `detail` describes any other value.
+    fn flatten(value: Expr, detail: impl Fn(Location) -> String) -> Self {
+        let location = match value.kind {
+            ExprKind::Tuple { .. } => Location::InArray,
+            _ => Location::TopLevel,
+        };
+        let is_object = matches!(value.kind, ExprKind::JsonObject(_));
         let mut body = Self {
-            non_object_span: (!matches!(value.kind, ExprKind::JsonObject(_))).then(|| value.start()),
+            non_object_span: (!is_object).then(|| value.start()),
             ..Self::default()
         };
+
         for element in one_or_many(value) {
             let ExprKind::JsonObject(object) = element.kind else {
                 body.errors
-                    .push(Diag::error(WRONG_TYPE, detail(in_array)).at(element.start()));
+                    .push(Diag::error(WRONG_TYPE, detail(location)).at(element.start()));
                 continue;
             };
             body.properties
@@ -115,6 +129,7 @@ impl JsonBody {
             ..JsonContent::default()
         };
         content.rest.non_object_span = self.non_object_span;
+
         for property in self.properties {
             match schema(&property.name.name) {
                 None => content.rest.properties.push(property),
@@ -131,6 +146,7 @@ impl JsonBody {
             let detail = "Expected an object containing the block's arguments.";
             return (Vec::new(), vec![Diag::error(WRONG_TYPE, detail).at(at)]);
         }
+
         let mut content = JsonContent::default();
         for property in self.properties {
             if !is_comment(&property) {
@@ -179,6 +195,7 @@ impl Body {
                 }
                 return Box::new(merged);
             }
+
             let mut body = decode(JsonBody::clone(unread));
             body.span = self.span;
             body.end = self.end;
@@ -198,6 +215,7 @@ impl JsonContent {
     /// Adds the blocks of one type. Each level of nested properties supplies one label.
     fn add_blocks(&mut self, property: Attribute, label_names: &[&str]) {
         let kind = &property.name.name;
+        // Each entry has the labels so far, and the value below them.
         let mut pending = vec![(Vec::<Ident>::new(), property.expr)];
         while let Some((labels, value)) = pending.pop() {
             let start = value.start();
@@ -236,14 +254,14 @@ impl JsonContent {
     /// Returns the properties whose names are the values of `label`, and reports an error if there are none.
     fn label_level(&mut self, value: Expr, kind: &str, label: &str) -> Vec<Attribute> {
         let start = value.start();
-        let level = JsonBody::flatten(value, |in_array| {
-            let alternative = if in_array {
-                ""
-            } else {
-                " An array of such objects also works."
+        let level = JsonBody::flatten(value, |location| {
+            let alternative = match location {
+                Location::TopLevel => " An array of such objects also works.",
+                Location::InArray => "",
             };
             format!("Key each {kind} block by its {label} label, as in {{\"LABEL\": ...}}.{alternative}")
         });
+
         self.faults.extend(level.errors);
         if level.properties.is_empty() {
             let detail = format!("The {kind} block has no {label} label. Add the label as a property name.");

@@ -11,8 +11,10 @@ impl Body {
     /// type. If either body is JSON, merging is deferred until it is decoded.
     pub fn overlay(&mut self, overrides: Body) {
         if self.unread.is_none() && overrides.unread.is_none() {
-            return self.replace_items(overrides);
+            self.replace_items(overrides);
+            return;
         }
+
         let base = std::mem::take(self);
         self.span = base.span;
         self.end = base.end;
@@ -35,6 +37,7 @@ impl Body {
                 }
             }
         }
+
         let replaced: Vec<Arc<str>> = overrides.blocks.iter().map(effective_type).collect();
         self.blocks
             .retain(|original| !replaced.contains(&effective_type(original)));

@@ -24,6 +24,7 @@ pub(super) fn invalid_delimiter(position: Position, found: Kind) -> (Diag, Recov
     // The misspelling is Terraform's, and tools match on it.
     const NO_COMMA: &str = "Missing attribute seperator comma";
     const NO_COLON: &str = "Missing property value colon";
+
     let (summary, detail) = match (found, position) {
         (Kind::Comma | Kind::CloseBrace, Key) => (
             "Missing object value",
@@ -56,6 +57,7 @@ pub(super) fn invalid_delimiter(position: Position, found: Kind) -> (Diag, Recov
         (_, Property) => (NO_COMMA, "Expected a comma between object properties."),
         (_, Element) => (NO_COMMA, "Expected a comma between array elements."),
     };
+
     let recovery = match (found, position) {
         (Kind::Comma | Kind::CloseBracket, Property | Element) => Recovery::SkipToken,
         _ => Recovery::SkipContainer,
@@ -91,6 +93,7 @@ pub(super) fn invalid_string(string: Span, offset: usize) -> Diag {
     let limit = string.end as usize;
     let start = limit.min(string.start as usize + offset);
     let span = Span::new(string.file, start, start + usize::from(start + 1 < limit));
+
     let detail = "A JSON string must be closed on the same line. The valid escape sequences are \\n, \\r, \
         \\t, \\b, \\f, \\\\, \\/, \\\" and \\uXXXX.";
     Diag::error("Invalid JSON string", detail)

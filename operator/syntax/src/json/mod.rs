@@ -21,6 +21,7 @@ pub(crate) fn parse(text: &str, file: FileId) -> (Body, Diags) {
     let Some(root) = root else {
         return (Body::default(), diags);
     };
+
     if !matches!(root.kind, ExprKind::JsonObject(_) | ExprKind::Tuple { .. }) {
         let detail = "A JSON configuration file must contain an object or an array of objects.";
         diags.push(Diag::error("Root value must be object", detail).at(root.start()));

@@ -22,6 +22,7 @@ pub(super) fn value(text: &str, file: FileId) -> (Option<Expr>, Diags) {
         let diag = Diag::error("File too large", "A source file must be smaller than 4 GiB.");
         return (None, diag.into());
     }
+
     let tokens = scan::tokens(text);
     let mut parser = Parser {
         text,
@@ -29,6 +30,7 @@ pub(super) fn value(text: &str, file: FileId) -> (Option<Expr>, Diags) {
         tokens: &tokens,
         diags: Diags::new(),
     };
+
     let root = parser.document();
     let (next, span) = parser.lookahead(0);
     if next != Kind::End && parser.diags.is_empty() {
@@ -62,10 +64,17 @@ impl Container {
         Some(Self { open, contents })
     }
 
-    fn brackets(&self) -> (Kind, Kind) {
+    fn opener(&self) -> Kind {
         match self.contents {
-            Contents::Array(_) => (Kind::OpenBracket, Kind::CloseBracket),
-            Contents::Object(..) => (Kind::OpenBrace, Kind::CloseBrace),
+            Contents::Array(_) => Kind::OpenBracket,
+            Contents::Object(..) => Kind::OpenBrace,
+        }
+    }
+
+    fn closer(&self) -> Kind {
+        match self.contents {
+            Contents::Array(_) => Kind::CloseBracket,
+            Contents::Object(..) => Kind::CloseBrace,
         }
     }
 
@@ -129,12 +138,14 @@ impl Parser<'_> {
     }
 
     fn advance(&mut self, count: usize) {
-        self.tokens = &self.tokens[count.min(self.tokens.len().saturating_sub(1))..];
+        let before_end = self.tokens.len().saturating_sub(1);
+        self.tokens = &self.tokens[count.min(before_end)..];
     }
 
     fn document(&mut self) -> Option<Expr> {
         let mut stack: Vec<Container> = Vec::new();
         let mut state = State::ExpectValue;
+
         loop {
             let (kind, span) = self.lookahead(0);
             state = match state {
@@ -148,7 +159,7 @@ impl Parser<'_> {
                     }
                     Some(container) => {
                         self.advance(1);
-                        let is_empty = self.lookahead(0).0 == container.brackets().1;
+                        let is_empty = self.lookahead(0).0 == container.closer();
                         stack.push(container);
                         if is_empty {
                             State::Close
@@ -178,7 +189,7 @@ impl Parser<'_> {
 
     fn delimiter(&mut self, position: Position, container: &Container) -> State {
         let (found, span) = self.lookahead(0);
-        let (_, closer) = container.brackets();
+        let closer = container.closer();
         let continues = match position {
             Position::Key => found == Kind::Colon,
             _ if found == closer => return State::Close,
@@ -188,36 +199,44 @@ impl Parser<'_> {
             self.advance(1);
             return State::ExpectValue;
         }
+
         let (error, recovery) = errors::invalid_delimiter(position, found);
         self.advance(match recovery {
             Recovery::SkipToken => 1,
             Recovery::SkipContainer => self.tokens_through_closer(container),
         });
+
         // Terraform reports most of these errors at the token where parsing resumes.
-        State::Abandon(error.at(match (position, found) {
+        let at = match (position, found) {
             (Position::Key, _) | (_, Kind::Comma) => span,
             (_, Kind::End) => container.open,
             _ => self.lookahead(0).1,
-        }))
+        };
+        State::Abandon(error.at(at))
     }
 
     /// Counts the tokens through the first closing bracket that leaves no skipped bracket of its kind open.
     fn tokens_through_closer(&self, container: &Container) -> usize {
-        let (opener, closer) = container.brackets();
         let mut balance = 0;
-        let last = self.tokens.iter().position(|token| {
-            balance += i64::from(token.kind == opener) - i64::from(token.kind == closer);
-            token.kind == closer && balance <= 0
-        });
-        last.map_or(self.tokens.len(), |last| last + 1)
+        for (index, token) in self.tokens.iter().enumerate() {
+            if token.kind == container.opener() {
+                balance += 1;
+            } else if token.kind == container.closer() {
+                balance -= 1;
+                if balance <= 0 {
+                    return index + 1;
+                }
+            }
+        }
+        self.tokens.len()
     }
 
     /// Reads a scalar. Punctuation is reported and left in place, where it serves as the next delimiter.
     fn scalar(&mut self, kind: Kind, span: Span) -> Expr {
-        self.advance(usize::from(matches!(
-            kind,
-            Kind::String | Kind::Number | Kind::Word
-        )));
+        if matches!(kind, Kind::String | Kind::Number | Kind::Word) {
+            self.advance(1);
+        }
+
         let text = self
             .text
             .get(span.start as usize..span.end as usize)
@@ -251,8 +270,8 @@ fn is_json_number(text: &str) -> bool {
     let text = text.strip_prefix('-').unwrap_or(text);
     let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, "0"));
-    digits(whole)
-        && (whole == "0" || !whole.starts_with('0'))
-        && digits(fraction)
-        && digits(exponent.strip_prefix(['+', '-']).unwrap_or(exponent))
+
+    let has_leading_zero = whole != "0" && whole.starts_with('0');
+    let exponent = exponent.strip_prefix(['+', '-']).unwrap_or(exponent);
+    digits(whole) && !has_leading_zero && digits(fraction) && digits(exponent)
 }

@@ -80,12 +80,15 @@ fn token_at(text: &str, offset: usize) -> Token {
         .get(offset..)
         .unwrap_or("")
         .trim_start_matches([' ', '\n', '\r', '\t']);
-    let (kind, length) = RULES
-        .iter()
-        .find_map(|(kind, pattern)| Some((*kind, pattern.match_length(rest)?)))
-        .or_else(|| Some((Kind::Invalid, rest.chars().next()?.len_utf8())))
-        .unwrap_or((Kind::End, 0));
     let start = text.len() - rest.len();
+
+    let matched = RULES
+        .iter()
+        .find_map(|(kind, pattern)| Some((*kind, pattern.match_length(rest)?)));
+    let (kind, length) = matched.unwrap_or_else(|| match rest.chars().next() {
+        Some(invalid) => (Kind::Invalid, invalid.len_utf8()),
+        None => (Kind::End, 0),
+    });
     Token {
         kind,
         start,

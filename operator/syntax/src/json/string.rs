@@ -18,6 +18,7 @@ use crate::{
 pub(super) fn parse(string: Unquoted, span: Span) -> JsonString {
     let text: Arc<str> = string.text.into();
     let escapes = string.escapes.into_boxed_slice();
+
     let template = if text.contains("${") || text.contains("%{") {
         let mut parser = Parser::new(&text, origin(span, &escapes), StartMode::Template);
         let expr = parser.bare_template();
@@ -30,6 +31,7 @@ pub(super) fn parse(string: Unquoted, span: Span) -> JsonString {
     } else {
         Template::Plain
     };
+
     JsonString {
         text,
         escapes,
@@ -37,6 +39,7 @@ pub(super) fn parse(string: Unquoted, span: Span) -> JsonString {
     }
 }
 
+/// A parser for a reference or type that is written inside a string.
 fn static_parser(string: &JsonString, span: Span) -> Parser<'_> {
     let origin = origin(span, &string.escapes).counted_from_quote(&string.text);
     Parser::new(&string.text, origin, StartMode::Code)

@@ -34,6 +34,9 @@ const NESTED_INLINE: Message = (
     "Expected name = value. To nest a block, start a new line after the opening brace.",
 );
 
+/// How many nesting levels a block counts as. See [`Parser::enter`].
+const BLOCK_WEIGHT: u32 = 2;
+
 /// The messages for a missing brace.
 struct BraceErrors {
     summary: &'static str,
@@ -102,36 +105,37 @@ impl Parser<'_> {
     pub(crate) fn body(&mut self) -> Body {
         let mut current = OpenBody::new(self.last_span());
         let mut ancestors: Vec<(OpenBody, Block)> = Vec::new();
+
         loop {
             let first = self.read();
             match (first.kind, self.peek().kind) {
                 (Kind::Newline, _) => {}
                 (Kind::Ident, Kind::Assign) => self.add_attribute(first, &mut current),
                 (Kind::Ident, Kind::OpenQuote | Kind::OpenBrace | Kind::Ident) => {
-                    if !self.enter(2) {
+                    if !self.enter(BLOCK_WEIGHT) {
                         continue;
                     }
                     let mut block = self.header(first);
-                    match (self.open_brace(&mut block), self.peek().kind) {
-                        (true, Kind::Newline | Kind::End | Kind::CloseBrace) => {
+                    if self.open_brace(&mut block) {
+                        if matches!(self.peek().kind, Kind::Newline | Kind::End | Kind::CloseBrace) {
                             let parent = std::mem::replace(&mut current, OpenBody::new(block.open));
                             ancestors.push((parent, block));
                             continue;
                         }
-                        (true, _) => self.inline_block(&mut block),
-                        (false, _) => {}
+                        self.inline_block(&mut block);
                     }
-                    self.leave(2);
+                    self.leave(BLOCK_WEIGHT);
                     current.body.blocks.push(block);
                 }
                 (Kind::Ident, _) => self.reject_item(first),
+                // Any other token ends the current body.
                 _ => {
                     let Some((parent, mut block)) = ancestors.pop() else {
                         return self.close_body(current, first, Kind::End);
                     };
                     block.body = self.close_body(current, first, Kind::CloseBrace);
                     self.end_block(&mut block);
-                    self.leave(2);
+                    self.leave(BLOCK_WEIGHT);
                     current = parent;
                     current.body.blocks.push(block);
                 }
@@ -151,6 +155,7 @@ impl Parser<'_> {
             self.reject(at, None, message);
             self.recover(expected);
         }
+
         open.body.attributes.shrink_to_fit();
         open.body.blocks.shrink_to_fit();
         Body {
@@ -186,13 +191,15 @@ impl Parser<'_> {
 
     /// Reads `= value`. Also returns whether an error caused the rest of the line to be skipped.
     fn assignment(&mut self, name: Token) -> (Attribute, bool) {
-        let (equals, mark) = (self.read(), self.mark());
+        let equals = self.read();
+        let mark = self.mark();
         let attribute = Attribute {
             name: self.ident(name),
             equals: self.span(equals),
             expr: self.expr(),
             span: between(self.span(name), self.last_span()),
         };
+
         let skipped = self.failed_since(mark);
         if skipped {
             self.recover_after_item();
@@ -202,7 +209,8 @@ impl Parser<'_> {
 
     fn add_attribute(&mut self, name: Token, parent: &mut OpenBody) {
         let (attribute, skipped) = self.assignment(name);
-        let (name, span) = (&attribute.name.name, attribute.name.span);
+        let Ident { name, span } = &attribute.name;
+        let span = *span;
         if !skipped {
             let error = match self.peek().kind {
                 Kind::Comma => (
@@ -216,6 +224,7 @@ impl Parser<'_> {
             };
             self.end_line(span, error);
         }
+
         if parent.names.insert(name.clone()) {
             parent.body.attributes.push(attribute);
         } else {
@@ -245,7 +254,10 @@ impl Parser<'_> {
                 span,
             });
         }
-        let token = self.at(Kind::Ident).then(|| self.read())?;
+        if !self.at(Kind::Ident) {
+            return None;
+        }
+        let token = self.read();
         Some(self.ident(token))
     }
 
@@ -273,16 +285,19 @@ impl Parser<'_> {
 
     /// Reads the rest of a single-line block, which contains exactly one argument.
     fn inline_block(&mut self, block: &mut Block) {
-        let (first, mark) = (self.read(), self.mark());
+        let first = self.read();
+        let mark = self.mark();
         match (first.kind, self.peek().kind) {
             (Kind::Ident, Kind::Assign) => block.body.attributes.push(self.assignment(first).0),
             _ => self.reject_item(first),
         }
+
         // Terraform lists errors about the braces before errors about the contents.
         let content_errors = self.diags.split_off(mark);
         self.close_inline_block(block.kind.span, block.open);
         self.diags.extend(content_errors);
         self.end_block(block);
+
         let content = block.body.attributes.first().map(|attribute| attribute.span);
         block.body.span = Some(content.unwrap_or(between(block.open, block.close)));
         block.body.end = Some(content.map_or(block.close, |span| span.end_point()));

@@ -75,20 +75,22 @@ impl Parser<'_> {
     ) -> Span {
         let outer = self.cursor.set_newlines(syntax.newlines);
         let mut after_item = false;
+
         let result = loop {
-            match (self.peek().kind, after_item) {
-                (kind, _) if kind == syntax.closer => break Ok(self.bump()),
-                (Kind::Newline, _) | (Kind::Comma, true) => {
+            match self.peek().kind {
+                kind if kind == syntax.closer => break Ok(self.bump()),
+                kind if kind == Kind::Newline || (kind == Kind::Comma && after_item) => {
                     self.read();
                     after_item = false;
                 }
-                (_, true) => break Err(self.invalid_separator(syntax, open, syntax.missing_separator)),
-                (_, false) => match item(self) {
+                _ if after_item => break Err(self.invalid_separator(syntax, open, syntax.missing_separator)),
+                _ => match item(self) {
                     Ok(()) => after_item = true,
                     Err(abort) => break Err(abort),
                 },
             }
         };
+
         let close = self.close(syntax.closer, result);
         self.cursor.set_newlines(outer);
         close
@@ -99,6 +101,7 @@ impl Parser<'_> {
             Kind::End => (open, None, (syntax.unterminated, UNEXPECTED_END)),
             _ => (self.next_span(), Some(open), message),
         };
+
         if !syntax.consumes_invalid_separator {
             return self.reject(at, from, message);
         }
@@ -112,6 +115,7 @@ impl Parser<'_> {
         let is_object = self.at(Kind::OpenBrace);
         let syntax = if is_object { &OBJECT } else { &TUPLE };
         let open = self.bump();
+
         let outer = self.cursor.set_newlines(Newlines::Ignored);
         let (kind, close) = if self.at_word("for") {
             self.for_expr(open, syntax.closer)
@@ -126,6 +130,7 @@ impl Parser<'_> {
             items.shrink_to_fit();
             (ExprKind::Tuple { items, open }, close)
         };
+
         self.cursor.set_newlines(outer);
         self.node(kind, open, close)
     }
@@ -145,13 +150,16 @@ impl Parser<'_> {
             expr: self.expr(),
         };
         self.check_since(mark)?;
-        self.eat(Kind::Assign)
-            .or_else(|| self.eat(Kind::Colon))
-            .ok_or_else(|| self.invalid_separator(&OBJECT, open, missing_equals(self.peek().kind)))?;
+
+        if self.eat(Kind::Assign).is_none() && self.eat(Kind::Colon).is_none() {
+            return Err(self.invalid_separator(&OBJECT, open, missing_equals(self.peek().kind)));
+        }
+
         let value = self.expr();
         let result = self.check_since(mark);
         // An unfinished reference or call, such as `var.`, stays in the partial tree.
-        if result.is_ok() || self.last_was_incomplete && matches!(value.kind, ExprKind::Broken) {
+        let is_unfinished = self.last_was_incomplete && matches!(value.kind, ExprKind::Broken);
+        if result.is_ok() || is_unfinished {
             items.push(ObjectItem { key, value });
         }
         result
@@ -163,6 +171,7 @@ impl Parser<'_> {
             Ok(name) => name,
             Err(span) => return self.incomplete_expr(span),
         };
+
         let open = self.bump();
         let mut args = Vec::new();
         let mut ellipsis = None;
@@ -177,6 +186,7 @@ impl Parser<'_> {
                 _ => Ok(()),
             }
         });
+
         args.shrink_to_fit();
         let call = Call {
             name,
@@ -196,6 +206,7 @@ impl Parser<'_> {
             (Kind::Ident, MISSING_NAME),
             (Kind::DoubleColon, MISSING_ARGUMENTS),
         ];
+
         for (expected, message) in pattern.into_iter().cycle() {
             if expected == Kind::DoubleColon && self.at(Kind::OpenParen) {
                 break;

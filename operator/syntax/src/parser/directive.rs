@@ -27,6 +27,15 @@ pub(super) enum Block {
     For(Box<For>),
 }
 
+/// A block on the stack of [`nest`].
+struct OpenBlock {
+    block: Block,
+    /// The span of the opening directive.
+    open: Span,
+    /// The index in the output at which the body starts.
+    body_start: usize,
+}
+
 /// A directive that ends a body.
 #[derive(Clone, Copy)]
 pub(super) enum Delimiter {
@@ -60,15 +69,20 @@ pub(super) fn nest(
     end: Span,
 ) -> ExprKind {
     let mut output = Vec::with_capacity(events.size_hint().0);
-    // Each open block, its span, and the index in `output` where its body starts.
-    let mut stack = Vec::new();
+    let mut stack: Vec<OpenBlock> = Vec::new();
     let mut max_depth = 0;
+
     for mut event in events {
+        // A delimiter turns into the output of its block, or opens the `else` block.
         if let Event::Delimiter(delimiter, at) = event {
             let result = match stack.pop() {
-                Some((block, open, first)) => {
+                Some(OpenBlock {
+                    block,
+                    open,
+                    body_start,
+                }) => {
                     parser.leave(1);
-                    end_body(block, open, output.split_off(first), delimiter, at)
+                    end_body(block, open, output.split_off(body_start), delimiter, at)
                 }
                 None => Err("This directive has no matching if or for directive."),
             };
@@ -78,24 +92,34 @@ pub(super) fn nest(
                 Event::Output(broken(at))
             });
         }
+
         match event {
             Event::Output(expr) => output.push(expr),
-            Event::Open(block, open) if parser.enter(1) => stack.push((block, open, output.len())),
+            Event::Open(block, open) if parser.enter(1) => stack.push(OpenBlock {
+                block,
+                open,
+                body_start: output.len(),
+            }),
             // The nesting limit was reached.
             _ => break,
         }
         max_depth = max_depth.max(stack.len());
     }
-    for (block, _, first) in stack.into_iter().rev() {
+
+    for OpenBlock {
+        block, body_start, ..
+    } in stack.into_iter().rev()
+    {
         let detail = match block {
             Block::For(_) => "A for directive is not closed. Add %{ endfor }.",
             Block::If(_) | Block::Else(..) => "An if directive is not closed. Add %{ endif }.",
         };
         parser.error(end, None, "Unexpected end of template", detail);
         parser.leave(1);
-        output.truncate(first);
+        output.truncate(body_start);
         output.push(broken(end));
     }
+
     parser.add_height(u32::try_from(max_depth).map_or(u32::MAX, |depth| depth * LEVELS_PER_BLOCK));
     body(output, start.end_point()).kind
 }
@@ -118,6 +142,7 @@ fn end_body(
         let no = Box::new(body(parts, before_close));
         Event::Output(Expr::new(ExprKind::Conditional { condition, yes, no }, span))
     };
+
     match (block, delimiter) {
         (Block::If(condition), Delimiter::Else) => {
             Ok(Event::Open(Block::Else(condition, Box::new(first(parts))), open))
@@ -127,7 +152,9 @@ fn end_body(
         }
         (Block::Else(condition, yes), Delimiter::EndIf) => Ok(conditional(condition, yes, parts)),
         (Block::For(mut node), Delimiter::EndFor) => {
-            (node.open, node.value, node.close) = (open, first(parts), close);
+            node.open = open;
+            node.value = first(parts);
+            node.close = close;
             let kind = ExprKind::Join(Box::new(Expr::new(ExprKind::For(node), span)));
             Ok(Event::Output(Expr { kind, span }))
         }

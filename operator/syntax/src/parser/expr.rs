@@ -84,7 +84,9 @@ impl Parser<'_> {
         if !self.enter(1) {
             return broken(self.next_span());
         }
-        let (outer, mark) = (self.take_height(), self.mark());
+
+        let outer = self.take_height();
+        let mark = self.mark();
         let mut stack = Vec::new();
         let mut state = State::ExpectTerm;
         loop {
@@ -160,11 +162,14 @@ impl Parser<'_> {
         else {
             return State::Done(operand);
         };
+
         self.leave(1);
         let extends_chain =
             matches!(&pending, Pending::Infix(left, ..) if matches!(left.kind, ExprKind::Binary { .. }));
         // `node` adds a whole level, but a further operator in a chain counts as only one unit.
-        self.merge_height(height.saturating_sub(if extends_chain { UNITS_PER_LEVEL - 1 } else { 0 }));
+        let discount = if extends_chain { UNITS_PER_LEVEL - 1 } else { 0 };
+        self.merge_height(height.saturating_sub(discount));
+
         let end = operand.span;
         let operand = Box::new(operand);
         let (start, kind) = match pending {
@@ -203,6 +208,7 @@ impl Parser<'_> {
             self.recover(Kind::CloseParen);
             return *inner;
         }
+
         // Any other token is treated as a mistyped parenthesis.
         let close = self.eat(Kind::CloseParen).unwrap_or_else(|| {
             self.report(self.next_span(), Some(open), MISSING_PAREN);

@@ -24,6 +24,9 @@ const TUPLE_KEY: &str =
     "A for expression in square brackets cannot have keys. Use braces to build an object.";
 const TUPLE_GROUP: &str = "Grouping with \"...\" is allowed only in a for expression that builds an object.";
 
+/// How many nesting levels a for expression counts as. See [`Parser::enter`].
+const FOR_WEIGHT: u32 = 2;
+
 impl Parser<'_> {
     /// Parses a header after its `for` keyword. Errors use `summary`, and their context starts at `from`.
     pub(super) fn for_header(
@@ -40,8 +43,10 @@ impl Parser<'_> {
             ),
             None => (None, first),
         };
-        self.eat_word("in")
-            .ok_or_else(|| self.unexpected(from, (summary, MISSING_IN)))?;
+        if self.eat_word("in").is_none() {
+            return Err(self.unexpected(from, (summary, MISSING_IN)));
+        }
+
         Ok(Box::new(For {
             key_name,
             value_name,
@@ -57,61 +62,77 @@ impl Parser<'_> {
 
     fn loop_variable(&mut self, from: Option<Span>, message: Message<'_>) -> Parsed<Ident> {
         let token = self.peek();
-        self.require(Kind::Ident, from, message)
-            .map(|_| self.ident(token))
+        self.require(Kind::Ident, from, message)?;
+        Ok(self.ident(token))
     }
 
     /// Parses from the `for` keyword through `closer`, and returns the node with the span of the closer.
     pub(super) fn for_expr(&mut self, open: Span, closer: Kind) -> (ExprKind, Span) {
-        if !self.enter(2) {
+        if !self.enter(FOR_WEIGHT) {
             return (ExprKind::Broken, open);
         }
+        let parsed = self.for_node(open, closer);
+        self.leave(FOR_WEIGHT);
+
+        match parsed {
+            Ok(node) => {
+                let close = node.close;
+                (ExprKind::For(node), close)
+            }
+            Err(Abort) => {
+                self.last_was_incomplete = false;
+                (ExprKind::Broken, self.close(closer, Err(Abort)))
+            }
+        }
+    }
+
+    fn for_node(&mut self, open: Span, closer: Kind) -> Parsed<Box<For>> {
         self.read();
         let mark = self.mark();
-        let parsed = self.for_header(open, Some(open), INVALID).and_then(|mut node| {
-            let ellipsis = self.for_clauses(&mut node, mark)?;
-            let end = self.require(closer, Some(open), (INVALID, MISSING_CLOSER));
-            let close = self.close(closer, end);
-            node.close = close;
-            for (at, detail) in form_errors(&node, ellipsis, closer).into_iter().flatten() {
-                self.error(at, Some(between(open, close)), INVALID, detail);
-            }
-            Ok((ExprKind::For(node), close))
-        });
-        self.leave(2);
-        parsed.unwrap_or_else(|Abort| {
-            self.last_was_incomplete = false;
-            (ExprKind::Broken, self.close(closer, Err(Abort)))
-        })
+        let mut node = self.for_header(open, Some(open), INVALID)?;
+        let ellipsis = self.for_clauses(&mut node, mark)?;
+
+        let end = self.require(closer, Some(open), (INVALID, MISSING_CLOSER));
+        node.close = self.close(closer, end);
+        self.check_for_form(&node, ellipsis, closer);
+        Ok(node)
     }
 
     /// Parses the clauses into `node` and returns the span of `...`, if present.
     fn for_clauses(&mut self, node: &mut For, mark: usize) -> Parsed<Option<Span>> {
         self.check_since(mark)?;
         self.require(Kind::Colon, Some(node.open), (INVALID, MISSING_COLON))?;
+
         node.value = self.expr();
-        node.key = self
-            .eat(Kind::FatArrow)
-            .map(|_| std::mem::replace(&mut node.value, self.expr()));
+        if self.eat(Kind::FatArrow).is_some() {
+            // The first expression was the key.
+            node.key = Some(std::mem::replace(&mut node.value, self.expr()));
+        }
         self.check_since(mark)?;
+
         let ellipsis = self.eat(Kind::Ellipsis);
         node.group = ellipsis.is_some();
-        node.condition = self.eat_word("if").map(|_| self.required_expr()).transpose()?;
+        if self.eat_word("if").is_some() {
+            node.condition = Some(self.required_expr()?);
+        }
         Ok(ellipsis)
     }
-}
 
-/// Finds clauses that do not match the kind of brackets.
-fn form_errors(node: &For, ellipsis: Option<Span>, closer: Kind) -> [Option<(Span, &'static str)>; 3] {
-    let key = node.key.as_ref().map(|key| key.span);
-    [
-        (
-            Kind::CloseBrace,
-            key.is_none().then_some(node.value.span),
-            MISSING_KEY,
-        ),
-        (Kind::CloseBracket, key, TUPLE_KEY),
-        (Kind::CloseBracket, ellipsis, TUPLE_GROUP),
-    ]
-    .map(|(form, at, detail)| at.filter(|_| form == closer).map(|at| (at, detail)))
+    /// Reports clauses that do not match the kind of brackets.
+    fn check_for_form(&mut self, node: &For, ellipsis: Option<Span>, closer: Kind) {
+        let context = Some(between(node.open, node.close));
+        if closer == Kind::CloseBrace {
+            if node.key.is_none() {
+                self.error(node.value.span, context, INVALID, MISSING_KEY);
+            }
+            return;
+        }
+
+        if let Some(key) = &node.key {
+            self.error(key.span, context, INVALID, TUPLE_KEY);
+        }
+        if let Some(ellipsis) = ellipsis {
+            self.error(ellipsis, context, INVALID, TUPLE_GROUP);
+        }
+    }
 }

@@ -28,6 +28,7 @@ pub(super) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
         (_, bytes) if !bytes.contains(&b'\\') => return rest.into(),
         _ => {}
     }
+
     let mut decoded = String::with_capacity(rest.len());
     while let Some(offset) = rest.find('\\') {
         let start = token.end as usize - rest.len() + offset;
@@ -35,7 +36,7 @@ pub(super) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
         let (length, result) = escape(&rest[offset..]);
         match result {
             Ok(c) => decoded.push(c),
-            Err((replacement, detail)) => {
+            Err(InvalidEscape { replacement, detail }) => {
                 decoded.push_str(replacement);
                 let at = parser.range_span(start, start + length);
                 parser.error(at, None, "Invalid escape sequence", detail);
@@ -46,36 +47,60 @@ pub(super) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
     Cow::Owned(decoded + rest)
 }
 
-/// Decodes the escape at a leading backslash. Returns its length, and its character or else replacement text and an
-/// error detail.
-fn escape(text: &str) -> (usize, Result<char, (&str, String)>) {
+struct InvalidEscape<'t> {
+    /// The text that takes the place of the escape.
+    replacement: &'t str,
+    detail: String,
+}
+
+/// Decodes the escape at a leading backslash, and returns its length with the result.
+fn escape(text: &str) -> (usize, Result<char, InvalidEscape<'_>>) {
     let selector = &text[1..text.ceil_char_boundary(2)];
-    let (width, example) = match selector {
-        "\"" => return (2, Ok('"')),
-        "\\" => return (2, Ok('\\')),
-        "n" => return (2, Ok('\n')),
-        "r" => return (2, Ok('\r')),
-        "t" => return (2, Ok('\t')),
-        "u" => (4, r"\u20ac"),
-        "U" => (8, r"\U0001f9f1"),
+    match selector {
+        "\"" => (2, Ok('"')),
+        "\\" => (2, Ok('\\')),
+        "n" => (2, Ok('\n')),
+        "r" => (2, Ok('\r')),
+        "t" => (2, Ok('\t')),
+        "u" => unicode_escape(text, 4, r"\u20ac"),
+        "U" => unicode_escape(text, 8, r"\U0001f9f1"),
         _ => {
             let hint = r#"Use \n, \r, \t, \", \u or \U, or \\ for a literal backslash."#;
             let detail = format!("Unknown escape character {selector:?}. {hint}");
-            return (1 + selector.len(), Err((selector, detail)));
+            (
+                1 + selector.len(),
+                Err(InvalidEscape {
+                    replacement: selector,
+                    detail,
+                }),
+            )
         }
-    };
-    let end = 2 + text[2..]
-        .bytes()
-        .take(width)
-        .take_while(u8::is_ascii_hexdigit)
-        .count();
-    let digits = &text[2..end];
+    }
+}
+
+/// Like [`escape`], for `\u` or `\U` followed by `width` hex digits.
+fn unicode_escape<'t>(
+    text: &'t str,
+    width: usize,
+    example: &str,
+) -> (usize, Result<char, InvalidEscape<'t>>) {
+    let (prefix, rest) = text.split_at(2);
+    let digit_count = rest.bytes().take(width).take_while(u8::is_ascii_hexdigit).count();
+    let digits = &rest[..digit_count];
+    let length = prefix.len() + digit_count;
+
     let detail = match u32::from_str_radix(digits, 16).ok().and_then(char::from_u32) {
-        _ if digits.len() < width => format!("Write \\{selector} with {width} hex digits, as in {example}."),
-        Some(c) => return (end, Ok(c)),
+        _ if digit_count < width => format!("Write {prefix} with {width} hex digits, as in {example}."),
+        Some(c) => return (length, Ok(c)),
         None => format!("U+{digits} is not a valid Unicode character."),
     };
-    (end, Err((&text[..end], detail)))
+    (
+        length,
+        Err(InvalidEscape {
+            replacement: &text[..length],
+            detail,
+        }),
+    )
 }
 
 /// Replaces `$${` and `%%{` in unquoted text with `${` and `%{`. Repeated signs are paired from the left.
@@ -83,21 +108,19 @@ fn unescape_sequences(raw: &str) -> Cow<'_, str> {
     if !raw.contains("$${") && !raw.contains("%%{") {
         return Cow::Borrowed(raw);
     }
+
     let mut out = String::with_capacity(raw.len());
     let mut rest = raw;
     while let Some(offset) = rest.find(['$', '%']) {
         let (before, from) = rest.split_at(offset);
         out.push_str(before);
-        let mut chars = from.chars();
-        let (first, second, third) = (chars.next(), chars.next(), chars.next());
-        let length = if first == second { 2 } else { 1 };
-        let output_length = if length == 2 && third == Some('{') {
-            1
-        } else {
-            length
+        let (consumed, written) = match from.as_bytes() {
+            [first, second, b'{', ..] if first == second => (2, 1),
+            [first, second, ..] if first == second => (2, 2),
+            _ => (1, 1),
         };
-        out.push_str(from.get(..output_length).unwrap_or(""));
-        rest = from.get(length..).unwrap_or("");
+        out.push_str(&from[..written]);
+        rest = &from[consumed..];
     }
     out.push_str(rest);
     Cow::Owned(out)
@@ -109,6 +132,7 @@ pub(super) fn number(parser: &mut Parser<'_>, token: Token) -> Option<Literal> {
     if is_number(text) {
         return Some(Literal::Number(Arc::from(text)));
     }
+
     let detail = "The number is malformed or out of range. Use a form such as 12, 0.5 or 1.5e3, or add \
         quotes for a string.";
     parser.error(parser.span(token), None, "Invalid number literal", detail);
@@ -126,6 +150,7 @@ pub(crate) fn is_number(text: &str) -> bool {
     if fraction.contains('.') {
         return false;
     }
+
     let digits = || {
         whole
             .bytes()
@@ -136,6 +161,8 @@ pub(crate) fn is_number(text: &str) -> bool {
     if count == 0 {
         return true;
     }
+
+    // Estimate the bits of the mantissa from the 17 digits that an `f64` can hold.
     let leading = digits()
         .take(17)
         .fold(0f64, |sum, digit| sum * 10.0 + f64::from(digit - b'0'));
@@ -146,6 +173,7 @@ pub(crate) fn is_number(text: &str) -> bool {
         reason = "a digit count fits in both f64 and i64"
     )]
     let bits = (leading.log2() + extra_digits as f64 * 10f64.log2()).floor() as i64 + 1;
+
     let point = i64::try_from(fraction.len()).unwrap_or(i64::MAX);
     let binary = exponent.saturating_sub(point).saturating_add(bits);
     i32::try_from(binary).is_ok()

@@ -74,6 +74,7 @@ impl<'t> Parser<'t> {
             ));
             ""
         };
+
         let tokens = lexer::tokens(text, start);
         diags.extend(token::errors(text, &origin, &tokens));
         Self {
@@ -196,7 +197,7 @@ impl<'t> Parser<'t> {
     /// Whether the caller must abandon its construct, because an error after the checkpoint made the position
     /// unreliable.
     fn failed_since(&self, mark: usize) -> bool {
-        self.recovering && self.errors_since(mark) || self.halted
+        (self.recovering && self.errors_since(mark)) || self.halted
     }
 
     /// Enters recovery mode and discards tokens through the first that `is_last` accepts, which is returned.
@@ -214,7 +215,11 @@ impl<'t> Parser<'t> {
     fn recover(&mut self, closer: Kind) -> Token {
         let mut balance = 0;
         self.skip_through(|kind| {
-            balance += i64::from(kind.closer() == Some(closer)) - i64::from(kind == closer);
+            if kind.closer() == Some(closer) {
+                balance += 1;
+            } else if kind == closer {
+                balance -= 1;
+            }
             balance < 0
         })
     }

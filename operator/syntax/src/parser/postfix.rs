@@ -85,7 +85,8 @@ impl Chain {
                 return;
             }
             (Suffix::Constant(step), _) => {
-                let (source, steps) = (self.take(), vec![step]);
+                let source = self.take();
+                let steps = vec![step];
                 parser.node(ExprKind::Relative { source, steps }, start, span)
             }
             (Suffix::Computed(key), _) => {
@@ -97,6 +98,7 @@ impl Chain {
                 parser.node(kind, start, span)
             }
             (Suffix::Splat(legacy_star), _) => {
+                // Only `[*]` can nest, so only it counts toward the nesting limit.
                 if legacy_star.is_none() && !parser.enter(1) {
                     return;
                 }
@@ -122,6 +124,7 @@ impl Chain {
             Some(star) => parser.report(star, None, MISSING_NAME),
         }
         parser.recovering = true;
+
         let Some(splat) = self.splats.pop_if(|splat| splat.legacy_star.is_some()) else {
             return parser.incomplete_expr(between(self.start(), period));
         };
@@ -136,9 +139,13 @@ impl Chain {
             Kind::OpenBracket => splat.legacy_star.is_some(),
             _ => true,
         };
+
         while let Some(splat) = self.splats.pop_if(ends) {
             parser.merge_height(splat.source_height);
-            parser.leave(u32::from(splat.legacy_star.is_none()));
+            if splat.legacy_star.is_none() {
+                parser.leave(1);
+            }
+
             let end = self.current.span;
             let kind = ExprKind::Splat {
                 source: splat.source,
@@ -173,9 +180,14 @@ impl Parser<'_> {
     fn period_suffix(&mut self, legacy_star: Option<Span>) -> (Suffix, Span) {
         let period = self.bump();
         let token = self.peek();
-        let (text, at) = (self.token_text(token), self.span(token));
+        let text = self.token_text(token);
+        let at = self.span(token);
         let span = between(period, at);
-        let invalid_key = || Suffix::Computed(Box::new(broken(legacy_star.map_or(at, |_| span))));
+        let invalid_key = || {
+            let key_span = if legacy_star.is_some() { span } else { at };
+            Suffix::Computed(Box::new(broken(key_span)))
+        };
+
         let suffix = match (token.kind, text.split_once('.')) {
             (Kind::Star, _) if legacy_star.is_none() => Suffix::Splat(Some(at)),
             (Kind::Ident, _) => Suffix::Constant(Step::Attr {
@@ -204,15 +216,18 @@ impl Parser<'_> {
     }
 
     fn bracket_suffix(&mut self) -> (Suffix, Span) {
-        let (open, mark) = (self.bump(), self.mark());
+        let open = self.bump();
+        let mark = self.mark();
         if self.eat(Kind::Star).is_some() {
             let close = self.end_suffix(mark, UNCLOSED_SPLAT);
             return (Suffix::Splat(None), between(open, close));
         }
+
         let outer = self.cursor.set_newlines(Newlines::Ignored);
         let key = self.expr();
         let span = between(open, self.end_suffix(mark, UNCLOSED_INDEX));
         self.cursor.set_newlines(outer);
+
         match constant(&key).cloned() {
             Some(key) => (Suffix::Constant(Step::Index { key, span }), span),
             None => (Suffix::Computed(Box::new(key)), span),
@@ -224,10 +239,13 @@ impl Parser<'_> {
         let was_recovering = self.recovering;
         let result = self.check_since(mark).and_then(|()| {
             let token = self.read();
-            (was_recovering || token.kind == Kind::CloseBracket)
-                .then(|| self.span(token))
-                .ok_or(Abort)
+            if was_recovering || token.kind == Kind::CloseBracket {
+                Ok(self.span(token))
+            } else {
+                Err(Abort)
+            }
         });
+
         let close = self.close(Kind::CloseBracket, result);
         if self.recovering && !was_recovering {
             self.report(close, None, message);

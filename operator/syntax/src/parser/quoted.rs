@@ -17,10 +17,12 @@ impl<'t> Parser<'t> {
         let open = self.bump();
         let pieces: Vec<Token> = std::iter::from_fn(|| self.string_piece()).collect();
         let last = self.read();
+
         let text = pieces
             .into_iter()
             .map(|piece| self.constant_text(piece, open))
             .collect();
+
         let end = self.span(last);
         if last.kind == Kind::End {
             let detail = "The file ends inside this string. Add a closing quote.";
@@ -38,12 +40,15 @@ impl<'t> Parser<'t> {
 
     /// Consumes a text token or a whole template sequence, and returns its first token.
     fn string_piece(&mut self) -> Option<Token> {
-        let is_sequence = self.peek().kind.closer() == Some(Kind::SequenceEnd);
-        let first = (is_sequence || self.at(Kind::QuotedText)).then(|| self.read());
-        if is_sequence {
-            self.recover(Kind::SequenceEnd);
+        match self.peek().kind {
+            Kind::QuotedText => Some(self.read()),
+            Kind::Interpolation | Kind::Directive => {
+                let first = self.read();
+                self.recover(Kind::SequenceEnd);
+                Some(first)
+            }
+            _ => None,
         }
-        first
     }
 
     /// Decodes a piece. A sequence is an error, and its placeholder keeps the label distinct from valid ones.
@@ -51,6 +56,7 @@ impl<'t> Parser<'t> {
         if piece.kind == Kind::QuotedText {
             return literal::text(self, piece);
         }
+
         let sign = self.token_text(piece).trim_end_matches(['{', '~']);
         let detail = format!(
             "This string cannot contain template sequences. For a literal {sign}{{, write {sign}{sign}{{."

@@ -10,7 +10,7 @@ use super::{
     directive::{self, Block, Delimiter, Event},
     expect::{Abort, Message, Parsed},
     literal,
-    template_text::{Content, narrow},
+    template_text::{Content, Indentation, narrow},
 };
 use crate::{Expr, ExprKind, token::Kind};
 
@@ -34,9 +34,14 @@ impl Parser<'_> {
         if !self.enter(1) {
             return broken(self.span(open));
         }
+
         let closer = open.kind.closer().unwrap_or(Kind::CloseQuote);
-        let unindent = self.token_text(open).starts_with("<<-");
-        let mut expr = TemplateParser::new(self, closer, unindent).parse();
+        let indentation = if self.token_text(open).starts_with("<<-") {
+            Indentation::Remove
+        } else {
+            Indentation::Keep
+        };
+        let mut expr = TemplateParser::new(self, closer, indentation).parse();
         self.leave(1);
         expr.span = between(self.span(open), self.last_span());
         expr
@@ -44,8 +49,15 @@ impl Parser<'_> {
 
     /// Parses the whole input as a template.
     pub(crate) fn bare_template(&mut self) -> Expr {
-        TemplateParser::new(self, Kind::End, false).parse()
+        TemplateParser::new(self, Kind::End, Indentation::Keep).parse()
     }
+}
+
+/// The treatment of the whitespace at the start of a text. It is stripped after `~}`.
+#[derive(Clone, Copy, PartialEq)]
+enum LeadingSpace {
+    Keep,
+    Strip,
 }
 
 struct TemplateParser<'p, 't> {
@@ -57,21 +69,21 @@ struct TemplateParser<'p, 't> {
 }
 
 impl<'p, 't> TemplateParser<'p, 't> {
-    fn new(parser: &'p mut Parser<'t>, closer: Kind, unindent: bool) -> Self {
+    fn new(parser: &'p mut Parser<'t>, closer: Kind, indentation: Indentation) -> Self {
         Self {
             start: parser.next_span(),
             parser,
             closer,
-            content: Content::new(unindent),
+            content: Content::new(indentation),
         }
     }
 
     /// Parses `text (sequence text)*` and the closer.
     fn parse(mut self) -> Expr {
-        self.text(false);
+        self.text(LeadingSpace::Keep);
         while self.at_sequence() {
-            let strip = self.sequence();
-            self.text(strip);
+            let leading_space = self.sequence();
+            self.text(leading_space);
         }
         self.finish()
     }
@@ -88,6 +100,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
             parser.reject(at, Some(start), UNTERMINATED)
         });
         let end = parser.close(closer, result);
+
         let kind = match content.take_sole_interpolation() {
             Some(value) => ExprKind::Wrap(Box::new(value)),
             None => directive::nest(parser, content.into_events(), start, end),
@@ -103,13 +116,14 @@ impl<'p, 't> TemplateParser<'p, 't> {
         self.parser.token_text(self.parser.peek())
     }
 
-    /// Consumes any text tokens. `strip_start` is true after `~}`.
-    fn text(&mut self, mut strip_start: bool) {
+    /// Consumes any text tokens. `leading_space` applies only to the first.
+    fn text(&mut self, mut leading_space: LeadingSpace) {
         while matches!(self.parser.peek().kind, Kind::PlainText | Kind::QuotedText) {
             let token = self.parser.read();
             let mut text = literal::text(self.parser, token);
-            if std::mem::take(&mut strip_start) {
+            if leading_space == LeadingSpace::Strip {
                 narrow(&mut text, str::trim_start);
+                leading_space = LeadingSpace::Keep;
             }
             if self.at_sequence() && self.next_text().ends_with('~') {
                 narrow(&mut text, str::trim_end);
@@ -118,11 +132,12 @@ impl<'p, 't> TemplateParser<'p, 't> {
         }
     }
 
-    /// Parses either kind of sequence and returns whether it ends with `~}`.
-    fn sequence(&mut self) -> bool {
+    /// Parses either kind of sequence, and returns its effect on the following text.
+    fn sequence(&mut self) -> LeadingSpace {
         let is_directive = self.parser.at(Kind::Directive);
         let open = self.parser.bump();
         let outer = self.parser.cursor.set_newlines(Newlines::Ignored);
+
         let keyword = is_directive.then(|| self.next_text());
         let event = match keyword {
             None => Ok(Event::Output(self.parser.expr())),
@@ -134,6 +149,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
             }
             Some(_) => Err(Abort),
         };
+
         let has_tilde = self.next_text().starts_with('~');
         let result = event.and_then(|event| {
             self.content.push_sequence(event);
@@ -141,10 +157,15 @@ impl<'p, 't> TemplateParser<'p, 't> {
                 .eat(Kind::SequenceEnd)
                 .ok_or_else(|| self.missing_brace(keyword))
         });
-        let strip = has_tilde && result.is_ok();
+        let leading_space = if has_tilde && result.is_ok() {
+            LeadingSpace::Strip
+        } else {
+            LeadingSpace::Keep
+        };
+
         self.parser.close(Kind::SequenceEnd, result);
         self.parser.cursor.set_newlines(outer);
-        strip
+        leading_space
     }
 
     /// Parses a directive up to its closing brace.
@@ -154,6 +175,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
         if let Some(delimiter) = Delimiter::from_keyword(keyword) {
             return Ok(Event::Delimiter(delimiter, between(open, parser.next_span())));
         }
+
         let block = match keyword {
             "if" => Block::If(Box::new(parser.expr())),
             "for" => Block::For(parser.for_header(open, None, "Invalid 'for' directive")?),
@@ -182,6 +204,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
                 return Abort;
             }
         };
+
         let detail = format!("The {container} ends inside this interpolation. Add a closing brace.");
         parser.reject(
             self.start,

@@ -8,6 +8,13 @@ use unicode_segmentation::UnicodeSegmentation;
 use super::{between, directive::Event, literal};
 use crate::{Expr, ExprKind};
 
+/// Whether the common indentation of the lines is removed, as in a `<<-` heredoc.
+#[derive(Clone, Copy)]
+pub(super) enum Indentation {
+    Keep,
+    Remove,
+}
+
 /// The content of a template in source order.
 pub(super) struct Content<'t> {
     items: Vec<Item<'t>>,
@@ -29,10 +36,13 @@ struct Piece<'t> {
 }
 
 impl<'t> Content<'t> {
-    pub(super) fn new(unindent: bool) -> Self {
+    pub(super) fn new(indentation: Indentation) -> Self {
         Self {
             items: Vec::new(),
-            margin: if unindent { usize::MAX } else { 0 },
+            margin: match indentation {
+                Indentation::Keep => 0,
+                Indentation::Remove => usize::MAX,
+            },
         }
     }
 
@@ -43,7 +53,8 @@ impl<'t> Content<'t> {
     }
 
     pub(super) fn push_text(&mut self, text: Cow<'t, str>, span: Span) {
-        let has_margin = self.at_margin() && !(text.ends_with('\n') && text.trim_end().is_empty());
+        let is_blank_line = || text.ends_with('\n') && text.trim_end().is_empty();
+        let has_margin = self.at_margin() && !is_blank_line();
         if has_margin {
             let indentation = &text[..text.len() - text.trim_start().len()];
             self.margin = indentation.graphemes(true).take(self.margin).count();
@@ -79,11 +90,13 @@ impl<'t> Content<'t> {
                 Item::Sequence(event) => return Some(event),
                 Item::Text(piece) => piece,
             };
-            let (mut text, mut span) = (Cow::from(first.without_margin(self.margin)), first.span);
-            span.start = span
-                .start
-                .saturating_add((first.text.len() - text.len()) as u32)
-                .min(span.end);
+
+            // The span starts after the removed margin.
+            let mut text = Cow::from(first.without_margin(self.margin));
+            let removed = (first.text.len() - text.len()) as u32;
+            let mut span = first.span;
+            span.start = span.start.saturating_add(removed).min(span.end);
+
             while let [Item::Text(piece), ..] = items.as_slice() {
                 text.to_mut().push_str(piece.without_margin(self.margin));
                 span = between(span, piece.span);
@@ -100,7 +113,8 @@ impl Piece<'_> {
         if !self.has_margin {
             return &self.text;
         }
-        &self.text[self.text.graphemes(true).take(margin).map(str::len).sum()..]
+        let margin_bytes: usize = self.text.graphemes(true).take(margin).map(str::len).sum();
+        &self.text[margin_bytes..]
     }
 }
 

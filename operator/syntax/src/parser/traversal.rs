@@ -10,6 +10,7 @@ enum Expected {
     Step,
     Name(Span),
     Key(Span),
+    /// The key is `None` if it is an invalid number.
     Bracket(Span, Option<Literal>),
 }
 
@@ -47,6 +48,7 @@ impl Parser<'_> {
         let root = self.ident(self.peek());
         let message = ("Variable name required", "A reference must start with a name.");
         self.require(Kind::Ident, None, message).ok()?;
+
         let mark = self.mark();
         let mut steps = Vec::new();
         let mut expected = Expected::Step;
