@@ -39,6 +39,7 @@ fn write_escaped(mut text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let plain = &text[..offset];
         f.write_str(plain)?;
         match (plain.chars().next_back(), c) {
+            // `${` and `%{` are escaped by doubling the sign, which was just written.
             (Some(sign @ ('$' | '%')), '{') => write!(f, "{sign}{{"),
             (_, '\t' | '\n' | '\r' | ' '..='~') => write!(f, "{}", c.escape_default()),
             (_, ..='\u{ffff}') => write!(f, "\\u{:04x}", u32::from(c)),

@@ -98,11 +98,12 @@ impl<'a> Reader<'a> {
         let rest = self.rest();
         // Identifiers also contain combining marks and connectors. The configuration parser has the exact sets.
         let is_extended = |c: char| !c.is_ascii() && !c.is_numeric() && is_printable(c);
-        let end = rest
-            .find(|c: char| !(c.is_alphanumeric() || matches!(c, '_' | '-') || is_extended(c)))
-            .unwrap_or(rest.len());
+        let is_start = |c: char| c.is_alphabetic() || c == '_' || is_extended(c);
+        let is_part = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-') || is_extended(c);
+
+        let end = rest.find(|c| !is_part(c)).unwrap_or(rest.len());
         match rest[..end].chars().next() {
-            Some(first) if first.is_alphabetic() || first == '_' || is_extended(first) => {
+            Some(first) if is_start(first) => {
                 self.offset += end;
                 Ok(rest[..end].into())
             }
@@ -118,6 +119,7 @@ impl<'a> Reader<'a> {
         if !self.eat("[") {
             return Ok(InstanceKey::None);
         }
+
         let key = if self.eat("\"") {
             InstanceKey::String(self.quoted()?.into())
         } else if self.wildcards && self.eat("*") {
@@ -151,9 +153,11 @@ impl<'a> Reader<'a> {
                 return self.fail("expected a closing quote");
             };
             self.offset += c.len_utf8();
+
             match c {
                 '"' => return Ok(out),
                 '\\' => out.push(self.escape()?),
+                // `$${` and `%%{` stand for `${` and `%{`.
                 '$' | '%' if self.rest().starts_with(c) && self.rest()[1..].starts_with('{') => {
                     self.offset += 1;
                     out.push(c);
@@ -170,6 +174,7 @@ impl<'a> Reader<'a> {
         let Some(c) = self.rest().chars().next() else {
             return self.fail("expected a closing quote");
         };
+
         let decoded = match c {
             'n' => '\n',
             'r' => '\r',

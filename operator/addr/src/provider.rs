@@ -77,8 +77,11 @@ impl Provider {
 
 impl fmt::Display for Provider {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let parts: [&str; 5] = [&self.host, "/", &self.namespace, "/", &self.name];
-        parts.into_iter().try_for_each(|part| f.write_str(part))
+        f.write_str(&self.host)?;
+        f.write_str("/")?;
+        f.write_str(&self.namespace)?;
+        f.write_str("/")?;
+        f.write_str(&self.name)
     }
 }
 
@@ -89,6 +92,7 @@ impl std::str::FromStr for Provider {
     fn from_str(text: &str) -> Result<Self, ParseError> {
         let reason = "a provider source must have the form [HOST/][NAMESPACE/]TYPE";
         let invalid = || ParseError::new(text, 0, reason);
+
         // Validate the lowercase form that is stored, because lowercasing can expand one character to several.
         let lower = text.to_lowercase();
         let parts: Vec<&str> = lower.split('/').collect();
@@ -99,22 +103,10 @@ impl std::str::FromStr for Provider {
             [host, namespace, name] => (host.strip_suffix(":443").unwrap_or(host), *namespace, *name),
             _ => return Err(invalid()),
         };
-        let valid_part = |part: &str| {
-            !part.is_empty()
-                && !part.starts_with('-')
-                && !part.ends_with('-')
-                && !part.contains("--")
-                && part.chars().all(|c| c.is_alphanumeric() || c == '-' || c == '_')
-        };
-        let valid_host = !host.is_empty()
-            && !host.contains("..")
-            && !host.starts_with('.')
-            && !host.ends_with('.')
-            && host
-                .chars()
-                .all(|c| c.is_alphanumeric() || matches!(c, '.' | '-' | ':'));
-        let is_legacy = (host, namespace) == (Self::DEFAULT_HOST, Self::LEGACY_NAMESPACE);
-        if !(is_legacy || valid_part(namespace)) || !valid_part(name) || !valid_host {
+
+        let is_legacy = host == Self::DEFAULT_HOST && namespace == Self::LEGACY_NAMESPACE;
+        let has_valid_namespace = is_legacy || is_valid_part(namespace);
+        if !is_valid_host(host) || !has_valid_namespace || !is_valid_part(name) {
             return Err(invalid());
         }
         Ok(Self {
@@ -123,6 +115,25 @@ impl std::str::FromStr for Provider {
             name: name.into(),
         })
     }
+}
+
+/// Whether the text can be the namespace or the type of a provider.
+fn is_valid_part(part: &str) -> bool {
+    !part.is_empty()
+        && !part.starts_with('-')
+        && !part.ends_with('-')
+        && !part.contains("--")
+        && part.chars().all(|c| c.is_alphanumeric() || c == '-' || c == '_')
+}
+
+fn is_valid_host(host: &str) -> bool {
+    !host.is_empty()
+        && !host.contains("..")
+        && !host.starts_with('.')
+        && !host.ends_with('.')
+        && host
+            .chars()
+            .all(|c| c.is_alphanumeric() || matches!(c, '.' | '-' | ':'))
 }
 
 /// A module-local reference to a provider configuration, such as `aws` or `aws.west`.
@@ -137,7 +148,10 @@ pub struct LocalProvider {
 impl fmt::Display for LocalProvider {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.name)?;
-        self.alias.as_ref().map_or(Ok(()), |alias| write!(f, ".{alias}"))
+        if let Some(alias) = &self.alias {
+            write!(f, ".{alias}")?;
+        }
+        Ok(())
     }
 }
 
@@ -174,9 +188,9 @@ impl fmt::Display for ProviderConfig {
             write!(f, "{}.", self.module)?;
         }
         write!(f, "provider[\"{}\"]", self.provider)?;
-        self.alias
-            .as_ref()
-            .map_or(Ok(()), |alias| write!(f, ".{alias}"))?;
+        if let Some(alias) = &self.alias {
+            write!(f, ".{alias}")?;
+        }
         write!(f, "{}", self.key)
     }
 }
@@ -188,12 +202,14 @@ impl std::str::FromStr for ProviderConfig {
         let mut reader = Reader::new(text);
         let module = ModuleInstance::read_prefix(&mut reader)?.config();
         reader.require("provider[\"", "expected provider[\"SOURCE\"]")?;
+
         let offset = text.len() - reader.rest().len();
         let provider = reader
             .quoted()?
             .parse()
             .map_err(|_| ParseError::new(text, offset, "expected a provider source address"))?;
         reader.require("]", "expected a closing bracket")?;
+
         // Only a configuration with an alias can have an instance key.
         let (alias, key) = if reader.eat(".") {
             (Some(reader.name()?), reader.key()?)

@@ -37,6 +37,8 @@ impl Mode {
                 return mode;
             }
         }
+
+        // This prefix is optional.
         reader.eat("resource.");
         Mode::Managed
     }
@@ -67,9 +69,12 @@ pub struct Resource {
 impl Ord for Resource {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        let kinds = || match Arc::ptr_eq(&self.kind, &other.kind) {
-            true => Ordering::Equal,
-            false => self.kind.cmp(&other.kind),
+        let kinds = || {
+            if Arc::ptr_eq(&self.kind, &other.kind) {
+                Ordering::Equal
+            } else {
+                self.kind.cmp(&other.kind)
+            }
         };
         // Names usually differ within a few bytes, for which a loop is faster than `memcmp`.
         let names = || self.name.bytes().cmp(other.name.bytes());
@@ -135,10 +140,12 @@ pub struct ConfigResource {
 impl ConfigResource {
     /// Compares the printed addresses without printing them. The state lists dependencies in this order.
     pub fn cmp_printed(&self, other: &Self) -> Ordering {
-        let (left, right) = (&self.resource, &other.resource);
-        if (left.mode, &left.kind, &self.module) == (right.mode, &right.kind, &other.module) {
+        let left = &self.resource;
+        let right = &other.resource;
+        if left.mode == right.mode && left.kind == right.kind && self.module == other.module {
             return left.name.cmp(&right.name);
         }
+
         let bytes = |address| Self::parts(address).flat_map(str::bytes);
         bytes(self).cmp(bytes(other))
     }

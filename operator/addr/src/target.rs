@@ -63,16 +63,15 @@ impl Target {
 
 /// Whether `inner` is `outer` or one of its descendants.
 fn module_contains(outer: &ModuleInstance, inner: &ModuleInstance) -> bool {
-    let Some((last, parents)) = outer.0.split_last() else {
+    let Some(((name, key), parents)) = outer.0.split_last() else {
         return true;
     };
-    let Some((inner_step, inner_parents)) = inner.0.get(..outer.0.len()).and_then(<[_]>::split_last) else {
+    let Some((inner_name, inner_key)) = inner.0.get(parents.len()) else {
         return false;
     };
+
     // A missing key matches all instances only in the last step. Earlier steps must be equal.
-    inner_parents == parents
-        && last.0 == inner_step.0
-        && (last.1 == InstanceKey::None || last.1 == inner_step.1)
+    inner.0.starts_with(parents) && name == inner_name && (*key == InstanceKey::None || key == inner_key)
 }
 
 impl fmt::Display for Target {
@@ -93,6 +92,7 @@ impl std::str::FromStr for Target {
             let reason = "expected a module or resource address";
             return Err(ParseError::new(text, 0, reason));
         }
+
         if let Ok(module) = text.parse() {
             return Ok(Self::Module(module));
         }

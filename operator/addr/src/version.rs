@@ -114,27 +114,26 @@ impl FromStr for Version {
 /// Returns the version and the number of components that the text specifies.
 fn parse_version(text: &str) -> Option<(Version, usize)> {
     let body = text.strip_prefix('v').unwrap_or(text);
-    let (body, build) = split_suffix(body, '+');
+    let (body, build) = match body.split_once('+') {
+        Some((body, build)) => (body, Some(build)),
+        None => (body, None),
+    };
     let digits = body
         .find(|c: char| !c.is_ascii_digit() && c != '.')
         .unwrap_or(body.len());
     let (numbers, pre) = body.split_at(digits);
+
     // go-version also accepts a prerelease without the dash.
     let pre_text = pre.strip_prefix('-').unwrap_or(pre);
-    let valid = |suffix: &str| {
-        suffix.split('.').all(|part| {
-            !part.is_empty()
-                && part
-                    .chars()
-                    .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '~')
-        })
-    };
-    if (!pre.is_empty() && !valid(pre_text)) || build.is_some_and(|build| !valid(build)) {
+    let has_valid_pre = pre.is_empty() || is_valid_suffix(pre_text);
+    if !has_valid_pre || !build.is_none_or(is_valid_suffix) {
         return None;
     }
+
+    // `numbers` has only digits and periods.
     let mut parsed = numbers
         .split('.')
-        .map(|number| is_number(number).then(|| number.parse().ok()).flatten())
+        .map(|number| number.parse().ok())
         .collect::<Option<Vec<u64>>>()?;
     let components = parsed.len();
     parsed.resize(components.max(3), 0);
@@ -146,11 +145,12 @@ fn parse_version(text: &str) -> Option<(Version, usize)> {
     Some((version, components))
 }
 
-fn split_suffix(text: &str, separator: char) -> (&str, Option<&str>) {
-    match text.split_once(separator) {
-        Some((before, after)) => (before, Some(after)),
-        None => (text, None),
-    }
+/// Whether a prerelease or build suffix consists of period-separated identifiers.
+fn is_valid_suffix(suffix: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '~';
+    suffix
+        .split('.')
+        .all(|part| !part.is_empty() && part.chars().all(is_allowed))
 }
 
 #[cfg(test)]

@@ -182,7 +182,13 @@ impl Diags {
 
     /// Returns the value of `result`, or appends its diagnostics and returns `None`.
     pub fn take<T>(&mut self, result: Result<T, Diags>) -> Option<T> {
-        result.map_err(|diags| self.extend(diags)).ok()
+        match result {
+            Ok(value) => Some(value),
+            Err(diags) => {
+                self.extend(diags);
+                None
+            }
+        }
     }
 
     /// Transforms each diagnostic.
@@ -224,8 +230,8 @@ impl<'a> IntoIterator for &'a Diags {
 
 impl fmt::Display for Diags {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (at, diag) in self.0.iter().enumerate() {
-            if at > 0 {
+        for (index, diag) in self.0.iter().enumerate() {
+            if index > 0 {
                 f.write_str("\n")?;
             }
             write!(f, "{diag}")?;

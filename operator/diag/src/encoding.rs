@@ -15,17 +15,25 @@ pub fn decode(name: &str, bytes: Vec<u8>) -> String {
         Ok(text) => return text,
         Err(error) => error.into_bytes(),
     };
+
     let is_json = name.ends_with(".json");
     let mut text = String::with_capacity(bytes.len() + 16);
     for chunk in bytes.utf8_chunks() {
         text.push_str(chunk.valid());
-        text.extend(chunk.invalid().iter().map(|byte| {
-            char::from_u32(FIRST_PLACEHOLDER + (u32::from(*byte) & 0x7f))
-                .filter(|_| !is_json)
-                .unwrap_or(char::REPLACEMENT_CHARACTER)
-        }));
+        for byte in chunk.invalid() {
+            text.push(if is_json {
+                char::REPLACEMENT_CHARACTER
+            } else {
+                placeholder(*byte)
+            });
+        }
     }
     text
+}
+
+/// The placeholder for an invalid byte, which is at least 0x80.
+fn placeholder(byte: u8) -> char {
+    char::from_u32(FIRST_PLACEHOLDER + u32::from(byte & 0x7f)).unwrap_or(char::REPLACEMENT_CHARACTER)
 }
 
 /// Whether the character is a placeholder for an invalid byte.

@@ -38,6 +38,7 @@ fn measure(text: &str) -> (usize, usize) {
         rest = &rest[bytes..];
         columns += width;
     }
+
     let quote = usize::from(rest.starts_with('"'));
     (text.len().max(1) - rest.len() + quote, columns + quote)
 }
@@ -47,6 +48,7 @@ fn string_element(text: &str) -> Option<(usize, usize)> {
     match text.as_bytes() {
         [b'"' | 0..0x20, ..] => None,
         [b'\\', b'"' | b'\\', ..] => Some((2, 2)),
+        // An ASCII character before another one is a whole cluster.
         [b'\\', ..] | [0..0x80, 0..0x80, ..] => Some((1, 1)),
         _ => text.graphemes(true).next().map(|cluster| (cluster.len(), 1)),
     }
@@ -58,6 +60,7 @@ pub fn unquote(token: &str) -> Result<Unquoted, usize> {
     let mut out = Unquoted::default();
     let mut shift = 0;
     let mut at = 1;
+
     loop {
         let plain = token.get(at..).unwrap_or("");
         let length = plain.find(['"', '\\']).ok_or(token.len())?;
@@ -66,6 +69,7 @@ pub fn unquote(token: &str) -> Result<Unquoted, usize> {
         if bytes.get(at) == Some(&b'"') {
             return Ok(out);
         }
+
         let before = out.text.len();
         let length = decode_escape(token, at, &mut out.text)?;
         at += length;
@@ -87,24 +91,31 @@ fn decode_escape(token: &str, at: usize, out: &mut String) -> Result<usize, usiz
         Some(b'r') => '\r',
         Some(b't') => '\t',
         Some(byte @ (b'"' | b'\\' | b'/')) => char::from(*byte),
-        Some(b'u') => {
-            let unit = parse_code_unit(token, at + 2)?;
-            if token.get(at + 6..at + 8) == Some("\\u")
-                && let Ok(low) = parse_code_unit(token, at + 8)
-                && let Some(Ok(pair)) = char::decode_utf16([unit, low]).next()
-                && pair.len_utf16() == 2
-            {
-                out.push(pair);
-                return Ok(12);
-            }
-            out.push(char::from_u32(u32::from(unit)).unwrap_or(char::REPLACEMENT_CHARACTER));
-            return Ok(6);
-        }
+        Some(b'u') => return decode_unicode_escape(token, at, out),
         Some(_) => return Err(at + 2),
         None => return Err(token.len()),
     };
     out.push(simple);
     Ok(2)
+}
+
+/// Like [`decode_escape`], for `\uXXXX`. A surrogate pair of two such escapes is decoded together.
+fn decode_unicode_escape(token: &str, at: usize, out: &mut String) -> Result<usize, usize> {
+    const LENGTH: usize = r"\uXXXX".len();
+    let unit = parse_code_unit(token, at + 2)?;
+
+    let next = at + LENGTH;
+    if token.get(next..next + 2) == Some("\\u")
+        && let Ok(low) = parse_code_unit(token, next + 2)
+        && let Some(Ok(pair)) = char::decode_utf16([unit, low]).next()
+        && pair.len_utf16() == 2
+    {
+        out.push(pair);
+        return Ok(2 * LENGTH);
+    }
+
+    out.push(char::from_u32(u32::from(unit)).unwrap_or(char::REPLACEMENT_CHARACTER));
+    Ok(LENGTH)
 }
 
 /// Parses four hexadecimal digits as a UTF-16 code unit.
@@ -121,7 +132,9 @@ fn parse_code_unit(token: &str, at: usize) -> Result<u16, usize> {
 /// Locates a byte offset in a line of JSON. Returns the number of lines to add, and the 1-based column.
 pub(crate) fn locate(line: &str, offset: usize) -> (usize, usize) {
     let bytes = line.as_bytes();
-    let (mut at, mut column) = (0, 1);
+    let mut at = 0;
+    let mut column = 1;
+
     while at < offset {
         let rest = line.get(at..).unwrap_or("");
         let (length, columns) = match bytes.get(at) {
@@ -130,13 +143,12 @@ pub(crate) fn locate(line: &str, offset: usize) -> (usize, usize) {
             Some(b'\r') => (1, 0),
             Some(b'"') => {
                 let (length, columns) = measure(rest);
-                let decoded = rest.get(..length).map_or(Err(0), unquote);
-                match decoded {
+                let is_inside = offset < at + length;
+                let is_at_open_end = offset == at + length && !is_closed(rest, length);
+                match rest.get(..length).and_then(|token| unquote(token).ok()) {
                     // In an invalid or unclosed string, HCL counts bytes.
-                    Err(_) if offset < at + length || offset == at + length && !is_closed(rest, length) => {
-                        return (0, column + offset - at);
-                    }
-                    Ok(decoded) if offset < at + length => {
+                    None if is_inside || is_at_open_end => return (0, column + offset - at),
+                    Some(decoded) if is_inside => {
                         return locate_in_string(&decoded, offset - at - 1, column + 1);
                     }
                     _ => (length, columns),
@@ -168,7 +180,9 @@ fn locate_in_string(string: &Unquoted, offset: usize, start: usize) -> (usize, u
         }
         decoded = at;
     }
-    let (mut lines, mut column) = (0, start);
+
+    let mut lines = 0;
+    let mut column = start;
     for cluster in string.text.get(..decoded).unwrap_or("").graphemes(true) {
         if cluster == "\n" || cluster == "\r\n" {
             lines += 1;

@@ -1,4 +1,7 @@
 //! The diagnostics that control flow depends on, and their summaries.
+//!
+//! Code that must recognize a diagnostic matches its [`DiagKind`]. The released [`Diag`](crate::Diag) cannot gain a field, so
+//! one table maps kinds to summaries, for both creating and recognizing them.
 
 use std::borrow::Cow;
 

@@ -3,6 +3,14 @@
 
 use crate::{Diag, ReferencedValue, Severity, SourceRange, Sources, display_text};
 
+const MAX_SNIPPET_LINES: usize = 10;
+
+// The parameters of ANSI escape sequences.
+const BOLD: &str = "1";
+const RED: &str = "31";
+const YELLOW: &str = "33";
+const GRAY: &str = "90";
+
 /// Whether text contains ANSI colors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
@@ -36,17 +44,22 @@ pub fn render_unframed(diag: &Diag, sources: &Sources, block: Option<&str>) -> S
 
 fn color_and_label(severity: Severity) -> (&'static str, &'static str) {
     match severity {
-        Severity::Error => ("31", "Error: "),
-        Severity::Warning => ("33", "Warning: "),
+        Severity::Error => (RED, "Error: "),
+        Severity::Warning => (YELLOW, "Warning: "),
     }
 }
 
 fn lines(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> Vec<String> {
     let (color, label) = color_and_label(diag.severity);
-    let mut lines = vec![style.paint(&format!("1;{color}"), label) + &style.paint("1", &diag.summary)];
-    let mut location = Vec::from_iter(diag.address.iter().map(|address| format!("  with {address},")));
+    let mut lines = vec![style.paint(&format!("{BOLD};{color}"), label) + &style.paint(BOLD, &diag.summary)];
+
+    let mut location = Vec::new();
+    if let Some(address) = &diag.address {
+        location.push(format!("  with {address},"));
+    }
     location.extend(snippet(diag, sources, style, block).unwrap_or_default());
     let detail = diag.detail.trim_end().lines().map(str::to_owned).collect();
+
     for section in [location, detail] {
         if !section.is_empty() {
             lines.push(String::new());
@@ -59,24 +72,31 @@ fn lines(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> V
 /// The file position, up to ten source lines, and the values that the expression refers to.
 fn snippet(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> Option<Vec<String>> {
     let span = diag.primary_span()?;
-    let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
+    let source = sources.get(span.file)?;
+    let range = sources.resolve(span)?;
+
     // Use physical line numbers, because those in `range` also count escaped line breaks in JSON strings.
-    let [first, last] = [span.start, span.end].map(|byte| source.line_of(byte as usize));
+    let first = source.line_of(span.start as usize);
+    let last = source
+        .line_of(span.end as usize)
+        .clamp(first, first + MAX_SNIPPET_LINES - 1);
     let block = block.map(|block| format!(", in {block}")).unwrap_or_default();
     let mut lines = vec![format!("  on {} line {first}{block}:", range.file)];
-    for number in first..=last.clamp(first, first + 9) {
+    for number in first..=last {
         let text = match style {
             Style::Colour => &underline(source.line(number), number, &range, source.line_starts()),
             Style::Plain => source.line(number),
         };
         lines.push(format!("{number:>4}: {}", display_text(text)));
     }
+
     let values = diag.values.as_deref().unwrap_or_default();
     if !values.is_empty() {
-        lines.push(format!("    {}", style.paint("90", "├────────────────")));
+        lines.push(format!("    {}", style.paint(GRAY, "├────────────────")));
     }
     for ReferencedValue { name, is } in values {
-        let (side, name) = (style.paint("90", "│"), style.paint("1", name));
+        let side = style.paint(GRAY, "│");
+        let name = style.paint(BOLD, name);
         lines.push(format!("    {side} {name} {}", display_text(is)));
     }
     Some(lines)

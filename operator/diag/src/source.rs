@@ -4,8 +4,9 @@
 
 use std::sync::{Arc, OnceLock};
 
-use crate::{encoding::length_in_file, json};
 use unicode_segmentation::UnicodeSegmentation;
+
+use crate::{encoding::length_in_file, json};
 
 fn clamp(offset: usize) -> u32 {
     u32::try_from(offset).unwrap_or(u32::MAX)
@@ -109,6 +110,7 @@ impl Source {
         let Some(start) = line.checked_sub(1).and_then(|at| self.line_starts.get(at)) else {
             return "";
         };
+
         let end = self
             .line_starts
             .get(line)
@@ -150,6 +152,7 @@ impl Source {
                 byte,
             };
         }
+
         while !self.text.is_char_boundary(byte) {
             byte -= 1;
         }
@@ -158,22 +161,27 @@ impl Source {
         if line == 1 {
             rest = rest.strip_prefix('\u{feff}').unwrap_or(rest);
         }
-        let mut column = 1;
-        let column_breaks = self
-            .column_breaks
-            .get()
-            .map_or(&[][..], |column_breaks| column_breaks);
-        let first = column_breaks.partition_point(|offset| *offset as usize <= byte - rest.len());
-        for offset in &column_breaks[first..] {
-            let at = (*offset as usize).checked_sub(byte - rest.len());
-            let Some((counted, after)) = at.and_then(|at| rest.split_at_checked(at)) else {
+        let column = 1 + self.count_columns(rest, byte);
+        LineColumn { line, column, byte }
+    }
+
+    /// Counts the grapheme clusters of `text`, which ends at the byte offset `end`. No cluster spans a column break.
+    fn count_columns(&self, text: &str, end: usize) -> usize {
+        let breaks: &[u32] = self.column_breaks.get().map_or(&[], |breaks| breaks);
+        let first = breaks.partition_point(|offset| *offset as usize <= end - text.len());
+
+        let mut columns = 0;
+        let mut rest = text;
+        for offset in &breaks[first..] {
+            let rest_start = end - rest.len();
+            let length = (*offset as usize).checked_sub(rest_start);
+            let Some((counted, after)) = length.and_then(|length| rest.split_at_checked(length)) else {
                 break;
             };
-            column += counted.graphemes(true).count();
+            columns += counted.graphemes(true).count();
             rest = after;
         }
-        column += rest.graphemes(true).count();
-        LineColumn { line, column, byte }
+        columns + rest.graphemes(true).count()
     }
 }
 
@@ -196,6 +204,7 @@ impl Sources {
         let line_starts = std::iter::once(0)
             .chain(breaks.map(|(at, _)| clamp(at + 1)))
             .collect();
+
         self.files.push(Source {
             name: name.into(),
             text,

@@ -49,7 +49,8 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
 
     /// Makes `node` depend on `dependency`, and adds either if it is missing. A dependency on itself is ignored.
     pub fn depend(&mut self, node: N, dependency: N) {
-        let (node, dependency) = (self.insert(node), self.insert(dependency));
+        let node = self.insert(node);
+        let dependency = self.insert(dependency);
         self.link(node, dependency);
     }
 
@@ -130,10 +131,12 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
         let known = nodes.into_iter().filter_map(|node| self.index_of(node));
         let mut stack: Vec<NodeIndex> = known.map(NodeIndex::new).collect();
         let mut visited: HashSet<NodeIndex, RandomState> = stack.iter().copied().collect();
+
         while let Some(index) = stack.pop() {
             let neighbors = self.edges.neighbors_directed(index, direction);
             stack.extend(neighbors.filter(|neighbor| visited.insert(*neighbor)));
         }
+
         visited.iter().map(|node| &self.nodes[node.index()]).collect()
     }
 
@@ -163,9 +166,12 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
     pub fn cycles(&self) -> Vec<Vec<N>> {
         let components = petgraph::algo::tarjan_scc(&*self.edges);
         let cyclic = components.iter().filter(|component| component.len() > 1);
+
         let node = |index: &NodeIndex| self.nodes[index.index()].clone();
         let mut cycles: Vec<Vec<N>> = cyclic.map(|cycle| cycle.iter().map(node).collect()).collect();
-        cycles.iter_mut().for_each(|cycle| cycle.sort());
+        for cycle in &mut cycles {
+            cycle.sort();
+        }
         cycles.sort();
         cycles
     }
@@ -234,7 +240,8 @@ impl<N: Clone + Eq + Hash + Ord> Walk<N> {
             return;
         };
         self.unfinished -= 1;
-        let from = self.ready.len();
+
+        let first_new = self.ready.len();
         for dependent in self.graph.edges.neighbors_directed(index, Direction::Incoming) {
             let dependent = dependent.index();
             self.has_failed_dependency[dependent] |= !succeeded;
@@ -243,8 +250,9 @@ impl<N: Clone + Eq + Hash + Ord> Walk<N> {
                 self.ready.push(dependent);
             }
         }
+
         // The nodes that just became ready are popped in the order in which they were added to the graph.
-        self.ready[from..].sort_by(|a, b| b.cmp(a));
+        self.ready[first_new..].sort_by(|a, b| b.cmp(a));
     }
 
     /// Whether all nodes have finished.

@@ -46,7 +46,10 @@ pub enum HcpWorkspaces {
 /// Decodes the host in the name of a `TF_TOKEN_` variable, where `_` is a dot and `__` is a hyphen.
 pub fn token_host(variable: &str) -> Option<String> {
     let host = variable.strip_prefix(TOKEN_PREFIX)?;
-    Some(host.replace("__", "-").replace('_', ".").to_lowercase()).filter(|host| !host.is_empty())
+    if host.is_empty() {
+        return None;
+    }
+    Some(host.replace("__", "-").replace('_', ".").to_lowercase())
 }
 
 /// The variable for the token of `HOST[:PORT]`. It omits the port, because a portable name cannot contain a colon.

@@ -3,6 +3,8 @@
 //! The journal is a write-ahead log. An intent is durable before a provider is asked to make a change, and the outcome
 //! is written afterwards with the new object. After a crash, the state is the last saved state plus the later outcomes.
 //! An intent without an outcome is an *uncertain change* until a refresh or a user resolves it.
+//!
+//! A save is atomic, and a journal is replayed only over the state that it names. If saving fails, no further change starts.
 
 use std::fmt;
 

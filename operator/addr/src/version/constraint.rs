@@ -68,9 +68,36 @@ impl Term {
         }
     }
 
+    /// The rule of [`Constraints::allow_provider`] for one term.
+    fn allows_provider(&self, version: &Version) -> bool {
+        let has_other_build = self.bound.build != version.build;
+        match self.operator {
+            Operator::Exactly if has_other_build => false,
+            Operator::Except if has_other_build => true,
+            Operator::Compatible if version.precedence(&self.ceiling()).is_ge() => false,
+            _ => self.accepts_order(version),
+        }
+    }
+
+    /// The rule of [`Constraints::allow`] for one term.
+    fn allows(&self, version: &Version) -> bool {
+        let bound = &self.bound;
+        let is_eligible = match self.operator {
+            Operator::Exactly | Operator::Except => true,
+            _ if version.is_prerelease() => bound.is_prerelease() && bound.numbers == version.numbers,
+            Operator::Compatible => {
+                let fixed_numbers = &bound.numbers[..self.components - 1];
+                !bound.is_prerelease() && version.numbers.starts_with(fixed_numbers)
+            }
+            _ => true,
+        };
+        is_eligible && self.accepts_order(version)
+    }
+
     /// The first provider release that `~>` excludes.
     fn ceiling(&self) -> Version {
-        let (major, minor) = (self.bound.numbers[0], self.bound.numbers[1]);
+        let major = self.bound.numbers[0];
+        let minor = self.bound.numbers[1];
         let numbers = if self.is_minor_range() {
             [major.saturating_add(1), 0, 0]
         } else {
@@ -110,7 +137,11 @@ impl Constraints {
     pub fn canonical(&self) -> String {
         let mut terms: Vec<&Term> = self.0.iter().collect();
         terms.sort_by_key(|term| (&term.bound, term.operator, term.is_minor_range()));
-        let text = |term: &Term| term.text(usize::from(term.is_minor_range() && !term.bound.is_prerelease()));
+
+        let text = |term: &Term| {
+            let omits_patch = term.is_minor_range() && !term.bound.is_prerelease();
+            term.text(usize::from(omits_patch))
+        };
         let mut texts: Vec<String> = terms.into_iter().map(text).collect();
         texts.dedup();
         texts.join(", ")
@@ -129,45 +160,27 @@ impl Constraints {
     /// Whether a provider version is allowed. A prerelease requires an exact `=` constraint, and `~> 1` implies `< 2`.
     pub fn allow_provider(&self, version: &Version) -> bool {
         let pins = |term: &Term| term.operator == Operator::Exactly && term.bound == *version;
-        let accepts = |term: &Term| match term.operator {
-            Operator::Exactly | Operator::Except if term.bound.build != version.build => {
-                term.operator == Operator::Except
-            }
-            Operator::Compatible if version.precedence(&term.ceiling()).is_ge() => false,
-            _ => term.accepts_order(version),
-        };
-        self.0.iter().all(accepts) && (!version.is_prerelease() || self.0.iter().any(pins))
+        self.0.iter().all(|term| term.allows_provider(version))
+            && (!version.is_prerelease() || self.0.iter().any(pins))
     }
 
     /// Whether a module or Terraform version is allowed. A prerelease satisfies a range only if its bound is a
     /// prerelease of the same version. `~> 1` has no upper bound.
     pub fn allow(&self, version: &Version) -> bool {
-        self.0.iter().all(|term @ Term { bound, .. }| {
-            let eligible = match (term.operator, version.is_prerelease()) {
-                (Operator::Exactly | Operator::Except, _) => true,
-                (_, true) => bound.is_prerelease() && bound.numbers == version.numbers,
-                (Operator::Compatible, false) => {
-                    !bound.is_prerelease()
-                        && version.numbers.starts_with(&bound.numbers[..term.components - 1])
-                }
-                (_, false) => true,
-            };
-            eligible && term.accepts_order(version)
-        })
+        self.0.iter().all(|term| term.allows(version))
     }
 }
 
 /// Formats the constraints in their original order, with a space after each operator and without `=`.
 impl fmt::Display for Constraints {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let texts = self
-            .0
-            .iter()
-            .map(|term| match (&*term.bound.pre, &*term.bound.build) {
-                ("", "") => term.text(term.bound.numbers.len() - term.components),
-                _ => term.text(0),
-            });
-        f.write_str(&texts.collect::<Vec<_>>().join(", "))
+        let as_written = |term: &Term| {
+            let has_suffix = !term.bound.pre.is_empty() || !term.bound.build.is_empty();
+            let padding = term.bound.numbers.len() - term.components;
+            term.text(if has_suffix { 0 } else { padding })
+        };
+        let texts: Vec<String> = self.0.iter().map(as_written).collect();
+        f.write_str(&texts.join(", "))
     }
 }
 
