@@ -2,7 +2,7 @@
 
 use ashlar_api::ChangeCause;
 
-/// In the order of a review, which begins with what is hardest to undo.
+/// What happens to an object. The variants are in the order of a review, which begins with what is hardest to undo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Action {
     /// The object is destroyed.
@@ -29,6 +29,13 @@ pub enum Action {
     Drift,
 }
 
+/// How an action is presented.
+struct Names {
+    id: &'static str,
+    label: &'static str,
+    symbol: &'static str,
+}
+
 impl Action {
     /// Reads the `actions` of Terraform's JSON plan, or the single `action` of a status. An unknown one counts as an update.
     pub fn parse(actions: &[&str], is_import: bool, is_move: bool) -> Self {
@@ -46,36 +53,36 @@ impl Action {
         }
     }
 
-    /// The value in a URL and the CSS class, the label, and the symbol.
-    fn names(self) -> [&'static str; 3] {
+    fn names(self) -> Names {
+        let names = |id, label, symbol| Names { id, label, symbol };
         match self {
-            Self::Destroy => ["destroy", "Destroy", "−"],
-            Self::Replace => ["replace", "Replace", "±"],
-            Self::Forget => ["forget", "Forget", "·"],
-            Self::Edit => ["edit", "State edit", "*"],
-            Self::Update => ["update", "Update", "~"],
-            Self::Create => ["create", "Create", "+"],
-            Self::Import => ["import", "Import", "←"],
-            Self::Move => ["move", "Move", "→"],
-            Self::Invoke => ["invoke", "Invoke", "!"],
-            Self::Read => ["read", "Read", "≤"],
-            Self::Drift => ["drift", "Drift", "≠"],
+            Self::Destroy => names("destroy", "Destroy", "−"),
+            Self::Replace => names("replace", "Replace", "±"),
+            Self::Forget => names("forget", "Forget", "·"),
+            Self::Edit => names("edit", "State edit", "*"),
+            Self::Update => names("update", "Update", "~"),
+            Self::Create => names("create", "Create", "+"),
+            Self::Import => names("import", "Import", "←"),
+            Self::Move => names("move", "Move", "→"),
+            Self::Invoke => names("invoke", "Invoke", "!"),
+            Self::Read => names("read", "Read", "≤"),
+            Self::Drift => names("drift", "Drift", "≠"),
         }
     }
 
     /// The value in a URL, and the CSS class.
     pub fn id(self) -> &'static str {
-        self.names()[0]
+        self.names().id
     }
 
     /// The name that users see.
     pub fn label(self) -> &'static str {
-        self.names()[1]
+        self.names().label
     }
 
     /// One character that accompanies the label.
     pub fn symbol(self) -> &'static str {
-        self.names()[2]
+        self.names().symbol
     }
 
     /// Whether the object exists before and after the change, so that only some of its attributes change.

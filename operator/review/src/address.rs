@@ -1,20 +1,25 @@
-//! Takes the addresses in a diff apart. Quoted instance keys can contain any character.
+//! Splits the addresses in a diff into their parts. Quoted instance keys can contain any character.
 
 /// Splits after the address, which includes the key of a deposed object.
 pub(crate) fn split_address(text: &str) -> (&str, &str) {
     let end = unquoted(text, ' ').next().unwrap_or(text.len());
-    let deposed = text[end..]
-        .starts_with(" (deposed object ")
-        .then(|| text[end..].find(')'))
-        .flatten();
-    text.split_at(end + deposed.map_or(0, |close| close + 1))
+    let rest = &text[end..];
+    if rest.starts_with(" (deposed object ")
+        && let Some(close) = rest.find(')')
+    {
+        return text.split_at(end + close + 1);
+    }
+    text.split_at(end)
 }
 
 /// The positions of `wanted` outside quoted instance keys.
 pub(crate) fn unquoted(text: &str, wanted: char) -> impl Iterator<Item = usize> {
-    let (mut is_quoted, mut is_escaped) = (false, false);
+    let mut is_quoted = false;
+    let mut is_escaped = false;
     text.char_indices().filter_map(move |(index, character)| {
-        is_quoted ^= character == '"' && !is_escaped;
+        if character == '"' && !is_escaped {
+            is_quoted = !is_quoted;
+        }
         is_escaped = character == '\\' && !is_escaped;
         (character == wanted && !is_quoted).then_some(index)
     })
@@ -22,7 +27,9 @@ pub(crate) fn unquoted(text: &str, wanted: char) -> impl Iterator<Item = usize> 
 
 /// Splits an address into its module, which is empty for the root module, and the rest.
 pub fn split_module(address: &str) -> (&str, &str) {
-    let (mut dots, mut start) = (unquoted(address, '.'), 0);
+    let mut dots = unquoted(address, '.');
+    let mut start = 0;
+    // Each step of the form `module.NAME.` has two periods.
     while address[start..].starts_with("module.")
         && let Some(dot) = dots.nth(1)
     {
@@ -33,7 +40,8 @@ pub fn split_module(address: &str) -> (&str, &str) {
 
 /// The address of the block that declares an object: no instance keys, and no key of a deposed object.
 pub fn block_of(address: &str) -> String {
-    without_keys(&address[..unquoted(address, ' ').next().unwrap_or(address.len())])
+    let end = unquoted(address, ' ').next().unwrap_or(address.len());
+    without_keys(&address[..end])
 }
 
 pub(crate) fn without_keys(mut text: &str) -> String {

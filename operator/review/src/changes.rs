@@ -10,13 +10,15 @@ use ashlar_api::{PlanDiff, PlanReview, PlanStatus};
 use crate::{
     action::Action,
     address::split_address,
-    document::Document,
+    document::{Document, Resource},
     entry::{Entry, HEADING},
     group::Group,
     grouping,
 };
 
+/// Starts the line for each changed path in a list that comes from a status.
 const STATUS_PATH: &str = "  ~ ";
+/// The approximate size of an entry.
 const ENTRY_OVERHEAD_BYTES: usize = 200;
 /// The starts of paragraphs whose content a review shows in another form. Any other text is shown as a note.
 const REDUNDANT: [&str; 10] = [
@@ -55,34 +57,9 @@ impl ChangeList {
     pub fn of(diff: PlanDiff) -> serde_json::Result<Self> {
         let (review, changes) = PlanReview::split(&diff);
         let start = diff.text.len() - changes.len();
-        let mut unseen = BTreeMap::<String, Entry>::new();
         let document: Document = serde_json::from_str(&diff.json)?;
-        for resource in &document.resource_changes {
-            let address = resource.object();
-            let is_import = resource.change.importing.is_some();
-            let is_move = resource.previous_address.is_some();
-            let action = Action::parse(
-                &Vec::from_iter(resource.change.actions.iter().map(String::as_str)),
-                is_import,
-                is_move,
-            );
-            let entry = Entry {
-                address: address.clone(),
-                action,
-                cause: resource.cause,
-                is_import,
-                is_move,
-                range: 0..0,
-            };
-            // An Operation can both forget and import an address.
-            unseen
-                .entry(address)
-                .and_modify(|first| {
-                    first.action = first.action.min(action);
-                    first.is_import |= is_import;
-                })
-                .or_insert(entry);
-        }
+        let mut unseen = entries_by_address(&document.resource_changes);
+
         let mut list = Self {
             review,
             text: diff.text,
@@ -90,8 +67,10 @@ impl ChangeList {
             ..Self::default()
         };
         list.split(start, &mut unseen);
+
         // A change is listed even if the text lacks it.
         list.entries.extend(unseen.into_values());
+
         list.sort();
         list.groups = grouping::group(&list.entries, &list.text, &document);
         Ok(list)
@@ -114,6 +93,7 @@ impl ChangeList {
                 range: start..list.text.len(),
             });
         }
+
         list.sort();
         for (index, entry) in list.entries.iter().enumerate() {
             let mut group = Group::single(index, entry, list.body(entry));
@@ -129,15 +109,20 @@ impl ChangeList {
         list
     }
 
+    /// Divides the text from `offset` on among the entries and the notes. An entry leaves `unseen` when its heading is found.
     fn split(&mut self, mut offset: usize, unseen: &mut BTreeMap<String, Entry>) {
-        let (mut is_in_entry, mut is_redundant, mut follows_gap) = (false, false, true);
+        let mut is_in_entry = false;
+        let mut is_redundant = false;
+        let mut follows_gap = true;
+
         for line in self.text[offset..].split_inclusive('\n') {
             let range = offset..offset + line.len();
             offset = range.end;
+
+            // An entry lasts until the next heading, or the next paragraph that is not indented.
             let is_gap = line == "\n";
-            if let Some(entry) = line
-                .strip_prefix(HEADING)
-                .and_then(|heading| begin_entry(heading.trim_end(), unseen))
+            if let Some(heading) = line.strip_prefix(HEADING)
+                && let Some(entry) = begin_entry(heading.trim_end(), unseen)
             {
                 self.entries.push(Entry {
                     range: range.clone(),
@@ -149,10 +134,11 @@ impl ChangeList {
                 is_redundant = REDUNDANT.iter().any(|start| line.starts_with(start));
             }
             follows_gap = is_gap;
-            match self.entries.last_mut().filter(|_| is_in_entry) {
-                Some(entry) => entry.range.end = range.end,
-                None if is_redundant && !line.starts_with(HEADING) => {}
-                None => self.notes.push_str(line),
+
+            if is_in_entry && let Some(entry) = self.entries.last_mut() {
+                entry.range.end = range.end;
+            } else if !is_redundant || line.starts_with(HEADING) {
+                self.notes.push_str(line);
             }
         }
         self.notes = self.notes.trim_matches('\n').to_owned();
@@ -183,15 +169,17 @@ impl ChangeList {
 
     /// Whether each word of `search` is in the entry's address or diff, ignoring case.
     pub fn matches(&self, entry: &Entry, search: &str) -> bool {
-        search.trim().is_empty() || {
-            let text = [entry.address.as_str(), self.body(entry)]
-                .join("\n")
-                .to_lowercase();
-            search
-                .to_lowercase()
-                .split_whitespace()
-                .all(|word| text.contains(word))
+        if search.trim().is_empty() {
+            return true;
         }
+
+        let text = [entry.address.as_str(), self.body(entry)]
+            .join("\n")
+            .to_lowercase();
+        search
+            .to_lowercase()
+            .split_whitespace()
+            .all(|word| text.contains(word))
     }
 
     /// The approximate memory use, in bytes.
@@ -201,11 +189,42 @@ impl ChangeList {
     }
 }
 
-/// Returns `None` for a line that continues a heading, and for a deferred change.
+/// One entry for each address in the JSON. The entries have no text yet.
+fn entries_by_address(changes: &[Resource<'_>]) -> BTreeMap<String, Entry> {
+    let mut entries = BTreeMap::<String, Entry>::new();
+    for resource in changes {
+        let address = resource.object();
+        let is_import = resource.change.importing.is_some();
+        let is_move = resource.previous_address.is_some();
+        let actions: Vec<&str> = resource.change.actions.iter().map(String::as_str).collect();
+        let action = Action::parse(&actions, is_import, is_move);
+        let entry = Entry {
+            address: address.clone(),
+            action,
+            cause: resource.cause,
+            is_import,
+            is_move,
+            range: 0..0,
+        };
+
+        // An Operation can both forget and import an address.
+        entries
+            .entry(address)
+            .and_modify(|first| {
+                first.action = first.action.min(action);
+                first.is_import |= is_import;
+            })
+            .or_insert(entry);
+    }
+    entries
+}
+
+/// The entry that a heading starts. Returns `None` for a line that continues a heading, and for a deferred change.
 fn begin_entry(heading: &str, unseen: &mut BTreeMap<String, Entry>) -> Option<Entry> {
     let (source, rest) = split_address(heading);
     let destination = rest.strip_prefix(" has moved to ");
     let address = destination.unwrap_or(source);
+
     let action = match rest {
         // A refresh-only plan has its moves in the drift section.
         _ if destination.is_some() && !unseen.contains_key(address) => Action::Move,

@@ -59,7 +59,8 @@ pub(crate) fn write_differences(old: &Json, new: &Json, out: &mut String) {
     match (old, new) {
         (Json::Object(first), Json::Object(second)) => {
             let keys = first.keys().chain(second.keys());
-            for key in BTreeSet::from_iter(keys.filter(|key| old[*key] != new[*key])) {
+            let changed_keys: BTreeSet<_> = keys.filter(|key| old[*key] != new[*key]).collect();
+            for key in changed_keys {
                 let _ = write!(out, "{key:?}");
                 write_differences(&old[key], &new[key], out);
             }

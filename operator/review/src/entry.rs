@@ -12,7 +12,7 @@ pub(crate) const HEADING: &str = "  # ";
 /// The change of one object.
 #[derive(Clone, Debug)]
 pub struct Entry {
-    /// Includes the key of a deposed object.
+    /// The object's address, including the key of a deposed object.
     pub address: String,
     /// The action that is hardest to undo. See [`Self::actions`].
     pub action: Action,
@@ -22,7 +22,7 @@ pub struct Entry {
     pub is_import: bool,
     /// Whether the object gets another address, whatever the action.
     pub is_move: bool,
-    /// Its part of the text.
+    /// The entry's part of the list's text.
     pub range: Range<usize>,
 }
 
@@ -30,6 +30,11 @@ impl Entry {
     /// The module instance, which is empty for the root module.
     pub fn module(&self) -> &str {
         split_module(&self.address).0
+    }
+
+    /// Whether the address ends with the key of a deposed object.
+    pub(crate) fn is_deposed(&self) -> bool {
+        self.address.ends_with(')')
     }
 
     /// The action, followed by the import and the move that accompany it.

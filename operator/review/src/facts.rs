@@ -1,6 +1,10 @@
 //! Reduces the diff of one object to what changes, without its address and its unchanged context.
 //!
-//! Text that is not recognized remains a fact, so it can split a group but is never ignored.
+//! The result is a list of *facts*: one for each heading, changed attribute and other piece of text. Text that is not
+//! recognized remains a fact, so it can split a group but is never ignored.
+//!
+//! The *outcome* of a fact omits the old values that become unknown. Two replacements that differ only in their old IDs
+//! have equal outcomes.
 
 use std::{borrow::Cow, collections::BTreeSet};
 
@@ -45,7 +49,9 @@ pub(crate) struct Fact {
     pub(crate) text: String,
     /// Replaces `text` where old values that become unknown do not count. Empty if the fact is only such a value.
     outcome: Option<String>,
+    /// Whether the change forces a replacement.
     pub(crate) forces: bool,
+    /// Whether a changed value is not shown.
     pub(crate) is_masked: bool,
 }
 
@@ -59,6 +65,11 @@ impl Fact {
             forces: lines.iter().any(|line| line.forces),
             is_masked: lines.iter().any(|line| line.is_masked),
         }
+    }
+
+    /// A [`Kind::Heading`] that does not come from an attribute's lines.
+    fn heading(text: String) -> Self {
+        Self::new(Kind::Heading, "", text, &[])
     }
 
     /// The top-level attribute that contains it.
@@ -78,94 +89,136 @@ pub(crate) fn outcomes(mut facts: Vec<Fact>) -> Vec<Fact> {
     facts
 }
 
-/// `sides` are the object before and after the change. They may be null if the text shows the whole object.
+/// Returns the facts in the diff of one object. The second argument has the object before and after the change. Both may be
+/// null if the text shows the whole object.
 pub(crate) fn read(body: &str, [before, after]: &[Json; 2]) -> Vec<Fact> {
     let lines = outline::lines(body);
-    let count = lines
+    let heading_count = lines
         .iter()
         .take_while(|line| line.text.starts_with(HEADING))
         .count();
-    let (headings, mut rest) = lines.split_at(count);
-    let has_hidden_import = headings.iter().any(|line| line.content == HIDDEN_IMPORT);
-    let headings = headings.iter().enumerate();
+    let (headings, rest) = lines.split_at(heading_count);
+
     let mut reader = Reader {
-        facts: headings
-            .map(|(index, line)| heading(&line.text[HEADING.len()..], index == 0))
-            .collect(),
+        facts: heading_facts(headings),
         path: Vec::new(),
         before,
-        has_hidden_import,
+        has_hidden_import: headings.iter().any(|line| line.content == HIDDEN_IMPORT),
     };
-    if let [opening, others @ ..] = rest
-        // An invocation has no signs, although all of it counts.
-        && !opening.content.starts_with("action ")
-        && !opening.text.ends_with('}')
-        && let Some(end) = others.iter().position(|line| line.text == "    }")
-    {
-        // Its symbol has the order of a replacement.
-        reader.facts.push(Fact::new(
-            Kind::Heading,
-            "",
-            opening.text.trim_start().replace(" {", ""),
-            &[],
-        ));
-        reader.members(&others[..end], "", opening.sign);
-        rest = &others[end + 1..];
-    }
+    let rest = reader.object(rest);
+
     let mut facts = reader.facts;
     if !rest.is_empty() {
-        let text = Vec::from_iter(rest.iter().map(|line| line.text)).join("\n");
-        facts.push(Fact::new(Kind::Detail, "actions", text, rest));
+        let texts: Vec<&str> = rest.iter().map(|line| line.text).collect();
+        facts.push(Fact::new(Kind::Detail, "actions", texts.join("\n"), rest));
     }
     if before.is_object() && after.is_object() {
-        let unknown = facts.iter().filter(|fact| fact.outcome.is_some());
-        let unknown = BTreeSet::from_iter(unknown.map(|fact| fact.root().to_owned()));
-        let attributes = facts.iter().filter(|fact| fact.kind == Kind::Attribute);
-        for name in BTreeSet::from_iter(attributes.map(|fact| fact.root().to_owned())) {
-            let (old, new) = (&before[&name], &after[&name]);
-            let differences = |old: &Json| {
-                let mut text = String::new();
-                write_differences(old, new, &mut text);
-                text
-            };
-            let mut fact = Fact::new(Kind::Json, &name, differences(old), &[]);
-            fact.outcome = unknown.contains(&name).then(|| differences(&remaining(old, new)));
-            facts.push(fact);
-        }
+        add_json_facts(&mut facts, before, after);
     }
     facts
 }
 
-fn heading(line: &str, has_address: bool) -> Fact {
-    let text = if has_address {
-        split_address(line).1.trim_start()
-    } else {
-        line
+/// Adds a [`Kind::Json`] fact for each top-level attribute that changes.
+fn add_json_facts(facts: &mut Vec<Fact>, before: &Json, after: &Json) {
+    let roots = |wanted: fn(&&Fact) -> bool| -> BTreeSet<String> {
+        facts
+            .iter()
+            .filter(wanted)
+            .map(|fact| fact.root().to_owned())
+            .collect()
     };
-    match VARIABLE_HEADINGS
-        .iter()
-        .find(|(start, _)| text.starts_with(start))
-    {
-        Some((_, name)) => Fact::new(Kind::Detail, *name, format!("# {line}"), &[]),
-        // A reason repeats the keys of the address.
-        None if text.starts_with("(because ") => {
-            let reason = without_keys(text).replace(" )", " its key)");
-            let reason = match text.contains("] is ") {
-                true => reason.replacen("because", "because its instance of", 1),
-                false => reason,
-            };
-            Fact::new(Kind::Heading, "", format!("# {reason}"), &[])
+    let becoming_unknown = roots(|fact| fact.outcome.is_some());
+    let changed = roots(|fact| fact.kind == Kind::Attribute);
+
+    for name in changed {
+        let old = &before[&name];
+        let new = &after[&name];
+        let differences = |old: &Json| {
+            let mut text = String::new();
+            write_differences(old, new, &mut text);
+            text
+        };
+
+        let mut fact = Fact::new(Kind::Json, &name, differences(old), &[]);
+        if becoming_unknown.contains(&name) {
+            fact.outcome = Some(differences(&remaining(old, new)));
         }
-        None => {
-            let fact = Fact::new(Kind::Heading, "", format!("# {text}"), &[]);
-            Fact {
-                is_masked: fact.text == HIDDEN_IMPORT,
-                ..fact
-            }
-        }
+        facts.push(fact);
     }
 }
 
+fn heading_facts(headings: &[Line]) -> Vec<Fact> {
+    let fact = |(index, line): (usize, &Line)| {
+        let line = &line.text[HEADING.len()..];
+        // Only the first heading starts with the address.
+        let text = if index == 0 {
+            split_address(line).1.trim_start()
+        } else {
+            line
+        };
+        heading_fact(line, text)
+    };
+    headings.iter().enumerate().map(fact).collect()
+}
+
+/// `text` is `line` without the object's address.
+fn heading_fact(line: &str, text: &str) -> Fact {
+    if let Some((_, name)) = VARIABLE_HEADINGS
+        .iter()
+        .find(|(start, _)| text.starts_with(start))
+    {
+        return Fact::new(Kind::Detail, *name, format!("# {line}"), &[]);
+    }
+
+    // A reason repeats the keys of the address, which differ between instances.
+    if text.starts_with("(because ") {
+        let mut reason = without_keys(text).replace(" )", " its key)");
+        if text.contains("] is ") {
+            reason = reason.replacen("because", "because its instance of", 1);
+        }
+        return Fact::heading(format!("# {reason}"));
+    }
+
+    let mut fact = Fact::heading(format!("# {text}"));
+    fact.is_masked = fact.text == HIDDEN_IMPORT;
+    fact
+}
+
+/// An attribute, nested block or comment in a container.
+struct Member<'l, 'a> {
+    /// The name, or `#` for a comment.
+    key: &'a str,
+    /// The rest of the first line, such as `= 1` or `{`.
+    value: &'a str,
+    /// There is at least one.
+    lines: &'l [Line<'a>],
+}
+
+impl<'l, 'a> Member<'l, 'a> {
+    fn new(lines: &'l [Line<'a>]) -> Self {
+        let (key, value) = lines[0].split_name();
+        Self { key, value, lines }
+    }
+
+    /// The lines between the braces, if this is a container whose members become separate facts.
+    fn changed_contents(&self, parent_sign: char) -> Option<&'l [Line<'a>]> {
+        let [first, inner @ .., last] = self.lines else {
+            return None;
+        };
+
+        // A container that is added or removed differs from one whose members are.
+        let has_own_change = first.sign != '~' && (first.sign != parent_sign || first.sign == ' ');
+        let has_braces = matches!((self.value, last.content), ("{" | "= {", "}" | "} -> null"));
+        if has_own_change || !has_braces {
+            return None;
+        }
+
+        let is_indented = inner.iter().all(|line| line.column() >= first.column() + INDENT);
+        (is_indented && inner.iter().any(|line| line.sign != ' ')).then_some(inner)
+    }
+}
+
+/// Collects the facts in the body of an object.
 struct Reader<'a> {
     facts: Vec<Fact>,
     /// The names of the containers that are being read.
@@ -176,41 +229,49 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
+    /// Reads the object's block, if `lines` start with one. Returns the lines after it.
+    fn object<'l>(&mut self, lines: &'l [Line<'a>]) -> &'l [Line<'a>] {
+        let [opening, others @ ..] = lines else {
+            return lines;
+        };
+        // An invocation has no signs, although all of it counts.
+        if opening.content.starts_with("action ") || opening.text.ends_with('}') {
+            return lines;
+        }
+        let Some(end) = others.iter().position(|line| line.text == "    }") else {
+            return lines;
+        };
+
+        // The symbol in the opening line shows the order of a replacement.
+        self.facts
+            .push(Fact::heading(opening.text.trim_start().replace(" {", "")));
+        self.members(&others[..end], "", opening.sign);
+        &others[end + 1..]
+    }
+
+    /// Reads the contents of the container at the path `parent`.
     fn members(&mut self, lines: &[Line<'a>], parent: &str, parent_sign: char) {
-        let items = outline::items(lines).into_iter();
-        let items = Vec::from_iter(items.map(|item| (item[0].split_name(), item)));
-        for siblings in items.chunk_by(|a, b| a.0.0 == b.0.0) {
+        let members: Vec<_> = outline::items(lines).into_iter().map(Member::new).collect();
+
+        // Blocks of one type are adjacent, and have the same key.
+        for siblings in members.chunk_by(|a, b| a.key == b.key) {
             // The old blocks follow a block type that becomes unknown.
-            let has_unknown_blocks = siblings[0].0.1.starts_with(UNKNOWN);
-            for &((key, value), item) in siblings {
-                let first = &item[0];
-                let name = member_path(parent, key);
-                if key == "#" {
-                    if !first.is_count() {
-                        self.facts.push(Fact::new(
-                            Kind::Heading,
-                            "",
-                            text(first.content.to_owned(), item),
-                            item,
-                        ));
-                    }
-                } else if let [_, inner @ .., last] = item
-                    && siblings.len() == 1
-                    && self.path.len() < MAX_DEPTH
-                    // A container that is added or removed differs from one whose members are.
-                    && (first.sign == '~' || (first.sign == parent_sign && first.sign != ' '))
-                    && matches!((value, last.content), ("{" | "= {", "}" | "} -> null"))
-                    && inner.iter().all(|line| line.column() >= first.column() + INDENT)
-                    && inner.iter().any(|line| line.sign != ' ')
-                {
-                    self.path.push(key);
-                    self.members(inner, &name, first.sign);
+            let has_unknown_blocks = siblings[0].value.starts_with(UNKNOWN);
+            let can_descend = siblings.len() == 1 && self.path.len() < MAX_DEPTH;
+
+            for member in siblings {
+                let sign = member.lines[0].sign;
+                let name = member_path(parent, member.key);
+                if member.key == "#" {
+                    self.comment(member.lines);
+                } else if can_descend && let Some(inner) = member.changed_contents(parent_sign) {
+                    self.path.push(member.key);
+                    self.members(inner, &name, sign);
                     self.path.pop();
-                } else if let Some(kind) = self.kind(key, item) {
-                    let start = [&*first.sign.encode_utf8(&mut [0; 4]), &*name, value].join(" ");
-                    let text = text(start, item);
-                    let mut fact = Fact::new(kind, name, text, item);
-                    if has_unknown_blocks && first.sign == '-' {
+                } else if let Some(kind) = self.kind(member) {
+                    let start = [&*sign.encode_utf8(&mut [0; 4]), &*name, member.value].join(" ");
+                    let mut fact = Fact::new(kind, name, text(start, member.lines), member.lines);
+                    if has_unknown_blocks && sign == '-' {
                         fact.outcome = Some(String::new());
                     }
                     self.facts.push(fact);
@@ -219,13 +280,22 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// `None` for unchanged context. Among several blocks of one type, the name says which one changes, so it counts.
-    fn kind(&self, key: &str, item: &[Line]) -> Option<Kind> {
-        if item[0].sign != ' ' || item.iter().any(|line| line.forces) {
+    fn comment(&mut self, lines: &[Line]) {
+        if !lines[0].is_count() {
+            let text = text(lines[0].content.to_owned(), lines);
+            self.facts.push(Fact::new(Kind::Heading, "", text, lines));
+        }
+    }
+
+    /// The kind of fact for a member, or `None` for unchanged context.
+    fn kind(&self, member: &Member) -> Option<Kind> {
+        if member.lines[0].sign != ' ' || member.lines.iter().any(|line| line.forces) {
             return Some(Kind::Attribute);
         }
-        (self.has_hidden_import || (key == "name" && is_repeated(self.before, &self.path)))
-            .then_some(Kind::Detail)
+
+        // Among several blocks of one type, the name says which one changes.
+        let identifies_block = || member.key == "name" && is_repeated(self.before, &self.path);
+        (self.has_hidden_import || identifies_block()).then_some(Kind::Detail)
     }
 }
 

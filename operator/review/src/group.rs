@@ -2,7 +2,9 @@
 
 use crate::{action::Action, address::block_of, entry::Entry, fingerprint};
 
+/// The number of attribute names that a description lists.
 const MAX_NAMES: usize = 6;
+/// A longer attribute name is clipped.
 const MAX_NAME_BYTES: usize = 80;
 
 /// Changes of one block that have the same actions and cause, and change the same attributes.
@@ -59,23 +61,34 @@ impl Group {
 
     /// Why the objects are replaced, and which attributes change. It may be empty.
     pub fn detail(&self) -> String {
-        let mut parts = Vec::from_iter(self.reason.map(str::to_owned));
+        let mut parts = Vec::new();
+        if let Some(reason) = self.reason {
+            parts.push(reason.to_owned());
+        }
         if !self.forces.is_empty() {
             parts.push(format!("forced by {}", list(self.forces.iter())));
         }
+
         let named = &self.forces[..self.forces.len().min(MAX_NAMES)];
-        match list(self.attributes.iter().filter(|name| !named.contains(name))) {
-            others if others.is_empty() => {}
-            others if parts.is_empty() => return others,
-            others => parts.push(format!("changes {others}")),
+        let others = list(self.attributes.iter().filter(|name| !named.contains(name)));
+        if parts.is_empty() {
+            return others;
+        }
+        if !others.is_empty() {
+            parts.push(format!("changes {others}"));
         }
         parts.join("; ")
     }
 
     /// The number of members, and how alike they are. `None` for a single member.
     pub fn likeness(&self) -> Option<String> {
-        let (count, varying) = (self.members.len(), list(self.varying.iter()));
-        (count > 1).then(|| match (self.varying.is_empty(), self.is_masked) {
+        let count = self.members.len();
+        if count <= 1 {
+            return None;
+        }
+
+        let varying = list(self.varying.iter());
+        Some(match (self.varying.is_empty(), self.is_masked) {
             (true, false) => format!("{count} identical"),
             (true, true) => format!("{count} identical except for masked values"),
             (false, false) => format!("{count} similar, differing in {varying}"),
@@ -91,12 +104,14 @@ impl Group {
     }
 }
 
+/// Joins the first [`MAX_NAMES`] names, and counts the others.
 fn list<'a>(mut names: impl Iterator<Item = &'a String>) -> String {
-    let shown = names
+    let shown: Vec<String> = names
         .by_ref()
         .take(MAX_NAMES)
-        .map(|name| clip(name, MAX_NAME_BYTES));
-    let shown = Vec::from_iter(shown).join(", ");
+        .map(|name| clip(name, MAX_NAME_BYTES))
+        .collect();
+    let shown = shown.join(", ");
     match names.count() {
         0 => shown,
         more => format!("{shown} and {more} more"),

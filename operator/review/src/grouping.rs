@@ -1,31 +1,27 @@
 //! Partitions the entries of a diff into groups.
 //!
-//! Entries with equal facts are one *variant*. Variants that differ only in values are one *family*. Each variant is a
-//! group, except that a long list combines the single entries of a family in which no value stands out.
+//! The entries of each block and action are sorted into [variants](crate::variants). Each cluster of variants is then
+//! described as a [`Group`], and the groups are compared to find the outliers.
 
-use std::{
-    collections::{BTreeMap, BTreeSet, HashMap},
-    hash::{BuildHasher, RandomState},
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::ChangeCause;
 
 use crate::{
     action::Action,
     address::block_of,
-    document::Document,
+    document::{Change, Document, Resource},
     entry::Entry,
     facts::{self, Fact, Kind},
-    fingerprint::{self, Fingerprint},
+    fingerprint,
     group::Group,
-    outliers::{self, Draft, OUTLIER_RATIO},
+    outliers::{self, Draft},
     outline::UNKNOWN,
+    variants::{Cluster, Families, Similar},
 };
 
 /// A list of at most this length is read in full.
 pub(crate) const SHORT_LIST: usize = 10;
-/// The smallest group of similar changes.
-const MIN_SIMILAR: usize = 4;
 /// Parts of headings, and the reasons that they give.
 const REASONS: [(&str, &str); 3] = [
     ("# is tainted", "tainted"),
@@ -33,89 +29,101 @@ const REASONS: [(&str, &str); 3] = [
     (" in replace_triggered_by", "replace_triggered_by"),
 ];
 
-/// The variants of each family of one block and action.
-type Families = BTreeMap<Fingerprint, BTreeMap<Fingerprint, Variant>>;
-
-struct Variant {
-    fingerprint: Fingerprint,
-    outcome: Fingerprint,
-    members: Vec<usize>,
-    /// See [`hashes`]. They are stored because the facts of a large plan take too much memory.
-    values: Vec<u64>,
-    parts: Vec<u64>,
+/// The entries of a diff, with its text and its JSON.
+struct Diff<'a> {
+    entries: &'a [Entry],
+    text: &'a str,
+    planned: BTreeMap<String, &'a Change<'a>>,
+    drifted: BTreeMap<String, &'a Change<'a>>,
 }
 
-pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<Group> {
-    let [planned, drifted] = [&document.resource_changes, &document.resource_drift]
-        .map(|list| BTreeMap::from_iter(list.iter().map(|resource| (resource.object(), &resource.change))));
-    let read = |entry: &Entry| {
+impl Diff<'_> {
+    /// Returns `None` if the entry has no text, or if its JSON cannot be decoded.
+    fn facts(&self, entry: &Entry) -> Option<Vec<Fact>> {
+        if entry.range.is_empty() {
+            return None;
+        }
+
         let changes = if entry.action == Action::Drift {
-            &drifted
+            &self.drifted
         } else {
-            &planned
+            &self.planned
         };
         let sides = match changes.get(&entry.address) {
             Some(change) if entry.action.has_two_sides() => change.sides()?,
             _ => Default::default(),
         };
-        (!entry.range.is_empty()).then(|| facts::read(&text[entry.range.clone()], &sides))
+        Some(facts::read(&self.text[entry.range.clone()], &sides))
+    }
+
+    /// The groups of one block and action, with the outliers marked.
+    fn drafts(&self, block: &str, families: &Families, similar: Similar) -> Vec<Draft> {
+        let mut drafts = Vec::new();
+        for cluster in families.partition(similar) {
+            let entry = &self.entries[cluster.variants[0].members[0]];
+            drafts.push(describe(&cluster, entry, self.facts(entry).unwrap_or_default()));
+        }
+
+        outliers::mark(&mut drafts);
+        if drafts.iter().any(|draft| draft.group.is_outlier) {
+            let alike = self.members_by_outcome(block, families, similar);
+            outliers::unmark_alike(&mut drafts, &alike);
+        }
+        drafts
+    }
+
+    /// The members of the groups that the block would have without the old values that become unknown.
+    fn members_by_outcome(&self, block: &str, families: &Families, similar: Similar) -> Vec<Vec<usize>> {
+        let mut outcomes = Families::default();
+        for variant in families.variants() {
+            let entry = &self.entries[variant.members[0]];
+            let facts = self.facts(entry).unwrap_or_default();
+            outcomes.insert(block, entry, &variant.members, facts::outcomes(facts));
+        }
+        outcomes.partition(similar).iter().map(Cluster::members).collect()
+    }
+}
+
+fn changes_by_address<'a>(resources: &'a [Resource<'a>]) -> BTreeMap<String, &'a Change<'a>> {
+    resources
+        .iter()
+        .map(|resource| (resource.object(), &resource.change))
+        .collect()
+}
+
+/// Returns the groups by section. Within a section, outliers come first, and then smaller groups.
+pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<Group> {
+    let diff = Diff {
+        entries,
+        text,
+        planned: changes_by_address(&document.resource_changes),
+        drifted: changes_by_address(&document.resource_drift),
     };
 
     // Each group with the size of its family.
     let mut groups = Vec::new();
-    let mut blocks = BTreeMap::<_, Families>::new();
-    let hasher = RandomState::new();
-    let insert = |families: &mut Families, block: &str, members: &[usize], facts: Vec<Fact>| {
-        let entry = &entries[members[0]];
-        let (shape, fingerprint) = fingerprints(block, entry, &facts);
-        let family = families.entry(shape).or_default();
-        let variant = family.entry(fingerprint).or_insert_with(|| Variant {
-            fingerprint,
-            members: Vec::new(),
-            values: hashes(&facts, &hasher),
-            parts: parts(&facts, &hasher),
-            outcome: fingerprints(block, entry, &facts::outcomes(facts)).1,
-        });
-        variant.members.extend_from_slice(members);
-    };
+    let mut blocks = BTreeMap::<(String, Action), Families>::new();
     for (index, entry) in entries.iter().enumerate() {
-        let Some(facts) = read(entry) else {
+        let Some(facts) = diff.facts(entry) else {
             groups.push((Group::single(index, entry, &text[entry.range.clone()]), 1));
             continue;
         };
         let block = block_of(&entry.address);
         let families = blocks.entry((block.clone(), entry.action)).or_default();
-        insert(families, &block, &[index], facts);
+        families.insert(&block, entry, &[index], facts);
     }
 
-    let variants: usize = blocks
-        .values()
-        .flat_map(BTreeMap::values)
-        .map(BTreeMap::len)
-        .sum();
-    let is_long = variants > SHORT_LIST;
+    let variant_count = blocks.values().flat_map(Families::variants).count();
+    let similar = if variant_count > SHORT_LIST {
+        Similar::Combined
+    } else {
+        Similar::Separate
+    };
     for ((block, _), families) in &blocks {
-        let mut drafts = Vec::new();
-        for (part, size) in partition(families, is_long) {
-            let entry = &entries[part[0].members[0]];
-            drafts.push(describe(&part, entry, read(entry).unwrap_or_default(), size));
-        }
-        outliers::mark(&mut drafts);
-        if drafts.iter().any(|draft| draft.group.is_outlier) {
-            let mut outcomes = Families::new();
-            for variant in families.values().flat_map(BTreeMap::values) {
-                let facts = read(&entries[variant.members[0]]).unwrap_or_default();
-                insert(&mut outcomes, block, &variant.members, facts::outcomes(facts));
-            }
-            let alike = Vec::from_iter(
-                partition(&outcomes, is_long)
-                    .iter()
-                    .map(|(part, _)| members_of(part)),
-            );
-            outliers::unmark_alike(&mut drafts, &alike);
-        }
+        let drafts = diff.drafts(block, families, similar);
         groups.extend(drafts.into_iter().map(|draft| (draft.group, draft.family_size)));
     }
+
     groups.sort_by_key(|(group, family_size)| {
         let Group { action, members, .. } = group;
         (
@@ -130,189 +138,87 @@ pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<G
     groups.into_iter().map(|(group, _)| group).collect()
 }
 
-/// The variants of each group, with the size of their family.
-fn partition(families: &Families, is_long: bool) -> Vec<(Vec<&Variant>, usize)> {
-    let mut groups = Vec::new();
-    for family in families.values() {
-        let family = Vec::from_iter(family.values());
-        let size: usize = family.iter().map(|variant| variant.members.len()).sum();
-        let parts = match is_long && family.len() >= MIN_SIMILAR {
-            true => combine_similar(&family, size),
-            false => family.iter().map(|variant| vec![*variant]).collect(),
-        };
-        groups.extend(parts.into_iter().map(|part| (part, size)));
-    }
-    groups
-}
-
-fn members_of(variants: &[&Variant]) -> Vec<usize> {
-    variants
-        .iter()
-        .flat_map(|variant| &variant.members)
-        .copied()
-        .collect()
-}
-
-/// Identifies the family and the variant of an entry.
-fn fingerprints(block: &str, entry: &Entry, facts: &[Fact]) -> (Fingerprint, Fingerprint) {
-    let add = |bytes: &mut Vec<u8>, text: &str| {
-        bytes.extend_from_slice(&text.len().to_le_bytes());
-        bytes.extend_from_slice(text.as_bytes());
-    };
-    let size = facts
-        .iter()
-        .map(|fact| size_of::<usize>() + fact.text.len())
-        .sum();
-    let (mut shape, mut values) = (Vec::with_capacity(size), Vec::with_capacity(size));
-    let kind = (
-        entry.action,
-        entry.cause,
-        entry.is_import,
-        entry.is_move,
-        is_deposed(entry),
-    );
-    add(&mut shape, &format!("{block} {kind:?}"));
-    for fact in facts {
-        shape.extend([fact.kind as u8, fact.forces.into(), fact.is_masked.into()]);
-        add(
-            &mut shape,
-            if fact.kind == Kind::Heading {
-                &fact.text
-            } else {
-                &fact.name
-            },
-        );
-        add(&mut values, &fact.text);
-    }
-    fingerprint::of_prefix_and_whole(&shape, &values)
-}
-
-/// A hash of each fact, and then the number of lines of each.
-fn hashes(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
-    let lengths = facts.iter().map(|fact| fact.text.lines().count() as u64);
-    facts
-        .iter()
-        .map(|fact| hasher.hash_one(&fact.text))
-        .chain(lengths)
-        .collect()
-}
-
-/// A hash of each line, or of its old and its new side. They find an unusual part of a value that differs in all instances.
-fn parts(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
-    let mut parts = Vec::new();
-    for fact in facts
-        .iter()
-        .filter(|fact| fact.text.contains('\n') || fact.text.contains(" -> "))
-    {
-        let sides = fact.text.lines().flat_map(|line| line.split(" -> ").enumerate());
-        parts.extend(sides.map(|side| hasher.hash_one((&fact.name, side))));
-    }
-    parts.sort_unstable();
-    // Each repetition of a line counts.
-    let numbered = parts
-        .chunk_by(|a, b| a == b)
-        .flat_map(|equal| equal.iter().zip(0_u64..));
-    numbered.map(|(part, number)| part.wrapping_add(number)).collect()
-}
-
-fn is_deposed(entry: &Entry) -> bool {
-    entry.address.ends_with(')')
-}
-
-/// Combines the single entries that differ only where most entries do, as in a name or an ID.
-fn combine_similar<'a>(family: &[&'a Variant], size: usize) -> Vec<Vec<&'a Variant>> {
-    let mut keys = vec![Vec::new(); family.len()];
-    let sizes = Vec::from_iter(family.iter().map(|variant| variant.members.len()));
-    for position in 0..family[0].values.len() {
-        let values = Vec::from_iter(family.iter().map(|variant| variant.values[position]));
-        if values.iter().all(|value| *value == values[0]) {
-            continue;
-        }
-        let mut counts = HashMap::<u64, usize>::with_capacity(values.len());
-        for (value, members) in values.iter().zip(&sizes) {
-            *counts.entry(*value).or_default() += members;
-        }
-        let highest = counts.values().copied().max().unwrap_or_default();
-        let has_usual_value = highest * MIN_SIMILAR > size;
-        for (value, key) in values.into_iter().zip(&mut keys) {
-            if has_usual_value || counts[&value] * OUTLIER_RATIO <= highest {
-                key.push((position, value));
-            }
-        }
-    }
-    let mut counts = HashMap::<u64, usize>::new();
-    for variant in family {
-        for part in &variant.parts {
-            *counts.entry(*part).or_default() += variant.members.len();
-        }
-    }
-    let is_usual = |part: &&u64| (size / MIN_SIMILAR + 1..size).contains(&counts[*part]);
-    let mut candidates = BTreeMap::<_, Vec<_>>::new();
-    for (variant, key) in family.iter().zip(keys) {
-        let key = (key, Vec::from_iter(variant.parts.iter().filter(is_usual)));
-        candidates
-            .entry((variant.members.len(), key))
-            .or_default()
-            .push(*variant);
-    }
-    let parts = candidates.into_iter().flat_map(|((members, _), variants)| {
-        match members == 1 && variants.len() >= MIN_SIMILAR {
-            true => vec![variants],
-            false => variants.into_iter().map(|variant| vec![variant]).collect(),
-        }
-    });
-    parts.collect()
-}
-
-/// `entry` and `facts` are those of the first variant.
-fn describe(variants: &[&Variant], entry: &Entry, facts: Vec<Fact>, family_size: usize) -> Draft {
+/// Builds the group for a cluster. `entry` and `facts` are those of its first variant.
+fn describe(cluster: &Cluster<'_>, entry: &Entry, facts: Vec<Fact>) -> Draft {
     let mut group = Group::single(0, entry, "");
-    group.members = members_of(variants);
+    group.members = cluster.members();
     group.members.sort_unstable();
-    group.fingerprint = fingerprint::of(&Vec::from_iter(
-        variants.iter().flat_map(|variant| variant.fingerprint),
-    ));
-    let outcomes = BTreeSet::from_iter(variants.iter().map(|variant| variant.outcome));
-    group.outcome = fingerprint::of(&Vec::from_iter(outcomes.into_iter().flatten()));
+
+    let variants = &cluster.variants;
+    let fingerprints: Vec<_> = variants.iter().map(|variant| variant.fingerprint).collect();
+    let outcomes: BTreeSet<_> = variants.iter().map(|variant| variant.outcome).collect();
+    let outcomes: Vec<_> = outcomes.into_iter().collect();
+    group.fingerprint = fingerprint::of(fingerprints.as_flattened());
+    group.outcome = fingerprint::of(outcomes.as_flattened());
+
     // The diff of an Operation has only a heading.
     let has_no_values = entry.cause == Some(ChangeCause::StateEdit) && facts.len() == 1;
     group.is_masked = has_no_values || facts.iter().any(|fact| fact.is_masked);
-    let outcome = facts.first().filter(|fact| fact.kind == Kind::Heading);
-    let reason = outcome.and_then(|fact| REASONS.iter().find(|(part, _)| fact.text.contains(part)));
-    group.reason = reason
-        .map(|(_, name)| *name)
-        .or(is_deposed(entry).then_some("deposed"));
+    group.reason = reason(entry, &facts);
+
     if entry.action.has_two_sides() {
-        let mut attributes = Vec::from_iter(facts.iter().filter(|fact| fact.kind == Kind::Attribute));
+        let mut attributes: Vec<&Fact> = facts.iter().filter(|fact| fact.kind == Kind::Attribute).collect();
         attributes.sort_by_key(|fact| fact.text.ends_with(UNKNOWN));
         group.forces = names(attributes.iter().copied().filter(|fact| fact.forces));
         group.attributes = names(attributes);
     }
 
-    let (mut shared, mut varying, mut roots) = (Vec::new(), Vec::new(), BTreeSet::new());
-    for (position, fact) in facts.into_iter().enumerate() {
-        if variants
-            .iter()
-            .all(|variant| variant.values[position] == variants[0].values[position])
-        {
-            shared.extend((fact.kind != Kind::Json).then_some(fact));
-        } else if roots.insert(fact.root().to_owned()) || fact.kind != Kind::Json {
-            // The JSON facts are last, and count only if the text has no more exact name.
-            varying.push(fact);
-        }
-    }
+    let (shared, varying) = split_shared(cluster, facts);
     group.varying = names(&varying);
     if group.members.len() > 1 {
-        group.diff = Vec::from_iter(shared.iter().map(|fact| fact.text.as_str())).join("\n");
+        let texts: Vec<&str> = shared.iter().map(|fact| fact.text.as_str()).collect();
+        group.diff = texts.join("\n");
     }
+
     Draft {
         group,
         shared,
         varying,
-        family_size,
+        family_size: cluster.family_size,
     }
 }
 
+/// See [`Group::reason`].
+fn reason(entry: &Entry, facts: &[Fact]) -> Option<&'static str> {
+    if let Some(first) = facts.first()
+        && first.kind == Kind::Heading
+        && let Some((_, reason)) = REASONS.iter().find(|(part, _)| first.text.contains(part))
+    {
+        return Some(reason);
+    }
+    entry.is_deposed().then_some("deposed")
+}
+
+/// Returns the facts that are shown and that all variants share, and the facts in which they differ.
+fn split_shared(cluster: &Cluster<'_>, facts: Vec<Fact>) -> (Vec<Fact>, Vec<Fact>) {
+    let mut shared = Vec::new();
+    let mut varying = Vec::new();
+    let mut varying_roots = BTreeSet::new();
+
+    for (position, fact) in facts.into_iter().enumerate() {
+        let first = cluster.variants[0].values[position];
+        let is_shown = fact.kind != Kind::Json;
+        if cluster
+            .variants
+            .iter()
+            .all(|variant| variant.values[position] == first)
+        {
+            if is_shown {
+                shared.push(fact);
+            }
+            continue;
+        }
+
+        // The JSON facts are last, and count only if the text has no more exact name.
+        let is_new_root = varying_roots.insert(fact.root().to_owned());
+        if is_shown || is_new_root {
+            varying.push(fact);
+        }
+    }
+    (shared, varying)
+}
+
+/// The distinct names of the facts, in their order.
 fn names<'a>(facts: impl IntoIterator<Item = &'a Fact>) -> Vec<String> {
     let mut seen = BTreeSet::new();
     let names = facts.into_iter().map(|fact| &fact.name);

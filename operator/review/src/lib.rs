@@ -1,6 +1,13 @@
-//! The review model that the console, the kubectl plugin and pull request comments share. Pure.
+//! The review model that the console, the kubectl plugin and pull request comments share. The crate performs no I/O.
 //!
 //! [`ChangeList`] splits a published diff into one [`Entry`] for each object, and partitions the entries into [`Group`]s.
+//!
+//! # Modules
+//!
+//! - `changes` splits the diff, with `document` for its JSON and `address` for its addresses.
+//! - `outline` and `facts` reduce the text of one entry to what changes.
+//! - `variants` compares those facts, `grouping` builds the groups, and `outliers` marks the unusual ones.
+//! - `overview` prints the groups.
 //!
 //! # Invariants
 //!
@@ -20,6 +27,7 @@ mod grouping;
 mod outliers;
 mod outline;
 mod overview;
+mod variants;
 
 pub use action::{Action, Section, cause_names};
 pub use address::{block_of, split_module};

@@ -33,6 +33,63 @@ impl Draft {
     }
 }
 
+/// The changes of the largest group.
+struct Usual<'a> {
+    /// The texts of the facts that all of its members share.
+    texts: BTreeSet<&'a String>,
+    /// Each line of a fact, with the fact's name.
+    lines: BTreeSet<(&'a str, &'a str)>,
+    attributes: BTreeSet<&'a str>,
+    /// The names of the values in which its members differ.
+    varying: BTreeSet<&'a String>,
+}
+
+impl<'a> Usual<'a> {
+    fn of(largest: &'a Draft) -> Self {
+        Self {
+            texts: largest.shared.iter().map(|fact| &fact.text).collect(),
+            lines: largest.facts().flat_map(named_lines).collect(),
+            attributes: largest.attributes(),
+            varying: largest.group.varying.iter().collect(),
+        }
+    }
+
+    /// The changes that only the outlier has, followed by the usual changes that it lacks.
+    fn differences(&self, outlier: &Draft) -> Vec<String> {
+        let own = outlier.attributes();
+        let missing = self.attributes.difference(&own).take(MAX_MISSING);
+        let missing: Vec<String> = missing.map(|name| format!("  (no change to {name})")).collect();
+
+        // A value that differs in every instance is shown only if nothing else explains the outlier.
+        let mut facts: Vec<&Fact> = outlier
+            .shared
+            .iter()
+            .filter(|fact| !self.texts.contains(&fact.text))
+            .collect();
+        let is_distinctive = |fact: &&Fact| !self.varying.contains(&fact.name);
+        if !missing.is_empty() || facts.iter().any(is_distinctive) {
+            facts.retain(is_distinctive);
+        }
+
+        facts
+            .into_iter()
+            .map(|fact| self.excerpt(fact))
+            .chain(missing)
+            .collect()
+    }
+
+    /// The first line of a fact, and its other lines that are not usual.
+    fn excerpt(&self, fact: &Fact) -> String {
+        let mut shown = Vec::new();
+        for (name, line) in named_lines(fact) {
+            if shown.is_empty() || !self.lines.contains(&(name, line)) {
+                shown.push(line);
+            }
+        }
+        shown.join("\n")
+    }
+}
+
 /// Compares the groups of one block and action with the largest of them.
 pub(crate) fn mark(drafts: &mut [Draft]) {
     drafts.sort_by_key(|draft| (draft.group.members.len(), draft.group.members[0]));
@@ -40,28 +97,13 @@ pub(crate) fn mark(drafts: &mut [Draft]) {
     if others.is_empty() {
         return;
     }
-    let texts = BTreeSet::from_iter(largest.shared.iter().map(|fact| &fact.text));
-    let lines = BTreeSet::from_iter(largest.facts().flat_map(named_lines));
-    let (attributes, varying) = (largest.attributes(), BTreeSet::from_iter(&largest.group.varying));
+
+    let usual = Usual::of(largest);
     for draft in others {
         if draft.group.members.len() * OUTLIER_RATIO > largest.group.members.len() {
             break;
         }
-        let own = draft.attributes();
-        let missing = attributes.difference(&own).take(MAX_MISSING);
-        let missing = Vec::from_iter(missing.map(|name| format!("  (no change to {name})")));
-        let mut facts = Vec::from_iter(draft.shared.iter().filter(|fact| !texts.contains(&fact.text)));
-        // A value that differs in every instance is shown only if nothing else explains the outlier.
-        if !missing.is_empty() || facts.iter().any(|fact| !varying.contains(&fact.name)) {
-            facts.retain(|fact| !varying.contains(&fact.name));
-        }
-        let excerpts = facts.into_iter().map(|fact| {
-            let shown = named_lines(fact)
-                .enumerate()
-                .filter(|(index, line)| *index == 0 || !lines.contains(line));
-            Vec::from_iter(shown.map(|(_, (_, line))| line)).join("\n")
-        });
-        draft.group.unusual = excerpts.chain(missing).collect();
+        draft.group.unusual = usual.differences(draft);
         draft.group.is_outlier = true;
     }
 }
@@ -70,14 +112,16 @@ pub(crate) fn mark(drafts: &mut [Draft]) {
 ///
 /// `alike` has the members of the groups that the block would have without those values.
 pub(crate) fn unmark_alike(drafts: &mut [Draft], alike: &[Vec<usize>]) {
-    let usual = drafts.iter().filter(|draft| !draft.group.is_outlier);
-    let usual = BTreeSet::from_iter(usual.flat_map(|draft| &draft.group.members).copied());
-    let alike = alike
-        .iter()
-        .filter(|members| members.iter().any(|member| usual.contains(member)));
-    let alike = BTreeSet::from_iter(alike.flatten().copied());
+    let usual_groups = drafts.iter().filter(|draft| !draft.group.is_outlier);
+    let usual: BTreeSet<usize> = usual_groups
+        .flat_map(|draft| &draft.group.members)
+        .copied()
+        .collect();
+    let has_usual_member = |members: &&Vec<usize>| members.iter().any(|member| usual.contains(member));
+    let like_usual: BTreeSet<usize> = alike.iter().filter(has_usual_member).flatten().copied().collect();
+
     for Draft { group, .. } in drafts {
-        if group.members.iter().all(|member| alike.contains(member)) {
+        if group.members.iter().all(|member| like_usual.contains(member)) {
             group.is_outlier = false;
             group.unusual.clear();
         }

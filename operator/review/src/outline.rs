@@ -4,8 +4,10 @@
 
 use crate::address::unquoted;
 
+/// The indentation of each level of nesting.
 pub(crate) const INDENT: usize = 4;
 pub(crate) const UNKNOWN: &str = "(known after apply)";
+/// Marks a change that forces a replacement.
 const FORCES: &str = " # forces replacement";
 /// The starts of the texts that stand for a value that is not shown.
 const PLACEHOLDERS: [&str; 5] = [
@@ -26,11 +28,64 @@ pub(crate) struct Line<'a> {
     continues_heredoc: bool,
     /// Whether it ends a value that is known only after the apply.
     is_unknown: bool,
+    /// Whether it has the [`FORCES`] marker.
     pub(crate) forces: bool,
+    /// Whether it has one of the [`PLACEHOLDERS`].
     pub(crate) is_masked: bool,
 }
 
 impl<'a> Line<'a> {
+    /// Splits the text after its sign. The markers are not read yet.
+    fn new(text: &'a str) -> Self {
+        let trimmed = text.trim_ascii_start();
+        let (sign, content) = match trimmed.as_bytes() {
+            [sign @ (b'+' | b'-' | b'~'), b' ', ..] => (char::from(*sign), &trimmed[2..]),
+            _ => (' ', trimmed),
+        };
+        Self {
+            text,
+            sign,
+            content,
+            continues_heredoc: false,
+            is_unknown: false,
+            forces: false,
+            is_masked: false,
+        }
+    }
+
+    /// Sets the flags from the content, which must not be the text of a heredoc.
+    fn read_markers(&mut self) {
+        // The tests with `contains` are fast, and rule out most lines.
+        let content = self.content;
+        if content.contains('#') {
+            self.forces = unquoted(content, ' ').any(|index| content[index..].starts_with(FORCES));
+        }
+        if content.contains('(') {
+            let is_placeholder = |index: usize| {
+                PLACEHOLDERS
+                    .iter()
+                    .any(|start| content[index..].starts_with(start))
+            };
+            self.is_masked = unquoted(content, '(').any(is_placeholder);
+
+            let value = self
+                .without_marker()
+                .trim_end_matches(',')
+                .trim_end_matches(FORCES);
+            self.is_unknown = value.ends_with(UNKNOWN);
+        }
+    }
+
+    /// The content without a final [`FORCES`] marker.
+    fn without_marker(&self) -> &'a str {
+        self.content.strip_suffix(FORCES).unwrap_or(self.content)
+    }
+
+    fn opens_heredoc(&self) -> bool {
+        self.without_marker().trim_end_matches('_').ends_with("<<-EOT")
+    }
+
+    /// The offset at which the content starts.
     pub(crate) fn column(&self) -> usize {
         self.text.len() - self.content.len()
     }
@@ -54,46 +109,20 @@ impl<'a> Line<'a> {
 
 /// Omits empty lines. An empty line of a heredoc is indented, so it remains.
 pub(crate) fn lines(body: &str) -> Vec<Line<'_>> {
+    let mut lines = Vec::new();
+    // The column of the line that opened the current heredoc. Its text is indented further.
     let mut heredoc_column = None;
-    let lines = body.lines().filter(|text| !text.is_empty()).map(|text| {
-        let trimmed = text.trim_ascii_start();
-        let (sign, content) = match trimmed.as_bytes() {
-            [sign @ (b'+' | b'-' | b'~'), b' ', ..] => (char::from(*sign), &trimmed[2..]),
-            _ => (' ', trimmed),
-        };
-        let mut line = Line {
-            text,
-            sign,
-            content,
-            continues_heredoc: heredoc_column.is_some(),
-            is_unknown: false,
-            forces: false,
-            is_masked: false,
-        };
+
+    for text in body.lines().filter(|text| !text.is_empty()) {
+        let mut line = Line::new(text);
+        line.continues_heredoc = heredoc_column.is_some();
         if heredoc_column.is_none_or(|column| line.column() <= column) {
-            let is_placeholder = |index: usize| {
-                PLACEHOLDERS
-                    .iter()
-                    .any(|start| content[index..].starts_with(start))
-            };
-            let has_parenthesis = content.contains('(');
-            line.is_masked = has_parenthesis && unquoted(content, '(').any(is_placeholder);
-            line.forces = content.contains('#')
-                && unquoted(content, ' ').any(|index| content[index..].starts_with(FORCES));
-            let end = content.strip_suffix(FORCES).unwrap_or(content);
-            line.is_unknown = has_parenthesis
-                && end
-                    .trim_end_matches(',')
-                    .trim_end_matches(FORCES)
-                    .ends_with(UNKNOWN);
-            heredoc_column = end
-                .trim_end_matches('_')
-                .ends_with("<<-EOT")
-                .then(|| line.column());
+            line.read_markers();
+            heredoc_column = line.opens_heredoc().then(|| line.column());
         }
-        line
-    });
-    lines.collect()
+        lines.push(line);
+    }
+    lines
 }
 
 /// Splits the content of a container into its attributes, blocks and comments.
@@ -108,15 +137,21 @@ pub(crate) fn outcome(item: &[Line]) -> Option<String> {
     if !item.iter().any(|line| line.is_unknown) {
         return None;
     }
-    let (mut parts, mut rest) = (Vec::new(), item.iter().rev());
+
+    // The marker of an unknown value is on its last line, so the lines are read backward.
+    let mut parts = Vec::new();
+    let mut rest = item.iter().rev();
     while let Some(line) = rest.next() {
         if !line.is_unknown {
             parts.push(line.text.to_owned());
             continue;
         }
-        let opening = match line.continues_value() {
-            true => rest.find(|earlier| earlier.column() <= line.column())?,
-            false => line,
+
+        // Skip the old value, up to the line that opens it.
+        let opening = if line.continues_value() {
+            rest.find(|earlier| earlier.column() <= line.column())?
+        } else {
+            line
         };
         let (name, value) = opening.split_name();
         let has_name = value.starts_with("= ") || value.starts_with(UNKNOWN);

@@ -20,51 +20,73 @@ impl ChangeList {
         if self.entries.len() <= SHORT_LIST {
             return None;
         }
-        let mut lines = Vec::new();
-        for groups in self
+
+        let sections = self
             .groups
-            .chunk_by(|a, b| a.action.section() == b.action.section())
-        {
-            let section = groups[0].action.section();
-            lines.push(format!("{} ({}):", section.title(), count(groups)));
-            let (limit, mut rest) = (lines.len() + max_lines(section), groups);
-            while let [group, others @ ..] = rest
-                && (lines.len() < limit || others.is_empty())
-            {
-                lines.extend(self.row(group));
-                rest = others;
-            }
-            if !rest.is_empty() {
-                lines.push(format!(
-                    "  … and {} more in {} groups; see the full diff",
-                    count(rest),
-                    rest.len()
-                ));
-            }
-        }
+            .chunk_by(|a, b| a.action.section() == b.action.section());
+        let lines = sections.flat_map(|groups| self.section_lines(groups));
         Some(
             lines
-                .iter()
-                .map(|line| escape_line(&clip(line, MAX_LINE_BYTES)) + "\n")
+                .map(|line| escape_line(&clip(&line, MAX_LINE_BYTES)) + "\n")
                 .collect(),
         )
     }
 
+    /// The heading and the rows of one section. `groups` is not empty.
+    fn section_lines(&self, groups: &[Group]) -> Vec<String> {
+        let section = groups[0].action.section();
+        let mut lines = vec![format!("{} ({}):", section.title(), count(groups))];
+
+        // A single remaining group is printed instead of counted.
+        let limit = lines.len() + max_lines(section);
+        let mut rest = groups;
+        while let [group, others @ ..] = rest
+            && (lines.len() < limit || others.is_empty())
+        {
+            lines.extend(self.row(group));
+            rest = others;
+        }
+
+        if !rest.is_empty() {
+            lines.push(format!(
+                "  … and {} more in {} groups; see the full diff",
+                count(rest),
+                rest.len()
+            ));
+        }
+        lines
+    }
+
+    /// The actions, name and notes of a group.
+    fn row_heading(&self, group: &Group) -> String {
+        let entry = &self.entries[group.members[0]];
+        let actions: Vec<&str> = entry.actions().map(Action::label).collect();
+        let heading = format!("  {:7}  {}", actions.join(", "), self.name(group));
+
+        let mut notes = Vec::new();
+        if group.is_outlier {
+            notes.push("outlier".to_owned());
+        }
+        notes.extend(group.likeness());
+        if let Some(cause) = entry.cause
+            && cause != ChangeCause::Configuration
+        {
+            let (_, label) = cause_names(cause);
+            notes.push(format!("cause: {label}"));
+        }
+
+        if notes.is_empty() {
+            heading
+        } else {
+            format!("{heading} ({})", notes.join("; "))
+        }
+    }
+
     fn row(&self, group: &Group) -> Vec<String> {
         let entry = &self.entries[group.members[0]];
-        let actions = Vec::from_iter(entry.actions().map(Action::label)).join(", ");
-        let cause = entry.cause.filter(|cause| *cause != ChangeCause::Configuration);
-        let notes = [
-            group.is_outlier.then(|| "outlier".to_owned()),
-            group.likeness(),
-            cause.map(|cause| format!("cause: {}", cause_names(cause).1)),
-        ];
-        let notes = Vec::from_iter(notes.into_iter().flatten()).join("; ");
-        let mut lines = vec![format!("  {actions:7}  {}", self.name(group))];
-        if !notes.is_empty() {
-            lines[0] += &format!(" ({notes})");
-        }
+        let mut lines = vec![self.row_heading(group)];
         let mut add = |text: &str| lines.push(format!("           {text}"));
+
         if group.members.len() > 1 && (group.is_outlier || group.action.section().is_destructive()) {
             add(&format!(
                 "at {} and {} more",
@@ -76,12 +98,12 @@ impl ChangeList {
         if !detail.is_empty() {
             add(&detail);
         }
+
         let unusual = group.unusual.iter().filter(|text| !text.starts_with('#'));
         let mut changed = unusual.flat_map(|text| text.lines());
-        changed
-            .by_ref()
-            .take(MAX_UNUSUAL_LINES)
-            .for_each(|line| add(&format!("| {line}")));
+        for line in changed.by_ref().take(MAX_UNUSUAL_LINES) {
+            add(&format!("| {line}"));
+        }
         if changed.next().is_some() {
             add("| …");
         }
