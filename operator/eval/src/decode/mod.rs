@@ -20,7 +20,7 @@ use ashlar_value::{
 };
 
 use crate::body::{content::match_body, schemas::rules_out_legacy_sdk};
-use crate::expr::{describe::ErrorCause, evaluator::Evaluator, limits::start_timer, resolve::Frame};
+use crate::expr::{accounting::start_timer, describe::ErrorCause, evaluator::Evaluator, resolve::Frame};
 use crate::reference::find::{traversals, traversals_in_block};
 use crate::scope::Scope;
 

@@ -10,8 +10,8 @@ use ashlar_diag::Diags;
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::Value;
 
+use super::accounting::BYTES_PER_WORK_UNIT;
 use super::evaluator::Evaluator;
-use super::limits::BYTES_PER_WORK_UNIT;
 use super::resolve::{Binding, Frame, RootNames};
 use crate::access;
 use crate::reference::find::traversals;

@@ -7,8 +7,8 @@ use ashlar_funcs::{FunctionContext, Timer};
 use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
 use ashlar_value::{Dialect, Marks, Value};
 
-use super::call::files::FileCalls;
-use super::limits::{CLOCK_INTERVAL, Progress, diagnostic_bytes, start_timer};
+use super::accounting::{CLOCK_INTERVAL, Progress, diagnostic_bytes, start_timer};
+use super::call::file_calls::FileCalls;
 use super::resolve::{Frame, RootNames, address, resolve_references};
 use crate::access;
 use crate::scope::{Scope, cache::ExprCache, constant::ConstantContext, unknown_name};

@@ -1,73 +1,24 @@
 //! Enforces the limits on an evaluation: steps, time, cancellation, memory, and the size and nesting of values.
-//!
-//! Reading the clock is slow, so the evaluator estimates its *work* from the sizes of its results, and reads the clock only
-//! at intervals.
 
-use std::{
-    cell::{Cell, RefCell},
-    collections::BTreeMap,
-    time::Duration,
-};
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
-use ashlar_funcs::{Budget, Exhausted, FunctionContext, Reservations, Timer};
+use ashlar_funcs::{Budget, Exhausted, Reservations, Timer};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::Value;
 
+use super::accounting::{BYTES_PER_WORK_UNIT, CLOCK_INTERVAL, diagnostic_bytes};
 use super::evaluator::Evaluator;
 
 /// Limits the nodes that one evaluation visits, counting each loop iteration. Real configurations need far fewer, but a
 /// single line of nested loops could otherwise exhaust time and memory.
 const MAX_STEPS: u32 = if cfg!(test) { 200_000 } else { 50_000_000 };
 
-/// Shared by an evaluation and the templates that it renders.
-#[derive(Default)]
-pub(super) struct Progress {
-    /// The current nesting of expressions.
-    pub(super) depth: Cell<u32>,
-    /// The number of nodes visited.
-    steps: Cell<u32>,
-    /// Errors that `try` and `can` cannot suppress.
-    pub(super) uncatchable_errors: RefCell<Vec<Diag>>,
-    /// The memory limit that stopped the evaluation, if any.
-    out_of_memory: RefCell<Option<Diag>>,
-}
-
-/// A result counts as one unit of work for each this many bytes.
-pub(super) const BYTES_PER_WORK_UNIT: u64 = 64;
-
-/// The amount of work between two reads of the clock.
-pub(crate) const CLOCK_INTERVAL: u64 = 4096;
-
 /// The work that a call adds, because a function can be slow even if its arguments and result are small.
 const CALL_WORK: u64 = CLOCK_INTERVAL / 16;
 
-/// The approximate size of a diagnostic, excluding its detail.
-const DIAGNOSTIC_BYTES: usize = 512;
-
 /// The approximate size of one element of a new collection.
 const ELEMENT_BYTES: usize = 64;
-
-/// The approximate size of the diagnostics after the first `skip`.
-pub(super) fn diagnostic_bytes(diags: &mut Diags, skip: usize) -> usize {
-    diags
-        .since(skip)
-        .map(|diag| DIAGNOSTIC_BYTES + diag.detail.len())
-        .sum()
-}
-
-/// Counts evaluation time until the result is dropped.
-pub(crate) fn start_timer(caps: &dyn FunctionContext) -> Option<Timer> {
-    caps.budget().map(Budget::start_timer)
-}
-
-/// Runs `wait` without counting its duration as evaluation time.
-pub(crate) fn untimed<T>(caps: &dyn FunctionContext, wait: impl FnOnce() -> T) -> T {
-    match caps.budget() {
-        Some(budget) => budget.exclude(wait),
-        None => wait(),
-    }
-}
 
 impl Evaluator<'_> {
     pub(crate) fn budget(&self) -> Option<&Budget> {

@@ -3,13 +3,14 @@
 //! Each resolves the references (`resolve`), and then walks the syntax tree once (`evaluator`), collecting diagnostics.
 //! Most kinds of expression have their own file.
 
+pub(crate) mod accounting;
 mod caching;
 mod call;
 mod conditional;
 pub(crate) mod describe;
 pub(crate) mod evaluator;
 mod for_expr;
-pub(crate) mod limits;
+mod limits;
 mod object;
 mod operators;
 mod redaction;
@@ -24,9 +25,9 @@ use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_syntax::{Expr, Traversal};
 use ashlar_value::{Marks, Type, Value, convert};
 
+use self::accounting::start_timer;
 use self::describe::{ErrorCause, describe_references};
 use self::evaluator::{Evaluator, FunctionSet};
-use self::limits::start_timer;
 use self::resolve::{Frame, ResolvedReferences, RootNames, address, resolve_references};
 use crate::reference::{
     Reference,

@@ -11,8 +11,6 @@ use crate::{
     json::{self, WireError},
 };
 
-use super::{REFINEMENT_EXT, refinement};
-
 /// An unknown list of known length becomes a list of unknown elements. This limits their total in one message, because
 /// declaring such a list takes only a few bytes.
 const MAX_UNKNOWN_ELEMENTS: u64 = 1 << 18;
@@ -34,7 +32,7 @@ pub(crate) fn decode_with_budget(bytes: &[u8], ty: &Type, budget: DecodeBudget) 
 
 pub(super) struct Decoder<'b> {
     rest: &'b [u8],
-    unknown_elements_left: u64,
+    pub(super) unknown_elements_left: u64,
     budget: DecodeBudget,
 }
 
@@ -235,27 +233,8 @@ impl<'b> Decoder<'b> {
         Ok(number)
     }
 
-    /// Decodes an extension as an unknown value. The payload is ignored unless it holds refinements.
-    fn unknown(&mut self, ty: &Type) -> Decoded {
-        let (kind, payload) = self.extension()?;
-        if kind != REFINEMENT_EXT || payload.len() <= 1 {
-            return Ok(Value::unknown(ty.clone()));
-        }
-
-        self.budget.refinement(payload.len())?;
-        let (value, unknown_elements) = refinement::read(payload, ty).map_err(|failure| failure.0.message)?;
-
-        self.unknown_elements_left = self
-            .unknown_elements_left
-            .checked_sub(unknown_elements)
-            .ok_or("the total declared length of unknown lists exceeds the limit")?;
-        self.budget
-            .elements(usize::try_from(unknown_elements).unwrap_or(usize::MAX))?;
-        Ok(value)
-    }
-
     /// Reads the type and payload of an extension.
-    fn extension(&mut self) -> Decoded<(i8, &'b [u8])> {
+    pub(super) fn extension(&mut self) -> Decoded<(i8, &'b [u8])> {
         let length = match self.marker()? {
             Marker::FixExt1 => 1,
             Marker::FixExt2 => 2,

@@ -1,4 +1,4 @@
-//! Decodes the refinements of an unknown value from the payload of extension 12.
+//! Decodes unknown values, and their refinements from the payload of extension 12.
 
 use crate::{
     Bound, Refinement, Type, Value,
@@ -6,13 +6,34 @@ use crate::{
     ops,
 };
 
-use super::{decode::Decoder, key};
+use super::{REFINEMENT_EXT, decode::Decoder, key};
 
 /// The maximum payload size, as in go-cty.
 const MAX_PAYLOAD_BYTES: usize = 1024;
 
+impl Decoder<'_> {
+    /// Decodes an extension as an unknown value. The payload is ignored unless it holds refinements.
+    pub(super) fn unknown(&mut self, ty: &Type) -> Decoded {
+        let (kind, payload) = self.extension()?;
+        if kind != REFINEMENT_EXT || payload.len() <= 1 {
+            return Ok(Value::unknown(ty.clone()));
+        }
+
+        self.budget().refinement(payload.len())?;
+        let (value, unknown_elements) = read(payload, ty).map_err(|failure| failure.0.message)?;
+
+        self.unknown_elements_left = self
+            .unknown_elements_left
+            .checked_sub(unknown_elements)
+            .ok_or("the total declared length of unknown lists exceeds the limit")?;
+        self.budget()
+            .elements(usize::try_from(unknown_elements).unwrap_or(usize::MAX))?;
+        Ok(value)
+    }
+}
+
 /// Returns the refined value, and the number of unknown elements that were allocated for it.
-pub(super) fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
+fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
     if payload.len() > MAX_PAYLOAD_BYTES {
         return Err("the refinements of an unknown value exceed the size limit".into());
     }

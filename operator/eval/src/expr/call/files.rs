@@ -6,14 +6,13 @@
 //!
 //! A repeated call reuses its result while its files are unchanged, and is then not reported again.
 
-use std::{cell::Cell, collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_diag::{Diags, Span};
+use ashlar_diag::Diags;
 use ashlar_funcs::{Builtin, FileCall, FileWatch, FuncError, Purity};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::{Mark, Marks, Type, Value, convert, describe};
 
-use super::effects::Effects;
 use crate::expr::{
     evaluator::{Evaluator, FunctionSet},
     resolve::Frame,
@@ -28,39 +27,6 @@ struct ReportedRead {
     result: CallResult,
     /// The revision of the result, if it is stored and consistent. See [`FileResult::revision`].
     revision: Option<Arc<Call>>,
-}
-
-/// Shared by an evaluation and the templates that it renders.
-#[derive(Default)]
-pub(crate) struct FileCalls {
-    /// The number of calls whose result had changed.
-    pub(crate) changed: Cell<usize>,
-    /// See [`FileCall::is_early`].
-    is_early: Cell<bool>,
-    /// See [`FileCall::span`].
-    span: Cell<Option<Span>>,
-    pub(crate) effects: Effects,
-    /// The cache for loops, if the scope has none.
-    cache: FileCache,
-}
-
-impl FileCalls {
-    /// Starts a call, and returns whether it is the outermost one that can read files.
-    pub(crate) fn enter(&self, builtin: &Builtin, span: Span) -> bool {
-        let reads_files = builtin.purity == Purity::Files || builtin.name == "templatestring";
-        let is_outermost = reads_files && self.span.get().is_none();
-        if is_outermost {
-            self.span.set(Some(span));
-        }
-        is_outermost
-    }
-
-    /// Ends a call, given the result of [`Self::enter`].
-    pub(crate) fn leave(&self, is_outermost: bool) {
-        if is_outermost {
-            self.span.set(None);
-        }
-    }
 }
 
 impl Evaluator<'_> {

@@ -8,7 +8,8 @@
 mod arguments;
 mod effects;
 mod errors;
-pub(crate) mod files;
+pub(crate) mod file_calls;
+mod files;
 mod provider;
 mod render;
 mod special;

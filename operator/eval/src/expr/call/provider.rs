@@ -19,7 +19,7 @@ use ashlar_value::{
 
 use super::arguments::{Parameters, check_each_argument};
 use super::errors::{argument_diagnostic, call_diagnostic, null_argument};
-use crate::expr::{evaluator::Evaluator, limits::untimed, resolve::Frame};
+use crate::expr::{accounting::untimed, evaluator::Evaluator, resolve::Frame};
 use crate::scope::Scope;
 use crate::suggest::did_you_mean;
 
