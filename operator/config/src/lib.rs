@@ -28,6 +28,8 @@
 //! - The crate performs no I/O. Callers supply files, schemas and provider responses.
 //! - Loading continues after an error, so that one run reports as many errors as possible.
 //! - An unsupported feature produces a diagnostic with a source location. It is never silently ignored.
+//! - Loading evaluates `required_providers`, so only a loaded [`Tree`] can select providers.
+//! - One table, in `rules/dialect/features.rs`, lists the features that a dialect lacks.
 
 mod blocks;
 mod compat;

@@ -63,19 +63,21 @@ impl ModuleSource {
     /// Parses a source. If the call has a version constraint (`versioned`), only a registry address is valid.
     pub fn parse(text: &str, versioned: bool) -> Result<Self, SourceError> {
         let is_local = matches!(text.split_once(['/', '\\']), Some(("." | "..", _)));
-        match (is_local, versioned) {
-            (true, true) => Err(SourceError::Malformed(
-                "the source is a local directory".to_owned(),
-            )),
-            (true, false) => {
-                let path = clean(&text.replace('\\', "/"));
-                let prefix = if leaves_directory(&path) { "" } else { "./" };
-                Ok(Self::Local([prefix, &path].concat().into()))
+        if is_local {
+            if versioned {
+                return Err(SourceError::Malformed(
+                    "the source is a local directory".to_owned(),
+                ));
             }
-            (false, true) => registry(text).map(Self::Registry).map_err(SourceError::Malformed),
-            (false, false) => registry(text)
-                .map(Self::Registry)
-                .or_else(|_| remote(text).map(Self::Remote)),
+            let path = clean(&text.replace('\\', "/"));
+            let prefix = if leaves_directory(&path) { "" } else { "./" };
+            return Ok(Self::Local([prefix, &path].concat().into()));
+        }
+
+        match registry(text) {
+            Ok(module) => Ok(Self::Registry(module)),
+            Err(reason) if versioned => Err(SourceError::Malformed(reason)),
+            Err(_) => remote(text).map(Self::Remote),
         }
     }
 }
@@ -85,8 +87,14 @@ impl fmt::Display for ModuleSource {
         let subdirectory = match self {
             Self::Local(path) => return f.write_str(path),
             Self::Registry(module) => {
-                let (host, namespace) = (&module.host, &module.namespace);
-                write!(f, "{host}/{namespace}/{}/{}", module.name, module.system)?;
+                let RegistryModule {
+                    host,
+                    namespace,
+                    name,
+                    system,
+                    ..
+                } = module;
+                write!(f, "{host}/{namespace}/{name}/{system}")?;
                 &module.folder
             }
             Self::Remote(package) => {
@@ -94,8 +102,8 @@ impl fmt::Display for ModuleSource {
                     write!(f, "{getter}::")?;
                 }
                 // The subdirectory precedes the query string.
-                if let (Some((address, query)), false) =
-                    (package.address.split_once('?'), package.folder.is_empty())
+                if !package.folder.is_empty()
+                    && let Some((address, query)) = package.address.split_once('?')
                 {
                     return write!(f, "{address}//{}?{query}", package.folder);
                 }
@@ -103,6 +111,7 @@ impl fmt::Display for ModuleSource {
                 &package.folder
             }
         };
+
         if subdirectory.is_empty() {
             Ok(())
         } else {
@@ -132,31 +141,43 @@ fn leaves_directory(path: &str) -> bool {
 /// Parses a registry address. The error is the reason that the text is not one.
 fn registry(text: &str) -> Result<RegistryModule, String> {
     let (package, subdirectory) = split_subdirectory(text);
-    let (host, names, system) = match Vec::from_iter(package.split('/'))[..] {
-        _ if leaves_directory(&subdirectory) => Err(ESCAPING_SUBDIRECTORY),
-        [namespace, name, system] => Ok(("registry.terraform.io", [namespace, name], system)),
-        [host, namespace, name, system] => Ok((host, [namespace, name], system)),
-        _ => Err("the address does not have the form [HOST/]NAMESPACE/NAME/SYSTEM"),
-    }?;
-    let is_system = (1..=64).contains(&system.len())
-        && system
-            .bytes()
-            .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9'));
-    match names.iter().find(|part| !is_registry_name(part)) {
-        _ if GIT_HOSTS.contains(&host) => Err(format!("{host} is a Git host, not a module registry")),
-        _ if !is_host(host) => Err(format!("{host:?} is not a valid hostname")),
-        Some(part) => Err(format!("{part:?} is not a valid namespace or module name")),
-        None if !is_system => Err(format!(
-            "{system:?} is not a valid target system (use lowercase letters and digits)"
-        )),
-        None => Ok(RegistryModule {
-            host: host.to_lowercase().into(),
-            namespace: names[0].into(),
-            name: names[1].into(),
-            system: system.into(),
-            folder: subdirectory.into(),
-        }),
+    if leaves_directory(&subdirectory) {
+        return Err(ESCAPING_SUBDIRECTORY.to_owned());
     }
+
+    let segments: Vec<&str> = package.split('/').collect();
+    let [host, namespace, name, system] = match segments[..] {
+        [namespace, name, system] => ["registry.terraform.io", namespace, name, system],
+        [host, namespace, name, system] => [host, namespace, name, system],
+        _ => return Err("the address does not have the form [HOST/]NAMESPACE/NAME/SYSTEM".to_owned()),
+    };
+
+    if GIT_HOSTS.contains(&host) {
+        return Err(format!("{host} is a Git host, not a module registry"));
+    }
+    if !is_host(host) {
+        return Err(format!("{host:?} is not a valid hostname"));
+    }
+    if let Some(part) = [namespace, name].into_iter().find(|part| !is_registry_name(part)) {
+        return Err(format!("{part:?} is not a valid namespace or module name"));
+    }
+    if !is_target_system(system) {
+        return Err(format!(
+            "{system:?} is not a valid target system (use lowercase letters and digits)"
+        ));
+    }
+
+    Ok(RegistryModule {
+        host: host.to_lowercase().into(),
+        namespace: namespace.into(),
+        name: name.into(),
+        system: system.into(),
+        folder: subdirectory.into(),
+    })
+}
+
+fn is_target_system(text: &str) -> bool {
+    (1..=64).contains(&text.len()) && text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9'))
 }
 
 fn is_host(text: &str) -> bool {
@@ -168,6 +189,7 @@ fn is_host(text: &str) -> bool {
             && !label.ends_with('-')
             && label.chars().all(|c| c.is_alphanumeric() || c == '-')
     };
+
     (labels.len() > 1 || name == "localhost") && labels.iter().all(is_label) && port.parse::<u16>().is_ok()
 }
 
@@ -181,17 +203,25 @@ fn is_registry_name(text: &str) -> bool {
             .all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '_')
 }
 
+/// Parses the address of a package, and expands the short forms for Git hosts, SSH, S3, GCS and absolute paths.
 fn remote(text: &str) -> Result<RemotePackage, SourceError> {
     let malformed = |reason: &str| Err(SourceError::Malformed(reason.to_owned()));
     let (package, mut subdirectory) = split_subdirectory(text);
+    if leaves_directory(&subdirectory) {
+        return malformed(ESCAPING_SUBDIRECTORY);
+    }
+
+    // A prefix such as `git::` overrides the download method that the location implies.
     let is_getter = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric());
     let forced = package.split_once("::").filter(|(name, _)| is_getter(name));
     let location = forced.map_or(&*package, |(_, location)| location);
+    if location.is_empty() {
+        return malformed("it is empty");
+    }
+
     let (path, query) = location.split_at(location.find('?').unwrap_or(location.len()));
     let segments: Vec<&str> = path.split('/').collect();
     let (implied, address) = match segments[..] {
-        _ if leaves_directory(&subdirectory) => return malformed(ESCAPING_SUBDIRECTORY),
-        _ if location.is_empty() => return malformed("it is empty"),
         _ if let Some((scheme, rest)) = location.split_once("://") => {
             if rest.is_empty() || !scheme.starts_with(|c: char| c.is_ascii_alphabetic()) {
                 return Err(SourceError::NoKind);
@@ -216,6 +246,7 @@ fn remote(text: &str) -> Result<RemotePackage, SourceError> {
         ["", _, ..] => (None, format!("file://{location}")),
         _ => return Err(SourceError::NoKind),
     };
+
     Ok(RemotePackage {
         getter: forced.map(|(name, _)| name).or(implied).map(Into::into),
         address: address.into(),

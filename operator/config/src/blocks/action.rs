@@ -52,6 +52,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
     let address = Resource::new(Mode::Managed, kind.clone(), name.clone());
     let (local_provider, named) = references::provider(block, &address);
     let [count, for_each] = block.repetition(None);
+
     let mut configs = block.blocks("config").into_iter();
     let (body, open) = configs.next().map(|config| (config.body, config.open)).unzip();
     let action = ActionConfig {
@@ -65,7 +66,9 @@ pub(super) fn decode(block: &mut Reader<'_>) {
         kind: block.label(0).span,
         header: block.header,
     };
-    let (key, builder) = ((kind, name), &mut *block.builder);
+
+    let key = (kind, name);
+    let builder = &mut *block.builder;
     if let Some(second) = configs.next() {
         let detail = "An action can have only one config block. Merge the blocks.";
         builder.error("Duplicate config block", detail, second.header());
@@ -86,9 +89,12 @@ pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
     let mut trigger = ActionTrigger {
         events: Vec::new(),
         actions: non_empty(&mut block, "actions", |list, diags| ACTIONS.read(list, diags)),
+
         condition: block.expr("condition"),
         header: block.header,
     };
+
+    // `ActionTrigger::actions` also stores the keywords of the destroy events and of `on_failure`.
     for (event, keyword) in events {
         match event.as_trigger_event() {
             Some(event) => trigger.events.push(event),
@@ -96,6 +102,7 @@ pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
         }
     }
     trigger.actions.extend(block.read("on_failure", on_failure));
+
     if let Some((event, condition)) = trigger.destroy_events().next().zip(trigger.condition.as_ref()) {
         let detail = format!(
             "An action_trigger block with {} cannot have a condition. Remove the condition, or move the \
@@ -106,6 +113,7 @@ pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
             .builder
             .error("Condition on destroy action", detail, condition.span);
     }
+
     trigger
 }
 
@@ -115,20 +123,26 @@ fn on_failure(keyword: &Expr, diags: &mut Diags) -> Option<Expr> {
         diags.push(Diag::error("Invalid \"on_failure\" keyword", detail).at(keyword.span));
         return None;
     }
+
     Some(keyword.clone())
 }
 
 /// Reads a list argument that needs at least one valid entry.
 fn non_empty<T>(block: &mut Reader<'_>, name: &str, read: fn(&Expr, &mut Diags) -> Vec<T>) -> Vec<T> {
-    let entries = block.expr(name).map(|list| read(&list, block.diags()));
-    entries.filter(|entries| !entries.is_empty()).unwrap_or_else(|| {
+    let entries = match block.expr(name) {
+        Some(list) => read(&list, block.diags()),
+        None => Vec::new(),
+    };
+
+    if entries.is_empty() {
         let noun = name.trim_end_matches('s');
         let detail = format!("An action_trigger block must list at least one {noun}.");
         block.error(format!("No {name} specified"), detail);
-        Vec::new()
-    })
+    }
+    entries
 }
 
+/// Returns each valid event of the list once, together with the expression that names it.
 fn events(list: &Expr, diags: &mut Diags) -> Vec<(LifecycleEvent, Expr)> {
     let mut events: Vec<(LifecycleEvent, Expr)> = Vec::new();
     for entry in static_expr::list_items(list, diags) {
@@ -142,9 +156,8 @@ fn events(list: &Expr, diags: &mut Diags) -> Vec<(LifecycleEvent, Expr)> {
                 diags.push(Diag::error(format!("Duplicate \"{word}\" event"), detail).at(entry.span));
             }
             None => {
-                let keywords =
-                    Vec::from_iter(LifecycleEvent::ALL.iter().map(|event| event.keyword())).join(", ");
-                let detail = format!("The event must be one of: {keywords}.");
+                let keywords: Vec<_> = LifecycleEvent::ALL.iter().map(|event| event.keyword()).collect();
+                let detail = format!("The event must be one of: {}.", keywords.join(", "));
                 diags.push(Diag::error(format!("Invalid \"event\" value {word}"), detail).at(entry.span));
             }
         }

@@ -31,12 +31,15 @@ impl ModuleBuilder {
             };
             return self.error(summary, detail, block.header());
         }
+
         self.module.backend = Some(block.header());
         let label = block.labels.first();
         self.backend = label.map(|label| (label.name.to_string(), block.body.clone()));
+
         let (arguments, mut errors) = backend_arguments(block);
         errors.extend(unsupported_backend(block, self.module.dialect));
         self.module.local_backend = is_local(block).then(|| local_backend(&arguments));
+
         // In OpenTofu, the arguments can refer to variables and locals, so they are checked after the module is
         // decoded.
         match self.module.dialect {
@@ -48,6 +51,7 @@ impl ModuleBuilder {
             Dialect::OpenTofu => self.module.backend_arguments = arguments,
         }
         self.module.backend_faults = errors;
+
         if self.overriding {
             self.module.cloud = None;
         }
@@ -59,10 +63,12 @@ impl ModuleBuilder {
         } else {
             self.module.cloud.is_some()
         };
+
         if is_duplicate {
             let detail = "This cloud block is a duplicate. Remove it or the earlier one.";
             return self.error("Duplicate HCP Terraform configurations", detail, block.header());
         }
+
         self.module.cloud = Some(block.header());
         self.backend = Some(("cloud".to_owned(), block.body.clone()));
         if self.overriding {
@@ -88,11 +94,15 @@ fn unsupported_backend(block: &Block, dialect: Dialect) -> Option<Diag> {
         "remote",
         "s3",
     ];
-    types.extend((dialect == Dialect::Terraform).then_some("oci"));
-    let label = block
-        .labels
-        .first()
-        .filter(|label| !types.contains(&&*label.name))?;
+    if dialect == Dialect::Terraform {
+        types.push("oci");
+    }
+
+    let label = block.labels.first()?;
+    if types.contains(&&*label.name) {
+        return None;
+    }
+
     let detail = format!(
         "{dialect} has no backend type {:?}. Remove the block, or use one of {}.",
         &*label.name,
@@ -114,6 +124,7 @@ fn local_backend(arguments: &[Attribute]) -> LocalBackend {
         is_constant &= !errors.has_errors() && (value.is_null() || value.as_str().is_some());
         value.as_str().filter(|text| !text.is_empty()).cloned()
     };
+
     LocalBackend {
         path: text("path"),
         workspace_dir: text("workspace_dir"),

@@ -50,6 +50,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
     let enabled = lifecycle.and_then(|mut lifecycle| lifecycle.content.take("enabled"));
     let [count, for_each] = block.repetition(enabled.as_ref());
     let (depends_on, depends_on_faults) = references::depends_on(block);
+
     let call = ModuleCall {
         source: block.expr("source"),
         version: block.expr("version"),
@@ -64,6 +65,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
         open: block.open,
         header: block.header,
     };
+
     if block.builder.overriding {
         block.builder.override_call(name, call);
     } else if block.builder.module.calls.insert(name.clone(), call).is_some() {
@@ -75,12 +77,15 @@ const IGNORE_DEPRECATIONS: &str = "ignore_nested_deprecations";
 
 fn ignores_deprecations(expr: &Expr) -> Result<bool, Diags> {
     let (value, diags) = evaluate_constant(expr);
+
+    // Terraform reports a value that is not constant and a wrong type as separate errors.
     let problems: &[&str] = match (diags.has_errors(), value.ty()) {
         (false, Type::Bool) => return Ok(value.as_bool() == Some(true)),
         (false, _) => &["type"],
         (true, Type::Bool) => &["value"],
         (true, _) => &["value", "type"],
     };
+
     let detail = format!("{IGNORE_DEPRECATIONS} must be the constant true or false.");
     let error =
         |problem| Diag::error(format!("Invalid {problem} for {IGNORE_DEPRECATIONS}"), &detail).at(expr.span);
@@ -95,12 +100,15 @@ fn providers(block: &mut Reader<'_>) -> Option<Vec<PassedProvider>> {
         block.builder.error("Invalid expression", detail, map.start());
         return None;
     };
+
     let mut passed: Vec<PassedProvider> = Vec::with_capacity(items.len());
     for item in items {
-        let sides = [item.key, item.value].map(|side| references::provider_ref(block, side));
-        let [Some(child), Some(parent)] = sides else {
+        let child = references::provider_ref(block, item.key);
+        let parent = references::provider_ref(block, item.value);
+        let (Some(child), Some(parent)) = (child, parent) else {
             continue;
         };
+
         if passed.iter().any(|earlier| earlier.child.local == child.local) {
             let detail = format!(
                 "The key {} appears more than once in providers. Keep a single entry for it.",

@@ -18,6 +18,7 @@ pub(crate) const SHAPE: Shape = Shape {
 
 pub(super) fn decode(block: &mut Reader<'_>) {
     let [name] = block.names(["check block name"]);
+
     let asserts: Vec<_> = block
         .blocks("assert")
         .iter()
@@ -29,24 +30,32 @@ pub(super) fn decode(block: &mut Reader<'_>) {
             "Add at least one assert block to this check.",
         );
     }
-    let mut candidates = block.blocks("data").into_iter();
-    let registered = candidates.find_map(|data| {
-        let data = &mut block.enter(data, &resource::DATA);
-        let (resource, mut config) = scoped_data(data)?;
-        config.check = Some(name.clone());
-        resource::register(data, resource.clone(), config);
-        Some((resource, data.has_errors()))
-    });
-    for extra in candidates {
+
+    // The first valid `data` block is the check's data source. Each block after it is an error.
+    let mut data = None;
+    let mut is_duplicate_data = false;
+    let mut data_blocks = block.blocks("data").into_iter();
+    for candidate in data_blocks.by_ref() {
+        let candidate = &mut block.enter(candidate, &resource::DATA);
+        if let Some((resource, mut config)) = scoped_data(candidate) {
+            config.check = Some(name.clone());
+            resource::register(candidate, resource.clone(), config);
+            data = Some(resource);
+            is_duplicate_data = candidate.has_errors();
+            break;
+        }
+    }
+    for extra in data_blocks {
         let detail = "A check block can contain only one data block.";
         block
             .builder
             .error("Multiple data resource blocks", detail, extra.header());
     }
-    let ((data, is_duplicate_data), header) = (registered.unzip(), block.header);
-    if is_duplicate_data == Some(true) {
+    if is_duplicate_data {
         return;
     }
+
+    let header = block.header;
     let checks = &mut block.builder.module.checks;
     if let Entry::Vacant(entry) = checks.entry(name.clone()) {
         entry.insert(Check {
@@ -65,6 +74,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
 /// Reads the data source of a check. Returns `None` if it has errors.
 fn scoped_data(block: &mut Reader<'_>) -> Option<(Resource, ResourceConfig)> {
     let resource = resource::address(block, Mode::Data);
+
     for name in ["count", "for_each"] {
         if let Some(argument) = block.content.take(name) {
             let detail = format!("A data block inside a check block cannot use {name}.");
@@ -75,12 +85,14 @@ fn scoped_data(block: &mut Reader<'_>) -> Option<(Resource, ResourceConfig)> {
             );
         }
     }
+
     for inner in block.blocks("lifecycle") {
         let mut inner = block.enter(inner, lifecycle::shape(block));
         let detail = "A data block inside a check block cannot have a lifecycle block.";
         inner.error("Invalid lifecycle block", detail);
         lifecycle::decode(inner, &resource);
     }
+
     let config = resource::config(block, &resource);
     (!block.has_errors()).then_some((resource, config))
 }

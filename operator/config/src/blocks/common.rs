@@ -63,22 +63,21 @@ pub(crate) fn conflicting_repetition(repetition: [Option<&Attribute>; 3], dialec
         .flatten()
         .map(|attribute| &attribute.name)
         .collect();
-    let (first, last) = (names.first()?.span, names.last()?.span);
-    if names.len() < 2 {
+    let [first, .., last] = names[..] else {
         return None;
-    }
-    let span = match dialect {
-        Dialect::Terraform => last,
-        // OpenTofu's range covers all the conflicting names.
-        Dialect::OpenTofu => names.iter().fold(first, |span, name| span.to(name.span)),
     };
+
+    let span = match dialect {
+        Dialect::Terraform => last.span,
+        // OpenTofu's range covers all the conflicting names.
+        Dialect::OpenTofu => names.iter().fold(first.span, |span, name| span.to(name.span)),
+    };
+
     names.sort_by(|a, b| a.name.cmp(&b.name));
     let names: Vec<String> = names.iter().map(|name| format!("\"{}\"", name.name)).collect();
     let list = match &*names {
-        [one, other] => format!("{one} and {other}"),
-        names => names
-            .join(", ")
-            .replacen(", \"for_each\"", ", and \"for_each\"", 1),
+        [one, two, three] => format!("{one}, {two}, and {three}"),
+        names => names.join(" and "),
     };
     let detail = "These arguments cannot be used together. Remove all but one of them.";
     Some(Diag::error(format!("Invalid combination of {list}"), detail).at(span))
@@ -86,9 +85,12 @@ pub(crate) fn conflicting_repetition(repetition: [Option<&Attribute>; 3], dialec
 
 /// Merges the escaping block `_` into the body, and reports the other `special` blocks as reserved. `parent` is the
 /// type of the enclosing block.
+///
+/// The escaping block holds items whose names would otherwise be read as meta-arguments, such as `count`.
 pub(crate) fn merge_special_blocks(body: Body, special: Vec<Block>, parent: &str, diags: &mut Diags) -> Body {
     let (escapes, reserved): (Vec<_>, Vec<_>) =
         special.into_iter().partition(|block| &*block.kind.name == "_");
+
     for block in reserved {
         let detail = format!(
             "Remove this {:?} block. The language sets that name aside for itself.",
@@ -97,6 +99,7 @@ pub(crate) fn merge_special_blocks(body: Body, special: Vec<Block>, parent: &str
         let summary = format!("Reserved block type name in {parent} block");
         diags.push(Diag::error(summary, detail).at(block.kind.span));
     }
+
     merge_escaped(body, escapes, diags)
 }
 
@@ -108,6 +111,7 @@ fn merge_escaped(mut body: Body, escapes: Vec<Block>, diags: &mut Diags) -> Body
         let detail = "Only one escaping block (\"_\") is allowed here. Merge the blocks.";
         diags.push(Diag::error("Duplicate escaping block", detail).at(duplicate.header()));
     }
+
     for attribute in block.body.attributes {
         if body.attribute(&attribute.name.name).is_some() {
             let detail = format!(
@@ -119,10 +123,12 @@ fn merge_escaped(mut body: Body, escapes: Vec<Block>, diags: &mut Diags) -> Body
             body.attributes.push(attribute);
         }
     }
+
     body.blocks.extend(block.body.blocks);
     match (&mut body.unread, block.body.unread) {
         (Some(unread), Some(escaped)) => unread.append(*escaped),
-        (unread, escaped) => *unread = unread.take().or(escaped),
+        (Some(_), None) => {}
+        (None, escaped) => body.unread = escaped,
     }
     body
 }

@@ -55,12 +55,15 @@ pub(super) fn decode(mut block: Reader<'_>, resource: &Resource) -> Lifecycle {
         postconditions: block.conditions("postcondition", inspect),
         ..Lifecycle::default()
     };
+
     if resource.mode != Mode::Managed {
         reject_remaining(block, resource.mode);
         return lifecycle;
     }
+
     for argument in block.content.attributes {
-        let (expr, diags) = (argument.expr, &mut block.builder.diags);
+        let expr = argument.expr;
+        let diags = &mut block.builder.diags;
         match (&*argument.name.name, block.dialect) {
             ("create_before_destroy", _) => lifecycle.create_before_destroy = constant_bool(&expr, diags),
             ("destroy", Dialect::OpenTofu) => lifecycle.destroy = Some(expr),
@@ -83,13 +86,16 @@ pub(super) fn decode(mut block: Reader<'_>, resource: &Resource) -> Lifecycle {
             _ => {}
         }
     }
+
     lifecycle
         .replace_triggered_by
         .retain(|entry| !references(entry).1.has_errors());
-    let trigger = |inner| action::trigger(Reader::new(block.builder, inner, &action::TRIGGER));
-    lifecycle
-        .action_triggers
-        .extend(block.content.blocks.into_iter().map(trigger));
+
+    // Only `action_trigger` blocks remain unread.
+    for inner in block.content.blocks {
+        let inner = Reader::new(block.builder, inner, &action::TRIGGER);
+        lifecycle.action_triggers.push(action::trigger(inner));
+    }
     lifecycle
 }
 
@@ -99,11 +105,12 @@ fn reject_remaining(mut block: Reader<'_>, mode: Mode) {
     let summary = invalid("nested block");
     let detail = "Actions can be triggered only by managed resources.";
     block.forbid("action_trigger", |inner| inner.kind.span, &summary, detail);
+
     for argument in std::mem::take(&mut block.content.attributes) {
         let name = &argument.name.name;
         let detail =
             format!("Remove {name:?} from this lifecycle block. The setting requires a resource block.");
-        if (mode, block.dialect) == (Mode::Ephemeral, Dialect::OpenTofu) {
+        if mode == Mode::Ephemeral && block.dialect == Dialect::OpenTofu {
             block.error("Invalid lifecycle configuration for ephemeral resource", detail);
         } else {
             block
@@ -126,20 +133,24 @@ fn check_self_references(rule: &Block, resource: &Resource, diags: &mut Diags) {
 }
 
 impl Lifecycle {
+    /// Sets `ignore_changes` from a list of attributes. The legacy wildcard `"*"` is an error.
     fn set_ignored(&mut self, list: &Expr, diags: &mut Diags) {
         let (wildcards, entries): (Vec<_>, Vec<_>) = static_expr::list_items(list, diags)
             .iter()
             .partition(|entry| static_expr::text(entry).as_deref() == Some("*"));
+
         let detail = "Write ignore_changes = all to ignore every change.";
         for _ in &wildcards {
             diags.push(Diag::error("Invalid ignore_changes wildcard", detail).at(list.span));
         }
+
         for entry in entries {
             self.ignored.extend(static_expr::reference(entry, diags));
         }
         if self.ignored.is_empty() {
             return;
         }
+
         let paths = self.ignored.iter().map(|entry| (path(entry), entry.span()));
         self.ignore_changes = IgnoreChanges::Paths(paths.collect());
         if let Some(wildcard) = wildcards.last() {

@@ -1,4 +1,7 @@
-//! Decodes the blocks of a file into the model. [`ModuleBuilder`] dispatches each to the file for its type.
+//! Decodes the blocks of a file into the model.
+//!
+//! [`ModuleBuilder`] passes each block to the submodule for its type. A [`Shape`] lists the arguments and nested
+//! blocks that a type accepts.
 
 mod action;
 pub(crate) mod backend;
@@ -111,8 +114,10 @@ impl ModuleBuilder {
     pub(crate) fn add_block(&mut self, block: Block) {
         let earlier = std::mem::take(&mut self.diags);
         self.decode(block);
-        let mut added = Vec::from_iter(std::mem::replace(&mut self.diags, earlier));
+        let added = std::mem::replace(&mut self.diags, earlier);
+
         // Decoders read items by name, so their diagnostics are not in source order.
+        let mut added: Vec<Diag> = added.into_iter().collect();
         added.sort_by_key(|diag| diag.subject.map(|span| span.start));
         self.diags.extend(added);
     }
@@ -171,6 +176,7 @@ impl ModuleBuilder {
         let (variable, errors) = Variable::read(block);
         self.diags.extend(errors);
         let Some(mut variable) = variable else { return };
+
         if self.overriding {
             for inner in block.body.decoded().blocks_of("validation") {
                 self.diags.push(override_not_allowed(inner));
@@ -183,6 +189,7 @@ impl ModuleBuilder {
                 .map(|attribute| attribute.name.name.clone());
             return self.override_variable(variable, &names.collect());
         }
+
         if self.module.variables.contains_key(&variable.name) {
             let detail = declared_twice(format_args!("Variable {:?}", variable.name));
             self.error("Duplicate variable declaration", detail, variable.declared);

@@ -44,20 +44,25 @@ pub(super) fn language(block: &mut Reader<'_>) {
     if let Some(edition) = block.expr("edition") {
         block.diags().extend(check_edition(&edition, "tofu2024"));
     }
+
     if let Some(list) = block.expr("experiments") {
         let entries = static_expr::list_items(&list, block.diags());
         block.diags().extend(entries.iter().map(experiment_error));
     }
+
+    // The first block with a valid `opentofu` constraint counts. Each block after it is an error.
     let mut candidates = block.blocks("compatible_with").into_iter();
     let required = candidates.find_map(|inner| {
         let mut content = COMPATIBLE_WITH.split(inner.body, Some(inner.open), block.diags());
         let argument = content.take("opentofu")?;
-        Some((block.builder.version_constraint(&argument)?.1, argument.span))
+        let (_, constraints) = block.builder.version_constraint(&argument)?;
+        Some((constraints, argument.span))
     });
     for _ in candidates {
         let detail = "Found compatible_with more than once. Combine the constraints in the first block.";
         block.error("Duplicate compatible_with block", detail);
     }
+
     if let Some((constraints, span)) = &required
         && LAST_UNSUPPORTED
             .parse()
@@ -71,6 +76,7 @@ pub(super) fn language(block: &mut Reader<'_>) {
             .diags()
             .push(Diag::warning("Ineffective version constraint", detail).at(*span));
     }
+
     block.builder.module.core_versions.extend(required);
 }
 
@@ -96,6 +102,7 @@ impl ModuleBuilder {
         let header = block.header();
         let mut diags = Diags::new();
         let content = ENCRYPTION.content(block.body, Some(block.open), &mut diags);
+
         let mut seen: Vec<Vec<&str>> = Vec::new();
         for inner in &content.blocks {
             let mut name = vec![&*inner.kind.name];
@@ -104,6 +111,7 @@ impl ModuleBuilder {
                 seen.push(name);
                 continue;
             }
+
             let detail = format!(
                 "Found {} more than once. Merge or delete the repeated block.",
                 name.join(" ")
@@ -115,11 +123,13 @@ impl ModuleBuilder {
             });
         }
         self.diags.extend(diags);
+
         let is_duplicate = if self.overriding {
             std::mem::replace(&mut self.overridden.encryption, true)
         } else {
             self.module.encryption.is_some()
         };
+
         if is_duplicate {
             let detail = "Move these settings into the encryption block that the module already has.";
             return self.error("Duplicate encryption configuration", detail, header);

@@ -44,6 +44,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
         "Postconditions are not allowed",
         "Outputs do not support postcondition blocks. Use a precondition block instead.",
     );
+
     let (depends_on, depends_on_faults) = references::depends_on(block);
     let (ty, defaults) = block
         .parse("type", type_constraint)
@@ -69,6 +70,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
         preconditions: block.conditions("precondition", |_, _| {}),
         header: block.header,
     };
+
     let builder = &mut *block.builder;
     if let Some(arguments) = overridden {
         builder.override_output(&name, output, &arguments);
@@ -80,10 +82,14 @@ pub(super) fn decode(block: &mut Reader<'_>) {
 pub(super) fn locals(builder: &mut ModuleBuilder, block: Block) {
     let (arguments, errors) = only_arguments(block.body);
     builder.diags.extend(errors);
+
     for Attribute { name, expr, span, .. } in arguments {
         check_name(&name, "local value name", &mut builder.diags);
-        let (name, declared) = (name.name, name.span);
-        let local = Local { expr, declared };
+        let local = Local {
+            expr,
+            declared: name.span,
+        };
+        let name = name.name;
         if builder.overriding {
             builder.override_local(&name, local, span);
         } else if builder.module.locals.insert(name.clone(), local).is_some() {

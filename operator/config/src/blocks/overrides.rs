@@ -53,7 +53,10 @@ impl Overlay for Expr {
     }
 }
 
-/// Overlays the listed fields. Each `condition => [fields]` group is replaced as a unit if its condition holds.
+/// Merges the listed fields of `patch` into `base`.
+///
+/// In `merge!(base, patch; a, b; condition => [c, d])`, the fields `a` and `b` are merged by [`Overlay`]. The fields
+/// `c` and `d` are replaced together, and only if the condition holds.
 macro_rules! merge {
     ($base:expr, $patch:expr; $($field:ident),* $(; $when:expr => [$($member:ident),+])*) => {
         $($base.$field.overlay($patch.$field);)*
@@ -62,19 +65,24 @@ macro_rules! merge {
 }
 
 /// Converts the default of a merged variable to its type, and describes any conflicts.
-fn reconcile_default(variable: &mut Variable) -> impl Iterator<Item = String> + use<> {
-    let null = !variable.nullable && variable.default.as_ref().is_some_and(|value| value.is_null());
-    let null = null.then(|| "The default value cannot be null when nullable = false.".to_owned());
-    let mismatch = variable.default.as_mut().and_then(|default| {
-        let error = convert(default, &variable.ty)
-            .map(|value| *default = value)
-            .err()?;
-        Some(format!(
+fn reconcile_default(variable: &mut Variable) -> Vec<String> {
+    let mut conflicts = Vec::new();
+    let Some(default) = &mut variable.default else {
+        return conflicts;
+    };
+
+    let is_forbidden_null = !variable.nullable && default.is_null();
+    match convert(default, &variable.ty) {
+        Ok(converted) => *default = converted,
+        Err(error) => conflicts.push(format!(
             "After the override is applied, the default value does not match the variable's type: {}.",
             error.message
-        ))
-    });
-    mismatch.into_iter().chain(null)
+        )),
+    }
+    if is_forbidden_null {
+        conflicts.push("The default value cannot be null when nullable = false.".to_owned());
+    }
+    conflicts
 }
 
 impl ModuleBuilder {
@@ -99,6 +107,7 @@ impl ModuleBuilder {
             let summary = "Missing base variable declaration to override";
             return self.missing_base(summary, &object, patch.declared);
         };
+
         // As in Terraform, the defaults of optional attributes are not overridden.
         merge!(base, patch; default;
             set.contains("const") => [constant, never_constant];
@@ -107,9 +116,10 @@ impl ModuleBuilder {
             set.contains("nullable") => [nullable];
             set.contains("sensitive") => [sensitive];
             set.contains("type") => [ty, parse]);
-        let report =
-            |detail: String| Diag::error("Invalid default value for variable", detail).at(patch.declared);
-        self.diags.extend(reconcile_default(base).map(report));
+
+        for detail in reconcile_default(base) {
+            self.error("Invalid default value for variable", detail, patch.declared);
+        }
     }
 
     pub(crate) fn override_local(&mut self, name: &Arc<str>, patch: Local, span: Span) {
@@ -131,6 +141,7 @@ impl ModuleBuilder {
                 patch.header,
             );
         };
+
         merge!(base, patch; description, value;
             set.contains("ephemeral") => [ephemeral];
             set.contains("sensitive") => [sensitive];
@@ -143,6 +154,7 @@ impl ModuleBuilder {
             let object = format!("module {:?}", &*name);
             return self.missing_base("Missing module call to override", &object, patch.header);
         };
+
         merge!(base, patch; body, count, enabled, for_each, providers, source, version);
         self.reject_depends_on(patch.depends_on.as_deref().unwrap_or_default());
     }
@@ -174,9 +186,12 @@ impl ModuleBuilder {
         let Some(base) = self.module.resources.get_mut(&resource) else {
             return self.missing_base(summary, &resource.to_string(), patch.header);
         };
+
         merge!(base, patch; body, count, for_each;
             patch.is_provider_named => [is_provider_named, local_provider, provider_key, provider_span]);
-        let (lifecycle, lifecycle_patch) = (&mut base.lifecycle, patch.lifecycle);
+
+        let lifecycle = &mut base.lifecycle;
+        let lifecycle_patch = patch.lifecycle;
         merge!(lifecycle, lifecycle_patch; enabled);
         if resource.mode == Mode::Managed {
             let sets_prevent_destroy =
@@ -191,6 +206,7 @@ impl ModuleBuilder {
                 sets_ignore_changes => [ignore_changes, ignored]);
             merge!(base, patch; connection, provisioners);
         }
+
         self.reject_depends_on(&patch.depends_on);
     }
 
@@ -199,6 +215,7 @@ impl ModuleBuilder {
             let object = format!("action.{}.{}", key.0, key.1);
             return self.missing_base("Missing resource to override", &object, patch.header);
         };
+
         merge!(base, patch; body, count, for_each;
             patch.is_provider_named => [is_provider_named, local_provider]);
     }

@@ -25,6 +25,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
     if let Some(error) = check_local_name(&name, block.header) {
         return block.diags().push(error);
     }
+
     let local = LocalProvider {
         name,
         alias: block.read("alias", alias),
@@ -39,6 +40,8 @@ pub(super) fn decode(block: &mut Reader<'_>) {
         instances: None,
         header: block.header,
     };
+
+    // The arguments that remain unread are those that the shape lists only to reserve their names.
     let builder = &mut *block.builder;
     for Ident { name, span } in block.content.attributes.iter().map(|unread| &unread.name) {
         let detail = format!(
@@ -50,6 +53,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
         let detail = "A provider block that uses for_each must also set alias.";
         builder.error("Alias required when using \"for_each\"", detail, for_each.span);
     }
+
     if builder.overriding {
         builder.override_provider(local, provider);
     } else if let Entry::Vacant(entry) = builder.module.providers.entry(local.clone()) {
@@ -79,5 +83,7 @@ fn version(block: &mut Reader<'_>) -> Option<(Arc<str>, Span)> {
         "Move the constraint to the provider's entry in required_providers.",
     );
     block.diags().push(warning.at(argument.expr.span));
-    Some((block.builder.version_constraint(&argument)?.0, argument.expr.span))
+
+    let (text, _) = block.builder.version_constraint(&argument)?;
+    Some((text, argument.expr.span))
 }

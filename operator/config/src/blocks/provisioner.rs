@@ -34,8 +34,9 @@ fn decode(block: &mut Reader<'_>) -> Option<Provisioner> {
         block.builder.error(summary, detail, kind.span);
         return None;
     }
+
     let connection = block.connection("provisioner");
-    let on_destroy = switch(block, "when", ["create", "destroy"]);
+    let on_destroy = selects_alternative(block, "when", "create", "destroy");
     if on_destroy {
         let bodies = connection.iter().chain([&block.content.rest]);
         block
@@ -43,10 +44,11 @@ fn decode(block: &mut Reader<'_>) -> Option<Provisioner> {
             .diags
             .extend(bodies.flat_map(check_destroy_references));
     }
+
     Some(Provisioner {
         kind: kind.name,
         on_destroy,
-        tolerated: switch(block, "on_failure", ["fail", "continue"]),
+        tolerated: selects_alternative(block, "on_failure", "fail", "continue"),
         body: block.body(),
         connection,
         open: block.open,
@@ -55,35 +57,28 @@ fn decode(block: &mut Reader<'_>) -> Option<Provisioner> {
     })
 }
 
-/// Reads an argument that is one of two keywords, and returns whether it is the second.
-fn switch(block: &mut Reader<'_>, name: &str, [off, on]: [&str; 2]) -> bool {
+/// Reads an argument that must be one of two keywords, and returns whether it is `alternative`.
+fn selects_alternative(block: &mut Reader<'_>, name: &str, default: &str, alternative: &str) -> bool {
     let Some(expr) = block.expr(name) else {
         return false;
     };
+
     let word = static_expr::keyword(&expr, block.diags()).unwrap_or_default();
-    if word != off && word != on {
-        let detail = format!("The {name} argument must be the keyword {off} or {on}.");
+    if word != default && word != alternative {
+        let detail = format!("The {name} argument must be the keyword {default} or {alternative}.");
         block
             .builder
             .error(format!("Invalid \"{name}\" keyword"), detail, expr.span);
     }
-    word == on
+    word == alternative
 }
-
-/// The objects that remain available during a destroy, each with its only allowed attribute if it is restricted.
-const AVAILABLE_ON_DESTROY: [(&str, Option<&str>); 5] = [
-    ("count", Some("index")),
-    ("each", Some("key")),
-    ("path", None),
-    ("self", None),
-    ("terraform", None),
-];
 
 /// Reports each reference to an object that might already be destroyed, at the argument that contains it.
 pub(crate) fn check_destroy_references(body: &Body) -> Diags {
     let detail = "A destroy-time provisioner cannot refer to other objects, which might already be \
         destroyed. Use self, count.index or each.key.";
     let (attributes, _) = only_arguments(body.clone());
+
     let mut diags = Diags::new();
     for Attribute { expr, .. } in &attributes {
         for traversal in traversals(expr) {
@@ -100,7 +95,8 @@ fn is_available_on_destroy(traversal: &Traversal) -> bool {
         [Step::Attr { name, .. }] => Some(&**name),
         _ => None,
     };
-    [None, attribute]
-        .into_iter()
-        .any(|attribute| AVAILABLE_ON_DESTROY.contains(&(&*traversal.root.name, attribute)))
+    matches!(
+        (&*traversal.root.name, attribute),
+        ("path" | "self" | "terraform", _) | ("count", Some("index")) | ("each", Some("key"))
+    )
 }

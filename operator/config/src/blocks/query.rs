@@ -33,8 +33,10 @@ pub(crate) const LIST: Shape = Shape {
 pub(super) fn list(block: &mut Reader<'_>) {
     // OpenTofu has no rules of its own for this block.
     block.dialect = Dialect::Terraform;
-    let [kind, name] = [0, 1].map(|index| block.label(index).name.clone());
+    let kind = block.label(0).name.clone();
+    let name = block.label(1).name.clone();
     let resource = Resource::new(Mode::List, kind, name);
+
     if !is_identifier(&resource.name) {
         block.error("Invalid list block name", NAME_RULES);
     }
@@ -42,6 +44,7 @@ pub(super) fn list(block: &mut Reader<'_>) {
         let detail = "A list block must specify its provider. Add provider = NAME.";
         block.error("Missing \"provider\" attribute", detail);
     }
+
     let inner = block.single("config", "Found config more than once in this list block");
     let config = ResourceConfig {
         list: Some(ListArguments {
@@ -53,6 +56,7 @@ pub(super) fn list(block: &mut Reader<'_>) {
         body: inner.map(|inner| inner.body).unwrap_or_default(),
         ..resource::config(block, &resource)
     };
+
     let is_valid = !block.has_errors();
     let earlier = block.builder.module.resources.get(&resource);
     if earlier.is_some_and(|earlier| earlier.header.file == block.header.file) {

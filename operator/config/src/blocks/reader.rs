@@ -33,14 +33,21 @@ pub(super) struct Reader<'m> {
 impl<'m> Reader<'m> {
     /// Starts reading a block. A shape that has the escaping block `_` also accepts items that it does not list.
     pub(super) fn new(builder: &'m mut ModuleBuilder, block: Block, shape: &Shape) -> Self {
-        let (header, first_diag) = (block.header(), builder.diags.len());
+        let header = block.header();
+        let first_diag = builder.diags.len();
+
+        // An override of these blocks can omit the required arguments.
         let is_patch = builder.overriding && matches!(&*block.kind.name, "module" | "output");
-        let divide = match shape.blocks.iter().any(|(kind, _)| *kind == "_") {
-            true => Shape::split_with_required,
-            false => Shape::content_with_required,
+        let check_required = !is_patch;
+        let has_escaping_block = shape.blocks.iter().any(|(kind, _)| *kind == "_");
+        let content = if has_escaping_block {
+            shape.split_with_required(block.body, Some(block.open), check_required, &mut builder.diags)
+        } else {
+            shape.content_with_required(block.body, Some(block.open), check_required, &mut builder.diags)
         };
+
         Self {
-            content: divide(shape, block.body, Some(block.open), !is_patch, &mut builder.diags),
+            content,
             dialect: builder.module.dialect,
             builder,
             header,
@@ -120,9 +127,12 @@ impl<'m> Reader<'m> {
 
     /// Returns `count` and `for_each`, which exclude each other and the lifecycle argument `enabled`.
     pub(super) fn repetition(&mut self, enabled: Option<&Attribute>) -> [Option<Expr>; 2] {
-        let (count, for_each) = (self.content.take("count"), self.content.take("for_each"));
+        let count = self.content.take("count");
+        let for_each = self.content.take("for_each");
+
         let conflict = conflicting_repetition([count.as_ref(), for_each.as_ref(), enabled], self.dialect);
         self.diags().extend(conflict);
+
         [
             count.map(|count| count.expr),
             for_each.map(|for_each| for_each.expr),
@@ -144,6 +154,7 @@ impl<'m> Reader<'m> {
             .blocks
             .extract_if(.., |block| &*block.kind.name == kind);
         let first = blocks.next()?;
+
         for extra in blocks {
             let detail = format!("{rule}. Merge the blocks.");
             self.builder
@@ -169,6 +180,7 @@ impl<'m> Reader<'m> {
             self.diags().extend(blocks.iter().map(override_not_allowed));
             return Vec::new();
         }
+
         let rules = blocks.iter().filter_map(|block| {
             let (rule, errors) = CheckRule::read(block);
             self.diags().extend(errors);
@@ -192,6 +204,7 @@ impl<'m> Reader<'m> {
         if self.content.blocks.is_empty() {
             return body;
         }
+
         let special = std::mem::take(&mut self.content.blocks);
         merge_special_blocks(body, special, &self.keyword.name, &mut self.builder.diags)
     }

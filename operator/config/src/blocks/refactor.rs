@@ -54,16 +54,24 @@ pub(super) fn moved(block: &mut Reader<'_>) {
     let [Some(from), Some(to)] = ["from", "to"].map(|name| block.parse(name, endpoint)) else {
         return;
     };
-    let (header, is_same_kind) = (block.header, from.resource.is_some() == to.resource.is_some());
-    match (is_same_kind, block.has_errors()) {
-        (true, _) if block.builder.overriding => reject_override(block, "moved"),
-        (true, false) => block.builder.module.moved.push(Moved { from, to, header }),
-        (false, false) => block.error(
+
+    let header = block.header;
+    let is_same_kind = from.resource.is_some() == to.resource.is_some();
+    if is_same_kind && block.builder.overriding {
+        return reject_override(block, "moved");
+    }
+    if block.has_errors() {
+        return;
+    }
+
+    if is_same_kind {
+        block.builder.module.moved.push(Moved { from, to, header });
+    } else {
+        block.error(
             "Invalid \"moved\" addresses",
             "A resource cannot move to a module address, or a module to a resource address. Use the same \
              kind of address in from and to.",
-        ),
-        (_, true) => {}
+        );
     }
 }
 
@@ -76,10 +84,13 @@ fn reject_override(block: &mut Reader<'_>, kind: &str) {
 
 pub(super) fn removed(block: &mut Reader<'_>) {
     let from = block.parse("from", |expr| address::removed(&static_expr::traversal(expr)?));
-    if !matches!(from, Some((_, Some(_)))) {
+    let names_resource = matches!(from, Some((_, Some(_))));
+    if !names_resource {
         reject_provisioners(block);
     }
-    let (connection, provisioners) = (block.connection("removed block"), provisioner::decode_all(block));
+
+    let connection = block.connection("removed block");
+    let provisioners = provisioner::decode_all(block);
     let summary = block.builder.by_dialect(
         "Invalid provisioner block",
         "Invalid \"removed.provisioner\" block",
@@ -88,8 +99,27 @@ pub(super) fn removed(block: &mut Reader<'_>) {
         let detail = "A provisioner in a removed block must set when = destroy.";
         block.builder.error(summary, detail, provisioner.header);
     }
-    let destroy = match block.dialect {
+
+    let destroy = read_destroy(block, &provisioners);
+    if !block.builder.overriding
+        && let Some((module, resource)) = from
+    {
+        block.builder.module.removed.push(Removed {
+            module,
+            resource,
+            destroy,
+            connection,
+            provisioners,
+            header: block.header,
+        });
+    }
+}
+
+/// Returns whether a `removed` block destroys its objects. By default, Terraform does and OpenTofu does not.
+fn read_destroy(block: &mut Reader<'_>, provisioners: &[Provisioner]) -> bool {
+    match block.dialect {
         Dialect::Terraform => {
+            // Terraform accepts several `lifecycle` blocks, and uses the last value.
             let mut destroy = None;
             for inner in block.blocks("lifecycle") {
                 destroy = block.enter(inner, &REMOVED_LIFECYCLE).bool("destroy").or(destroy);
@@ -101,22 +131,12 @@ pub(super) fn removed(block: &mut Reader<'_>) {
                 .lifecycle(&REMOVED_LIFECYCLE)
                 .and_then(|mut inner| inner.bool("destroy"));
             if !block.has_errors()
-                && let Some(warning) = retention_warning(destroy, &provisioners)
+                && let Some(warning) = retention_warning(destroy, provisioners)
             {
                 block.builder.diags.push(warning.at(block.header));
             }
             destroy == Some(true)
         }
-    };
-    if let Some((module, resource)) = from.filter(|_| !block.builder.overriding) {
-        block.builder.module.removed.push(Removed {
-            module,
-            resource,
-            destroy,
-            connection,
-            provisioners,
-            header: block.header,
-        });
     }
 }
 
@@ -153,27 +173,34 @@ fn retention_warning(destroy: Option<bool>, provisioners: &[Provisioner]) -> Opt
 }
 
 pub(super) fn import(block: &mut Reader<'_>) {
-    match read_import(block) {
-        _ if block.builder.overriding => reject_override(block, "import"),
-        Some((target, import)) => {
-            if operand(&import.to).is_none() && !block.builder.imported.insert(target.clone()) {
-                let config = target.resource.config();
-                let summary = format!("Duplicate import configuration for \"{config}\"");
-                let detail = "Another import block has the same target. Remove one of the blocks.";
-                block.builder.error(summary, detail, import.to.span);
-            }
-            block.builder.module.imports.push(import);
-        }
-        None => {}
+    let decoded = read_import(block);
+    if block.builder.overriding {
+        return reject_override(block, "import");
     }
+    let Some((target, import)) = decoded else { return };
+
+    // Targets with computed keys can be compared only during planning.
+    let is_constant = operand(&import.to).is_none();
+    if is_constant && !block.builder.imported.insert(target.clone()) {
+        let config = target.resource.config();
+        let summary = format!("Duplicate import configuration for \"{config}\"");
+        let detail = "Another import block has the same target. Remove one of the blocks.";
+        block.builder.error(summary, detail, import.to.span);
+    }
+    block.builder.module.imports.push(import);
 }
 
 /// Returns the static target of an import, and the decoded block.
 fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
     let mut target = None;
     if let Some(argument) = block.content.take("to") {
-        let to = block.diags().take(static_expr::parse_json_string(&argument.expr));
-        let to = to.filter(|_| !block.has_errors())?;
+        let to = block
+            .diags()
+            .take(static_expr::parse_json_string(&argument.expr))?;
+        if block.has_errors() {
+            return None;
+        }
+
         let instance = block.diags().take(static_target(&to));
         if instance.as_ref().map(|instance| instance.resource.resource.mode) != Some(Mode::Managed) {
             let detail = "The to argument must be the address of a managed resource.";
@@ -181,9 +208,11 @@ fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
                 .builder
                 .error("Invalid import address", detail, argument.span);
         }
-        target = instance.zip(Some(to));
+        target = instance.map(|instance| (instance, to));
     }
-    let (id, identity) = (block.expr("id"), block.expr("identity"));
+
+    let id = block.expr("id");
+    let identity = block.expr("identity");
     if id.is_some() == identity.is_some() {
         let detail = match id {
             Some(_) => "An import block cannot set both id and identity. Remove one of them.",
@@ -191,18 +220,22 @@ fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
         };
         block.error("Invalid import block", detail);
     }
+
     let argument = block.content.take("provider");
     let provider_span = argument.as_ref().map(|argument| argument.span);
     let provider = argument.and_then(|argument| provider_ref(block, &argument.expr));
     let (target, to) = target?;
     let config = target.resource.config();
-    if let Some(span) = provider_span.filter(|_| !config.module.is_root()) {
+    if !config.module.is_root()
+        && let Some(span) = provider_span
+    {
         let detail = "The target is in a child module, which determines its provider. Remove the provider \
             argument from the import block.";
         block
             .builder
             .error("Invalid import provider argument", detail, span);
     }
+
     let import = Import {
         id,
         identity,
@@ -218,13 +251,16 @@ fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
 
 /// The address in a `to` argument, without its computed keys.
 fn static_target(to: &Expr) -> Result<ResourceInstance, Diags> {
+    // The suffixes are listed from right to left, and the last item is the traversal that they follow.
     let mut suffixes: Vec<_> = successors(Some(to), |expr| operand(expr)).collect();
-    let mut traversal = static_expr::traversal(suffixes.pop().unwrap_or(to))?;
+    let head = suffixes.pop().unwrap_or(to);
+    let mut traversal = static_expr::traversal(head)?;
     for suffix in suffixes.iter().rev() {
         if let ExprKind::Relative { steps, .. } = &suffix.kind {
             traversal.steps.extend_from_slice(steps);
         }
     }
+
     let target = address::parse_endpoint(&traversal)?;
     let detail = "Expected the address of a resource instance, such as TYPE.NAME or module.NAME.TYPE.NAME.";
     let (resource, key) = target

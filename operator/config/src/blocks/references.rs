@@ -15,20 +15,25 @@ use crate::parse::{provider_name::check_local_name, static_expr};
 /// Returns the valid entries of `depends_on` if it is set, and the errors that are deferred until validation.
 pub(super) fn depends_on(block: &mut Reader<'_>) -> (Option<Vec<DependsOn>>, Diags) {
     let mut deferred = Diags::new();
-    let entries = block.read("depends_on", |list, diags| {
-        let entries = static_expr::list_items(list, diags).iter().filter_map(|entry| {
-            let traversal = static_expr::reference(entry, diags)?;
-            if &*traversal.root.name != "action" {
-                return deferred.take(dependency(traversal));
-            }
+    let Some(list) = block.expr("depends_on") else {
+        return (None, deferred);
+    };
+
+    let diags = block.diags();
+    let mut entries = Vec::new();
+    for entry in static_expr::list_items(&list, diags) {
+        let Some(traversal) = static_expr::reference(entry, diags) else {
+            continue;
+        };
+        if &*traversal.root.name == "action" {
             let detail = "This entry is an action, which is not a valid dependency. To wait for it, list the \
-                resource whose action_trigger runs it.";
+                          resource whose action_trigger runs it.";
             diags.push(Diag::error("Invalid depends_on Action Reference", detail).at(entry.span));
-            None
-        });
-        Some(entries.collect())
-    });
-    (entries, deferred)
+        } else {
+            entries.extend(deferred.take(dependency(traversal)));
+        }
+    }
+    (Some(entries), deferred)
 }
 
 fn dependency(traversal: Traversal) -> Result<DependsOn, Diags> {
@@ -87,9 +92,10 @@ fn split(expr: &Expr, dialect: Dialect, diags: &mut Diags) -> Result<(Ident, Vec
         _ => (expr, None),
     };
     let malformed = || {
-        let fix = match static_expr::is_quoted(reference) {
-            true => "Remove the quotes and write",
-            false => "Write",
+        let fix = if static_expr::is_quoted(reference) {
+            "Remove the quotes and write"
+        } else {
+            "Write"
         };
         let detail = format!("This expression does not identify a provider configuration. {fix} {forms}.");
         Diag::error(INVALID_PROVIDER, detail).at(reference.span)
@@ -109,6 +115,7 @@ fn split(expr: &Expr, dialect: Dialect, diags: &mut Diags) -> Result<(Ident, Vec
     if parts.len() > max_parts {
         return Err(malformed());
     }
+
     diags.extend(pending);
     Ok((traversal.root, parts))
 }
@@ -117,7 +124,10 @@ fn split(expr: &Expr, dialect: Dialect, diags: &mut Diags) -> Result<(Ident, Vec
 fn interpret(Ident { name, span }: Ident, parts: &[Part]) -> Result<ProviderRef, Diag> {
     use Part::{Attr, ComputedKey, ConstantKey};
 
-    check_local_name(&name, span).map_or(Ok(()), Err)?;
+    if let Some(error) = check_local_name(&name, span) {
+        return Err(error);
+    }
+
     let invalid = |detail: &str, subject: Span| Err(Diag::error(INVALID_PROVIDER, detail).at(subject));
     let (alias, key) = match parts {
         [] => (None, None),
@@ -136,6 +146,7 @@ fn interpret(Ident { name, span }: Ident, parts: &[Part]) -> Result<ProviderRef,
             return invalid(detail, *attr);
         }
     };
+
     Ok(ProviderRef {
         local: LocalProvider {
             name,

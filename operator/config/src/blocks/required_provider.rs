@@ -36,53 +36,85 @@ impl ModuleBuilder {
         &mut self,
         attribute: &Attribute,
     ) -> Option<(RequiredProvider, DynamicRequirement)> {
-        let is_terraform = self.module.dialect == Dialect::Terraform;
-        let defer = |expr: &Expr| (is_terraform && is_dynamic(expr)).then(|| expr.clone());
-        let mut dynamic = DynamicRequirement::default();
-        let (name, declared) = (&*attribute.name.name, attribute.expr.span);
+        let name = &*attribute.name.name;
+        let declared = attribute.expr.span;
+
         let (value, errors) = evaluate_constant(&attribute.expr);
         let is_primitive = value.is_known() && !value.is_null() && value.ty().is_primitive();
-        let (source, version, aliases) = if is_primitive && !errors.has_errors() {
-            (None, self.version_constraint(attribute), None)
+        let arguments = if is_primitive && !errors.has_errors() {
+            EntryArguments {
+                version: self.version_constraint(attribute).map(|(text, _)| text),
+                ..EntryArguments::default()
+            }
         } else {
-            let object = RequirementObject::parse(name, &attribute.expr);
-            let mut object = self.diags.take(object.map_err(Diags::from))?;
-            let source = object.get("source", |expr, diags| {
-                dynamic.source = defer(expr);
-                if dynamic.source.is_some() {
-                    return None;
-                }
-                let source =
-                    string(expr, INVALID_SOURCE).and_then(|text| provider_name::source(&text, expr.span));
-                diags.take(source.map_err(Diags::from))
-            });
-            let version = object.get("version", |expr, diags| {
-                dynamic.version = defer(expr);
-                if dynamic.version.is_some() {
-                    return None;
-                }
-                let version =
-                    string(expr, INVALID_CONSTRAINT).and_then(|text| parse_constraints(&text, expr.span));
-                diags.take(version.map_err(Diags::from))
-            });
-            let aliases = object.get("configuration_aliases", |expr, diags| aliases(name, expr, diags));
-            self.diags
-                .extend(object.0.into_iter().flat_map(|field| field.diags));
-            (source, version, aliases)
+            self.object_arguments(name, &attribute.expr)?
         };
+
         if let Some(reason) = provider_name::invalid_name_reason(name) {
             let detail = format!("{name:?} is not a valid provider name: {reason}.");
             self.error("Invalid provider name", detail, declared);
             return None;
         }
+
         let required = RequiredProvider {
-            source: source.unwrap_or_else(|| Provider::implied(&name.to_lowercase())),
-            version: version.map(|(text, _)| (text, declared)),
-            aliases: aliases.unwrap_or_default(),
+            source: arguments
+                .source
+                .unwrap_or_else(|| Provider::implied(&name.to_lowercase())),
+            version: arguments.version.map(|text| (text, declared)),
+            aliases: arguments.aliases,
             declared,
         };
-        Some((required, dynamic))
+        Some((required, arguments.dynamic))
     }
+
+    /// Decodes an entry that has the form of an object.
+    fn object_arguments(&mut self, name: &str, expr: &Expr) -> Option<EntryArguments> {
+        let object = RequirementObject::parse(name, expr);
+        let mut object = self.diags.take(object.map_err(Diags::from))?;
+
+        // Only Terraform has dynamic arguments.
+        let is_terraform = self.module.dialect == Dialect::Terraform;
+        let defer = |expr: &Expr| (is_terraform && is_dynamic(expr)).then(|| expr.clone());
+        let mut dynamic = DynamicRequirement::default();
+
+        let source = object.get("source", |expr, diags| {
+            dynamic.source = defer(expr);
+            if dynamic.source.is_some() {
+                return None;
+            }
+            let source =
+                string(expr, INVALID_SOURCE).and_then(|text| provider_name::source(&text, expr.span));
+            diags.take(source.map_err(Diags::from))
+        });
+        let version = object.get("version", |expr, diags| {
+            dynamic.version = defer(expr);
+            if dynamic.version.is_some() {
+                return None;
+            }
+            let version =
+                string(expr, INVALID_CONSTRAINT).and_then(|text| parse_constraints(&text, expr.span));
+            diags.take(version.map_err(Diags::from))
+        });
+        let aliases = object.get("configuration_aliases", |expr, diags| aliases(name, expr, diags));
+
+        self.diags
+            .extend(object.0.into_iter().flat_map(|field| field.diags));
+        Some(EntryArguments {
+            source,
+            version: version.map(|(text, _)| text),
+            aliases: aliases.unwrap_or_default(),
+            dynamic,
+        })
+    }
+}
+
+/// The valid arguments of an entry, before defaults are applied.
+#[derive(Default)]
+struct EntryArguments {
+    source: Option<Provider>,
+    version: Option<Arc<str>>,
+    aliases: Vec<Option<Arc<str>>>,
+    dynamic: DynamicRequirement,
 }
 
 /// The fields of an entry in source order. As in Terraform, fields after an unsupported key are ignored.
@@ -97,11 +129,15 @@ struct Field<'e> {
 
 impl<'e> RequirementObject<'e> {
     fn parse(name: &str, expr: &'e Expr) -> Result<Self, Diag> {
-        provider_name::check_local_name(name, expr.span).map_or(Ok(()), Err)?;
+        if let Some(error) = provider_name::check_local_name(name, expr.span) {
+            return Err(error);
+        }
+
         let detail = "A required_providers entry must be an object, such as { source = \"hashicorp/aws\" }.";
         let items =
             static_expr::items(expr).ok_or_else(|| Diag::error(INVALID_OBJECT, detail).at(expr.span))?;
         let mut fields: Vec<_> = items.into_iter().map(Field::new).collect();
+
         let is_unsupported = |field: &Field<'_>| field.key.as_deref().is_some_and(|key| !KEYS.contains(&key));
         if let Some(index) = fields.iter().position(is_unsupported) {
             let detail = "This key has no meaning in required_providers. Use source, version or \
@@ -115,11 +151,13 @@ impl<'e> RequirementObject<'e> {
 
     /// Decodes every field with this key and returns the last result.
     fn get<T>(&mut self, key: &str, mut decode: impl FnMut(&Expr, &mut Diags) -> Option<T>) -> Option<T> {
-        let fields = self
-            .0
-            .iter_mut()
-            .filter(|field| field.key.as_deref() == Some(key));
-        fields.fold(None, |_, field| decode(field.item.value, &mut field.diags))
+        let mut last = None;
+        for field in &mut self.0 {
+            if field.key.as_deref() == Some(key) {
+                last = decode(field.item.value, &mut field.diags);
+            }
+        }
+        last
     }
 }
 
@@ -132,6 +170,7 @@ impl<'e> Field<'e> {
                 (value.as_str().cloned(), diags)
             }
         };
+
         if key.is_none() && !diags.has_errors() {
             let detail = "The keys of a required_providers entry must be strings.";
             diags.push(Diag::error("Invalid Attribute", detail).at(item.key.span));
@@ -143,7 +182,12 @@ impl<'e> Field<'e> {
 /// Whether an expression needs a scope, for a reference or a function call. Unquoted text such as `a/b` does not.
 fn is_dynamic(expr: &Expr) -> bool {
     let (found, errors) = references(expr);
-    !found.is_empty() || !errors.has_errors() && evaluate_constant(expr).1.has_errors()
+    if !found.is_empty() {
+        return true;
+    }
+
+    // Without references, only a function call can prevent the evaluation of a well-formed expression.
+    !errors.has_errors() && evaluate_constant(expr).1.has_errors()
 }
 
 fn string(expr: &Expr, summary: &'static str) -> Result<Arc<str>, Diag> {
@@ -152,6 +196,7 @@ fn string(expr: &Expr, summary: &'static str) -> Result<Arc<str>, Diag> {
             Use a literal string, or select the Terraform dialect.";
         return Err(Diag::error(summary, detail).at(expr.span));
     }
+
     let (value, errors) = evaluate_constant(expr);
     let text = value.as_str().filter(|_| !errors.has_errors()).cloned();
     text.ok_or_else(|| Diag::error(summary, "The value must be a quoted string.").at(expr.span))
@@ -160,9 +205,10 @@ fn string(expr: &Expr, summary: &'static str) -> Result<Arc<str>, Diag> {
 fn aliases(name: &str, list: &Expr, diags: &mut Diags) -> Option<Vec<Option<Arc<str>>>> {
     let alias = |item| -> Result<_, Diags> {
         let traversal = static_expr::traversal(item)?;
-        match (&*traversal.root.name == name, &*traversal.steps) {
-            (true, []) => Ok(None),
-            (true, [Step::Attr { name: alias, .. }]) => Ok(Some(alias.clone())),
+        let has_name = &*traversal.root.name == name;
+        match &*traversal.steps {
+            [] if has_name => Ok(None),
+            [Step::Attr { name: alias, .. }] if has_name => Ok(Some(alias.clone())),
             _ => {
                 let detail = format!(
                     "Each alias must start with the provider's local name, in the form {name}.ALIAS."
@@ -173,6 +219,7 @@ fn aliases(name: &str, list: &Expr, diags: &mut Diags) -> Option<Vec<Option<Arc<
             }
         }
     };
+
     let items = diags.take(static_expr::list(list).map_err(Diags::from))?;
     Some(items.iter().filter_map(|item| diags.take(alias(item))).collect())
 }

@@ -41,6 +41,7 @@ pub(super) fn decode(block: &mut Reader<'_>, mode: Mode) {
             block.forbid(kind, Block::header, summary, &detail);
         }
     }
+
     let config = config(block, &resource);
     if block.builder.overriding {
         block.builder.override_resource(resource, config);
@@ -67,7 +68,9 @@ pub(super) fn config(block: &mut Reader<'_>, resource: &Resource) -> ResourceCon
     let [count, for_each] = block.repetition(lifecycle.enabled.as_ref());
     let (local_provider, named) = references::provider(block, resource);
     let (depends_on, depends_on_faults) = references::depends_on(block);
-    let (connection, provisioners) = (block.connection("resource"), provisioner::decode_all(block));
+
+    let connection = block.connection("resource");
+    let provisioners = provisioner::decode_all(block);
     if let Some(connection) = &connection
         && provisioners.iter().any(|provisioner| provisioner.on_destroy)
     {
@@ -75,6 +78,7 @@ pub(super) fn config(block: &mut Reader<'_>, resource: &Resource) -> ResourceCon
             .diags()
             .extend(provisioner::check_destroy_references(connection));
     }
+
     ResourceConfig {
         count,
         for_each,
@@ -106,6 +110,7 @@ pub(super) fn register(block: &mut Reader<'_>, resource: Resource, config: Resou
         }
         Entry::Occupied(entry) => entry.key().clone(),
     };
+
     let keyword = match resource.mode {
         Mode::Data => "data",
         Mode::Ephemeral => block.builder.by_dialect("ephemeral", "ephemeral resource"),

@@ -46,18 +46,22 @@ impl ModuleBuilder {
         let required = content.take("required_version");
         let experiments = content.take("experiments");
         let language = content.take("language");
+
         // OpenTofu ignores these arguments as specific to Terraform, except for `required_version` in a `.tofu` file.
         let is_terraform = self.module.dialect == Dialect::Terraform;
-        if let Some(attribute) = required.filter(|_| is_terraform || self.is_tofu_file) {
+        if (is_terraform || self.is_tofu_file)
+            && let Some(attribute) = required
+        {
             self.required_version(&attribute);
         }
-        if let Some(attribute) = experiments.filter(|_| is_terraform) {
+        if is_terraform && let Some(attribute) = experiments {
             let detail = "Language experiments are not supported. Remove the experiments argument.";
             self.error("Module uses experimental features", detail, attribute.name.span);
         }
-        if let Some(attribute) = language.filter(|_| is_terraform) {
+        if is_terraform && let Some(attribute) = language {
             self.diags.extend(check_edition(&attribute.expr, "TF2021"));
         }
+
         for inner in content.blocks {
             match &*inner.kind.name {
                 "backend" => self.backend(&inner),
@@ -81,12 +85,13 @@ impl ModuleBuilder {
         let Some((arguments, label)) = arguments.zip(block.labels.first()) else {
             return;
         };
-        self.diags.extend(
-            arguments
-                .iter()
-                .flat_map(|argument| evaluate_constant(&argument.expr).1),
-        );
-        let (name, header) = (&label.name, block.header());
+        for argument in &arguments {
+            let (_, errors) = evaluate_constant(&argument.expr);
+            self.diags.extend(errors);
+        }
+
+        let name = &label.name;
+        let header = block.header();
         let meta = ProviderMeta {
             body: block.body,
             provider: label.span,
@@ -105,8 +110,10 @@ impl ModuleBuilder {
         let Some((_, constraints)) = self.version_constraint(attribute) else {
             return;
         };
+
         // Each override file replaces all earlier constraints.
-        if self.overriding && !std::mem::replace(&mut self.overridden.version, true) {
+        if self.overriding && !self.overridden.version {
+            self.overridden.version = true;
             self.module.core_versions.clear();
         }
         self.module.core_versions.push((constraints, attribute.span));
@@ -115,13 +122,14 @@ impl ModuleBuilder {
     /// Returns the text and the meaning of a constraint, or `None` if it is null or invalid.
     pub(crate) fn version_constraint(&mut self, attribute: &Attribute) -> Option<(Arc<str>, Constraints)> {
         let Attribute { name, expr, .. } = attribute;
-        let result = match convert(&self.accept(evaluate_constant(expr))?, &Type::String) {
+        let value = self.accept(evaluate_constant(expr))?;
+        let result = match convert(&value, &Type::String) {
             Ok(text) => parse_constraints(text.as_str()?, expr.span),
             Err(_) => {
                 Err(Diag::error(INVALID_CONSTRAINT, format!("{} must be a string.", name.name)).at(expr.span))
             }
         };
-        result.map_err(|error| self.diags.push(error)).ok()
+        self.diags.take(result.map_err(Diags::from))
     }
 
     fn required_providers(&mut self, block: Block) {
@@ -132,11 +140,15 @@ impl ModuleBuilder {
             self.error(summary, detail, block.header());
         }
         self.has_required_providers = true;
+
         let Some(attributes) = self.accept(only_arguments(block.body)) else {
             return;
         };
         for attribute in attributes {
-            if let Some((required, dynamic)) = self.required_provider(&attribute).filter(|_| !is_duplicate) {
+            // The entries of a duplicate block are decoded only for their errors.
+            if let Some((required, dynamic)) = self.required_provider(&attribute)
+                && !is_duplicate
+            {
                 self.dynamic_requirements
                     .insert(attribute.name.name.clone(), dynamic);
                 self.module

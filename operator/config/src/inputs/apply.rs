@@ -42,6 +42,7 @@ pub fn variables_at_apply(
 ) -> (BTreeMap<Arc<str>, Value>, Diags) {
     let undeclared = check_undeclared(module, inputs).into_iter();
     let mut diags: Diags = undeclared.filter(Diag::is_error).collect();
+
     let mut values = planned.clone();
     for (name, variable) in &module.variables {
         let (supplied, errors) = match inputs.get(name) {
@@ -51,13 +52,15 @@ pub fn variables_at_apply(
             }
             None => (None, Diags::new()),
         };
+
         if !variable.ephemeral {
             let planned = planned.get(name);
-            diags.extend(
-                supplied.and_then(|(supplied, input)| check_unchanged(variable, planned, &supplied, input)),
-            );
+            if let Some((supplied, input)) = supplied {
+                diags.extend(check_unchanged(variable, planned, &supplied, input));
+            }
             continue;
         }
+
         diags.extend(errors);
         // Null counts as unset, regardless of its origin.
         let supplied = supplied
@@ -84,6 +87,7 @@ pub fn variables_at_apply(
             }
             (Some(_), true) | (None, false) => {}
         }
+
         let (value, errors) = variable.value(supplied.as_ref());
         diags.extend(errors);
         values.insert(name.clone(), variable.marked(value));
@@ -103,6 +107,7 @@ fn check_unchanged(
     if !errors.has_errors() && planned.is_some_and(|planned| unmarked(planned) == unmarked(&value)) {
         return None;
     }
+
     let detail = format!(
         "Variable {:?} has a different value in the saved plan. Create a new plan to change it, or \
          declare the variable as ephemeral.",

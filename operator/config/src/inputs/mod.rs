@@ -84,11 +84,13 @@ pub fn parse_values_file(
     let name = name.into();
     let file = sources.add(name.clone(), text);
     let (body, mut diags) = parse_file(sources, file);
+
     let (arguments, errors) = match misplaced_declaration(&body) {
         Some(error) => (Vec::new(), error.into()),
         None => only_arguments(body),
     };
     diags.extend(errors);
+
     let is_well_formed = !diags.has_errors();
     let inputs = arguments.into_iter().map(|argument| {
         let (value, errors) = evaluate_constant(&argument.expr);
@@ -111,12 +113,14 @@ fn misplaced_declaration(body: &Body) -> Option<Diag> {
         optional: &[],
         blocks: &[("variable", &["name"])],
     };
+
     let candidates = Body {
         blocks: body.blocks.clone(),
         unread: body.unread.clone(),
         ..Body::default()
     };
     let blocks = DECLARATIONS.split(candidates, None, &mut Diags::new()).blocks;
+
     let detail = "A .tfvars file can only assign values, in the form NAME = VALUE. Move variable blocks to a .tf file.";
     let keyword = blocks.first()?.kind.span;
     Some(Diag::error("Variable declaration in .tfvars file", detail).at(keyword))
@@ -145,6 +149,7 @@ pub fn resolve_variables(
 ) -> (ResolvedVariables, Diags) {
     let mut diags = check_undeclared(module, inputs);
     let mut resolved = ResolvedVariables::default();
+
     // Report errors in declaration order.
     let mut declared: Vec<_> = module.variables.iter().collect();
     declared.sort_by_key(|(_, variable)| variable.declared);
@@ -154,16 +159,20 @@ pub fn resolve_variables(
             diags.extend(errors);
             input
         });
-        if let Some(input) = input.as_ref().filter(|_| !variable.ephemeral) {
+        if !variable.ephemeral
+            && let Some(input) = &input
+        {
             let value = variable.marked(input.value.clone());
             resolved.given.insert(name.clone(), value);
         }
+
         if let (Dialect::Terraform, Some(message), Some(span)) =
             (module.dialect, &variable.deprecated, variable.deprecated_span)
             && input.as_ref().is_some_and(|input| !input.value.is_null())
         {
             diags.push(Diag::warning("Deprecated variable got a value", message.clone()).at(span));
         }
+
         if input.is_none() && variable.default.is_none() {
             if on_missing == MissingValuePolicy::Refused {
                 let detail =
@@ -174,6 +183,7 @@ pub fn resolve_variables(
             resolved.values.insert(name.clone(), variable.marked(unknown));
             continue;
         }
+
         let (value, errors) = variable.value(input.as_ref());
         if errors.has_errors() {
             resolved.refused.insert(name.clone(), errors);
@@ -195,10 +205,19 @@ fn check_undeclared(module: &Module, inputs: &BTreeMap<Arc<str>, Input>) -> Diag
     let mut diags: Vec<Diag> = unknown
         .filter_map(|(name, input)| input.origin.check_undeclared(name))
         .collect();
+
     let total = diags.len();
-    let mut allowance = 0..MAX_UNDECLARED_WARNINGS;
-    diags.retain(|diag| diag.is_error() || allowance.next().is_some());
-    if let omitted @ 1.. = total - diags.len() {
+    let mut warnings = 0;
+    diags.retain(|diag| {
+        if diag.is_error() {
+            return true;
+        }
+        warnings += 1;
+        warnings <= MAX_UNDECLARED_WARNINGS
+    });
+
+    let omitted = total - diags.len();
+    if omitted > 0 {
         let detail = format!("Additional values for undeclared variables: {omitted}.");
         diags.push(Diag::warning("Values for undeclared variables", detail));
     }

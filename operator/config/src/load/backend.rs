@@ -56,12 +56,14 @@ impl BackendBlock {
         sources: &mut Sources,
     ) -> (Option<Self>, Diags) {
         let builder = build_root(root_files, dialect, sources);
-        let (module, mut diags) = (builder.module, builder.diags);
+        let module = builder.module;
+        let mut diags = builder.diags;
         let (kind, body) = match (builder.backend, default) {
             (Some(backend), _) => backend,
             (None, Some(kind)) => (kind.to_owned(), Body::default()),
             (None, None) => return (None, diags),
         };
+
         let mut block = Self {
             kind,
             module,
@@ -97,11 +99,12 @@ impl BackendBlock {
     fn add_body(&mut self, mut body: Body) -> Diags {
         let mut diags = Diags::new();
         match &*self.kind {
-            // This block describes how a workstation connects.
+            // The `exec` block describes how a workstation connects.
             "kubernetes" => body.blocks.retain(|block| &*block.kind.name != "exec"),
             "cloud" | "remote" => body = self.add_workspaces(body, &mut diags),
             _ => {}
         }
+
         let (attributes, errors) = only_arguments(body);
         diags.extend(errors);
         for attribute in attributes {
@@ -111,13 +114,14 @@ impl BackendBlock {
         diags
     }
 
-    /// Returns the rest of the body.
+    /// Stores the `workspaces` block as an argument, and returns the rest of the body.
     fn add_workspaces(&mut self, body: Body, diags: &mut Diags) -> Body {
         let content = WORKSPACES.split(body, None, diags);
         if let Some(second) = content.blocks.get(1) {
             let detail = "Only one workspaces block is allowed. Remove this one or the earlier one.";
             diags.push(Diag::error("Duplicate workspaces block", detail).at(second.header()));
         }
+
         if let Some(block) = content.blocks.into_iter().next() {
             let (attributes, errors) = only_arguments(block.body);
             diags.extend(errors);
@@ -140,6 +144,7 @@ impl BackendBlock {
         let constants = root_constants(&self.module, variables, sources, &mut Diags::new());
         let mut scope = EarlyScope::new(&self.module, &constants, ".", files);
         scope.workspace = Some(workspace);
+
         let mut values = BTreeMap::new();
         for (name, argument) in &self.arguments {
             let value = match argument {
@@ -169,6 +174,7 @@ fn known_value(name: &str, expr: &Expr, scope: &EarlyScope<'_>) -> Result<Value,
     if diags.has_errors() {
         return Err(diags);
     }
+
     if !value.is_wholly_known() {
         let detail = format!(
             "The argument {name:?} must be known before planning. Set a valid value for each variable that it uses."

@@ -1,4 +1,6 @@
 //! Checks `required_version` and `compatible_with` against the releases that a dialect implements.
+//!
+//! Only a new plan enforces these constraints. The caller selects their effect with [`VersionCheck`].
 
 use std::{ops::RangeInclusive, sync::LazyLock};
 
@@ -46,7 +48,8 @@ fn expand(series: &[(&str, RangeInclusive<u8>)]) -> Vec<Version> {
 pub fn implemented_releases(dialect: Dialect) -> String {
     let all = releases(dialect);
     let ends = all.first().into_iter().chain(all.last()).map(ToString::to_string);
-    format!("{dialect} {}", Vec::from_iter(ends).join(" to "))
+    let ends: Vec<String> = ends.collect();
+    format!("{dialect} {}", ends.join(" to "))
 }
 
 /// The module's constraints that exclude every release that its dialect implements, with their source ranges.
@@ -60,14 +63,16 @@ fn is_met(constraints: &Constraints, dialect: Dialect) -> bool {
 }
 
 pub(super) fn check_core_version(module: &Module, check: VersionCheck) -> Diags {
-    let diagnose = |(constraints, span): &(Constraints, Span)| {
+    let mut diags = Diags::new();
+    for (constraints, span) in &module.core_versions {
         if constraints.has_prerelease() {
             let detail = "required_version cannot specify a pre-release. Remove the pre-release suffix.";
-            return Some(Diag::error("Invalid required_version constraint", detail).at(*span));
+            diags.push(Diag::error("Invalid required_version constraint", detail).at(*span));
+        } else if !is_met(constraints, module.dialect) {
+            diags.push(mismatch(constraints, module.dialect, check).at(*span));
         }
-        (!is_met(constraints, module.dialect)).then(|| mismatch(constraints, module.dialect, check).at(*span))
-    };
-    module.core_versions.iter().filter_map(diagnose).collect()
+    }
+    diags
 }
 
 fn mismatch(constraints: &Constraints, dialect: Dialect, check: VersionCheck) -> Diag {
@@ -79,6 +84,7 @@ fn mismatch(constraints: &Constraints, dialect: Dialect, check: VersionCheck) ->
         "Ashlar implements {}, and the constraint \"{constraints}\" excludes all of these releases.",
         implemented_releases(dialect)
     );
+
     match check {
         VersionCheck::Enforce => Diag::error(
             summary,

@@ -80,14 +80,16 @@ pub fn load_with(
         .collect();
     let mut file_ids = HashMap::new();
     let built = build_module(files, options.queries, options.dialect, sources, &mut file_ids);
-    let (module, dynamic, mut diags) = (built.module, built.dynamic_requirements, built.diags);
-    let mut tree = Tree::default();
-    let mut root = LoadedModule {
+    let mut diags = built.diags;
+    let dynamic = built.dynamic_requirements;
+    let root = LoadedModule {
         source: Arc::default(),
-        module,
+        module: built.module,
         folder: ".".into(),
     };
+
     if diags.has_errors() {
+        let mut tree = Tree::default();
         tree.members.insert(ModuleAddr::root(), root);
         let diags = explain_missing_features(diags, options.dialect, sources);
         return LoadOutcome {
@@ -96,6 +98,7 @@ pub fn load_with(
             provider_expressions: expressions(&ModuleAddr::root(), dynamic).collect(),
         };
     }
+
     diags.extend(root.module.backend_faults.clone());
     diags.extend(check_core_version(&root.module, options.version_check));
     let mut loader = TreeLoader {
@@ -103,27 +106,23 @@ pub fn load_with(
         sources,
         file_ids,
         members: BTreeMap::new(),
-        instances: Vec::new(),
+        provider_instances: Vec::new(),
         provider_expressions: Vec::new(),
         version_check: options.version_check,
         diags,
     };
-    let constants = root_constants(&root.module, inputs, loader.sources, &mut loader.diags);
-    let early = EarlyScope::new(&root.module, &constants, &root.folder, loader.resolver.files());
-    for argument in &root.module.backend_arguments {
-        loader.diags.extend(early.check_static_references(&argument.expr));
-    }
-    let mut ancestors = vec![root.folder.clone()];
-    loader.load_children(&ModuleAddr::root(), &root, &constants, &mut ancestors);
-    loader.resolve_requirements(&ModuleAddr::root(), &mut root, &constants, dynamic);
-    loader.members.insert(ModuleAddr::root(), root);
-    tree.members = loader.members;
-    for (path, local, instances) in loader.instances {
-        let member = tree.members.get_mut(&path);
-        if let Some(block) = member.and_then(|member| member.module.providers.get_mut(&local)) {
-            block.instances = Some(instances);
+    loader.load_tree(root, inputs, dynamic);
+
+    let mut tree = Tree {
+        members: loader.members,
+    };
+    for for_each in loader.provider_instances {
+        let member = tree.members.get_mut(&for_each.module);
+        if let Some(block) = member.and_then(|member| member.module.providers.get_mut(&for_each.provider)) {
+            block.instances = Some(for_each.instances);
         }
     }
+
     let mut diags = loader.diags;
     if !diags.has_errors() {
         diags.extend(providers::check(&tree));
@@ -132,6 +131,7 @@ pub fn load_with(
     if !diags.has_errors() {
         diags.extend(unavailable_providers(&tree));
     }
+
     LoadOutcome {
         tree,
         provider_expressions: loader.provider_expressions,
@@ -139,6 +139,7 @@ pub fn load_with(
     }
 }
 
+/// The dynamic arguments of a module's `required_providers`, each with the module's address.
 fn expressions(path: &ModuleAddr, dynamic: DynamicRequirements) -> impl Iterator<Item = (ModuleAddr, Expr)> {
     let arguments = dynamic
         .into_values()
@@ -160,6 +161,7 @@ fn root_constants(
             constants.extend(variable.default.clone().map(|value| (name.clone(), value)));
             continue;
         };
+
         let (input, mut errors) = input.parse(variable, sources);
         let (value, conversion_errors) = variable.value(Some(&input));
         errors.extend(conversion_errors);
@@ -176,24 +178,58 @@ fn root_constants(
 /// The variables that early evaluation can use. OpenTofu allows any variable without `const = false`.
 fn early_variables(module: &Module) -> impl Iterator<Item = (&Arc<str>, &Variable)> {
     module.variables.iter().filter(|(_, variable)| {
-        variable.constant || module.dialect == Dialect::OpenTofu && !variable.never_constant
+        variable.constant || (module.dialect == Dialect::OpenTofu && !variable.never_constant)
     })
 }
 
+/// The evaluated `for_each` of a provider configuration.
+struct ProviderInstances {
+    module: ModuleAddr,
+    provider: LocalProvider,
+    instances: BTreeMap<Arc<str>, Value>,
+}
+
+/// A decoded child module whose own calls are not loaded yet.
+struct Child {
+    member: LoadedModule,
+    constants: ConstantValues,
+    dynamic_requirements: DynamicRequirements,
+}
+
+/// The state of the depth-first walk over the module calls.
 struct TreeLoader<'l> {
     resolver: &'l mut dyn ModuleResolver,
     sources: &'l mut Sources,
     /// The files that have been read, by name.
     file_ids: HashMap<Arc<str>, FileId>,
     members: BTreeMap<ModuleAddr, LoadedModule>,
-    /// The evaluated `for_each` of each provider configuration that has one.
-    instances: Vec<(ModuleAddr, LocalProvider, BTreeMap<Arc<str>, Value>)>,
+    provider_instances: Vec<ProviderInstances>,
     provider_expressions: Vec<(ModuleAddr, Expr)>,
     version_check: VersionCheck,
     diags: Diags,
 }
 
 impl TreeLoader<'_> {
+    /// Adds the root module and all its descendants to `members`.
+    fn load_tree(
+        &mut self,
+        mut root: LoadedModule,
+        inputs: &BTreeMap<Arc<str>, Input>,
+        dynamic: DynamicRequirements,
+    ) {
+        let constants = root_constants(&root.module, inputs, self.sources, &mut self.diags);
+        let early = EarlyScope::new(&root.module, &constants, &root.folder, self.resolver.files());
+        for argument in &root.module.backend_arguments {
+            self.diags.extend(early.check_static_references(&argument.expr));
+        }
+
+        let path = ModuleAddr::root();
+        let mut ancestors = vec![root.folder.clone()];
+        self.load_children(&path, &root, &constants, &mut ancestors);
+        self.resolve_requirements(&path, &mut root, &constants, dynamic);
+        self.members.insert(path, root);
+    }
+
     /// Skips diagnostics that another call of the module, or another use of a local value, has already reported.
     fn report_once(&mut self, diags: Diags) {
         for diag in diags {
@@ -238,37 +274,51 @@ impl TreeLoader<'_> {
         if cycles.has_errors() {
             return self.diags.extend(cycles);
         }
+
         for (local, block) in &caller.module.providers {
             let Some(for_each) = &block.for_each else { continue };
             let (instances, errors) = early.for_each(for_each);
             self.diags.extend(errors);
             if let Some(instances) = instances {
-                self.instances.push((path.clone(), local.clone(), instances));
+                self.provider_instances.push(ProviderInstances {
+                    module: path.clone(),
+                    provider: local.clone(),
+                    instances,
+                });
             }
         }
+
         for (name, call) in &caller.module.calls {
             let path = path.child(name.clone());
             let Some(expr) = &call.source else { continue };
             // Errors in locals are reported once, after the loop.
-            if early.prepare(call) && caller.module.dialect == Dialect::Terraform {
+            if early.prepare(call).is_err() && caller.module.dialect == Dialect::Terraform {
                 continue;
             }
             let resolved = self.load_child(&early, &path, call, expr, ancestors);
-            let Some((mut member, constants, dynamic)) = self.diags.take(resolved) else {
+            let Some(mut child) = self.diags.take(resolved) else {
                 continue;
             };
-            ancestors.push(member.folder.clone());
-            self.load_children(&path, &member, &constants, ancestors);
+
+            ancestors.push(child.member.folder.clone());
+            self.load_children(&path, &child.member, &child.constants, ancestors);
             ancestors.pop();
-            self.resolve_requirements(&path, &mut member, &constants, dynamic);
-            self.members.insert(path, member);
+            self.resolve_requirements(
+                &path,
+                &mut child.member,
+                &child.constants,
+                child.dynamic_requirements,
+            );
+            self.members.insert(path, child.member);
         }
+
         // OpenTofu reports errors in locals where they are used, or during validation.
         if caller.module.dialect == Dialect::Terraform {
             self.diags.extend(early.into_errors());
         }
     }
 
+    /// Fetches and decodes the module that a call names. `expr` is the call's `source` argument.
     fn load_child(
         &mut self,
         early: &EarlyScope<'_>,
@@ -276,7 +326,7 @@ impl TreeLoader<'_> {
         call: &ModuleCall,
         expr: &Expr,
         ancestors: &[Arc<str>],
-    ) -> Result<(LoadedModule, ConstantValues, DynamicRequirements), Diags> {
+    ) -> Result<Child, Diags> {
         let version = match &call.version {
             Some(version) => early.version(version)?,
             None => Constraints::default(),
@@ -289,6 +339,7 @@ impl TreeLoader<'_> {
             from: early.directory,
             span: expr.span,
         };
+
         if self.members.len() >= MAX_MODULES {
             let detail = format!(
                 "The configuration exceeds the limit of {MAX_MODULES} modules. Split it into smaller configurations."
@@ -310,6 +361,7 @@ impl TreeLoader<'_> {
         if ancestors.contains(&resolved.folder) {
             return Err(recursion_error(&resolved.folder));
         }
+
         let built = build_module(
             resolved.files,
             Files::new(),
@@ -317,21 +369,25 @@ impl TreeLoader<'_> {
             self.sources,
             &mut self.file_ids,
         );
-        let (module, errors) = (built.module, built.diags);
-        let failed = errors.has_errors();
-        self.diags.extend(errors);
+        let module = built.module;
+        let failed = built.diags.has_errors();
+        self.diags.extend(built.diags);
         if failed {
+            // The errors are already reported.
             return Err(Diags::new());
         }
+
         let versions = check_core_version(&module, self.version_check);
         if versions.has_errors() {
             return Err(versions);
         }
         self.report_once(versions);
+
         let (arguments, errors) = module_call_arguments(&call.body, call.open, module.variables.values());
         if errors.has_errors() {
             return Err(errors);
         }
+
         let mut constants = ConstantValues::new();
         for (name, variable) in early_variables(&module) {
             let (value, errors) = early.variable_value(variable, arguments.get(name).copied());
@@ -342,11 +398,16 @@ impl TreeLoader<'_> {
                 constants.insert(name.clone(), value);
             }
         }
+
         let member = LoadedModule {
             source: source.to_string().into(),
             module,
             folder: resolved.folder,
         };
-        Ok((member, constants, built.dynamic_requirements))
+        Ok(Child {
+            member,
+            constants,
+            dynamic_requirements: built.dynamic_requirements,
+        })
     }
 }

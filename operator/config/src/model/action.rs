@@ -1,4 +1,7 @@
 //! `action` and `action_trigger` blocks.
+//!
+//! The released types [`ActionTrigger`] and [`TriggerEvent`] cannot gain fields or variants. Destroy events and
+//! `on_failure` are therefore stored as keywords in [`ActionTrigger::actions`], and read through its methods.
 
 use std::sync::Arc;
 
@@ -96,12 +99,26 @@ impl LifecycleEvent {
 
     /// The keyword for the event in a configuration.
     pub fn keyword(self) -> &'static str {
-        self.names().0
+        match self {
+            Self::BeforeCreate => "before_create",
+            Self::AfterCreate => "after_create",
+            Self::BeforeUpdate => "before_update",
+            Self::AfterUpdate => "after_update",
+            Self::BeforeDestroy => "before_destroy",
+            Self::AfterDestroy => "after_destroy",
+        }
     }
 
     /// The name of the event in JSON output.
     pub fn json_name(self) -> &'static str {
-        self.names().1
+        match self {
+            Self::BeforeCreate => "BeforeCreate",
+            Self::AfterCreate => "AfterCreate",
+            Self::BeforeUpdate => "BeforeUpdate",
+            Self::AfterUpdate => "AfterUpdate",
+            Self::BeforeDestroy => "BeforeDestroy",
+            Self::AfterDestroy => "AfterDestroy",
+        }
     }
 
     /// Whether the action runs before the resource changes.
@@ -129,17 +146,6 @@ impl LifecycleEvent {
             .iter()
             .copied()
             .find(|event| expr.keyword() == Some(event.keyword()))
-    }
-
-    fn names(self) -> (&'static str, &'static str) {
-        match self {
-            Self::BeforeCreate => ("before_create", "BeforeCreate"),
-            Self::AfterCreate => ("after_create", "AfterCreate"),
-            Self::BeforeUpdate => ("before_update", "BeforeUpdate"),
-            Self::AfterUpdate => ("after_update", "AfterUpdate"),
-            Self::BeforeDestroy => ("before_destroy", "BeforeDestroy"),
-            Self::AfterDestroy => ("after_destroy", "AfterDestroy"),
-        }
     }
 }
 
@@ -173,12 +179,20 @@ impl OnFailure {
 
     /// The keyword for the setting in a configuration.
     pub fn keyword(self) -> &'static str {
-        self.names().0
+        match self {
+            Self::Halt => "halt",
+            Self::Taint => "taint",
+            Self::Continue => "continue",
+        }
     }
 
     /// The name of the setting in JSON output.
     pub fn json_name(self) -> &'static str {
-        self.names().1
+        match self {
+            Self::Halt => "ActionOnFailureHalt",
+            Self::Taint => "ActionOnFailureTaint",
+            Self::Continue => "ActionOnFailureContinue",
+        }
     }
 
     pub(crate) fn parse(expr: &Expr) -> Option<Self> {
@@ -186,14 +200,6 @@ impl OnFailure {
             .iter()
             .copied()
             .find(|setting| expr.keyword() == Some(setting.keyword()))
-    }
-
-    fn names(self) -> (&'static str, &'static str) {
-        match self {
-            Self::Halt => ("halt", "ActionOnFailureHalt"),
-            Self::Taint => ("taint", "ActionOnFailureTaint"),
-            Self::Continue => ("continue", "ActionOnFailureContinue"),
-        }
     }
 }
 
@@ -214,7 +220,7 @@ pub struct ActionTrigger {
 impl ActionTrigger {
     /// The references in the `actions` list.
     pub fn entries(&self) -> &[Expr] {
-        self.entries_and_keywords().0
+        &self.actions[..self.entry_count()]
     }
 
     /// The events that trigger the actions.
@@ -228,15 +234,12 @@ impl ActionTrigger {
 
     /// The destroy events that trigger the actions.
     pub fn destroy_events(&self) -> impl Iterator<Item = LifecycleEvent> {
-        self.entries_and_keywords()
-            .1
-            .iter()
-            .filter_map(LifecycleEvent::parse)
+        self.keywords().iter().filter_map(LifecycleEvent::parse)
     }
 
     /// The `on_failure` argument, if it is set.
     pub fn on_failure(&self) -> Option<OnFailure> {
-        self.entries_and_keywords().1.iter().find_map(OnFailure::parse)
+        self.keywords().iter().find_map(OnFailure::parse)
     }
 
     /// The type and name of each action in the `actions` list.
@@ -248,8 +251,13 @@ impl ActionTrigger {
         })
     }
 
-    fn entries_and_keywords(&self) -> (&[Expr], &[Expr]) {
+    /// The keywords that follow the references in `actions`.
+    fn keywords(&self) -> &[Expr] {
+        &self.actions[self.entry_count()..]
+    }
+
+    fn entry_count(&self) -> usize {
         let last_entry = self.actions.iter().rposition(|expr| expr.keyword().is_none());
-        self.actions.split_at(last_entry.map_or(0, |index| index + 1))
+        last_entry.map_or(0, |index| index + 1)
     }
 }

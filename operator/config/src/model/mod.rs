@@ -91,10 +91,10 @@ pub struct LocalBackend {
 impl Module {
     /// The `provider` block in this module that has the provider and alias of `config`.
     pub(crate) fn provider_block(&self, config: &ProviderConfig) -> Option<&ProviderBlock> {
-        self.providers.iter().find_map(|(local, block)| {
-            let same = local.alias == config.alias && self.source_of(&local.name) == config.provider;
-            same.then_some(block)
-        })
+        let (_, block) = self.providers.iter().find(|(local, _)| {
+            local.alias == config.alias && self.source_of(&local.name) == config.provider
+        })?;
+        Some(block)
     }
 
     /// All provisioners, including those in `removed` blocks.
@@ -120,6 +120,7 @@ impl Module {
                 .and_then(|(text, _)| text.parse().ok())
                 .unwrap_or_default()
         };
+
         let required = self
             .required_providers
             .values()
@@ -128,6 +129,7 @@ impl Module {
             .providers
             .iter()
             .map(|(local, block)| (self.source_of(&local.name), parse(&block.version)));
+
         let resources = self.resources.values().map(|config| &config.local_provider);
         let actions = self.actions.values().map(|action| &action.local_provider);
         let names: BTreeSet<_> = resources.chain(actions).map(|local| &local.name).collect();
@@ -137,6 +139,7 @@ impl Module {
         let unconstrained = used
             .chain(imported)
             .map(|provider| (provider, Constraints::default()));
+
         provider::combine_constraints(required.chain(configured).chain(unconstrained))
     }
 
@@ -156,8 +159,11 @@ impl Module {
 
     /// The module's `provider_meta` block for a provider.
     pub fn provider_meta(&self, provider: &Provider) -> Option<&ProviderMeta> {
-        let mut metas = self.provider_metas.iter();
-        metas.find_map(|(local, meta)| (self.source_of(local) == *provider).then_some(meta))
+        let (_, meta) = self
+            .provider_metas
+            .iter()
+            .find(|(local, _)| self.source_of(local) == *provider)?;
+        Some(meta)
     }
 
     /// The provider and schema for `provider::LOCAL::…` functions. The provider must be in `required_providers`.

@@ -10,77 +10,92 @@ use ashlar_value::{Type, schema::Block};
 
 use super::{Provisioner, ResourceConfig};
 
-/// An argument: name, type, whether it is required.
-type Argument = (&'static str, fn() -> Type, bool);
+/// An argument in a built-in schema.
+struct Argument {
+    name: &'static str,
+    ty: Type,
+    is_required: bool,
+}
 
-const STRING: fn() -> Type = || Type::String;
-const STRINGS: fn() -> Type = || Type::list(Type::String);
+fn required(name: &'static str, ty: Type) -> Argument {
+    Argument {
+        name,
+        ty,
+        is_required: true,
+    }
+}
 
-fn block(arguments: &[Argument]) -> Block {
-    let arguments = arguments.iter();
-    arguments_schema(arguments.map(|&(name, ty, required)| (name.into(), ty(), required)))
+fn optional(name: &'static str, ty: Type) -> Argument {
+    Argument {
+        name,
+        ty,
+        is_required: false,
+    }
+}
+
+fn block(arguments: impl IntoIterator<Item = Argument>) -> Block {
+    let arguments = arguments.into_iter();
+    arguments_schema(arguments.map(|argument| (argument.name.into(), argument.ty, argument.is_required)))
 }
 
 static LOCAL_EXEC: LazyLock<Block> = LazyLock::new(|| {
-    block(&[
-        ("command", STRING, true),
-        ("environment", || Type::map(Type::String), false),
-        ("interpreter", STRINGS, false),
-        ("quiet", || Type::Bool, false),
-        ("working_dir", STRING, false),
+    block([
+        required("command", Type::String),
+        optional("environment", Type::map(Type::String)),
+        optional("interpreter", Type::list(Type::String)),
+        optional("quiet", Type::Bool),
+        optional("working_dir", Type::String),
     ])
 });
 
 static REMOTE_EXEC: LazyLock<Block> = LazyLock::new(|| {
-    block(&[
-        ("inline", STRINGS, false),
-        ("script", STRING, false),
-        ("scripts", STRINGS, false),
+    block([
+        optional("inline", Type::list(Type::String)),
+        optional("script", Type::String),
+        optional("scripts", Type::list(Type::String)),
     ])
 });
 
 static FILE: LazyLock<Block> = LazyLock::new(|| {
-    block(&[
-        ("content", STRING, false),
-        ("destination", STRING, true),
-        ("source", STRING, false),
+    block([
+        optional("content", Type::String),
+        required("destination", Type::String),
+        optional("source", Type::String),
     ])
 });
 
 /// The arguments of all connection types.
 static CONNECTION: LazyLock<Block> = LazyLock::new(|| {
-    const NUMBER: fn() -> Type = || Type::Number;
-    const BOOL: fn() -> Type = || Type::Bool;
-    block(&[
-        ("agent", BOOL, false),
-        ("agent_identity", STRING, false),
-        ("bastion_certificate", STRING, false),
-        ("bastion_host", STRING, false),
-        ("bastion_host_key", STRING, false),
-        ("bastion_password", STRING, false),
-        ("bastion_port", NUMBER, false),
-        ("bastion_private_key", STRING, false),
-        ("bastion_user", STRING, false),
-        ("cacert", STRING, false),
-        ("certificate", STRING, false),
-        ("host", STRING, true),
-        ("host_key", STRING, false),
-        ("https", BOOL, false),
-        ("insecure", BOOL, false),
-        ("password", STRING, false),
-        ("port", NUMBER, false),
-        ("private_key", STRING, false),
-        ("proxy_host", STRING, false),
-        ("proxy_port", NUMBER, false),
-        ("proxy_scheme", STRING, false),
-        ("proxy_user_name", STRING, false),
-        ("proxy_user_password", STRING, false),
-        ("script_path", STRING, false),
-        ("target_platform", STRING, false),
-        ("timeout", STRING, false),
-        ("type", STRING, false),
-        ("use_ntlm", BOOL, false),
-        ("user", STRING, false),
+    block([
+        optional("agent", Type::Bool),
+        optional("agent_identity", Type::String),
+        optional("bastion_certificate", Type::String),
+        optional("bastion_host", Type::String),
+        optional("bastion_host_key", Type::String),
+        optional("bastion_password", Type::String),
+        optional("bastion_port", Type::Number),
+        optional("bastion_private_key", Type::String),
+        optional("bastion_user", Type::String),
+        optional("cacert", Type::String),
+        optional("certificate", Type::String),
+        required("host", Type::String),
+        optional("host_key", Type::String),
+        optional("https", Type::Bool),
+        optional("insecure", Type::Bool),
+        optional("password", Type::String),
+        optional("port", Type::Number),
+        optional("private_key", Type::String),
+        optional("proxy_host", Type::String),
+        optional("proxy_port", Type::Number),
+        optional("proxy_scheme", Type::String),
+        optional("proxy_user_name", Type::String),
+        optional("proxy_user_password", Type::String),
+        optional("script_path", Type::String),
+        optional("target_platform", Type::String),
+        optional("timeout", Type::String),
+        optional("type", Type::String),
+        optional("use_ntlm", Type::Bool),
+        optional("user", Type::String),
     ])
 });
 

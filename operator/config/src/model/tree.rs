@@ -91,6 +91,7 @@ impl Tree {
         let (local, _) = root
             .undeclared_imports()
             .find(|(_, target)| resource.module.is_root() && **target == resource.resource)?;
+
         Some(ProviderConfig {
             module: ModuleAddr::root(),
             provider: root.source_of(&local.name),

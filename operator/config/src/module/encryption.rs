@@ -48,7 +48,9 @@ impl Encryption {
 
     /// Reads the files as OpenTofu does, whichever dialect is selected. `variable` is empty if it is not set.
     pub fn read(files: &Files, variable: &str) -> Self {
-        let (mut encryption, mut sources) = (Self::default(), Sources::new());
+        let mut encryption = Self::default();
+        let mut sources = Sources::new();
+
         // Loading the module reports the errors in its files.
         let ignored = &mut Diags::new();
         let root_files = files.iter().filter(|(name, _)| !name.contains('/'));
@@ -57,19 +59,21 @@ impl Encryption {
             if !text.contains("encryption") && !text.contains("\\u") {
                 continue;
             }
+
             let file = sources.add(name.clone(), text);
-            let blocks = OPENTOFU_SHAPE
-                .split(parse_file(&sources, file).0, None, ignored)
-                .blocks;
-            for terraform in blocks
+            let (body, _) = parse_file(&sources, file);
+            let blocks = OPENTOFU_SHAPE.split(body, None, ignored).blocks;
+            let terraform_blocks = blocks
                 .into_iter()
-                .filter(|block| &*block.kind.name == "terraform")
-            {
+                .filter(|block| &*block.kind.name == "terraform");
+            for terraform in terraform_blocks {
                 for block in TERRAFORM.split(terraform.body, None, ignored).blocks {
                     encryption.merge(block.body, &name, ignored);
                 }
             }
         }
+
+        // The parser selects the syntax by the name of the file.
         let is_json = variable.trim_start().starts_with('{');
         let file = sources.add(if is_json { "variable.json" } else { "variable" }, variable);
         let (body, mut diags) = parse_file(&sources, file);
@@ -91,6 +95,7 @@ impl Encryption {
                 "plan" => &mut self.plan,
                 _ => continue,
             };
+
             let mut content = TARGET.split(block.body, None, diags);
             target.is_declared = true;
             if let Some(method) = content.take_expr("method") {

@@ -42,6 +42,7 @@ pub(crate) fn build_module(
     };
     let mut builder = ModuleBuilder::default();
     builder.module.dialect = dialect;
+
     for (name, text) in select_files(files, dialect) {
         let previous = file_ids.get(&name).copied();
         let is_same = |file: &FileId| sources.get(*file).is_some_and(|source| source.text == text);
@@ -50,9 +51,11 @@ pub(crate) fn build_module(
             None => sources.add(name.clone(), text),
         };
         file_ids.insert(name.clone(), file);
+
         builder.overriding = is_override(&name);
         builder.is_tofu_file = shadowed_name(&name).is_some();
         builder.overridden = OverriddenSettings::default();
+
         let (body, errors) = parse_file(sources, file);
         builder.diags.extend(errors);
         let mut blocks = shape.content(body, None, &mut builder.diags).blocks;
@@ -64,6 +67,7 @@ pub(crate) fn build_module(
             builder.add_block(block);
         }
     }
+
     builder.overriding = false;
     builder.is_tofu_file = false;
     for (name, text) in queries {
@@ -76,6 +80,7 @@ pub(crate) fn build_module(
             builder.add_block(block);
         }
     }
+
     builder.diags.extend(check_backend_conflict(&builder.module));
     compact(&mut builder.module.resources);
     builder
@@ -87,16 +92,19 @@ fn select_files(files: Files, dialect: Dialect) -> Files {
         .into_iter()
         .filter(|(name, _)| is_config(name, dialect))
         .collect();
+
     // A `.tofu` file replaces the `.tf` file with the same name.
     let shadowed: BTreeSet<Arc<str>> = files.iter().filter_map(|(name, _)| shadowed_name(name)).collect();
     files.retain(|(name, _)| !shadowed.contains(name));
+
     files.sort_by(|(a, _), (b, _)| (is_override(a), a).cmp(&(is_override(b), b)));
     files
 }
 
 /// Rebuilds a map with full nodes. Insertions leave them about half empty, which is costly for large values.
 fn compact<K: Ord, V>(map: &mut BTreeMap<K, V>) {
-    let mut last = BTreeMap::from_iter(map.pop_last());
+    // `append` builds a new tree from the sorted entries of both maps, unless one of them is empty.
+    let mut last: BTreeMap<K, V> = map.pop_last().into_iter().collect();
     map.append(&mut last);
 }
 

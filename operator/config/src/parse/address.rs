@@ -44,7 +44,9 @@ pub fn import_address(traversal: &Traversal) -> Result<(ModuleSteps, Resource, I
 
 /// Parses the address of a module, a resource, or an instance of either.
 pub(crate) fn parse_endpoint(traversal: &Traversal) -> Result<Endpoint, Diag> {
-    let (parts, span) = (tokenize(traversal), traversal.span());
+    let parts = tokenize(traversal);
+    let span = traversal.span();
+
     let (module, rest) = split_calls(&parts)?;
     let (mode, rest) = match rest {
         [] => {
@@ -66,6 +68,7 @@ pub(crate) fn parse_endpoint(traversal: &Traversal) -> Result<Endpoint, Diag> {
         }
         rest => (Mode::Managed, rest),
     };
+
     let (resource, rest) = split_resource(mode, rest, span)?;
     let key = match rest {
         [] => Ok(InstanceKey::None),
@@ -80,6 +83,7 @@ pub(crate) fn parse_endpoint(traversal: &Traversal) -> Result<Endpoint, Diag> {
             *span,
         ),
     };
+
     Ok(Endpoint {
         module,
         resource: Some((resource, key?)),
@@ -89,7 +93,9 @@ pub(crate) fn parse_endpoint(traversal: &Traversal) -> Result<Endpoint, Diag> {
 
 /// Parses the `from` argument of a `removed` block: a module or a managed resource, without instance keys.
 pub(crate) fn removed(traversal: &Traversal) -> Result<(ModuleAddr, Option<Resource>), Diag> {
-    let (parts, span) = (tokenize(traversal), traversal.span());
+    let parts = tokenize(traversal);
+    let span = traversal.span();
+
     let (calls, rest) = split_calls(&parts)?;
     let module = ModuleAddr(calls.into_iter().map(|(name, _)| name).collect());
     let keyed = |noun: &str, (_, span): &Part<'_>| {
@@ -99,13 +105,18 @@ pub(crate) fn removed(traversal: &Traversal) -> Result<(ModuleAddr, Option<Resou
         );
         Err(Diag::error(format!("{noun} instance keys not allowed"), detail).at(*span))
     };
-    let mut prefix = parts.iter().take(parts.len() - rest.len());
-    let (mode, rest) = match (prefix.find(|part| matches!(part, (Key(_), _))), rest) {
-        (Some(key), _) => return keyed("Module", key),
-        (None, []) => return Ok((module, None)),
-        (None, [(Word("data"), _), rest @ ..]) => (Mode::Data, rest),
-        (None, rest) => (Mode::Managed, rest),
+
+    let module_parts = &parts[..parts.len() - rest.len()];
+    if let Some(key) = module_parts.iter().find(|part| matches!(part, (Key(_), _))) {
+        return keyed("Module", key);
+    }
+
+    let (mode, rest) = match rest {
+        [] => return Ok((module, None)),
+        [(Word("data"), _), rest @ ..] => (Mode::Data, rest),
+        rest => (Mode::Managed, rest),
     };
+
     match split_resource(mode, rest, span)? {
         (_, [extra, ..]) => keyed("Resource", extra),
         (resource, []) if mode == Mode::Managed => Ok((module, Some(resource))),
@@ -123,6 +134,7 @@ enum Token<'t> {
     InvalidKey,
 }
 
+/// A token with its source range.
 type Part<'t> = (Token<'t>, Span);
 
 fn tokenize(Traversal { root, steps }: &Traversal) -> Vec<Part<'_>> {
@@ -142,13 +154,15 @@ fn tokenize(Traversal { root, steps }: &Traversal) -> Vec<Part<'_>> {
 fn split_calls<'p>(mut parts: &'p [Part<'p>]) -> Result<(ModuleSteps, &'p [Part<'p>]), Diag> {
     let mut calls = ModuleSteps::new();
     while let [(Word("module"), _), (Word(name), _), rest @ ..] = parts {
-        let key;
-        (key, parts) = match rest {
+        let (key, rest) = match rest {
             [(Key(key), _), rest @ ..] => (key.clone(), rest),
             _ => (InstanceKey::None, rest),
         };
         calls.push((Arc::from(*name), key));
+        parts = rest;
     }
+
+    // Only a resource or the end of the address can follow the calls.
     let (detail, span) = match (calls.last(), parts) {
         (_, [(Word("module"), span)] | [(Word("module"), _), (_, span), ..]) => (
             "Expected a module name after \"module\", in the form module.NAME.",

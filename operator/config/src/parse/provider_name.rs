@@ -5,21 +5,18 @@ use ashlar_diag::{Diag, Span};
 
 /// Explains why a name is not a valid type or namespace: alphanumeric words joined by single hyphens.
 pub(crate) fn invalid_name_reason(name: &str) -> Option<&'static str> {
-    const HINTS: [(&str, &str); 2] = [
-        (".", "it contains a period"),
-        ("--", "it contains a double hyphen"),
-    ];
     let is_word = |word: &str| !word.is_empty() && word.chars().all(char::is_alphanumeric);
     if name.split('-').all(is_word) {
-        return None;
+        None
+    } else if name.contains('.') {
+        Some("it contains a period")
+    } else if name.contains("--") {
+        Some("it contains a double hyphen")
+    } else if name.is_empty() {
+        Some("it must not be empty")
+    } else {
+        Some("expected alphanumeric words joined by single hyphens")
     }
-    Some(
-        match HINTS.into_iter().find(|(mistake, _)| name.contains(*mistake)) {
-            Some((_, hint)) => hint,
-            None if name.is_empty() => "it must not be empty",
-            None => "expected alphanumeric words joined by single hyphens",
-        },
-    )
 }
 
 /// The error for a local name that is not a lowercase provider type.
@@ -34,41 +31,46 @@ pub(crate) fn check_local_name(name: &str, span: Span) -> Option<Diag> {
 
 /// Parses a source address in `required_providers`.
 pub(crate) fn source(text: &str, span: Span) -> Result<Provider, Diag> {
-    let segments = || text.rsplit('/');
-    let malformed = segments()
-        .enumerate()
-        .any(|(index, name)| index > 2 || name.is_empty());
-    let misspelled = segments().zip(["type", "namespace"]).find_map(|(name, role)| {
-        // A namespace can also have underscores between its words.
-        let is_separator = |c| c == '_' && role == "namespace";
-        // The legacy namespace has an error of its own.
-        let reason = invalid_name_reason(&name.replace(is_separator, "-"))
-            .filter(|_| (role, name) != ("namespace", Provider::LEGACY_NAMESPACE))?;
-        Some((role, format!("The {role} {name:?} is invalid: {reason}.")))
-    });
-    let package = segments().next().filter(|kind| kind.starts_with("terraform-"));
-    let (subject, detail) = match (malformed, misspelled, package, text.parse::<Provider>()) {
-        (false, None, None, Ok(provider)) => return Ok(provider),
-        (true, ..) => (
-            "source string",
-            format!(
-                "Provider source {text:?} must have the form [HOST/][NAMESPACE/]TYPE, such as hashicorp/aws."
-            ),
-        ),
-        (_, Some(problem), ..) => problem,
-        (_, _, Some(kind), _) => (
+    let invalid =
+        |part: &str, detail: String| Diag::error(format!("Invalid provider {part}"), detail).at(span);
+
+    if text.split('/').count() > 3 || text.split('/').any(str::is_empty) {
+        let detail = format!(
+            "Provider source {text:?} must have the form [HOST/][NAMESPACE/]TYPE, such as hashicorp/aws."
+        );
+        return Err(invalid("source string", detail));
+    }
+
+    let mut segments = text.rsplit('/');
+    let kind = segments.next().unwrap_or_default();
+    if let Some(reason) = invalid_name_reason(kind) {
+        return Err(invalid(
             "type",
-            format!(
-                "A provider type must not include the package prefix. Use {:?} instead of {kind:?}.",
-                kind.trim_start_matches("terraform-provider-")
-            ),
-        ),
-        (.., Err(_)) => {
-            let host = text.split('/').next().unwrap_or_default();
-            ("source hostname", format!("{host:?} is not a valid hostname."))
-        }
-    };
-    Err(Diag::error(format!("Invalid provider {subject}"), detail).at(span))
+            format!("The type {kind:?} is invalid: {reason}."),
+        ));
+    }
+
+    // A namespace can also have underscores between its words. The legacy namespace has an error of its own.
+    if let Some(namespace) = segments.next()
+        && namespace != Provider::LEGACY_NAMESPACE
+        && let Some(reason) = invalid_name_reason(&namespace.replace('_', "-"))
+    {
+        let detail = format!("The namespace {namespace:?} is invalid: {reason}.");
+        return Err(invalid("namespace", detail));
+    }
+
+    if kind.starts_with("terraform-") {
+        let detail = format!(
+            "A provider type must not include the package prefix. Use {:?} instead of {kind:?}.",
+            kind.trim_start_matches("terraform-provider-")
+        );
+        return Err(invalid("type", detail));
+    }
+
+    text.parse().map_err(|_| {
+        let host = text.split('/').next().unwrap_or_default();
+        invalid("source hostname", format!("{host:?} is not a valid hostname."))
+    })
 }
 
 #[cfg(test)]

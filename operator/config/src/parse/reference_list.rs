@@ -25,11 +25,13 @@ impl ReferenceList {
         let items = static_expr::list_items(list, diags);
         let parsed: Vec<_> = items.iter().map(static_expr::parse_json_string).collect();
         let mut entries: Vec<Expr> = parsed.iter().cloned().map_while(Result::ok).collect();
+
         let mut checked = entries.iter().map(|entry| self.check(entry)).enumerate();
         if let Some((index, errors)) = checked.find(|(_, errors)| errors.has_errors()) {
             entries.truncate(index + 1);
             diags.extend(errors);
         }
+
         diags.extend(parsed.into_iter().filter_map(Result::err).flatten());
         entries
     }
@@ -39,6 +41,7 @@ impl ReferenceList {
         if malformed.has_errors() {
             return malformed.map(|diag| diag.at(entry.span));
         }
+
         let subjects = || references.iter().map(|reference| &reference.subject);
         let wrong_count = match subjects().filter(|subject| (self.is_target)(subject)).count() {
             0 => Some(self.no_target),

@@ -67,7 +67,7 @@ pub(crate) fn traversal(expr: &Expr) -> Result<Traversal, Diag> {
 pub(crate) fn reference(expr: &Expr, diags: &mut Diags) -> Option<Traversal> {
     match quoted_text(expr) {
         Some(text) => parse_quoted(&text, expr.span, "references", diags),
-        None => traversal(expr).map_err(|error| diags.push(error)).ok(),
+        None => diags.take(traversal(expr).map_err(Diags::from)),
     }
 }
 
@@ -91,7 +91,7 @@ pub(crate) fn text(expr: &Expr) -> Option<Arc<str>> {
 }
 
 fn quoted_text(expr: &Expr) -> Option<Arc<str>> {
-    is_quoted(expr).then(|| text(expr))?
+    if is_quoted(expr) { text(expr) } else { None }
 }
 
 /// Parses the text of the string at `quotes`, and moves all ranges into that string.
@@ -99,19 +99,26 @@ fn parse_quoted(text: &str, quotes: Span, noun: &str, diags: &mut Diags) -> Opti
     let mut sources = Sources::new();
     let file = sources.add("", text);
     let (mut traversal, mut errors) = parse_traversal(&sources, file);
-    let in_errors = errors
-        .since(0)
-        .flat_map(|error| error.subject.iter_mut().chain(&mut error.context));
-    let in_traversal = traversal.iter_mut().flat_map(|Traversal { root, steps }| {
-        let steps = steps
-            .iter_mut()
-            .map(|(Step::Attr { span, .. } | Step::Index { span, .. })| span);
-        steps.chain([&mut root.span])
-    });
-    let shift = |offset: u32| quotes.start as usize + 1 + offset as usize;
-    for span in in_errors.chain(in_traversal) {
-        *span = Span::new(quotes.file, shift(span.start), shift(span.end));
+
+    // The text starts one byte after the opening quote.
+    let shift = |span: &mut Span| {
+        let start = quotes.start as usize + 1;
+        *span = Span::new(
+            quotes.file,
+            start + span.start as usize,
+            start + span.end as usize,
+        );
+    };
+    for error in errors.since(0) {
+        error.subject.iter_mut().chain(&mut error.context).for_each(shift);
     }
+    if let Some(Traversal { root, steps }) = &mut traversal {
+        shift(&mut root.span);
+        for Step::Attr { span, .. } | Step::Index { span, .. } in steps.iter_mut() {
+            shift(span);
+        }
+    }
+
     diags.push(Diag::warning(format!("Quoted {noun} are deprecated"), "Remove the quotes.").at(quotes));
     diags.extend(errors);
     traversal

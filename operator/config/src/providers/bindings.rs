@@ -14,6 +14,7 @@ use crate::model::{Module, PassedProvider, Tree};
 const UNDEFINED: &str = "Reference to undefined provider";
 const MISSING: &str = "Missing required provider configuration";
 
+/// The facts about one name of a provider configuration in one module.
 #[derive(Default)]
 struct Binding<'t> {
     /// `required_providers` declares the name.
@@ -22,6 +23,7 @@ struct Binding<'t> {
     mandatory: bool,
     /// The module has a provider block with content.
     configured: bool,
+    /// The header of the module's provider block, if that block is empty.
     empty_block: Option<Span>,
     /// The caller's `providers` entry, and the provider that it supplies.
     received: Option<(&'t PassedProvider, Provider)>,
@@ -32,6 +34,7 @@ struct Binding<'t> {
 pub(super) fn check(tree: &Tree, path: &ModuleAddr, module: &Module) -> Diags {
     let caller = tree.call(path).map(|(_, call)| call.header);
     let bindings: Vec<_> = collect(tree, path, module).into_iter().collect();
+
     let mut diags = Diags::new();
     for group in bindings.chunk_by(|(a, _), (b, _)| a.name == b.name) {
         for (local, binding) in group {
@@ -42,10 +45,14 @@ pub(super) fn check(tree: &Tree, path: &ModuleAddr, module: &Module) -> Diags {
             diags.extend(binding.check_supply(path, local, caller, &provider));
             diags.extend(binding.check_received(path, module, &provider));
         }
+
+        // A child module gets one warning for each provider, at its first empty block.
         let empty = group
             .iter()
             .filter_map(|(local, binding)| Some((binding.empty_block?, &local.name)));
-        if let (Some(_), Some((span, name))) = (caller, empty.min()) {
+        if caller.is_some()
+            && let Some((span, name)) = empty.min()
+        {
             let detail = format!(
                 "The empty provider block for {name} has no effect. Remove it and declare the provider in \
                  required_providers, with any aliases in configuration_aliases."
@@ -63,20 +70,24 @@ fn collect<'t>(tree: &'t Tree, path: &ModuleAddr, module: &Module) -> BTreeMap<L
             let mandatory = required.aliases.contains(&alias);
             let name = name.clone();
             let binding = table.entry(LocalProvider { name, alias }).or_default();
-            (binding.declared, binding.mandatory) = (true, mandatory);
+            binding.declared = true;
+            binding.mandatory = mandatory;
         }
     }
+
     for (local, block) in &module.providers {
         let binding = table.entry(local.clone()).or_default();
         binding.empty_block = is_proxy(block).then_some(block.header);
         binding.configured = binding.empty_block.is_none();
     }
+
     for PassedProvider { parent, .. } in module.calls.values().flat_map(|call| &call.providers) {
         if parent.local.alias.is_none() {
             let binding = table.entry(parent.local.clone()).or_default();
             binding.forwarded.push(parent.span);
         }
     }
+
     if let Some((parent, call)) = tree.call(path)
         && let Some(parent) = tree.members.get(&parent)
     {
@@ -131,16 +142,20 @@ impl Binding<'_> {
         caller: Option<Span>,
         span: Span,
     ) -> Option<Diag> {
-        match (self.configured, self.declared, &self.received) {
-            (true, ..) | (_, true, Some(_)) => None,
-            (_, true, None) => {
+        if self.configured {
+            return None;
+        }
+
+        match (self.declared, &self.received) {
+            (true, Some(_)) => None,
+            (true, None) => {
                 let detail = format!(
                     "{path} passes provider {local} to a child module but does not receive it explicitly. \
                      Add {local} to the providers argument of this block."
                 );
                 Some(Diag::warning(MISSING, detail).at(caller?))
             }
-            (_, false, _) => {
+            (false, _) => {
                 let detail = format!(
                     "This module does not declare provider {local}, so Ashlar assumes hashicorp/{local}. Add \
                      it to required_providers."
@@ -156,19 +171,22 @@ impl Binding<'_> {
             return Diags::new();
         };
         let local = &child.local;
-        let undeclared = (!self.declared && self.empty_block.is_none()).then(|| {
+        let mut diags = Diags::new();
+
+        if !self.declared && self.empty_block.is_none() {
             let detail = format!(
                 "{path} does not declare provider {local}. Add it to required_providers in that module."
             );
             let is_official =
                 &*expected.host == Provider::DEFAULT_HOST && &*expected.namespace == "hashicorp";
             if is_official || !module.required_providers.contains_key(&local.name) {
-                Diag::warning(UNDEFINED, detail).at(child.span)
+                diags.push(Diag::warning(UNDEFINED, detail).at(child.span));
             } else {
-                Diag::error(UNDEFINED, detail).at(child.span)
+                diags.push(Diag::error(UNDEFINED, detail).at(child.span));
             }
-        });
-        let mismatch = (actual != expected).then(|| {
+        }
+
+        if actual != expected {
             let mut entries = module.required_providers.iter();
             let (span, advice) = match entries.find(|(_, entry)| entry.source == *actual) {
                 Some((name, _)) => (
@@ -187,8 +205,8 @@ impl Binding<'_> {
                 expected.for_display(),
                 actual.for_display()
             );
-            Diag::error("Provider type mismatch", detail).at(span)
-        });
-        undeclared.into_iter().chain(mismatch).collect()
+            diags.push(Diag::error("Provider type mismatch", detail).at(span));
+        }
+        diags
     }
 }

@@ -22,6 +22,7 @@ pub(crate) fn check(tree: &Tree) -> Diags {
         let module = &member.module;
         diags.extend(names::check(module));
         diags.extend(check_instance_keys(module));
+
         if !module.providers.values().all(is_proxy)
             && let Some(span) = tree.enclosing_calls(path).find_map(repetition_span)
         {
@@ -36,6 +37,7 @@ pub(crate) fn check(tree: &Tree) -> Diags {
             };
             diags.push(Diag::error(summary, detail).at(span));
         }
+
         diags.extend(bindings::check(tree, path, module));
     }
     diags
@@ -46,34 +48,63 @@ fn is_proxy(block: &ProviderBlock) -> bool {
     block.body.is_empty() && block.version.is_none() && block.for_each.is_none()
 }
 
-/// Checks that a provider reference has an instance key exactly if its configuration uses `for_each`.
+/// A reference to a provider configuration in a `module` or `resource` block.
+struct ProviderUse<'m> {
+    block_type: &'static str,
+    /// The `for_each` argument of the block that contains the reference.
+    block_for_each: Option<&'m Expr>,
+    local: &'m LocalProvider,
+    key: Option<&'m Expr>,
+    span: Span,
+}
+
 fn check_instance_keys(module: &Module) -> Diags {
     let mut diags = Diags::new();
-    let mut check_key = |block_type: &str,
-                         local: &LocalProvider,
-                         span: Span,
-                         key: Option<&Expr>,
-                         block_each: Option<&Expr>| {
+    for call in module.calls.values() {
+        for passed in &call.providers {
+            let reference = ProviderUse {
+                block_type: "module",
+                block_for_each: call.for_each.as_ref(),
+                local: &passed.parent.local,
+                key: passed.parent.key.as_ref(),
+                span: passed.parent.span,
+            };
+            diags.extend(reference.check_key(module));
+        }
+    }
+
+    for config in module.resources.values() {
+        let Some(span) = config.provider_span else {
+            continue;
+        };
+        let reference = ProviderUse {
+            block_type: "resource",
+            block_for_each: config.for_each.as_ref(),
+            local: &config.local_provider,
+            key: config.provider_key.as_ref(),
+            span,
+        };
+        diags.extend(reference.check_key(module));
+    }
+    diags
+}
+
+impl ProviderUse<'_> {
+    /// Checks that the reference has an instance key exactly if its configuration uses `for_each`.
+    fn check_key(&self, module: &Module) -> Option<Diag> {
+        let local = self.local;
         let block = module.providers.get(local);
-        let provider_each = block.and_then(|block| block.for_each.as_ref());
-        let (detail, span) = match (key, provider_each) {
-            (Some(_), Some(provider_each)) => {
-                if let Some(expr) = block_each.filter(|expr| same_reference(expr, provider_each)) {
-                    let detail = "This block and its provider use the same for_each value. Removing an \
-                        element would also remove the provider instance that is needed to destroy its \
-                        resources. Use a separate collection for the provider.";
-                    let summary = format!("Provider configuration for_each matches {block_type}");
-                    diags.push(Diag::warning(summary, detail).at(expr.span));
-                }
-                return;
-            }
-            (None, None) => return,
+        let provider_for_each = block.and_then(|block| block.for_each.as_ref());
+
+        let (detail, span) = match (self.key, provider_for_each) {
+            (None, None) => return None,
+            (Some(_), Some(provider_for_each)) => return self.check_distinct_for_each(provider_for_each),
             (Some(_), None) if block.is_none_or(is_proxy) => (
                 format!(
                     "An instance key requires a provider block with for_each, but this module has no \
                      provider block for {local}."
                 ),
-                span,
+                self.span,
             ),
             (Some(key), None) => (
                 format!("The provider block for {local} does not use for_each. Remove the instance key."),
@@ -83,26 +114,26 @@ fn check_instance_keys(module: &Module) -> Diags {
                 format!(
                     "The provider block for {local} uses for_each. Select an instance with {local}[KEY]."
                 ),
-                span,
+                self.span,
             ),
         };
-        diags.push(Diag::error(format!("Invalid {block_type} provider configuration"), detail).at(span));
-    };
-    for call in module.calls.values() {
-        for passed in &call.providers {
-            let parent = &passed.parent;
-            let key = parent.key.as_ref();
-            check_key("module", &parent.local, parent.span, key, call.for_each.as_ref());
-        }
+        let summary = format!("Invalid {} provider configuration", self.block_type);
+        Some(Diag::error(summary, detail).at(span))
     }
-    for config in module.resources.values() {
-        if let Some(span) = config.provider_span {
-            let key = config.provider_key.as_ref();
-            let for_each = config.for_each.as_ref();
-            check_key("resource", &config.local_provider, span, key, for_each);
+
+    /// Warns if the block and its provider iterate over the same value.
+    fn check_distinct_for_each(&self, provider_for_each: &Expr) -> Option<Diag> {
+        let for_each = self.block_for_each?;
+        if !same_reference(for_each, provider_for_each) {
+            return None;
         }
+
+        let detail = "This block and its provider use the same for_each value. Removing an \
+                      element would also remove the provider instance that is needed to destroy its \
+                      resources. Use a separate collection for the provider.";
+        let summary = format!("Provider configuration for_each matches {}", self.block_type);
+        Some(Diag::warning(summary, detail).at(for_each.span))
     }
-    diags
 }
 
 /// Whether both expressions are the same reference, without any index.
@@ -126,6 +157,7 @@ fn repetition_span(call: &ModuleCall) -> Option<Span> {
     if let Some(expr) = call.count.as_ref().or(call.for_each.as_ref()).or(enabled) {
         return Some(expr.span);
     }
+
     let dependency = call.depends_on.as_ref()?.first();
     Some(dependency.map_or(call.header, |first| first.traversal.span()))
 }

@@ -25,11 +25,13 @@ pub(super) fn check(module: &Module) -> Diags {
         let mentions = index.entry(entry.source.clone()).or_default();
         mentions.entries.push((name, entry.declared));
     }
+
     for local in module.providers.keys() {
         let provider = Provider::implied(&local.name);
         let is_exact = provider.name == local.name;
         index.entry(provider).or_default().has_block |= is_exact;
     }
+
     for (resource, config) in &module.resources {
         let name = &config.local_provider.name;
         let implied = !config.is_provider_named && resource.mode != Mode::Ephemeral;
@@ -47,6 +49,7 @@ pub(super) fn check(module: &Module) -> Diags {
             _ => {}
         }
     }
+
     for (provider, mentions) in &index {
         mentions.report(provider, &mut diags);
     }
@@ -58,22 +61,27 @@ impl Mentions<'_> {
         let [(first, span), duplicates @ ..] = self.entries.as_slice() else {
             return;
         };
-        let (source, implied) = (provider.for_display(), &provider.name);
+
+        let source = provider.for_display();
+        let implied = &provider.name;
         let mut warn = |span: Span, detail: String| {
             diags.push(Diag::warning("Duplicate required provider", detail).at(span));
         };
+
         if self.has_block && *first != implied {
             let detail = format!(
                 "The provider {source} is required as {first:?} and configured as {implied:?}. Use the same name."
             );
             warn(*span, detail);
         }
+
         for (_, span) in duplicates {
             let detail = format!(
                 "Provider {source} appears in required_providers under two local names. Remove one of the entries."
             );
             warn(*span, detail);
         }
+
         for (resource, span) in &self.resources {
             for (name, _) in &self.entries {
                 let detail = format!(

@@ -11,6 +11,7 @@ use crate::model::Tree;
 pub(crate) fn resolve(tree: &mut Tree) {
     let paths: Vec<ModuleAddr> = tree.members.keys().cloned().collect();
     for path in paths {
+        // Resolving reads the whole tree, so the results are collected before the module is changed.
         let Some(member) = tree.members.get(&path) else {
             continue;
         };
@@ -22,6 +23,7 @@ pub(crate) fn resolve(tree: &mut Tree) {
             .into_iter()
             .map(|local| (local.clone(), find(tree, &path, local)))
             .collect();
+
         let Some(member) = tree.members.get_mut(&path) else {
             continue;
         };
@@ -59,7 +61,9 @@ fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> ResolvedProvid
         alias: local.alias.clone(),
         key: InstanceKey::None,
     };
+
     let mut key = None;
+    // Each iteration moves `config` to the calling module.
     while let Some(current) = module(&config.module) {
         if config.module.is_root() {
             if config.alias.is_none() || current.provider_block(&config).is_some() {
@@ -70,6 +74,7 @@ fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> ResolvedProvid
         let Some((parent, call)) = tree.call(&config.module) else {
             break;
         };
+
         let passed = call.providers.iter().find(|passed| {
             let child = &passed.child.local;
             child.alias == config.alias && current.source_of(&child.name) == config.provider
@@ -84,6 +89,7 @@ fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> ResolvedProvid
             config.alias.clone_from(&parent_name.alias);
             continue;
         }
+
         if current.provider_block(&config).is_some() {
             return ResolvedProvider { config, key };
         }

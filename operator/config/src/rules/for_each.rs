@@ -26,16 +26,19 @@ pub(crate) fn check_for_each_value(value: &Value, expr: &Expr, dialect: Dialect)
         Dialect::Terraform => "Invalid for_each set argument",
         Dialect::OpenTofu => INVALID_FOR_EACH,
     };
-    let secrecy: Diags = [
-        (Mark::Sensitive, SENSITIVE_KEYS),
-        (Mark::Ephemeral, EPHEMERAL_REPETITION),
-    ]
-    .into_iter()
-    .filter(|(mark, _)| value.marks().contains(*mark))
-    .map(|(_, detail)| error(INVALID_FOR_EACH, detail))
-    .collect();
+
+    let mut mark_errors = Diags::new();
+    if value.marks().contains(Mark::Sensitive) {
+        mark_errors.push(error(INVALID_FOR_EACH, SENSITIVE_KEYS));
+    }
+    if value.marks().contains(Mark::Ephemeral) {
+        mark_errors.push(error(INVALID_FOR_EACH, EPHEMERAL_REPETITION));
+    }
+    if mark_errors.has_errors() {
+        return mark_errors;
+    }
+
     match value.data() {
-        _ if secrecy.has_errors() => secrecy,
         Data::Set(ty, items)
             if value.is_wholly_known() && items.iter().any(|item| item.as_str().is_none()) =>
         {

@@ -17,18 +17,28 @@ use crate::parse::address::import_address;
 /// Unlike a resource, an import block accepts any collection, because its keys do not become instance keys.
 pub fn import_elements(for_each: &Expr, scope: &dyn Scope) -> Result<Option<Vec<(Value, Value)>>, Diags> {
     let (collection, diags) = evaluate(for_each, scope);
+    if diags.has_errors() {
+        return Err(diags);
+    }
+
+    // OpenTofu also accepts a map or an object whose values are not known yet.
+    let keys_suffice = scope.dialect() == Dialect::OpenTofu && collection.as_entries().is_some();
+    if !collection.is_wholly_known() && !keys_suffice {
+        return Ok(None);
+    }
+
     let reject = |cause, detail| {
         let error = Diag::error(INVALID_FOR_EACH, detail).at(for_each.span);
         Err(error
             .with_values(describe_references(for_each, scope, cause))
             .into())
     };
-    let keys_suffice = scope.dialect() == Dialect::OpenTofu && collection.as_entries().is_some();
     let marks = collection.marks();
+    if marks.contains(Mark::Ephemeral) {
+        return reject(ErrorCause::Ephemeral, EPHEMERAL_REPETITION);
+    }
+
     match collection.data() {
-        _ if diags.has_errors() => Err(diags),
-        _ if !collection.is_wholly_known() && !keys_suffice => Ok(None),
-        _ if marks.contains(Mark::Ephemeral) => reject(ErrorCause::Ephemeral, EPHEMERAL_REPETITION),
         Data::Bool(_) | Data::Number(_) | Data::String(_) => reject(
             ErrorCause::Content,
             "The value must be a collection: a list, a set, a map or an object.",
@@ -52,31 +62,37 @@ pub fn import_target(
             .at(expr.span)
             .into()
     };
-    let traversal = resolve_traversal(to, unexpected, |expr| {
-        let (key, diags) = match (each.cloned(), scope.dialect()) {
-            (Some((key, value)), Dialect::Terraform) => {
-                let each = Value::object([("key", key), ("value", value)]);
-                evaluate_with_only(expr, &[("each".into(), each)].into())
-            }
-            _ => evaluate(expr, scope),
-        };
-        let detail = if diags.has_errors() {
-            return Err(diags);
-        } else if key.marks().contains(Mark::Sensitive) {
-            "The instance key is sensitive, and the resource address would reveal it. Use a non-sensitive key."
-        } else if key.marks().contains(Mark::Ephemeral) {
-            "The instance key is ephemeral, but the resource address is stored in the plan and state."
-        } else if !key.is_known() {
-            "The instance key must be known during planning."
-        } else {
-            return Ok(key);
-        };
-        Err(Diag::error("Invalid index expression", detail)
-            .at(expr.span)
-            .into())
-    })?;
+    let traversal = resolve_traversal(to, unexpected, |expr| evaluate_key(expr, each, scope))?;
+
     let (calls, resource, key) = import_address(&traversal)?;
     Ok(resource.within(ModuleInstance(calls.into())).instance(key))
+}
+
+/// Evaluates an instance key in `to`. The key becomes part of an address, so it must be known and safe to store.
+fn evaluate_key(expr: &Expr, each: Option<&(Value, Value)>, scope: &dyn Scope) -> Result<Value, Diags> {
+    let (key, diags) = match (each.cloned(), scope.dialect()) {
+        (Some((key, value)), Dialect::Terraform) => {
+            let each = Value::object([("key", key), ("value", value)]);
+            evaluate_with_only(expr, &[("each".into(), each)].into())
+        }
+        _ => evaluate(expr, scope),
+    };
+    if diags.has_errors() {
+        return Err(diags);
+    }
+
+    let detail = if key.marks().contains(Mark::Sensitive) {
+        "The instance key is sensitive, and the resource address would reveal it. Use a non-sensitive key."
+    } else if key.marks().contains(Mark::Ephemeral) {
+        "The instance key is ephemeral, but the resource address is stored in the plan and state."
+    } else if !key.is_known() {
+        "The instance key must be known during planning."
+    } else {
+        return Ok(key);
+    };
+    Err(Diag::error("Invalid index expression", detail)
+        .at(expr.span)
+        .into())
 }
 
 impl Tree {
@@ -85,18 +101,15 @@ impl Tree {
         let mut imports = Vec::new();
         for depth in 0..=resource.module.0.len() {
             let (outer, inner) = resource.module.0.split_at(depth);
-            if let Some((path, member)) = self.members.get_key_value(&ModuleAddr(outer.into())) {
-                let matches = |import: &&Import| {
-                    import.resource.1 == resource.resource && *import.resource.0.0 == *inner
-                };
-                imports.extend(
-                    member
-                        .module
-                        .imports
-                        .iter()
-                        .filter(matches)
-                        .map(|import| (path, import)),
-                );
+            let Some((path, member)) = self.members.get_key_value(&ModuleAddr(outer.into())) else {
+                continue;
+            };
+
+            for import in &member.module.imports {
+                let (calls, target) = &import.resource;
+                if *target == resource.resource && *calls.0 == *inner {
+                    imports.push((path, import));
+                }
             }
         }
         imports
@@ -125,14 +138,17 @@ pub fn resolve_traversal(
     unexpected: fn(&Expr) -> Diags,
     key_value: impl Fn(&Expr) -> Result<Value, Diags>,
 ) -> Result<Traversal, Diags> {
+    // The suffixes are listed from right to left, and the last item is the expression that they follow.
     let mut suffixes: Vec<&Expr> = successors(Some(expr), |&expr| operand(expr)).collect();
     let head = suffixes.pop().unwrap_or(expr);
     let ExprKind::Traversal(mut path) = head.kind.clone() else {
         return Err(unexpected(head));
     };
+
     for suffix in suffixes.into_iter().rev() {
         if let ExprKind::Index { key, .. } = &suffix.kind {
-            let (value, span) = (key_value(key)?, key.span);
+            let value = key_value(key)?;
+            let span = key.span;
             let number = value.as_number().map(|n| Literal::Number(n.to_string().into()));
             let string = value.as_str().cloned().map(Literal::String);
             let key = number.or(string).unwrap_or(Literal::Null);

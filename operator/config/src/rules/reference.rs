@@ -109,7 +109,10 @@ pub fn self_references(resource: &Resource, config: &ResourceConfig, schema: &Sc
 }
 
 fn self_reference_errors(resource: &Resource, references: Vec<Reference<'_>>) -> Diags {
-    let is_self_reference = |reference: &Reference<'_>| matches!(&reference.subject, Subject::Resource(other) if other == resource);
+    let is_self_reference = |reference: &Reference<'_>| match &reference.subject {
+        Subject::Resource(other) => other == resource,
+        _ => false,
+    };
     let error = |reference: Reference<'_>| {
         let detail = format!(
             "Take this value from another source. {resource} has no attributes to read until its arguments are \
@@ -117,6 +120,7 @@ fn self_reference_errors(resource: &Resource, references: Vec<Reference<'_>>) ->
         );
         Diag::error("Self-referential block", detail).at(reference.span)
     };
+
     references
         .into_iter()
         .filter(is_self_reference)
@@ -126,8 +130,6 @@ fn self_reference_errors(resource: &Resource, references: Vec<Reference<'_>>) ->
 
 /// The range of the first reference to `resource` in an expression.
 pub(crate) fn first_reference_to(resource: &Resource, expr: &Expr) -> Option<Span> {
-    self_reference_errors(resource, references(expr).0)
-        .iter()
-        .next()?
-        .subject
+    let errors = self_reference_errors(resource, references(expr).0);
+    errors.iter().next()?.subject
 }

@@ -10,7 +10,7 @@ use ashlar_eval::{Subject, references, suggest};
 use ashlar_value::{Type, schema::Block};
 
 use super::scope::{Repetition, StaticScope};
-use super::{Outcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
+use super::{NodeOutcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
 use super::{repetition::check_repetition, resource::check_ephemeral_values};
 use crate::model::{ActionTrigger, Lifecycle, Module};
 
@@ -19,11 +19,15 @@ impl<'t> Validator<'t> {
         &self,
         key: &'t (Arc<str>, Arc<str>),
         scope: StaticScope<'_, 't>,
-    ) -> Option<Outcome<'t>> {
+    ) -> Option<NodeOutcome<'t>> {
         let action = scope.member.module.actions.get(key)?;
-        let ((kind, name), provider, body) = (key, &action.provider_config, &action.body);
+        let (kind, name) = key;
+        let provider = &action.provider_config;
+        let body = &action.body;
+
         let mut diags = check_repetition(action.count.as_ref(), action.for_each.as_ref(), &scope);
-        let scope = scope.with_repetition(Repetition::of(action.count.is_some(), action.for_each.is_some()));
+        let scope = scope.with_repetition(Repetition::of(action.count.as_ref(), action.for_each.as_ref()));
+
         let schema = self
             .action_schema(&provider.provider, kind)
             .map_err(|error| error.at(action.kind).into());
@@ -32,14 +36,17 @@ impl<'t> Validator<'t> {
             if action.uses_caller(schema) {
                 callers = self.caller_types(&scope.member.module, key);
             }
+
             // The configuration must be valid for every type of caller. One of them is enough for the diagnostics.
             let with_caller = |ty: &Type| scope.clone().with_caller(ty.clone());
             let invalid = callers
                 .iter()
                 .find(|ty| with_caller(ty).decode(body, schema, &mut Diags::new()).is_none());
-            let scope = invalid
-                .or(callers.first())
-                .map_or_else(|| scope.clone(), with_caller);
+            let scope = match invalid.or(callers.first()) {
+                Some(ty) => with_caller(ty),
+                None => scope.clone(),
+            };
+
             let value = scope.decode(body, schema, &mut diags)?;
             let address = format!("action.{kind}.{name}");
             diags.extend(check_ephemeral_values(&value, schema, &address, body));
@@ -50,7 +57,8 @@ impl<'t> Validator<'t> {
                 config: value.unmark_deep().0,
             })
         });
-        Some(Outcome {
+
+        Some(NodeOutcome {
             request,
             ..diags.into()
         })
@@ -61,16 +69,16 @@ impl<'t> Validator<'t> {
         let mut types = Vec::new();
         for (resource, config) in &module.resources {
             let triggers = config.lifecycle.action_triggers.iter();
-            if triggers
-                .flat_map(ActionTrigger::action_names)
-                .any(|name| name == *action)
-            {
-                let ty = self
-                    .schema(resource, config)
-                    .map_or(Type::Dynamic, |schema| schema.block.ty());
-                if !types.contains(&ty) {
-                    types.push(ty);
-                }
+            let mut triggered = triggers.flat_map(ActionTrigger::action_names);
+            if !triggered.any(|name| name == *action) {
+                continue;
+            }
+
+            let ty = self
+                .schema(resource, config)
+                .map_or(Type::Dynamic, |schema| schema.block.ty());
+            if !types.contains(&ty) {
+                types.push(ty);
             }
         }
         types
@@ -81,6 +89,7 @@ impl<'t> Validator<'t> {
             .schemas
             .get(provider)
             .ok_or_else(|| missing_schema(provider))?;
+
         schemas.actions.get(kind).ok_or_else(|| {
             let hint = suggest(kind, schemas.actions.keys().map(|name| &**name))
                 .map_or_else(String::new, |suggestion| format!(" Did you mean {suggestion:?}?"));

@@ -12,7 +12,7 @@ use ashlar_value::Dialect;
 
 use super::repetition::check_repetition;
 use super::scope::{Repetition, StaticScope};
-use super::{Outcome, Validator};
+use super::{NodeOutcome, Validator};
 use crate::model::{LoadedModule, ModuleCall};
 
 impl<'t> Validator<'t> {
@@ -36,9 +36,14 @@ impl<'t> Validator<'t> {
         Some((parent, caller, arguments.get(name).copied()?))
     }
 
-    pub(super) fn variable(&self, name: &Arc<str>, scope: &StaticScope<'_, 't>) -> Option<Outcome<'t>> {
+    /// Evaluates the argument of a variable. Returns `None` in the root module, whose inputs are checked separately.
+    pub(super) fn variable(&self, name: &Arc<str>, scope: &StaticScope<'_, 't>) -> Option<NodeOutcome<'t>> {
+        if scope.path.is_root() {
+            return None;
+        }
         let module = &scope.member.module;
-        let variable = module.variables.get(name).filter(|_| !scope.path.is_root())?;
+        let variable = module.variables.get(name)?;
+
         let mut diags = Diags::new();
         let input = self.argument_expr(name, scope).map(|(parent, caller, expr)| {
             let scope = StaticScope::new(self, parent, caller).with_repetition(Repetition::Unknown);
@@ -52,6 +57,7 @@ impl<'t> Validator<'t> {
         if diags.has_errors() {
             return Some(diags.into());
         }
+
         if let (Some(message), Some(input)) = (&variable.deprecated, &input)
             && !input.value.is_null()
         {
@@ -64,9 +70,10 @@ impl<'t> Validator<'t> {
                 ..Diag::warning(summary, message)
             });
         }
+
         let (value, errors) = variable.value(input.as_ref());
         diags.extend(errors);
-        Some(Outcome {
+        Some(NodeOutcome {
             value: Some(variable.marked(value)),
             ..diags.into()
         })

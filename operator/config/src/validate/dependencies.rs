@@ -8,7 +8,7 @@ use ashlar_syntax::{Body, Expr};
 use ashlar_value::schema::Block;
 use foldhash::fast::RandomState;
 
-use super::graph::{Node, NodeKind, Schemas};
+use super::node::{Node, NodeKind, Schemas};
 use crate::model::{DependsOn, LoadedModule, Module, Tree, resource::rule_expressions};
 use crate::rules::reference::schema_of;
 
@@ -29,6 +29,7 @@ impl<'t> NodeIndex<'_, 't> {
             module,
             dependencies: Vec::new(),
         };
+
         match kind {
             NodeKind::Variable(name) => {
                 if let Some((parent, call)) = self.tree.call(path)
@@ -36,7 +37,9 @@ impl<'t> NodeIndex<'_, 't> {
                 {
                     let variables = module.variables.values();
                     let (arguments, _) = module_call_arguments(&call.body, call.open, variables);
-                    (collector.path, collector.module) = (parent, &caller.module);
+                    // The argument is an expression of the calling module.
+                    collector.path = parent;
+                    collector.module = &caller.module;
                     collector.exprs(arguments.get(name).copied());
                 }
             }
@@ -80,7 +83,8 @@ impl<'t> NodeIndex<'_, 't> {
                     self.tree.members.get_key_value(&ModuleAddr::root()),
                     self.tree.root().imports.get(position),
                 ) {
-                    (collector.path, collector.module) = (path, &root.module);
+                    collector.path = path;
+                    collector.module = &root.module;
                     collector.exprs(import.id.iter().chain(&import.identity).chain(&import.for_each));
                 }
             }
@@ -100,6 +104,7 @@ impl<'t> NodeIndex<'_, 't> {
                 }
             }
         }
+
         // Everything in a child module depends on the expansion of its call.
         if let Some((name, parent)) = path.0.split_last()
             && !matches!(kind, NodeKind::Provider(_))
@@ -154,7 +159,11 @@ impl<'t> Collector<'_, 't> {
     }
 
     fn subject(&mut self, subject: &Subject) {
-        let (path, module, tree) = (self.path, self.module, self.index.tree);
+        let path = self.path;
+        let module = self.module;
+        let tree = self.index.tree;
+
+        // Nodes borrow their names from the tree, so each name is looked up in the module.
         match subject {
             Subject::Var(name) if let Some((name, _)) = module.variables.get_key_value(name) => {
                 // A reference to a variable also depends on its validations.
@@ -188,6 +197,7 @@ impl<'t> Collector<'_, 't> {
             return;
         };
         self.exprs(config.expressions());
+
         let schemas = self.index.schemas.get(&config.provider_config.provider);
         if let Some(schema) = schemas.and_then(|schemas| schema_of(schemas, resource)) {
             self.collect_from_body(&config.body, &schema.block);
@@ -195,6 +205,7 @@ impl<'t> Collector<'_, 't> {
         for (body, schema) in config.provisioner_bodies() {
             self.collect_from_body(body, schema);
         }
+
         self.depends_on(&config.depends_on);
         self.provider(&config.provider_config);
     }

@@ -1,14 +1,23 @@
 //! Warns about values that derive from deprecated attributes, resource types and module outputs.
 
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
-use ashlar_eval::{Reference, Scope, Subject, block_references, locate, references};
+use ashlar_eval::{Reference, Scope, Subject, block_references, decode_block, locate, references};
 use ashlar_syntax::{Body, Expr, ExprKind, Step};
-use ashlar_value::{Dialect, Mark, Marks, Path, PathStep, Value, schema::Block};
+use ashlar_value::{Dialect, Mark, Path, PathStep, Value, schema::Block};
 
 use super::scope::StaticScope;
 use crate::parse::static_expr;
 
 impl StaticScope<'_, '_> {
+    /// Decodes a body and warns about deprecated values in it. Returns `None` if it has errors.
+    pub(super) fn decode(&self, body: &Body, schema: &Block, diags: &mut Diags) -> Option<Value> {
+        let (value, errors) = decode_block(body, schema, self);
+        let is_valid = !errors.has_errors();
+        diags.extend(errors);
+        let value = self.warn_deprecated_in_block(value, body, schema, diags);
+        is_valid.then_some(value)
+    }
+
     /// Whether an enclosing module call sets `ignore_nested_deprecations`.
     fn ignores_deprecations(&self) -> bool {
         let mut calls = self.validator.tree.enclosing_calls(self.path);
@@ -22,6 +31,7 @@ impl StaticScope<'_, '_> {
         if self.ignores_deprecations() {
             return;
         }
+
         let contains = |outer: Span, inner: Span| {
             outer.file == inner.file && outer.start <= inner.start && inner.end <= outer.end
         };
@@ -30,6 +40,7 @@ impl StaticScope<'_, '_> {
         if relevant.is_empty() {
             relevant = references.iter().collect();
         }
+
         let mut messages: Vec<String> = relevant
             .into_iter()
             .flat_map(|reference| self.deprecations(reference))
@@ -45,6 +56,7 @@ impl StaticScope<'_, '_> {
                 messages.join(" ")
             )
         };
+
         let summary = match self.dialect() {
             Dialect::Terraform => DiagKind::DeprecatedValue.summary(),
             Dialect::OpenTofu => "Value derived from a deprecated source",
@@ -76,6 +88,7 @@ impl StaticScope<'_, '_> {
                     Step::Attr { name, .. } => Some(name),
                     Step::Index { .. } => None,
                 });
+
                 let attributes = schema.block.attributes.iter();
                 let attributes = attributes.map(|(name, attribute)| (name, &attribute.deprecated));
                 let blocks = schema.block.blocks.iter();
@@ -129,6 +142,7 @@ impl StaticScope<'_, '_> {
         if !value.marks_deep().contains(Mark::Deprecated) {
             return value;
         }
+
         let references = find_references();
         value.walk(&mut |path, part| {
             if part.marks().contains(Mark::Deprecated) {
@@ -142,20 +156,25 @@ impl StaticScope<'_, '_> {
 
 /// Returns the range of the smallest subexpression that is known to contain the part at `path`.
 fn locate_part(expr: &Expr, path: &[PathStep]) -> Span {
-    path.split_first()
-        .and_then(|(step, rest)| Some(locate_part(element(expr, step)?, rest)))
-        .unwrap_or(expr.span)
+    if let Some((step, rest)) = path.split_first()
+        && let Some(part) = element(expr, step)
+    {
+        return locate_part(part, rest);
+    }
+    expr.span
 }
 
 /// Returns the element of a literal list or object that a step selects. Computed keys never match.
 fn element<'e>(expr: &'e Expr, step: &PathStep) -> Option<&'e Expr> {
     let name: &str = match (step, &expr.kind) {
         (PathStep::Index(index), ExprKind::Tuple { items, .. }) => {
-            return items.get(usize::try_from(index.as_number()?.to_i64()?).ok()?);
+            let index = index.as_number()?.to_i64()?;
+            return items.get(usize::try_from(index).ok()?);
         }
         (PathStep::Index(key), _) => key.as_str()?,
         (PathStep::Attr(name), _) => name,
     };
+
     let item = static_expr::items(expr)?
         .into_iter()
         .find(|item| match item.keyword {
@@ -171,14 +190,6 @@ pub(super) fn without_deprecation(value: Value) -> Value {
         return value;
     }
     value.map_marks(&mut |marks| marks.without(Mark::Deprecated))
-}
-
-pub(super) fn mark_deprecated(value: Value, is_deprecated: bool) -> Value {
-    if is_deprecated {
-        value.with_marks(Marks::DEPRECATED)
-    } else {
-        value
-    }
 }
 
 #[cfg(test)]

@@ -1,72 +1,14 @@
 //! The dependency graph for validation.
 //!
-//! Nodes are displayed with the names in Terraform's graph, so that cycle errors match.
-//!
 //! Behavior reference: Terraform `terraform/graph_builder_plan.go`, `transform_reference.go`,
 //! `transform_module_expansion.go`.
 
-use std::{fmt, sync::Arc};
-
-use ashlar_addr::{Module as ModuleAddr, Provider, ProviderConfig, Resource};
-use ashlar_value::schema::ProviderSchema;
+use ashlar_addr::ProviderConfig;
 use petgraph::{algo::kosaraju_scc, graph::DiGraph};
 
 use super::dependencies::NodeIndex;
+use super::node::{Node, NodeKind, Schemas};
 use crate::model::{LoadedModule, Tree};
-
-/// One object to validate.
-#[derive(Clone, Copy)]
-pub(super) struct Node<'t> {
-    /// The module that contains the object.
-    pub(super) path: &'t ModuleAddr,
-    pub(super) member: &'t LoadedModule,
-    pub(super) kind: NodeKind<'t>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum NodeKind<'t> {
-    /// An input variable. In a child module, this includes the argument that sets it.
-    Variable(&'t Arc<str>),
-    /// The validations of a variable.
-    Validations(&'t Arc<str>),
-    Local(&'t Arc<str>),
-    Provider(&'t ProviderConfig),
-    Resource(&'t Resource),
-    Output(&'t Arc<str>),
-    /// The expansion of a module call into instances.
-    Call(&'t Arc<str>),
-    /// The completion of everything in a child module.
-    Close(&'t Arc<str>),
-    Check(&'t Arc<str>),
-    Action(&'t (Arc<str>, Arc<str>)),
-    /// An import into an undeclared resource, with its index among the imports. The node belongs to the target's
-    /// module.
-    Import(usize, &'t Resource),
-}
-
-impl fmt::Display for Node<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let NodeKind::Provider(config) = self.kind {
-            return write!(f, "{config}");
-        }
-        if !self.path.is_root() {
-            write!(f, "{}.", self.path)?;
-        }
-        match self.kind {
-            NodeKind::Variable(name) if self.path.is_root() => write!(f, "var.{name}"),
-            NodeKind::Variable(name) => write!(f, "var.{name} (expand)"),
-            NodeKind::Validations(name) => write!(f, "var.{name} (validation)"),
-            NodeKind::Local(name) => write!(f, "local.{name} (expand)"),
-            NodeKind::Provider(_) => Ok(()),
-            NodeKind::Resource(resource) | NodeKind::Import(_, resource) => write!(f, "{resource}"),
-            NodeKind::Output(name) => write!(f, "output.{name} (expand)"),
-            NodeKind::Call(name) => write!(f, "module.{name} (expand)"),
-            NodeKind::Close(name) => write!(f, "module.{name} (close)"),
-            NodeKind::Check(name) => write!(f, "check.{name} (expand)"),
-            NodeKind::Action((kind, name)) => write!(f, "action.{kind}.{name} (expand)"),
-        }
-    }
-}
 
 /// The nodes and, for each, the indexes of its dependencies.
 pub(super) struct Graph<'t> {
@@ -74,51 +16,16 @@ pub(super) struct Graph<'t> {
     pub(super) dependencies: Vec<Vec<usize>>,
 }
 
-pub(super) type Schemas = std::collections::BTreeMap<Provider, Arc<ProviderSchema>>;
-
 impl<'t> Graph<'t> {
     pub(super) fn of(tree: &'t Tree, schemas: &Schemas) -> Self {
-        let mut nodes = Vec::new();
-        for (path, member) in &tree.members {
-            let mut add = |kind| nodes.push(Node { path, member, kind });
-            let module = &member.module;
-            module.variables.keys().map(NodeKind::Variable).for_each(&mut add);
-            for (name, variable) in &module.variables {
-                if !variable.validations.is_empty() {
-                    add(NodeKind::Validations(name));
-                }
-            }
-            module.locals.keys().map(NodeKind::Local).for_each(&mut add);
-            for name in module.calls.keys() {
-                add(NodeKind::Call(name));
-                add(NodeKind::Close(name));
-            }
-            module.resources.keys().map(NodeKind::Resource).for_each(&mut add);
-            module.actions.keys().map(NodeKind::Action).for_each(&mut add);
-            module.outputs.keys().map(NodeKind::Output).for_each(&mut add);
-            module.checks.keys().map(NodeKind::Check).for_each(&mut add);
-        }
-        for (position, import) in tree.root().imports.iter().enumerate() {
-            let (path, resource) = &import.resource;
-            if let Some((path, member)) = tree.members.get_key_value(path)
-                && !member.module.resources.contains_key(resource)
-            {
-                let kind = NodeKind::Import(position, resource);
-                nodes.push(Node { path, member, kind });
-            }
-        }
-        for config in used_providers(tree) {
-            if let Some((path, member)) = tree.members.get_key_value(&config.module) {
-                let kind = NodeKind::Provider(config);
-                nodes.push(Node { path, member, kind });
-            }
-        }
+        let nodes = all_nodes(tree);
         let positions = nodes.iter().map(|node| (node.path, node.kind)).zip(0..).collect();
         let index = NodeIndex {
             tree,
             schemas,
             positions,
         };
+
         let dependencies = nodes
             .iter()
             .enumerate()
@@ -144,6 +51,7 @@ impl<'t> Graph<'t> {
                 graph.add_edge(nodes[position], nodes[*other], ());
             }
         }
+
         let groups = kosaraju_scc(&graph).into_iter();
         groups
             .map(|group| group.into_iter().map(|node| node.index()).collect())
@@ -163,6 +71,50 @@ impl<'t> Graph<'t> {
         }
         levels
     }
+}
+
+/// Returns a node for each object in the tree that needs validation.
+fn all_nodes(tree: &Tree) -> Vec<Node<'_>> {
+    let mut nodes = Vec::new();
+    for (path, member) in &tree.members {
+        let mut add = |kind| nodes.push(Node { path, member, kind });
+        let module = &member.module;
+
+        module.variables.keys().map(NodeKind::Variable).for_each(&mut add);
+        for (name, variable) in &module.variables {
+            if !variable.validations.is_empty() {
+                add(NodeKind::Validations(name));
+            }
+        }
+        module.locals.keys().map(NodeKind::Local).for_each(&mut add);
+        for name in module.calls.keys() {
+            add(NodeKind::Call(name));
+            add(NodeKind::Close(name));
+        }
+        module.resources.keys().map(NodeKind::Resource).for_each(&mut add);
+        module.actions.keys().map(NodeKind::Action).for_each(&mut add);
+        module.outputs.keys().map(NodeKind::Output).for_each(&mut add);
+        module.checks.keys().map(NodeKind::Check).for_each(&mut add);
+    }
+
+    // An import into a declared resource is validated with that resource.
+    for (position, import) in tree.root().imports.iter().enumerate() {
+        let (path, resource) = &import.resource;
+        if let Some((path, member)) = tree.members.get_key_value(path)
+            && !member.module.resources.contains_key(resource)
+        {
+            let kind = NodeKind::Import(position, resource);
+            nodes.push(Node { path, member, kind });
+        }
+    }
+
+    for config in used_providers(tree) {
+        if let Some((path, member)) = tree.members.get_key_value(&config.module) {
+            let kind = NodeKind::Provider(config);
+            nodes.push(Node { path, member, kind });
+        }
+    }
+    nodes
 }
 
 /// The provider configurations that resources and actions use.

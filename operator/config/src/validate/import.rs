@@ -6,7 +6,7 @@ use ashlar_addr::{InstanceKey, Module as ModuleAddr, Resource};
 use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{Scope, evaluate_as};
 use ashlar_syntax::Expr;
-use ashlar_value::{Dialect, Type, schema::IdentitySchema};
+use ashlar_value::{Dialect, Type, Value, schema::IdentitySchema};
 
 use super::{Validator, scope::StaticScope};
 use crate::model::{Import, ResourceConfig, Tree};
@@ -42,10 +42,14 @@ fn check_target(tree: &Tree, module: &ModuleAddr, import: &Import) -> Option<Dia
         let has_node = module.is_root() && tree.members.contains_key(&target.module);
         return (!has_node).then(|| undeclared_target(module, import));
     };
+
     // The import can repeat the provider that the resource block names.
+    let span = import.provider_span?;
     let explicit = config.is_provider_named.then_some(&config.local_provider);
-    let is_same = import.provider.as_ref().map(|provider| &provider.local) == explicit;
-    let span = import.provider_span.filter(|_| !is_same)?;
+    if import.provider.as_ref().map(|provider| &provider.local) == explicit {
+        return None;
+    }
+
     let detail = "The target resource block determines the provider. Remove the provider argument \
         from the import block.";
     Some(Diag::error("Invalid import provider argument", detail).at(span))
@@ -73,11 +77,14 @@ impl<'t> Validator<'t> {
     /// Validates an import whose target is not declared. Configuration can be generated only for a single resource in
     /// the root module.
     pub(super) fn import_without_target(&self, import: &Import) -> Diags {
-        let has_key = constant_key(&import.to).is_ok_and(|key| key != InstanceKey::None)
-            || self.tree.root().dialect == Dialect::OpenTofu && import.computed_keys().next().is_some();
-        if has_key || import.for_each.is_some() || !import.resource.0.is_root() {
+        let has_constant_key = constant_key(&import.to).is_ok_and(|key| key != InstanceKey::None);
+        let has_computed_key =
+            self.tree.root().dialect == Dialect::OpenTofu && import.computed_keys().next().is_some();
+        let (module, _) = &import.resource;
+        if has_constant_key || has_computed_key || import.for_each.is_some() || !module.is_root() {
             return undeclared_target(&ModuleAddr::root(), import).into();
         }
+
         self.check_import(&ModuleAddr::root(), import)
             .err()
             .unwrap_or_default()
@@ -87,7 +94,9 @@ impl<'t> Validator<'t> {
         let Some((module, member)) = self.tree.members.get_key_value(module) else {
             return Ok(());
         };
-        let (scope, resource) = (StaticScope::new(self, module, member), &import.resource.1);
+        let scope = StaticScope::new(self, module, member);
+        let (_, resource) = &import.resource;
+
         for (expr, summary) in [
             (&import.id, "Invalid import id argument"),
             (&import.for_each, INVALID_FOR_EACH),
@@ -97,6 +106,7 @@ impl<'t> Validator<'t> {
                 return Err(Diag::error(summary, detail).at(span).into());
             }
         }
+
         let Some(for_each) = &import.for_each else {
             let key = match scope.dialect() {
                 Dialect::Terraform => Some(constant_key(&import.to).map_err(|error| Diag {
@@ -108,6 +118,7 @@ impl<'t> Validator<'t> {
             };
             return check_instance(import, key, &scope);
         };
+
         for each in import_elements(for_each, &scope)?.iter().flatten() {
             let scope = scope.clone().with_each(each.clone());
             let key = match scope.dialect() {
@@ -131,33 +142,52 @@ fn check_instance(
     key: Option<InstanceKey>,
     scope: &StaticScope<'_, '_>,
 ) -> Result<(), Diags> {
-    let (resource, validator) = (&import.resource.1, scope.validator);
+    let (_, resource) = &import.resource;
+    let validator = scope.validator;
     let target = validator.tree.resource(&import.target_from(scope.path));
-    if let Some((form, argument)) = key.and_then(|key| key_mismatch(&key, target?)) {
+    if let (Some(key), Some(target)) = (&key, target)
+        && let Some((form, argument)) = key_mismatch(key, target)
+    {
         let detail = format!("Write this address {form}, because {resource} has {argument} argument.");
         let error = Diag::error("Invalid import 'to' expression", detail);
         return Err(error.at(import.to.span).into());
     }
-    let (name, noun, expr, ty) = match (&import.id, &import.identity, target) {
-        (Some(id), ..) => ("id", "ID", id, Type::String),
+
+    match (&import.id, &import.identity, target) {
+        (Some(id), ..) => {
+            let value = evaluate_argument(id, &Type::String, scope)?;
+            if value.is_null() {
+                return Err(invalid_argument("id", "ID", "null", id));
+            }
+            if value.as_str().is_some_and(|id| id.is_empty()) {
+                return Err(invalid_argument("id", "ID", "empty", id));
+            }
+        }
         (None, Some(identity), Some(config)) => {
             let schema = validator
                 .schema(resource, config)
                 .and_then(|schema| schema.identity.as_ref());
             let ty = schema.map_or(Type::Dynamic, IdentitySchema::import_type);
-            ("identity", "identity", identity, ty)
+            if evaluate_argument(identity, &ty, scope)?.is_null() {
+                return Err(invalid_argument("identity", "identity", "null", identity));
+            }
         }
-        _ => return Ok(()),
-    };
-    let problem = match evaluate_as(expr, &ty, scope) {
-        (_, diags) if diags.has_errors() => return Err(diags),
-        (value, _) if value.is_null() => "null",
-        (value, _) if import.id.is_some() && value.as_str().is_some_and(|id| id.is_empty()) => "empty",
-        _ => return Ok(()),
-    };
+        _ => {}
+    }
+    Ok(())
+}
+
+fn evaluate_argument(expr: &Expr, ty: &Type, scope: &StaticScope<'_, '_>) -> Result<Value, Diags> {
+    let (value, diags) = evaluate_as(expr, ty, scope);
+    if diags.has_errors() { Err(diags) } else { Ok(value) }
+}
+
+/// The error for an `id` or `identity` that names no object. `noun` is the name as it is spelled in a sentence.
+fn invalid_argument(name: &str, noun: &str, problem: &str, expr: &Expr) -> Diags {
     let detail = format!("The import {name} is {problem}. Set it to the {noun} of an existing object.");
-    let error = Diag::error(format!("Invalid import {name} argument"), detail);
-    Err(error.at(expr.span).into())
+    Diag::error(format!("Invalid import {name} argument"), detail)
+        .at(expr.span)
+        .into()
 }
 
 /// Returns how to fix the address of the import, and the property of the target that requires the fix.

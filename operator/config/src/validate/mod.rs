@@ -12,6 +12,7 @@ mod dependencies;
 mod deprecation;
 mod graph;
 mod import;
+mod node;
 mod output;
 mod provisioner;
 mod repetition;
@@ -33,7 +34,8 @@ use ashlar_value::{
     schema::{ProviderSchema, Schema},
 };
 
-use self::graph::{Graph, Node, NodeKind, Schemas};
+use self::graph::Graph;
+use self::node::{Node, NodeKind, Schemas};
 use self::output::check_output;
 use self::scope::{Repetition, StaticScope};
 use crate::model::{ResourceConfig, Tree};
@@ -83,28 +85,12 @@ pub fn check_schemas(
     let schemas: Schemas = providers
         .filter_map(|provider| schemas(&provider).map(|schema| (provider, schema)))
         .collect();
-    let unknown: Diags = tree
-        .members
-        .values()
-        .flat_map(|member| member.module.provisioners())
-        .filter_map(provisioner::check_provisioner_type)
-        .collect();
-    if unknown.has_errors() {
-        return unknown;
+
+    let errors = check_declarations(tree);
+    if errors.has_errors() {
+        return errors;
     }
-    let missing = missing_configurations(tree);
-    if missing.has_errors() {
-        return missing;
-    }
-    let mut target_errors = import::check_import_targets(tree);
-    for member in tree.members.values() {
-        for config in member.module.resources.values() {
-            target_errors.extend(action::check_triggers(&member.module, &config.lifecycle));
-        }
-    }
-    if target_errors.has_errors() {
-        return target_errors;
-    }
+
     let graph = Graph::of(tree, &schemas);
     let components = graph.components();
     let cycles: Diags = components
@@ -115,6 +101,7 @@ pub fn check_schemas(
     if cycles.has_errors() {
         return cycles;
     }
+
     let mut validator = Validator {
         tree,
         schemas,
@@ -126,6 +113,32 @@ pub fn check_schemas(
     let order: Vec<usize> = components.into_iter().flatten().collect();
     validator.run(&graph, &order, validate_with_providers);
     validator.diags
+}
+
+/// Runs the checks that need no evaluation, and returns the errors of the first one that fails.
+fn check_declarations(tree: &Tree) -> Diags {
+    let unknown_provisioners: Diags = tree
+        .members
+        .values()
+        .flat_map(|member| member.module.provisioners())
+        .filter_map(provisioner::check_provisioner_type)
+        .collect();
+    if unknown_provisioners.has_errors() {
+        return unknown_provisioners;
+    }
+
+    let missing = missing_configurations(tree);
+    if missing.has_errors() {
+        return missing;
+    }
+
+    let mut target_errors = import::check_import_targets(tree);
+    for member in tree.members.values() {
+        for config in member.module.resources.values() {
+            target_errors.extend(action::check_triggers(&member.module, &config.lifecycle));
+        }
+    }
+    target_errors
 }
 
 /// The state of the validation walk.
@@ -141,14 +154,14 @@ struct Validator<'t> {
 
 /// The result of validating one node.
 #[derive(Default)]
-struct Outcome<'t> {
+struct NodeOutcome<'t> {
     diags: Diags,
     request: Option<ValidationRequest<'t>>,
     /// The value of a local or a variable.
     value: Option<Value>,
 }
 
-impl From<Diags> for Outcome<'_> {
+impl From<Diags> for NodeOutcome<'_> {
     fn from(diags: Diags) -> Self {
         Self {
             diags,
@@ -174,6 +187,7 @@ impl<'t> Validator<'t> {
                     failed[index] = true;
                     continue;
                 }
+
                 let node = graph.nodes[index];
                 let outcome = self.visit(node).unwrap_or_default();
                 match (node.kind, outcome.value) {
@@ -185,6 +199,7 @@ impl<'t> Validator<'t> {
                     }
                     _ => {}
                 }
+
                 if outcome.diags.has_errors() {
                     failed[index] = true;
                 } else if let Some(request) = outcome.request {
@@ -193,6 +208,7 @@ impl<'t> Validator<'t> {
                 }
                 self.diags.extend(outcome.diags);
             }
+
             if requests.is_empty() {
                 continue;
             }
@@ -203,7 +219,7 @@ impl<'t> Validator<'t> {
         }
     }
 
-    fn visit(&self, node: Node<'t>) -> Option<Outcome<'t>> {
+    fn visit(&self, node: Node<'t>) -> Option<NodeOutcome<'t>> {
         let Node { path, member, kind } = node;
         let scope = StaticScope::new(self, path, member);
         let module = &member.module;
@@ -215,7 +231,8 @@ impl<'t> Validator<'t> {
                 let span = argument.map_or(variable.declared, |(.., expr)| expr.span);
                 let scope = scope.validating(name);
                 let rules = variable.validations.iter();
-                Diags::from_iter(rules.flat_map(|rule| rule.validate_early(&scope, span))).into()
+                let diags: Diags = rules.flat_map(|rule| rule.validate_early(&scope, span)).collect();
+                diags.into()
             }
             NodeKind::Local(name) => {
                 let local = module.locals.get(name)?;
@@ -223,9 +240,10 @@ impl<'t> Validator<'t> {
                 if self_references.has_errors() {
                     return Some(self_references.into());
                 }
+
                 let (value, mut diags) = evaluate(&local.expr, &scope);
                 let value = scope.warn_deprecated(value, &local.expr, &mut diags);
-                Outcome {
+                NodeOutcome {
                     diags,
                     value: Some(value),
                     request: None,
@@ -239,7 +257,8 @@ impl<'t> Validator<'t> {
             NodeKind::Check(name) => {
                 let scope = scope.in_check(name);
                 let rules = module.checks.get(name)?.asserts.iter();
-                Diags::from_iter(rules.flat_map(|rule| rule.validate_for_check(&scope))).into()
+                let diags: Diags = rules.flat_map(|rule| rule.validate_for_check(&scope)).collect();
+                diags.into()
             }
             NodeKind::Action(key) => self.action(key, scope)?,
             NodeKind::Import(index, _) => self
@@ -249,14 +268,15 @@ impl<'t> Validator<'t> {
     }
 
     /// Returns `None` if the block is absent or empty, or if its schema is unavailable.
-    fn provider(&self, config: &'t ProviderConfig, scope: StaticScope<'_, 't>) -> Option<Outcome<'t>> {
-        let block = scope
-            .member
-            .module
-            .provider_block(config)
-            .filter(|block| !block.body.is_empty())?;
+    fn provider(&self, config: &'t ProviderConfig, scope: StaticScope<'_, 't>) -> Option<NodeOutcome<'t>> {
+        let block = scope.member.module.provider_block(config)?;
+        if block.body.is_empty() {
+            return None;
+        }
+
         let schema = &self.schemas.get(&config.provider)?.provider.block;
-        let scope = scope.with_repetition(Repetition::of(false, block.for_each.is_some()));
+        let scope = scope.with_repetition(Repetition::of(None, block.for_each.as_ref()));
+
         let mut diags = Diags::new();
         let decoded = scope.decode(&block.body, schema, &mut diags);
         let request = decoded.map(|value| ValidationRequest {
@@ -265,7 +285,7 @@ impl<'t> Validator<'t> {
             body: &block.body,
             config: value.unmark_deep().0,
         });
-        Some(Outcome {
+        Some(NodeOutcome {
             diags,
             request,
             value: None,

@@ -16,7 +16,7 @@ pub(super) fn check_output(
     output: &Output,
     scope: &StaticScope<'_, '_>,
 ) -> Diags {
-    let root = path.is_root();
+    let is_root = path.is_root();
     let mut tiers: [Diags; 5] = Default::default();
     let [declaration, conditions, content, persistence, deprecation] = &mut tiers;
 
@@ -25,7 +25,7 @@ pub(super) fn check_output(
     let marks = exported_marks(name, output, scope, content).unwrap_or(Marks::NONE);
     content.extend(scope.depends_on(&output.depends_on, &output.depends_on_faults));
 
-    if output.ephemeral && root {
+    if output.ephemeral && is_root {
         let detail = "Root module outputs are stored in the state, so they cannot be ephemeral. \
                 Remove ephemeral = true.";
         declaration.push(Diag::error("Ephemeral output not allowed", detail).at(output.header));
@@ -36,11 +36,11 @@ pub(super) fn check_output(
         );
         persistence.push(Diag::error("Ephemeral value not allowed", detail).at(output.value.span));
     }
-    if root && !output.sensitive && marks.contains(Mark::Sensitive) {
+    if is_root && !output.sensitive && marks.contains(Mark::Sensitive) {
         let detail = format!("Output {name:?} contains sensitive data. Add sensitive = true to export it.");
         content.push(Diag::error("Output refers to sensitive values", detail).at(output.header));
     }
-    if root && let Some((_, span)) = &output.deprecated {
+    if is_root && let Some((_, span)) = &output.deprecated {
         let detail = "Only outputs of child modules can be deprecated. Remove the deprecated argument.";
         deprecation.push(Diag::error("Root module output deprecated", detail).at(*span));
     }
@@ -63,7 +63,10 @@ fn exported_marks(
         Some(_) => without_deprecation(value),
         None => scope.warn_deprecated_deep(value, &output.value, diags),
     };
-    let value = valid.then_some(value)?;
+    if !valid {
+        return None;
+    }
+
     let completed = output.defaults.as_ref().map(|defaults| defaults.apply(&value));
     let converted = convert(&completed.unwrap_or(value), &output.ty).map_err(|error| {
         let detail = format!(

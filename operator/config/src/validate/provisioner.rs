@@ -15,6 +15,7 @@ pub(super) fn check_provisioner_type(provisioner: &Provisioner) -> Option<Diag> 
     if provisioner_schema(&provisioner.kind).is_some() {
         return None;
     }
+
     let detail = format!(
         "Provisioner {:?} is not supported. Use local-exec, remote-exec or file.",
         &*provisioner.kind
@@ -32,6 +33,7 @@ pub(super) fn check_provisioner(
     let config = provisioner_schema(&provisioner.kind)
         .and_then(|schema| scope.decode(&provisioner.body, schema, diags));
     diags.extend(config.and_then(|config| check_alternatives(&provisioner.kind, &config)));
+
     if let Some(connection) = provisioner.effective_connection(outer) {
         scope.decode(&connection, connection_schema(), diags);
     }

@@ -5,7 +5,7 @@
 use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{Scope, evaluate, evaluate_as};
 use ashlar_syntax::Expr;
-use ashlar_value::{Mark, Number, Type, Value};
+use ashlar_value::{Mark, Type, Value};
 
 use super::scope::StaticScope;
 use crate::rules::for_each::{EPHEMERAL_REPETITION, check_for_each_value};
@@ -20,6 +20,7 @@ pub(super) fn check_repetition(
         (None, Some(expr)) => (expr, evaluate(expr, scope)),
         (None, None) => return Diags::new(),
     };
+
     if !diags.has_errors() {
         let value = scope.warn_deprecated(value, expr, &mut diags);
         diags.extend(match count {
@@ -31,16 +32,22 @@ pub(super) fn check_repetition(
 }
 
 fn check_count_value(value: &Value, expr: &Expr) -> Diags {
-    let range = match value.as_number().map(Number::to_i64) {
-        Some(Some(..0)) => Some("The count value must not be negative."),
-        Some(None) => Some("The count value must be a whole number within the supported range."),
-        None if value.is_null() => Some("The count value must be a whole number, but it is null."),
-        _ => None,
-    };
-    let ephemeral = value
-        .marks()
-        .contains(Mark::Ephemeral)
-        .then_some(EPHEMERAL_REPETITION);
-    let error = |detail| Diag::error(DiagKind::InvalidCount, detail).at(expr.span);
-    ephemeral.into_iter().chain(range).map(error).collect()
+    let error = |detail: &str| Diag::error(DiagKind::InvalidCount, detail).at(expr.span);
+    let mut diags = Diags::new();
+    if value.marks().contains(Mark::Ephemeral) {
+        diags.push(error(EPHEMERAL_REPETITION));
+    }
+
+    if value.is_null() {
+        diags.push(error("The count value must be a whole number, but it is null."));
+    } else if let Some(number) = value.as_number() {
+        match number.to_i64() {
+            Some(0..) => {}
+            Some(_) => diags.push(error("The count value must not be negative.")),
+            None => diags.push(error(
+                "The count value must be a whole number within the supported range.",
+            )),
+        }
+    }
+    diags
 }

@@ -12,15 +12,16 @@ use ashlar_value::{
 };
 
 use super::scope::{Repetition, StaticScope};
-use super::{Outcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
+use super::{NodeOutcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
 use super::{provisioner::check_provisioner, repetition::check_repetition};
 use crate::model::ResourceConfig;
 use crate::{blocks::lifecycle, rules::reference::schema_of};
 
 impl<'t> Validator<'t> {
-    pub(super) fn resource(&self, resource: &'t Resource, plain: StaticScope<'_, 't>) -> Option<Outcome<'t>> {
-        let (path, config) = (plain.path, plain.member.module.resources.get(resource)?);
-        let repetition = Repetition::of(config.count.is_some(), config.for_each.is_some());
+    pub(super) fn resource(&self, resource: &'t Resource, plain: StaticScope<'_, 't>) -> Option<NodeOutcome<'t>> {
+        let path = plain.path;
+        let config = plain.member.module.resources.get(resource)?;
+        let repetition = Repetition::of(config.count.as_ref(), config.for_each.as_ref());
         let instance = plain.clone().with_repetition(repetition);
 
         // The order matters: any earlier error suppresses redundancy warnings, and provisioners after the first.
@@ -45,6 +46,7 @@ impl<'t> Validator<'t> {
         for rule in &lifecycle.preconditions {
             diags.extend(rule.validate_for_resource(&instance));
         }
+
         let created = instance.with_self(resource);
         for rule in &lifecycle.postconditions {
             diags.extend(rule.validate_for_resource(&created));
@@ -55,7 +57,8 @@ impl<'t> Validator<'t> {
                 break;
             }
         }
-        Some(Outcome {
+
+        Some(NodeOutcome {
             request,
             ..diags.into()
         })
@@ -69,6 +72,7 @@ impl<'t> Validator<'t> {
             .get(provider)
             .ok_or_else(|| missing_schema(provider).at(config.kind))?;
         let schema = schema_of(schemas, resource).ok_or_else(|| unknown_type(schemas, resource, config))?;
+
         match &config.list {
             Some(list) if list.lacks_required_config(&schema.block) => {
                 let detail = format!(
@@ -104,9 +108,13 @@ fn check_arguments(
     diags: &mut Diags,
 ) -> Option<Value> {
     let (value, decoding) = decode_block(body, schema, scope);
-    let value = (!decoding.has_errors()).then_some(value);
+    let has_errors = decoding.has_errors();
     diags.extend(decoding);
-    let value = scope.warn_deprecated_in_block(value?, body, schema, diags);
+    if has_errors {
+        return None;
+    }
+
+    let value = scope.warn_deprecated_in_block(value, body, schema, diags);
     let is_stored = matches!(resource.mode, Mode::Managed | Mode::Data);
     if is_stored && value.marks_deep().contains(Mark::Ephemeral) {
         let address = resource.within_config(scope.path.clone()).to_string();
@@ -149,6 +157,7 @@ fn unknown_type(schemas: &ProviderSchema, resource: &Resource, config: &Resource
         Mode::Managed => ("Invalid resource type", "resource type", &schemas.resources),
         Mode::Data => ("Invalid data source", "data source", &schemas.data_sources),
     };
+
     let hint = match resource.mode {
         Mode::Managed if schemas.data_sources.contains_key(kind) => {
             " It has a data source with this name; use a data block instead.".to_owned()
@@ -159,6 +168,7 @@ fn unknown_type(schemas: &ProviderSchema, resource: &Resource, config: &Resource
         _ => suggest(kind, known.keys().map(|name| &**name))
             .map_or_else(String::new, |suggestion| format!(" Did you mean {suggestion:?}?")),
     };
+
     let provider = config.provider_config.provider.for_display();
     let detail = format!("Provider {provider} has no {noun} {kind:?}.{hint}");
     Diag::error(summary, detail).at(config.kind)
@@ -182,6 +192,7 @@ pub fn check_ephemeral_values(value: &Value, schema: &Block, address: &str, body
             .attribute_at(&path.0)
             .is_some_and(|attribute| attribute.write_only)
     };
+
     let mut diags = Diags::new();
     value.walk(&mut |path, part| {
         let stores_ephemeral = part.marks_deep().contains(Mark::Ephemeral) && !is_write_only(path);
@@ -196,9 +207,11 @@ pub fn check_ephemeral_values(value: &Value, schema: &Block, address: &str, body
 /// Reports a constant `prevent_destroy` that is not a bool. Other expressions are checked during planning.
 fn check_prevent_destroy(expr: &Expr) -> Option<Diag> {
     let (value, errors) = evaluate_constant(expr);
-    let reason = convert(&value, &Type::Bool)
-        .err()
-        .filter(|_| !errors.has_errors())?;
+    if errors.has_errors() {
+        return None;
+    }
+
+    let reason = convert(&value, &Type::Bool).err()?;
     let detail = format!("prevent_destroy must be true or false: {}.", reason.message);
     Some(Diag::error("Invalid value for prevent_destroy", detail).at(expr.span))
 }

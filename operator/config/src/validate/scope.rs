@@ -6,15 +6,15 @@ use std::sync::Arc;
 
 use ashlar_addr::{Mode, Module as ModuleAddr, Provider, Resource};
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Reference, Scope, Subject, decode_block, reference_errors};
+use ashlar_eval::{Reference, Scope, Subject, reference_errors};
 use ashlar_funcs::FunctionContext;
-use ashlar_syntax::Body;
+use ashlar_syntax::Expr;
 use ashlar_value::{
     Dialect, Marks, Type, Value,
-    schema::{Block, ProviderSchema},
+    schema::ProviderSchema,
 };
 
-use super::{Validator, deprecation::mark_deprecated};
+use super::Validator;
 use crate::model::{DependsOn, LoadedModule};
 use crate::rules::reference::{check_reference, schema_of, undeclared_local, undeclared_variable};
 
@@ -29,11 +29,11 @@ pub(super) enum Repetition {
 }
 
 impl Repetition {
-    pub(super) fn of(has_count: bool, has_for_each: bool) -> Self {
-        match (has_count, has_for_each) {
-            (true, _) => Self::Count,
-            (false, true) => Self::ForEach,
-            (false, false) => Self::Single,
+    pub(super) fn of(count: Option<&Expr>, for_each: Option<&Expr>) -> Self {
+        match (count, for_each) {
+            (Some(_), _) => Self::Count,
+            (None, Some(_)) => Self::ForEach,
+            (None, None) => Self::Single,
         }
     }
 }
@@ -109,11 +109,13 @@ impl<'c, 't> StaticScope<'c, 't> {
         if resource.mode == Mode::Ephemeral {
             return Value::dynamic().with_marks(Marks::EPHEMERAL);
         }
+
         let config = self.member.module.resources.get(resource);
         let single = config.filter(|config| config.count.is_none() && config.for_each.is_none());
         let Some(schema) = single.and_then(|config| self.validator.schema(resource, config)) else {
             return Value::dynamic();
         };
+
         let block = &schema.block;
         let attributes = block.attributes.iter().map(|(name, attribute)| {
             let value = Value::unknown(attribute.ty());
@@ -147,6 +149,7 @@ impl<'c, 't> StaticScope<'c, 't> {
         if self.check_block == Some(check_block) {
             return None;
         }
+
         let detail = format!(
             "{resource} is declared in check {check_block:?} and can only be used inside that block."
         );
@@ -159,23 +162,24 @@ impl<'c, 't> StaticScope<'c, 't> {
         let Some((call, child)) = self.member.module.calls.get(name).zip(child) else {
             return Value::dynamic();
         };
+
         let outputs = &child.module.outputs;
         let instance = Value::shared_object(outputs.iter().map(|(name, output)| {
             let is_deprecated = output.deprecated.is_some() && self.dialect() == Dialect::Terraform;
             let value = Value::unknown(output.ty.without_optional());
             (name, mark_deprecated(value, is_deprecated))
         }));
+
         let collection = match (&call.count, &call.for_each) {
             (None, None) => return instance,
             (Some(_), _) => Type::list,
             (None, Some(_)) => Type::map,
         };
-        match instance.ty() {
-            ty if ty.has_dynamic() && outputs.values().any(|output| output.ty != Type::Dynamic) => {
-                Value::dynamic()
-            }
-            ty => Value::unknown(collection(ty)),
+        let ty = instance.ty();
+        if ty.has_dynamic() && outputs.values().any(|output| output.ty != Type::Dynamic) {
+            return Value::dynamic();
         }
+        Value::unknown(collection(ty))
     }
 
     /// Checks the attributes and indexes of a reference against the resource's schema.
@@ -186,6 +190,7 @@ impl<'c, 't> StaticScope<'c, 't> {
         let Some(schemas) = self.validator.schemas.get(&config.provider_config.provider) else {
             return Diags::new();
         };
+
         match schema_of(schemas, resource) {
             Some(schema) => reference_errors::steps(reference.remaining, &schema.block),
             None => {
@@ -205,6 +210,7 @@ impl<'c, 't> StaticScope<'c, 't> {
             .filter_map(|entry| Reference::parse(&entry.traversal).ok()?);
         let (whole, partial): (Vec<_>, Vec<_>) =
             references.partition(|reference| reference.remaining.is_empty());
+
         let partial = partial.iter().filter_map(|reference| {
             let steps = reference.remaining;
             let span = steps.first()?.span().to(steps.last()?.span());
@@ -213,10 +219,12 @@ impl<'c, 't> StaticScope<'c, 't> {
         });
         let mut malformed: Vec<_> = partial.chain(errors.iter().cloned()).collect();
         malformed.sort_by_key(|error| error.subject);
-        let limit = malformed.first().and_then(|error| error.subject);
+
+        // The well-formed entries are resolved up to the first error of either kind.
+        let first_malformed = malformed.first().and_then(|error| error.subject);
         let mut diags = Diags::new();
         for reference in whole {
-            if diags.has_errors() || limit.is_some_and(|limit| limit < reference.span) {
+            if diags.has_errors() || first_malformed.is_some_and(|span| span < reference.span) {
                 break;
             }
             diags.extend(self.check(&reference));
@@ -227,14 +235,13 @@ impl<'c, 't> StaticScope<'c, 't> {
         diags.extend(malformed);
         diags
     }
+}
 
-    /// Decodes a body and warns about deprecated values in it. Returns `None` if it has errors.
-    pub(super) fn decode(&self, body: &Body, schema: &Block, diags: &mut Diags) -> Option<Value> {
-        let (value, errors) = decode_block(body, schema, self);
-        let is_valid = !errors.has_errors();
-        diags.extend(errors);
-        let value = self.warn_deprecated_in_block(value, body, schema, diags);
-        is_valid.then_some(value)
+fn mark_deprecated(value: Value, is_deprecated: bool) -> Value {
+    if is_deprecated {
+        value.with_marks(Marks::DEPRECATED)
+    } else {
+        value
     }
 }
 
@@ -243,6 +250,7 @@ impl Scope for StaticScope<'_, '_> {
         if self.caller.is_some() && matches!(reference.subject, Subject::Caller) {
             return Diags::new();
         }
+
         let mut diags = check_reference(&self.member.module, reference);
         if let Subject::Resource(resource) = &reference.subject
             && let Some(diag) = self.check_visibility(reference, resource)
@@ -250,6 +258,7 @@ impl Scope for StaticScope<'_, '_> {
             diags.push(diag);
             return diags;
         }
+
         match (&reference.subject, self.self_resource) {
             (Subject::Resource(resource), _) => diags.extend(self.check_steps(reference, resource)),
             (Subject::SelfRef, Some(self_resource)) => {

@@ -23,26 +23,36 @@ pub fn check_supported_features(tree: &Tree) -> Diags {
     for member in tree.members.values() {
         diags.extend(unsupported_connections(&member.module));
     }
+
     diags.extend(ignored_in_children(tree));
-    let root = tree.root();
+    diags.extend(ignored_in_root(tree.root()));
+    diags
+}
+
+/// Warns about the blocks of the root module that configure the state, which Ashlar stores itself.
+fn ignored_in_root(root: &Module) -> Diags {
+    let mut diags = Diags::new();
     if let Some(span) = root.encryption {
         let detail = "Ashlar ignores the encryption block. The operator stores state in Secrets and \
-            encrypts plans with its own key; a replica of an encrypted state needs allowPlaintext. The CLI writes \
-            unencrypted files, unless encryption is enforced. To migrate an encrypted state, export it with `tofu state pull`.";
+                      encrypts plans with its own key; a replica of an encrypted state needs \
+                      allowPlaintext. The CLI writes unencrypted files, unless encryption is enforced. To \
+                      migrate an encrypted state, export it with `tofu state pull`.";
         diags.push(Diag::warning("Unused encryption block", detail).at(span));
     }
-    for (span, keyword, kind) in [
-        (root.backend, "backend", DiagKind::UnusedBackend),
-        (root.cloud, "cloud", DiagKind::UnusedCloud),
-    ] {
-        if let Some(span) = span {
-            let detail = format!(
-                "Ashlar stores the state itself and ignores this {keyword} block. If a state already exists \
-                 there, migrate it first (`terraform state pull`); otherwise Ashlar plans to create its \
-                 resources again."
-            );
-            diags.push(Diag::warning(kind, detail).at(span));
-        }
+
+    let unused = |keyword: &str, kind: DiagKind, span: Span| {
+        let detail = format!(
+            "Ashlar stores the state itself and ignores this {keyword} block. If a state already exists \
+             there, migrate it first (`terraform state pull`); otherwise Ashlar plans to create its \
+             resources again."
+        );
+        Diag::warning(kind, detail).at(span)
+    };
+    if let Some(span) = root.backend {
+        diags.push(unused("backend", DiagKind::UnusedBackend, span));
+    }
+    if let Some(span) = root.cloud {
+        diags.push(unused("cloud", DiagKind::UnusedCloud, span));
     }
     diags
 }
@@ -52,10 +62,15 @@ fn ignored_in_children(tree: &Tree) -> impl Iterator<Item = Diag> {
     let mut summaries = BTreeMap::new();
     for (_, member) in tree.members.iter().filter(|(path, _)| !path.is_root()) {
         let module = &member.module;
-        summaries.extend(module.backend.zip(Some("Backend configuration ignored")));
-        summaries.extend(module.cloud.zip(Some("Cloud configuration ignored")));
-        summaries.extend(module.encryption.zip(Some("Encryption configuration ignored")));
+        summaries.extend(module.backend.map(|span| (span, "Backend configuration ignored")));
+        summaries.extend(module.cloud.map(|span| (span, "Cloud configuration ignored")));
+        summaries.extend(
+            module
+                .encryption
+                .map(|span| (span, "Encryption configuration ignored")),
+        );
     }
+
     let detail =
         "This block has no effect in a child module, because only the root module configures the state.";
     summaries
@@ -65,7 +80,11 @@ fn ignored_in_children(tree: &Tree) -> impl Iterator<Item = Diag> {
 
 /// The instances of a provider configuration must be known before planning.
 fn unknown_repetition(block: &ProviderBlock) -> Option<Diag> {
-    let for_each = block.for_each.as_ref().filter(|_| block.instances.is_none())?;
+    let for_each = block.for_each.as_ref()?;
+    if block.instances.is_some() {
+        return None;
+    }
+
     let detail = "The for_each value of a provider block must be known before planning. Use literals, \
         variables that are set, or local values derived from them.";
     Some(Diag::error(DiagKind::InvalidForEach, detail).at(for_each.span))
@@ -77,6 +96,7 @@ fn unsupported_connections(module: &Module) -> Vec<Diag> {
     let resources = resources.map(|config| (&config.connection, &config.provisioners));
     let removed = module.removed.iter();
     let removed = removed.map(|removed| (&removed.connection, &removed.provisioners));
+
     let mut errors: BTreeMap<Span, Diag> = BTreeMap::new();
     for (outer, provisioners) in resources.chain(removed) {
         // `local-exec` does not use the connection.
@@ -99,6 +119,7 @@ fn unsupported_argument(argument: &Attribute) -> Option<(Span, Diag)> {
     let text = value
         .as_str()
         .filter(|text| !errors.has_errors() && !text.is_empty())?;
+
     let detail = match (&*argument.name.name, &**text) {
         ("type", "winrm") => "Connections of type winrm are not supported. Use type = \"ssh\".",
         ("target_platform", "windows") => {
@@ -116,10 +137,12 @@ fn unsupported_argument(argument: &Attribute) -> Option<(Span, Diag)> {
 /// The `destroy` argument of a `lifecycle` block must be a constant bool.
 fn check_destroy(expr: &Expr) -> Option<Diag> {
     let (value, errors) = evaluate_constant(expr);
-    (errors.has_errors() || value.as_bool().is_none()).then(|| {
-        let detail = "The destroy argument must be the constant true or false.";
-        Diag::error("Invalid lifecycle destroy expression", detail).at(expr.span)
-    })
+    if !errors.has_errors() && value.as_bool().is_some() {
+        return None;
+    }
+
+    let detail = "The destroy argument must be the constant true or false.";
+    Some(Diag::error("Invalid lifecycle destroy expression", detail).at(expr.span))
 }
 
 #[cfg(test)]

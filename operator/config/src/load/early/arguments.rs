@@ -7,7 +7,7 @@ use std::{
 
 use ashlar_addr::Constraints;
 use ashlar_diag::{Diag, Diags};
-use ashlar_eval::{Scope, Subject, Variable, VariableInput, evaluate, evaluate_as, references};
+use ashlar_eval::{Reference, Scope, Subject, Variable, VariableInput, evaluate, evaluate_as, references};
 use ashlar_syntax::Expr;
 use ashlar_value::{Data, Dialect, Mark, Type, Value, convert};
 
@@ -18,6 +18,27 @@ use crate::source::{ModuleSource, SourceError};
 
 const MAX_SOURCE_BYTES: usize = 4096;
 
+/// An expression whose references are being checked by [`EarlyScope::check_static_references`].
+struct Frame<'e> {
+    /// The local value that the expression defines, or `None` for the outermost expression.
+    local: Option<Arc<str>>,
+    remaining: std::vec::IntoIter<Reference<'e>>,
+    has_error: bool,
+}
+
+impl<'e> Frame<'e> {
+    fn new(local: Option<Arc<str>>, expr: &'e Expr, diags: &mut Diags) -> Self {
+        let (references, errors) = references(expr);
+        let has_error = errors.has_errors();
+        diags.extend(errors);
+        Self {
+            local,
+            remaining: references.into_iter(),
+            has_error,
+        }
+    }
+}
+
 impl EarlyScope<'_> {
     /// Evaluates a provider's `for_each` to its instances. It is not evaluated again, so an unknown value stays
     /// unknown.
@@ -26,15 +47,20 @@ impl EarlyScope<'_> {
         if diags.has_errors() {
             return (None, diags);
         }
-        self.prepare_locals(&referenced_locals(expr));
+
+        // A local that fails evaluates to an unknown value.
+        let _ = self.prepare_locals(&referenced_locals(expr));
         let (value, errors) = evaluate(expr, self);
         let failed = errors.has_errors();
         diags.extend(errors);
         if !failed {
             diags.extend(check_for_each_value(&value, expr, self.dialect()));
         }
+        if diags.has_errors() {
+            return (None, diags);
+        }
+
         let instances = match value.data() {
-            _ if diags.has_errors() => None,
             Data::Map(..) | Data::Object(_) => value.as_entries().cloned(),
             Data::Set(_, items) if value.is_wholly_known() => {
                 let keyed = items
@@ -53,7 +79,8 @@ impl EarlyScope<'_> {
         if diags.has_errors() {
             return (Value::dynamic(), diags);
         }
-        if self.prepare_locals(&referenced_locals(expr)) {
+
+        if self.prepare_locals(&referenced_locals(expr)).is_err() {
             return (Value::dynamic(), self.locals.lock().errors.clone());
         }
         evaluate(expr, self)
@@ -63,75 +90,74 @@ impl EarlyScope<'_> {
     pub(crate) fn check_static_references(&self, expr: &Expr) -> Diags {
         let mut diags = Diags::new();
         let mut seen = BTreeSet::new();
-        // A frame has the local that is being checked, its remaining references, and whether it has an error.
+
         // Recursion would overflow the stack on a long chain of locals.
-        let enter = |local: Option<Arc<str>>, expr, diags: &mut Diags| {
-            let (references, errors) = references(expr);
-            let failed = errors.has_errors();
-            diags.extend(errors);
-            (local, references.into_iter(), failed)
-        };
-        let mut stack = vec![enter(None, expr, &mut diags)];
-        while let Some((_, remaining, failed)) = stack.last_mut() {
-            let Some(reference) = remaining.next() else {
-                if let (Some((Some(name), _, true)), Some((_, _, parent_failed))) =
-                    (stack.pop(), stack.last_mut())
+        let mut stack = vec![Frame::new(None, expr, &mut diags)];
+        while let Some(frame) = stack.last_mut() {
+            let Some(reference) = frame.remaining.next() else {
+                // An error in a local is also an error of the expression that uses it.
+                if let Some(finished) = stack.pop()
+                    && finished.has_error
+                    && let Some(name) = finished.local
+                    && let Some(parent) = stack.last_mut()
                 {
                     let detail = format!(
                         "This expression depends on local.{name}, which cannot \
-                        be evaluated while the configuration is loading."
+                         be evaluated while the configuration is loading."
                     );
                     diags.push(Diag::error("Unable to compute static value", detail).at(expr.span));
-                    *parent_failed = true;
+                    parent.has_error = true;
                 }
                 continue;
             };
-            let module = self.module;
-            let (summary, detail) = match &reference.subject {
-                Subject::Local(name) => match module.locals.get(name) {
-                    Some(local) => {
-                        if seen.insert(name.clone()) {
-                            stack.push(enter(Some(name.clone()), &local.expr, &mut diags));
-                        }
-                        continue;
-                    }
-                    None => (
-                        "Undefined local",
-                        format!("Local value {name:?} is not declared in this module."),
-                    ),
-                },
-                Subject::Var(name) => match module.variables.get(name) {
-                    Some(variable) if variable.never_constant => (
-                        "Unable to use variable in static context",
-                        format!(
-                            "Variable {name:?} sets const = false, so it cannot be used while the \
-                            configuration is loading."
-                        ),
-                    ),
-                    Some(_) => continue,
-                    None => (
-                        "Undefined variable",
-                        format!("Variable {name:?} is not declared in this module."),
-                    ),
-                },
-                Subject::Path(_) | Subject::Terraform(_) => continue,
-                Subject::Module { .. } => (
-                    "Module output not supported in static context",
-                    "Module outputs are not available while the configuration is loading. Use a variable \
-                     or a literal."
-                        .to_owned(),
-                ),
-                _ => (
-                    "Dynamic value in static context",
-                    "This value is not available while the configuration is loading. Use literals, \
-                     variables, or local values derived from them."
-                        .to_owned(),
-                ),
-            };
-            diags.push(Diag::error(summary, detail).at(reference.span));
-            *failed = true;
+
+            if let Some(error) = self.check_static_subject(&reference.subject) {
+                diags.push(error.at(reference.span));
+                frame.has_error = true;
+            } else if let Subject::Local(name) = &reference.subject
+                && let Some(local) = self.module.locals.get(name)
+                && seen.insert(name.clone())
+            {
+                stack.push(Frame::new(Some(name.clone()), &local.expr, &mut diags));
+            }
         }
         diags
+    }
+
+    /// Returns the error for an object that is unavailable during loading.
+    fn check_static_subject(&self, subject: &Subject) -> Option<Diag> {
+        let error = match subject {
+            Subject::Local(name) if !self.module.locals.contains_key(name) => Diag::error(
+                "Undefined local",
+                format!("Local value {name:?} is not declared in this module."),
+            ),
+            Subject::Var(name) => match self.module.variables.get(name) {
+                Some(variable) if variable.never_constant => Diag::error(
+                    "Unable to use variable in static context",
+                    format!(
+                        "Variable {name:?} sets const = false, so it cannot be used while the \
+                         configuration is loading."
+                    ),
+                ),
+                Some(_) => return None,
+                None => Diag::error(
+                    "Undefined variable",
+                    format!("Variable {name:?} is not declared in this module."),
+                ),
+            },
+            Subject::Local(_) | Subject::Path(_) | Subject::Terraform(_) => return None,
+            Subject::Module { .. } => Diag::error(
+                "Module output not supported in static context",
+                "Module outputs are not available while the configuration is loading. Use a variable \
+                 or a literal.",
+            ),
+            _ => Diag::error(
+                "Dynamic value in static context",
+                "This value is not available while the configuration is loading. Use literals, \
+                 variables, or local values derived from them.",
+            ),
+        };
+        Some(error)
     }
 
     pub(crate) fn version(&self, expr: &Expr) -> Result<Constraints, Diags> {
@@ -162,19 +188,23 @@ impl EarlyScope<'_> {
         if diags.has_errors() {
             return Err(diags);
         }
-        references
-            .iter()
-            .try_for_each(|reference| match (&reference.subject, argument) {
-                (Subject::Local(_) | Subject::Var(_), _) | (Subject::Path(_), "source") => Ok(()),
-                _ => {
-                    let detail = format!(
-                        "Replace this reference with a literal, a local value or a const variable. The {argument} \
-                         is needed to load the module, before other values exist."
-                    );
-                    let error = Diag::error(format!("Invalid module {argument}"), detail);
-                    Err(error.at(reference.span).into())
-                }
-            })
+
+        for reference in &references {
+            let is_allowed = match reference.subject {
+                Subject::Local(_) | Subject::Var(_) => true,
+                Subject::Path(_) => argument == "source",
+                _ => false,
+            };
+            if !is_allowed {
+                let detail = format!(
+                    "Replace this reference with a literal, a local value or a const variable. The {argument} \
+                     is needed to load the module, before other values exist."
+                );
+                let error = Diag::error(format!("Invalid module {argument}"), detail);
+                return Err(error.at(reference.span).into());
+            }
+        }
+        Ok(())
     }
 
     /// Evaluates the argument that a call passes to a constant variable.
@@ -182,7 +212,7 @@ impl EarlyScope<'_> {
         let mut diags = Diags::new();
         let input = expr.map(|expr| {
             let (value, errors) = evaluate(expr, self);
-            let value = if self.caps.take_needed_files() {
+            let value = if self.context.take_needed_files() {
                 Value::dynamic()
             } else {
                 diags.extend(errors);
@@ -196,6 +226,7 @@ impl EarlyScope<'_> {
         if diags.has_errors() {
             return (Value::dynamic(), diags);
         }
+
         let (value, errors) = variable.value(input.as_ref());
         diags.extend(errors);
         if !diags.has_errors() && !value.is_wholly_known() {
@@ -210,6 +241,7 @@ impl EarlyScope<'_> {
         (variable.marked(value), diags)
     }
 
+    /// Evaluates a source or a version to a string or null. `unknown_summary` is the error for an unknown value.
     pub(super) fn known_string(&self, expr: &Expr, unknown_summary: &'static str) -> Result<Value, Diags> {
         let (value, diags) = match self.dialect() {
             Dialect::Terraform => evaluate_as(expr, &Type::String, self),
@@ -221,7 +253,8 @@ impl EarlyScope<'_> {
                 (text, diags)
             }
         };
-        let (value, diags) = if self.caps.take_needed_files() {
+
+        let (value, diags) = if self.context.take_needed_files() {
             (Value::dynamic(), Diags::new())
         } else {
             (value, diags)
@@ -229,25 +262,22 @@ impl EarlyScope<'_> {
         if diags.has_errors() {
             return Err(diags);
         }
-        let forbidden = [
-            (
-                Mark::Sensitive,
-                "Sensitive value not allowed",
-                "Sources and versions are displayed, so they cannot be sensitive.",
-            ),
-            (
-                Mark::Ephemeral,
-                "Ephemeral value not allowed",
-                "Plan and apply must use the same sources and versions, so they cannot be ephemeral.",
-            ),
-        ];
-        let forbidden = forbidden
-            .into_iter()
-            .find(|(mark, ..)| value.marks().contains(*mark));
+
         // A const variable cannot be declared sensitive or ephemeral, but its caller can still pass a marked value.
-        if let Some((_, summary, detail)) = forbidden {
-            return Err(Diag::error(summary, detail).at(expr.span).into());
+        if value.marks().contains(Mark::Sensitive) {
+            let detail = "Sources and versions are displayed, so they cannot be sensitive.";
+            return Err(Diag::error("Sensitive value not allowed", detail)
+                .at(expr.span)
+                .into());
         }
+        if value.marks().contains(Mark::Ephemeral) {
+            let detail =
+                "Plan and apply must use the same sources and versions, so they cannot be ephemeral.";
+            return Err(Diag::error("Ephemeral value not allowed", detail)
+                .at(expr.span)
+                .into());
+        }
+
         if !value.is_wholly_known() {
             let detail = "This value must be known while modules are loading. Use literals, const \
                 variables that have a value, or local values derived from them.";
@@ -268,6 +298,7 @@ fn parse_source(text: &str, versioned: bool) -> Result<ModuleSource, Diag> {
             "The module source exceeds the limit of {MAX_SOURCE_BYTES} bytes."
         )));
     }
+
     ModuleSource::parse(text, versioned).map_err(|error| match error {
         SourceError::Malformed(reason) if versioned => Diag::error(
             "Invalid registry module source address",

@@ -34,10 +34,13 @@ impl EarlyContext {
     }
 
     fn filesystem(&self) -> &dyn FunctionContext {
-        self.files.as_deref().unwrap_or_else(|| {
-            self.needed_files.store(true, Ordering::Relaxed);
-            &ConstantContext
-        })
+        match self.files.as_deref() {
+            Some(files) => files,
+            None => {
+                self.needed_files.store(true, Ordering::Relaxed);
+                &ConstantContext
+            }
+        }
     }
 }
 

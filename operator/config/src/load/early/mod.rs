@@ -44,7 +44,7 @@ pub(crate) struct EarlyScope<'m> {
     /// The value of `terraform.workspace`, if it is known.
     pub(crate) workspace: Option<&'m str>,
     locals: Mutex<Locals>,
-    caps: EarlyContext,
+    context: EarlyContext,
 }
 
 /// The local values that have been evaluated so far.
@@ -53,6 +53,16 @@ struct Locals {
     /// `None` for a local that failed, or that depends on one that failed.
     values: BTreeMap<Arc<str>, Option<Value>>,
     errors: Diags,
+}
+
+/// A required local value has errors, which the scope has collected.
+pub(crate) struct LocalFailed;
+
+/// A step in the depth-first evaluation of local values.
+enum LocalStep {
+    /// Schedules the dependencies of the local, and then its evaluation.
+    Visit(Arc<str>),
+    Evaluate(Arc<str>),
 }
 
 impl Scope for EarlyScope<'_> {
@@ -75,7 +85,7 @@ impl Scope for EarlyScope<'_> {
             Subject::Path(name) => match &**name {
                 "module" => Ok(Value::string(self.directory)),
                 "root" => Ok(Value::string(".")),
-                "cwd" => Ok(match self.caps.known_cwd() {
+                "cwd" => Ok(match self.context.known_cwd() {
                     Some(cwd) => Value::string(cwd),
                     None => Value::unknown(Type::String),
                 }),
@@ -110,7 +120,7 @@ impl Scope for EarlyScope<'_> {
     }
 
     fn caps(&self) -> &dyn FunctionContext {
-        &self.caps
+        &self.context
     }
 
     fn dialect(&self) -> Dialect {
@@ -123,7 +133,10 @@ impl Scope for EarlyScope<'_> {
 }
 
 fn unknown_or_error(error: Option<Diag>) -> Result<Value, Diags> {
-    error.map_or_else(|| Ok(Value::dynamic()), |diag| Err(diag.into()))
+    match error {
+        Some(error) => Err(error.into()),
+        None => Ok(Value::dynamic()),
+    }
 }
 
 impl<'m> EarlyScope<'m> {
@@ -140,7 +153,7 @@ impl<'m> EarlyScope<'m> {
             directory,
             workspace: None,
             locals: Mutex::default(),
-            caps: EarlyContext::new(files),
+            context: EarlyContext::new(files),
         }
     }
 
@@ -150,6 +163,7 @@ impl<'m> EarlyScope<'m> {
         self.cycles_from(&roots, path)
     }
 
+    /// Reports the cycles among the locals that `roots` depend on.
     fn cycles_from(&self, roots: &[Arc<str>], path: &ModuleAddr) -> Diags {
         let locals = &self.module.locals;
         let mut graph = DiGraph::<&Arc<str>, ()>::new();
@@ -164,6 +178,7 @@ impl<'m> EarlyScope<'m> {
                 }
             }
         }
+
         let mut reached = BTreeSet::new();
         let mut pending: Vec<NodeIndex> = roots
             .iter()
@@ -174,6 +189,7 @@ impl<'m> EarlyScope<'m> {
                 pending.extend(graph.neighbors(node));
             }
         }
+
         let cycles = kosaraju_scc(&graph).into_iter().filter(|group| group.len() > 1);
         let needed = cycles.filter(|group| group.iter().any(|node| reached.contains(node)));
         let prefix = if path.is_root() {
@@ -187,45 +203,55 @@ impl<'m> EarlyScope<'m> {
             .collect()
     }
 
-    /// Evaluates the locals that a call's arguments need, each once and in dependency order. Returns whether any
-    /// failed.
-    pub(crate) fn prepare(&self, call: &ModuleCall) -> bool {
+    /// Evaluates the locals that a call's arguments need, each once and in dependency order.
+    pub(crate) fn prepare(&self, call: &ModuleCall) -> Result<(), LocalFailed> {
         self.prepare_locals(&locals_of_call(call))
     }
 
-    fn prepare_locals(&self, roots: &[Arc<str>]) -> bool {
+    fn prepare_locals(&self, roots: &[Arc<str>]) -> Result<(), LocalFailed> {
         let mut seen = BTreeSet::new();
-        let mut pending: Vec<(Arc<str>, bool)> = roots.iter().map(|name| (name.clone(), false)).collect();
-        while let Some((name, ready)) = pending.pop() {
-            let Some(local) = self.module.locals.get(&name) else {
+        let mut pending: Vec<LocalStep> = roots.iter().cloned().map(LocalStep::Visit).collect();
+        while let Some(step) = pending.pop() {
+            let (LocalStep::Visit(name) | LocalStep::Evaluate(name)) = &step;
+            let Some(local) = self.module.locals.get(name) else {
                 continue;
             };
-            if ready {
-                let value = self.evaluate_local(&name, local);
-                self.locals.lock().values.insert(name, value);
-            } else if !self.locals.lock().values.contains_key(&name) && seen.insert(name.clone()) {
-                pending.push((name, true));
-                pending.extend(
-                    referenced_locals(&local.expr)
-                        .into_iter()
-                        .map(|name| (name, false)),
-                );
+
+            match step {
+                LocalStep::Visit(name) => {
+                    let is_evaluated = self.locals.lock().values.contains_key(&name);
+                    if !is_evaluated && seen.insert(name.clone()) {
+                        pending.push(LocalStep::Evaluate(name));
+                        pending.extend(referenced_locals(&local.expr).into_iter().map(LocalStep::Visit));
+                    }
+                }
+                LocalStep::Evaluate(name) => {
+                    let value = self.evaluate_local(&name, local);
+                    self.locals.lock().values.insert(name, value);
+                }
             }
         }
-        self.any_failed(roots)
+
+        if self.any_failed(roots) {
+            Err(LocalFailed)
+        } else {
+            Ok(())
+        }
     }
 
     fn evaluate_local(&self, name: &str, local: &Local) -> Option<Value> {
         if self.any_failed(&referenced_locals(&local.expr)) {
             return None;
         }
+
         let self_references = reference_errors::self_referencing_local(name, &local.expr);
         if self_references.has_errors() {
             self.locals.lock().errors.extend(self_references);
             return None;
         }
+
         let (value, errors) = evaluate(&local.expr, self);
-        if self.caps.take_needed_files() {
+        if self.context.take_needed_files() {
             return Some(Value::dynamic());
         }
         let failed = errors.has_errors();

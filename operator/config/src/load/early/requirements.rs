@@ -47,14 +47,16 @@ impl EarlyScope<'_> {
                 selected before other values exist.";
             return Err(Diag::error(unknown_summary, detail).at(other.span).into());
         }
+
         let locals = referenced_locals(expr);
         let cycles = self.cycles_from(&locals, path);
         if cycles.has_errors() {
             return Err(cycles);
         }
-        if self.prepare_locals(&locals) {
+        if self.prepare_locals(&locals).is_err() {
             return Err(self.locals.lock().errors.clone());
         }
+
         let text = self.known_string(expr, unknown_summary)?.as_str().cloned();
         let detail = "The value is null. Set it to a string, or remove the argument.";
         text.ok_or_else(|| Diag::error(null_summary, detail).at(expr.span).into())

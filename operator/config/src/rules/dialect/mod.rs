@@ -40,6 +40,7 @@ pub(crate) fn explain_missing_features(mut diags: Diags, dialect: Dialect, sourc
             .or_insert_with(|| parse_file(sources, span.file).0);
         let path = path_to(body, span);
         let text = sources.text(span).unwrap_or_default();
+
         let mut features = FEATURES.iter().filter(|feature| feature.is_at(&path));
         if let Some(detail) = features.find_map(|feature| feature.explain(error, text, dialect)) {
             error.detail = detail;
@@ -49,6 +50,7 @@ pub(crate) fn explain_missing_features(mut diags: Diags, dialect: Dialect, sourc
 }
 
 impl Feature {
+    /// Whether `path` starts with the feature's pattern.
     fn is_at(&self, path: &[impl AsRef<str>]) -> bool {
         let mut names = path.iter().map(AsRef::as_ref);
         self.path.split('.').all(|pattern| {
@@ -63,16 +65,22 @@ impl Feature {
         let has_summary = |prefixes: &[&str]| prefixes.iter().any(|prefix| error.summary.starts_with(prefix));
         let is_unknown_name = has_summary(&["Unsupported ", "Reserved ", "Extraneous JSON "]);
         let advice = only_in(self.owner, self.description);
+
         match self.symptom {
             Symptom::Experiment(version) => is_unknown_name.then(|| {
-                format!("{} is an experiment of {} {version}. Ashlar implements no experiments, in either dialect.", self.description, self.owner)
+                format!(
+                    "{} is an experiment of {} {version}. Ashlar implements no experiments, in either \
+                     dialect.",
+                    self.description, self.owner
+                )
             }),
             _ if self.owner == dialect => None,
             Symptom::Name => is_unknown_name.then_some(advice),
             Symptom::Value { summaries, texts } => {
- let is_cause = has_summary(summaries) && (texts.is_empty() || texts.iter().any(|part| text.contains(part)));
- is_cause.then(|| format!("{} {advice}", error.detail))
-}
+                let has_text = texts.is_empty() || texts.iter().any(|part| text.contains(part));
+                let is_cause = has_summary(summaries) && has_text;
+                is_cause.then(|| format!("{} {advice}", error.detail))
+            }
         }
     }
 }

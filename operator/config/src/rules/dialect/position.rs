@@ -9,6 +9,7 @@ use ashlar_syntax::{Body, Expr, ExprKind};
 pub(super) fn path_to(mut body: &Body, span: Span) -> Vec<Arc<str>> {
     let encloses = |outer: Span| outer.start <= span.start && span.end <= outer.end;
     let mut path = Vec::new();
+
     while let Some(block) = body
         .blocks
         .iter()
@@ -18,6 +19,7 @@ pub(super) fn path_to(mut body: &Body, span: Span) -> Vec<Arc<str>> {
         path.extend(block.labels.iter().map(|label| label.name.clone()));
         body = &block.body;
     }
+
     let properties = body.unread.iter().flat_map(|json| json.properties());
     let argument = body
         .attributes
@@ -25,6 +27,8 @@ pub(super) fn path_to(mut body: &Body, span: Span) -> Vec<Arc<str>> {
         .chain(properties)
         .find(|argument| encloses(argument.span));
     path.extend(argument.map(|argument| argument.name.name.clone()));
+
+    // In JSON, nested blocks are still unread objects and arrays inside the argument.
     let mut value = argument.map(|argument| &argument.expr);
     while let Some(Expr { kind, .. }) = value {
         value = match kind {
