@@ -28,6 +28,7 @@ pub fn taint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags>
         );
         return Err(Diag::error("Resource instance cannot be tainted", detail).into());
     }
+
     Arc::make_mut(current_mut(state, address)?).status = Status::Tainted;
     Ok(())
 }
@@ -40,6 +41,7 @@ pub fn untaint(state: &mut State, address: &ResourceInstance) -> Result<(), Diag
             format!("Found no taint to clear on {address}. Check that this is the intended address.");
         return Err(Diag::error("Resource instance is not tainted", detail).into());
     }
+
     Arc::make_mut(object).status = Status::Ready;
     Ok(())
 }

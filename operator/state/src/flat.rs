@@ -18,6 +18,14 @@ pub(crate) fn members<'a>(attributes: &'a Attributes, prefix: &str) -> Vec<&'a s
     keys.filter(|rest| !matches!(*rest, "#" | "%")).collect()
 }
 
+/// The distinct names of the members under `prefix`, each up to its first dot.
+fn member_names<'a>(attributes: &'a Attributes, prefix: &str) -> BTreeSet<&'a str> {
+    let members = members(attributes, prefix).into_iter();
+    members
+        .map(|rest| rest.split('.').next().unwrap_or(rest))
+        .collect()
+}
+
 /// Returns the object as nested JSON. Numbers and bools remain strings, which the JSON decoder converts.
 pub(crate) fn unflatten(flat: &[u8], ty: &Type) -> Vec<u8> {
     let attributes = serde_json::from_slice(flat).unwrap_or_default();
@@ -27,17 +35,8 @@ pub(crate) fn unflatten(flat: &[u8], ty: &Type) -> Vec<u8> {
 /// `prefix` is the key of the value followed by a dot, or empty for the whole object.
 fn decode_value(attributes: &Attributes, prefix: &str, ty: &Type) -> Json {
     let member = |name: &str, ty: &Type| decode_value(attributes, &format!("{prefix}{name}."), ty);
-    let has = |length: char| attributes.contains_key(&format!("{prefix}{length}"));
-    let names = |whole: bool| -> BTreeSet<&str> {
-        let name = |rest| {
-            if whole {
-                rest
-            } else {
-                str::split(rest, '.').next().unwrap_or(rest)
-            }
-        };
-        members(attributes, prefix).into_iter().map(name).collect()
-    };
+    let has_length = |marker: char| attributes.contains_key(&format!("{prefix}{marker}"));
+
     match ty {
         Type::Object(object) => {
             let fields = object.attrs().iter();
@@ -45,13 +44,21 @@ fn decode_value(attributes: &Attributes, prefix: &str, ty: &Type) -> Json {
                 .map(|field| (field.name.to_string(), member(&field.name, &field.ty)))
                 .collect()
         }
-        Type::Map(element) if has('%') => {
+        Type::Map(element) if has_length('%') => {
             // The key of a primitive element can contain dots.
-            let names = names(element.is_primitive()).into_iter();
-            names.map(|name| (name, member(name, element))).collect()
+            let names = if element.is_primitive() {
+                members(attributes, prefix).into_iter().collect()
+            } else {
+                member_names(attributes, prefix)
+            };
+            names
+                .into_iter()
+                .map(|name| (name, member(name, element)))
+                .collect()
         }
-        Type::List(element) | Type::Set(element) if has('#') => {
-            let mut indexes = Vec::from_iter(names(false));
+        Type::List(element) | Type::Set(element) if has_length('#') => {
+            // The names are sorted as text, so a stable sort by length puts them in numeric order.
+            let mut indexes: Vec<&str> = member_names(attributes, prefix).into_iter().collect();
             indexes.sort_by_key(|index| index.len());
             indexes.into_iter().map(|index| member(index, element)).collect()
         }

@@ -3,6 +3,9 @@
 //! A journal consists of JSON lines, each with a sequence number and a checksum. A *basis* line gives the digest of a
 //! state and the last record that this state *covers*, or already contains. An intent is *pending* until an outcome
 //! with the same subject follows it. A later run resolves a pending intent by appending that outcome.
+//!
+//! After a crash, [`replay`] rebuilds the state, and each pending intent is reported as an *uncertain change*. A journal
+//! is replayed only over a state that it names as a basis.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +13,7 @@ use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Intent, Outcome, Record, Subject};
 
-use self::line::Entry;
+use self::line::{Basis, Entry};
 use crate::{
     State,
     file::{decode::decode_journal_object, encode::encode_journal_object},
@@ -88,6 +91,7 @@ pub fn outcome_from_state(state: &State, subject: &Subject) -> Result<Outcome, D
 /// repeated, so it is reported instead of applied.
 pub fn uncertain_changes(state: &State, records: &[Record]) -> Result<Vec<Intent>, Diags> {
     let (replayed, pending) = replay(state.clone(), records)?;
+
     let mut seen = BTreeSet::new();
     let mut uncertain: Vec<Intent> = Vec::new();
     for record in records.iter().rev() {
@@ -100,7 +104,8 @@ pub fn uncertain_changes(state: &State, records: &[Record]) -> Result<Vec<Intent
             // intent is pending.
             Subject::Action(_) => true,
         };
-        if seen.insert(&intent.subject) && (!matches_state || pending.contains(intent)) {
+        let is_latest = seen.insert(&intent.subject);
+        if is_latest && (!matches_state || pending.contains(intent)) {
             uncertain.push(intent.clone());
         }
     }
@@ -120,6 +125,7 @@ fn pending_intents(records: &[Record]) -> Vec<Intent> {
             Record::Moved(_) => {}
         }
     }
+
     let mut intents: Vec<_> = pending.into_values().flatten().collect();
     intents.sort_unstable_by_key(|(index, _)| *index);
     intents.into_iter().map(|(_, intent)| intent.clone()).collect()
@@ -131,8 +137,8 @@ pub struct Journal {
     /// The first record's sequence number minus one.
     offset: u64,
     records: Vec<Record>,
-    /// The digest and last covered record of the initial state, and then of each state whose save was started.
-    bases: Vec<(String, u64)>,
+    /// The initial state, followed by each state whose save was started.
+    bases: Vec<Basis>,
 }
 
 impl Journal {
@@ -147,21 +153,23 @@ impl Journal {
             let rest = &bytes[valid_length..];
             let end = rest.iter().position(|byte| *byte == b'\n');
             let line = &rest[..end.unwrap_or(rest.len())];
-            let last = end.is_none_or(|end| end + 1 == rest.len());
-            match journal.read_line(line, valid_length == 0) {
+            let is_last = end.is_none_or(|end| end + 1 == rest.len());
+
+            let is_first = valid_length == 0;
+            match journal.read_line(line, is_first) {
                 // A line and its newline are written together, so a line without one is torn even if it parses.
                 Ok(()) if end.is_some() => valid_length += line.len() + 1,
                 Ok(()) => {
                     journal.undo_line(line);
                     break;
                 }
-                Err(_) if last => break,
+                Err(_) if is_last => break,
                 Err(problem) => {
-                    let number = bytes[..valid_length]
+                    let earlier_lines = bytes[..valid_length]
                         .iter()
                         .filter(|byte| **byte == b'\n')
-                        .count()
-                        + 1;
+                        .count();
+                    let number = earlier_lines + 1;
                     return Err(damaged_error(&format!("line {number} {problem}")).into());
                 }
             }
@@ -169,17 +177,23 @@ impl Journal {
         Ok((journal, valid_length))
     }
 
-    fn read_line(&mut self, bytes: &[u8], first: bool) -> Result<(), &'static str> {
+    fn read_line(&mut self, bytes: &[u8], is_first: bool) -> Result<(), &'static str> {
         let (number, entry) = line::read(bytes)?;
-        let is_record = matches!(entry, Entry::Record(_));
-        if first {
-            self.offset = number.saturating_sub(u64::from(is_record));
+
+        // A record has the next number, and a basis repeats the number of the last record.
+        let increment = match entry {
+            Entry::Record(_) => 1,
+            Entry::Basis(_) => 0,
+        };
+        if is_first {
+            self.offset = number.saturating_sub(increment);
         }
-        if number != self.last() + u64::from(is_record) {
+        if number != self.last() + increment {
             return Err("is out of sequence");
         }
+
         match entry {
-            Entry::Basis(state, covered) => self.bases.push((state, covered)),
+            Entry::Basis(basis) => self.bases.push(basis),
             Entry::Record(record) => self.records.push(record),
         }
         Ok(())
@@ -221,24 +235,21 @@ impl Journal {
     ///
     /// Crash safety: append them before saving, so that recovery recognizes both the old and the new state.
     pub fn saving(&mut self, digest: &str, covered: u64) -> Result<Vec<u8>, Diags> {
-        self.bases.push((digest.to_owned(), covered));
+        self.bases.push(Basis::new(digest, covered));
         line::basis(self.last(), digest, covered)
     }
 
     /// Returns the sequence number of the last record that the state with this digest includes. `None` means that the
     /// journal does not name this state and must not be replayed over it.
     pub fn covered_by(&self, digest: &str) -> Option<u64> {
-        self.bases
-            .iter()
-            .rev()
-            .find(|(basis, _)| basis == digest)
-            .map(|(_, covered)| *covered)
+        let basis = self.bases.iter().rfind(|basis| basis.digest == digest)?;
+        Some(basis.covered)
     }
 
     /// Returns the sequence number of the last record that is already included in the state from which the journal
     /// starts.
     pub fn covered(&self) -> u64 {
-        self.bases.first().map_or(self.offset, |(_, covered)| *covered)
+        self.bases.first().map_or(self.offset, |basis| basis.covered)
     }
 
     /// The records to replay over a state that covers those up to `covered`: the intents pending at that point,
@@ -263,7 +274,7 @@ impl Journal {
         let last = self.last();
         self.records = self.since(covered);
         self.offset = last.saturating_sub(self.records.len() as u64);
-        self.bases = vec![(digest.to_owned(), covered)];
+        self.bases = vec![Basis::new(digest, covered)];
     }
 
     /// Restarts the journal from a state that covers all records, with only the given pending intents. Numbering
@@ -272,21 +283,21 @@ impl Journal {
         let last = self.last().max(number).max(pending.len() as u64);
         self.records = pending.iter().cloned().map(Record::Intent).collect();
         self.offset = last - self.records.len() as u64;
-        self.bases = vec![(digest.to_owned(), last)];
+        self.bases = vec![Basis::new(digest, last)];
     }
 
     /// Encodes the whole journal. The initial basis comes first, so that even an empty journal retains its numbering.
     pub fn bytes(&self) -> Result<Vec<u8>, Diags> {
         let mut bytes = Vec::new();
         let mut bases = self.bases.iter();
-        if let Some((state, covered)) = bases.next() {
-            bytes.extend(line::basis(self.offset, state, *covered)?);
+        if let Some(initial) = bases.next() {
+            bytes.extend(line::basis(self.offset, &initial.digest, initial.covered)?);
         }
         for (index, record) in self.records.iter().enumerate() {
             bytes.extend(line::record(self.offset + 1 + index as u64, record)?);
         }
-        for (state, covered) in bases {
-            bytes.extend(line::basis(self.last(), state, *covered)?);
+        for basis in bases {
+            bytes.extend(line::basis(self.last(), &basis.digest, basis.covered)?);
         }
         Ok(bytes)
     }

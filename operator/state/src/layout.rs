@@ -57,6 +57,7 @@ impl Writer {
                 json = self.copy_string(json);
                 continue;
             }
+
             json = rest;
             let before = self.depth;
             match byte {
@@ -73,6 +74,7 @@ impl Writer {
                 b'"' => self.in_string = true,
                 _ => {}
             }
+
             if self.is_indented {
                 self.separate(*byte, before.min(self.depth));
             }
@@ -97,8 +99,10 @@ impl Writer {
     /// Copies part of a string, through its next special character. Returns the rest.
     fn copy_string<'j>(&mut self, json: &'j [u8]) -> &'j [u8] {
         let is_escaped = std::mem::take(&mut self.after_backslash);
-        let (plain, rest) = json.split_at(if is_escaped { 0 } else { plain_length(json) });
+        let length = if is_escaped { 0 } else { plain_length(json) };
+        let (plain, rest) = json.split_at(length);
         self.out.extend_from_slice(plain);
+
         let (escape, rest): (&[u8], _) = match rest {
             [] => return rest,
             [b'<', rest @ ..] => (b"\\u003c", rest),
@@ -157,31 +161,32 @@ impl io::Write for IndentedStream<'_> {
 
 /// The number of bytes before the first quote, backslash or character that may need escaping.
 fn plain_length(text: &[u8]) -> usize {
+    // The byte 0xe2 starts U+2028 and U+2029.
     let is_special = |byte: &u8| {
         [b'"', b'\\', b'<', b'>', b'&', 0xe2]
             .iter()
             .fold(false, |any, special| any | (special == byte))
     };
+
     // Without early exits, the compiler tests a whole chunk at once.
     let is_plain = |chunk: &&[u8; 16]| !chunk.iter().fold(false, |any, byte| any | is_special(byte));
     let skipped = text.as_chunks().0.iter().take_while(is_plain).count() * 16;
-    skipped
-        + text[skipped..]
-            .iter()
-            .take_while(|byte| !is_special(byte))
-            .count()
+    let remaining = text[skipped..]
+        .iter()
+        .take_while(|byte| !is_special(byte))
+        .count();
+    skipped + remaining
 }
 
 /// Whether an output with this value stays within the nesting limit of a state file.
 pub fn is_within_nesting_limit(value: &Value) -> bool {
     const ENCLOSING_LEVELS: usize = 8;
     let ty = json::type_to_json(&value.ty()).to_string();
-    let wrapped = [
-        &*"[".repeat(ENCLOSING_LEVELS),
-        &*ty,
-        &*"]".repeat(ENCLOSING_LEVELS),
-    ]
-    .concat();
+    let wrapped = format!(
+        "{}{ty}{}",
+        "[".repeat(ENCLOSING_LEVELS),
+        "]".repeat(ENCLOSING_LEVELS)
+    );
     !is_too_deep(wrapped.as_bytes())
 }
 

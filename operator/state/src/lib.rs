@@ -18,6 +18,9 @@
 //! - A written file has the same field order, indentation and escaping as Terraform's.
 //! - Attributes stay encoded until a caller supplies a schema, so untouched objects are written back unchanged.
 //! - Input is untrusted. A damaged file produces diagnostics that locate the error without quoting attribute values.
+//! - An unreadable file is never treated as an empty state.
+//! - A journal is replayed only over a state that it names.
+//! - A state is encoded and decoded one resource at a time, and objects with the same dependencies share one list.
 
 mod compat;
 pub mod edit;

@@ -267,6 +267,7 @@ impl State {
         let Some(instance) = self.instance_mut(address) else {
             return;
         };
+
         if let Some(object) = instance.replace(from, None) {
             instance.replace(to, Some(object));
         }

@@ -40,6 +40,7 @@ pub fn encode_object(value: &Value, schema: &Schema, parts: ObjectMetadata<'_>) 
             "The value at {path} is ephemeral and cannot be stored in the state."
         )));
     }
+
     let mut sensitive = marked_paths(value, Mark::Sensitive);
     sensitive.sort_by_cached_key(Path::to_string);
     Ok(Object {
@@ -74,6 +75,7 @@ fn storable(value: &Value) -> Result<Value, Diags> {
     if value.is_wholly_known() {
         return Ok(value);
     }
+
     value
         .transform::<OpError>(&mut |_, part| {
             Ok(if part.is_known() {
@@ -116,6 +118,7 @@ pub fn sorted_dependencies(dependencies: Arc<[ConfigResource]>) -> Arc<[ConfigRe
     if dependencies.is_sorted_by(|one, next| one.cmp_printed(next).is_lt()) {
         return dependencies;
     }
+
     let mut sorted = dependencies.to_vec();
     sorted.sort_by(ConfigResource::cmp_printed);
     sorted.dedup();
@@ -126,8 +129,13 @@ pub fn sorted_dependencies(dependencies: Arc<[ConfigResource]>) -> Arc<[ConfigRe
 pub fn decode_object(object: &Object, schema: &Schema) -> Result<Value, Diags> {
     let ty = schema.block.ty();
     let nested = object.is_flat.then(|| flat::unflatten(&object.attributes, &ty));
-    let value = decode(nested.as_deref().unwrap_or(&object.attributes), &ty)
-        .or_else(|errors| decode(&without_null_store(&object.attributes).ok_or(errors)?, &ty))?;
+    let value = decode(nested.as_deref().unwrap_or(&object.attributes), &ty).or_else(|errors| {
+        match without_null_store(&object.attributes) {
+            Some(json) => decode(&json, &ty),
+            None => Err(errors),
+        }
+    })?;
+
     let marks: Vec<(Path, Marks)> = object
         .sensitive
         .iter()
@@ -136,10 +144,15 @@ pub fn decode_object(object: &Object, schema: &Schema) -> Result<Value, Diags> {
     Ok(value.mark_paths(&marks))
 }
 
-/// Terraform 1.16 writes `"store": null` in each `terraform_data` object. A run without such a block has the earlier schema.
+/// Removes the attribute `"store": null`, or returns `None` if the object does not have it.
+///
+/// Terraform 1.16 writes it in each `terraform_data` object. A run without a `store` block uses the earlier schema, which
+/// lacks the attribute.
 fn without_null_store(json: &[u8]) -> Option<Vec<u8>> {
     let mut attributes: BTreeMap<&str, &RawValue> = serde_json::from_slice(json).ok()?;
-    attributes.remove("store").filter(|store| store.get() == "null")?;
+    if attributes.remove("store")?.get() != "null" {
+        return None;
+    }
     serde_json::to_vec(&attributes).ok()
 }
 

@@ -12,10 +12,12 @@ use crate::model::Object;
 pub fn attributes_and_sensitivity(object: &Object) -> (Json, Json) {
     let mut attributes = serde_json::from_slice(&object.attributes).unwrap_or(Json::Null);
     unwrap_dynamic(&mut attributes);
+
     let mut flags = json!({});
     for path in &object.sensitive {
         mark(&mut flags, &attributes, &path.0);
     }
+
     // In `terraform_data`, this output is an unmarked copy of an input that the state does not contain.
     if flags["store"]["input"] == true && !attributes["store"]["output"].is_null() {
         flags["store"]["output"] = true.into();
@@ -61,21 +63,28 @@ fn is_dynamic(json: &Json) -> bool {
             .is_some_and(|members| members.len() == 2 && members.contains_key("value"))
 }
 
+/// Sets the flag of the part of `value` at `path`.
 fn mark(flags: &mut Json, value: &Json, path: &[PathStep]) {
     if *flags == true {
         return;
     }
     let Some((step, rest)) = path.split_first() else {
-        return *flags = true.into();
+        *flags = true.into();
+        return;
     };
+
     let key = match step {
         PathStep::Attr(name) => name.to_string(),
         PathStep::Index(key) => match key.data() {
             Data::String(name) => name.to_string(),
             Data::Number(number) => number.to_string(),
-            _ => return *flags = true.into(),
+            _ => {
+                *flags = true.into();
+                return;
+            }
         },
     };
+
     match value {
         Json::Object(members) => {
             // An attribute that the object lacks has nothing to hide.
@@ -97,22 +106,28 @@ fn mark(flags: &mut Json, value: &Json, path: &[PathStep]) {
 }
 
 fn collect(value: &Json, flags: &Json, texts: &mut Vec<String>) {
-    let all = (*flags == true).then_some(flags);
+    if flags.is_null() {
+        return;
+    }
+
+    // Every part of a sensitive value is sensitive.
+    let is_sensitive = *flags == true;
     match value {
-        _ if flags.is_null() => {}
-        Json::String(text) => texts.extend(all.map(|_| text.clone())),
-        Json::Number(number) => texts.extend(all.map(|_| number.to_string())),
+        Json::String(text) if is_sensitive => texts.push(text.clone()),
+        Json::Number(number) if is_sensitive => texts.push(number.to_string()),
         Json::Array(items) => {
             for (index, item) in items.iter().enumerate() {
-                collect(item, all.unwrap_or(&flags[index]), texts);
+                let item_flags = if is_sensitive { flags } else { &flags[index] };
+                collect(item, item_flags, texts);
             }
         }
         Json::Object(members) => {
             for (name, member) in members {
-                collect(member, all.unwrap_or(&flags[name]), texts);
+                let member_flags = if is_sensitive { flags } else { &flags[name] };
+                collect(member, member_flags, texts);
             }
         }
-        Json::Null | Json::Bool(_) => {}
+        _ => {}
     }
 }
 

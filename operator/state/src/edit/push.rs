@@ -9,6 +9,7 @@ pub fn may_replace(current: &State, new: &State) -> Result<(), Diags> {
     if current.is_empty() {
         return Ok(());
     }
+
     let reject = |reason: String| {
         let detail =
             format!("{reason} Compare the two states, and use --force to overwrite the current one.");

@@ -27,6 +27,7 @@ pub struct Relocated {
 pub fn relocate(state: &mut State, from: &Target, to: &Target) -> Result<Vec<Relocated>, Diags> {
     let moves = resolve_moves(state, from, to)?;
     moves.iter().try_for_each(|pair| pair.check(state))?;
+
     for Relocated { from, to } in &moves {
         match (from, to) {
             (Target::Module(from), Target::Module(to)) => move_module(state, from, to),
@@ -48,6 +49,7 @@ fn resolve_moves(state: &State, from: &Target, to: &Target) -> Result<Vec<Reloca
             format!("{from} is {kind}, but {to} is not. Use {address} as the destination."),
         )
     };
+
     match (from, to) {
         (Target::Resource(_), _) if !exists(state, from) => missing(from),
         // Without count or for_each, a resource address also denotes the only instance.
@@ -91,13 +93,17 @@ impl Relocated {
         if !exists(state, from) {
             return missing(from);
         }
+
         match (from, to) {
             (Target::Resource(from), Target::Resource(to)) => check_compatible(from, to)?,
             (Target::Instance(from), Target::Instance(to)) => check_compatible(&from.resource, &to.resource)?,
             _ => {}
         }
+
+        if !exists(state, to) {
+            return Ok(());
+        }
         let detail = match to {
-            _ if !exists(state, to) => return Ok(()),
             Target::Module(_) => {
                 format!("Cannot move {from} to {to}: the destination already contains resources.")
             }
@@ -109,11 +115,12 @@ impl Relocated {
 
 /// A move must preserve the resource's mode and type.
 fn check_compatible(from: &AbsResource, to: &AbsResource) -> Result<(), Diags> {
-    let (old, new) = (&from.resource, &to.resource);
-    let reason = match (old.mode == new.mode, old.kind == new.kind) {
-        (true, true) => return Ok(()),
-        (true, false) => "its resource type",
-        (false, _) => "a managed resource into a data source, or the reverse",
+    let reason = if from.resource.mode != to.resource.mode {
+        "a managed resource into a data source, or the reverse"
+    } else if from.resource.kind != to.resource.kind {
+        "its resource type"
+    } else {
+        return Ok(());
     };
     reject(
         INVALID_REQUEST,
@@ -144,6 +151,7 @@ fn move_module(state: &mut State, from: &ModuleInstance, to: &ModuleInstance) {
         .filter(|resource| resource.module == *from)
         .cloned()
         .collect();
+
     for resource in inside {
         state.move_resource(&resource, resource.resource.within(to.clone()));
     }
@@ -156,11 +164,11 @@ fn clear_dependencies(state: &mut State, moved: &Target) {
         .values_mut()
         .flat_map(|resource| resource.instances.values_mut());
     for object in instances.filter_map(|instance| instance.current.as_mut()) {
-        if object
+        let depends_on_moved = object
             .dependencies
             .iter()
-            .any(|address| moved.matches_dependency(address))
-        {
+            .any(|address| moved.matches_dependency(address));
+        if depends_on_moved {
             Arc::make_mut(object).dependencies = Arc::default();
         }
     }

@@ -42,6 +42,7 @@ impl<'a> AddressCache<'a> {
         if let Some(known) = self.dependency_lists.get(json) {
             return Ok(known.clone());
         }
+
         let texts: Vec<String> = serde_json::from_str(json).map_err(|_| DependencyError::NotStrings)?;
         let addresses = texts.into_iter().map(|text| self.resource(text));
         let addresses: Arc<[_]> = addresses
@@ -56,8 +57,13 @@ impl<'a> AddressCache<'a> {
         if let Some(known) = self.resources.get(&text) {
             return Some(known.clone());
         }
+
         let instance: ResourceInstance = text.parse().ok()?;
-        let mut address = (instance.key == InstanceKey::None).then(|| instance.resource.config())?;
+        if instance.key != InstanceKey::None {
+            return None;
+        }
+
+        let mut address = instance.resource.config();
         address.resource.kind = self.kind(&address.resource.kind);
         self.resources.insert(text, address.clone());
         Some(address)

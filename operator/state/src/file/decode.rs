@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use ashlar_addr::{
-    AbsResource, DeposedKey, InstanceKey, Mode, ModuleInstance, Provider, ProviderConfig, Resource,
-    ResourceInstance,
+    AbsResource, ConfigResource, DeposedKey, InstanceKey, Mode, ModuleInstance, Provider, ProviderConfig,
+    Resource, ResourceInstance,
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_value::{Path, PathStep, Type, json};
@@ -27,9 +27,11 @@ pub(crate) fn read_into<'a>(
     let Some((address, provider)) = diags.take(read_address(entry, cache)) else {
         return;
     };
+
     // A resource without instances is retained, because Terraform writes such resources after a failed run.
     let stored = state.resources.entry(address.clone());
     let stored = stored.or_insert_with(|| ResourceState::new(provider));
+
     for instance in &entry.instances {
         let Some((key, deposed, object)) = diags.take(read_instance(&address, instance, cache)) else {
             continue;
@@ -37,6 +39,7 @@ pub(crate) fn read_into<'a>(
         let Some(provider_key) = diags.take(read_provider_key(&address, &stored.provider, instance)) else {
             continue;
         };
+
         let stored = stored.instances.entry(key.clone()).or_default();
         stored.provider_key = provider_key;
         let is_duplicate = match deposed {
@@ -76,6 +79,7 @@ fn read_address(
             .into());
         }
     };
+
     let invalid_address = |kind: &str, text: &str| {
         let text = truncate(text);
         let detail = format!("The state file contains an invalid {kind} address: {text:?}.");
@@ -85,9 +89,11 @@ fn read_address(
     let module = module.map_err(|_| invalid_address("module", &entry.module))?;
     let address = Resource::new(mode, cache.kind(&entry.kind), &*entry.name).within(module);
     // Reject invalid names, whose addresses could not be parsed from a journal or a command line.
-    if address.to_string().parse::<ResourceInstance>().ok() != Some(address.instance(InstanceKey::None)) {
+    let reparsed = address.to_string().parse::<ResourceInstance>().ok();
+    if reparsed != Some(address.instance(InstanceKey::None)) {
         return Err(invalid_address("resource", &address.to_string()).into());
     }
+
     // If the provider configuration uses `for_each`, its address is stored in the instances.
     let instance_provider = entry
         .instances
@@ -97,6 +103,7 @@ fn read_address(
     if let Some(provider) = cache.providers.get(&**text) {
         return Ok((address, provider.clone()));
     }
+
     let provider = read_provider(&address, text)?.without_key();
     cache.providers.insert(text.to_string(), provider.clone());
     Ok((address, provider))
@@ -125,6 +132,7 @@ fn read_legacy_provider(text: &str) -> Option<ProviderConfig> {
         rest = call.split_once('.')?.1;
     }
     let module = text.strip_suffix(rest)?;
+
     let local = rest.strip_prefix("provider.")?;
     let (name, alias) = local.split_at(local.find('.').unwrap_or(local.len()));
     let source = match name {
@@ -143,10 +151,12 @@ fn read_provider_key(
     let Some(text) = entry.provider.as_deref().filter(|text| !text.is_empty()) else {
         return Ok(InstanceKey::None);
     };
+
     let provider = read_provider(address, text)?;
     if provider.without_key() == *resource_provider {
         return Ok(provider.key);
     }
+
     let detail = format!(
         "Expected one provider block for all of {address}, but found both {resource_provider} and {provider}. \
          Edit the state file so that its \"provider\" fields agree, apart from their keys."
@@ -161,104 +171,33 @@ fn read_instance<'a>(
     entry: &Instance<'a>,
     cache: &mut AddressCache<'a>,
 ) -> Result<(InstanceKey, Option<DeposedKey>, Object), Diags> {
-    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).or_address(address);
     let key = match &entry.index_key {
         None => InstanceKey::None,
         Some(raw) => read_key(raw.text()).ok_or_else(|| {
-            invalid(format!(
-                "{address} has an instance key that is neither a whole number nor a string."
-            ))
+            let detail =
+                format!("{address} has an instance key that is neither a whole number nor a string.");
+            Diag::error(INVALID_INSTANCE, detail).or_address(address)
         })?,
     };
-    let name = address.instance(key.clone());
-    let invalid = |detail: String| Diag::error(INVALID_INSTANCE, detail).or_address(&name);
-    let flat = entry
-        .attributes_flat
-        .as_ref()
-        .filter(|_| entry.attributes.is_none());
-    let flat = flat.and_then(|flat| Raw::owned(serde_json::to_vec(flat).ok()?).ok());
-    let status = match entry.status.as_deref() {
-        None | Some("") => Status::Ready,
-        Some("tainted") => Status::Tainted,
-        Some(other) => {
-            let detail = format!(
-                "Expected the \"status\" field of {name} to be \"tainted\" or absent, but found {:?}.",
-                truncate(other)
-            );
-            return Err(invalid(detail).into());
-        }
+    let reader = InstanceReader {
+        name: address.instance(key.clone()),
+        entry,
     };
-    let deposed = match entry.deposed.as_deref() {
-        None | Some("") => None,
-        Some(text) => Some(text.parse().map_err(|_| {
-            invalid(format!(
-                "Expected eight lowercase hex digits in the \"deposed\" field of {name}, but found {:?}.",
-                truncate(text)
-            ))
-        })?),
-    };
-    let json = |raw: Option<&Raw<'_>>| -> Result<Arc<[u8]>, Diags> {
-        let text = raw.map_or("{}", |raw| raw.text());
-        layout::compact(text)
-            .map(Arc::from)
-            .ok_or_else(|| invalid(format!("The attributes of {name} are nested too deeply.")).into())
-    };
-    let version = |version: u64| -> Result<i64, Diags> {
-        i64::try_from(version)
-            .map_err(|_| invalid(format!("{name} has a schema version that is out of range.")).into())
-    };
-    let private = STANDARD
-        .decode(entry.private.as_deref().unwrap_or_default())
-        .map_err(|_| invalid(format!("The \"private\" field of {name} is not valid base64.")))?;
-    let sensitive = entry
-        .sensitive_attributes
-        .iter()
-        .flatten()
-        .map(|steps| read_path(steps));
-    let sensitive = sensitive.collect::<Option<Vec<Path>>>().ok_or_else(|| {
-        Diag::error(
-            "Unsupported path step",
-            format!("The \"sensitive_attributes\" field of {name} contains an invalid path."),
-        )
-        .or_address(&name)
-    })?;
-    let dependencies = match entry.dependencies.as_ref().map(|list| cache.dependencies(list)) {
-        None => Arc::default(),
-        Some(Ok(dependencies)) => dependencies,
-        Some(Err(DependencyError::NotStrings)) => {
-            let detail = format!(
-                "The \"dependencies\" field of {name} must be a list of strings. Correct the file or restore it from a backup."
-            );
-            return Err(Diag::error(INVALID_FORMAT, detail).or_address(&name).into());
-        }
-        Some(Err(DependencyError::InvalidAddress)) => {
-            let detail =
-                format!("The \"dependencies\" field of {name} contains an invalid resource address.");
-            return Err(invalid(detail).into());
-        }
-    };
-    let identity_version = version(entry.identity_schema_version)?;
-    let identity = match &entry.identity {
-        Some(raw) => Some(Identity {
-            version: identity_version,
-            json: json(Some(raw))?,
-        }),
-        None if identity_version != 0 => Some(Identity {
-            version: identity_version,
-            json: Arc::default(),
-        }),
-        None => None,
-    };
+
+    let status = reader.status()?;
+    let deposed = reader.deposed()?;
+    let private = reader.private()?;
+    let sensitive = reader.sensitive_paths()?;
+    let dependencies = reader.dependencies(cache)?;
+    let identity = reader.identity()?;
+    let flat = reader.flat_attributes();
+
     let object = Object {
-        schema_version: version(entry.schema_version)?,
-        attributes: json(entry.attributes.as_ref().or(flat.as_ref()))?,
+        schema_version: reader.version(entry.schema_version)?,
+        attributes: reader.compact(entry.attributes.as_ref().or(flat.as_ref()))?,
         is_flat: flat.is_some(),
         sensitive,
-        private: if private.is_empty() {
-            Arc::default()
-        } else {
-            private.into()
-        },
+        private,
         status,
         dependencies,
         create_before_destroy: entry.create_before_destroy,
@@ -268,22 +207,146 @@ fn read_instance<'a>(
     Ok((key, deposed, object))
 }
 
+/// Decodes the fields of one instance, and names the instance in its errors.
+struct InstanceReader<'e, 'a> {
+    name: ResourceInstance,
+    entry: &'e Instance<'a>,
+}
+
+impl<'a> InstanceReader<'_, 'a> {
+    fn error(&self, summary: &'static str, detail: String) -> Diags {
+        Diag::error(summary, detail).or_address(&self.name).into()
+    }
+
+    fn status(&self) -> Result<Status, Diags> {
+        match self.entry.status.as_deref() {
+            None | Some("") => Ok(Status::Ready),
+            Some("tainted") => Ok(Status::Tainted),
+            Some(other) => {
+                let detail = format!(
+                    "Expected the \"status\" field of {} to be \"tainted\" or absent, but found {:?}.",
+                    self.name,
+                    truncate(other)
+                );
+                Err(self.error(INVALID_INSTANCE, detail))
+            }
+        }
+    }
+
+    fn deposed(&self) -> Result<Option<DeposedKey>, Diags> {
+        let text = self.entry.deposed.as_deref().unwrap_or_default();
+        if text.is_empty() {
+            return Ok(None);
+        }
+
+        text.parse().map(Some).map_err(|_| {
+            let detail = format!(
+                "Expected eight lowercase hex digits in the \"deposed\" field of {}, but found {:?}.",
+                self.name,
+                truncate(text)
+            );
+            self.error(INVALID_INSTANCE, detail)
+        })
+    }
+
+    fn private(&self) -> Result<Arc<[u8]>, Diags> {
+        match STANDARD.decode(self.entry.private.as_deref().unwrap_or_default()) {
+            // The default does not allocate.
+            Ok(bytes) if bytes.is_empty() => Ok(Arc::default()),
+            Ok(bytes) => Ok(bytes.into()),
+            Err(_) => {
+                let detail = format!("The \"private\" field of {} is not valid base64.", self.name);
+                Err(self.error(INVALID_INSTANCE, detail))
+            }
+        }
+    }
+
+    fn sensitive_paths(&self) -> Result<Vec<Path>, Diags> {
+        let paths = self.entry.sensitive_attributes.iter().flatten();
+        let paths: Option<Vec<Path>> = paths.map(|steps| read_path(steps)).collect();
+        paths.ok_or_else(|| {
+            let name = &self.name;
+            let detail = format!("The \"sensitive_attributes\" field of {name} contains an invalid path.");
+            self.error("Unsupported path step", detail)
+        })
+    }
+
+    fn dependencies(&self, cache: &mut AddressCache<'a>) -> Result<Arc<[ConfigResource]>, Diags> {
+        let Some(list) = &self.entry.dependencies else {
+            return Ok(Arc::default());
+        };
+
+        let name = &self.name;
+        cache.dependencies(list).map_err(|error| match error {
+            DependencyError::NotStrings => {
+                let detail = format!(
+                    "The \"dependencies\" field of {name} must be a list of strings. Correct the file or \
+                     restore it from a backup."
+                );
+                self.error(INVALID_FORMAT, detail)
+            }
+            DependencyError::InvalidAddress => {
+                let detail =
+                    format!("The \"dependencies\" field of {name} contains an invalid resource address.");
+                self.error(INVALID_INSTANCE, detail)
+            }
+        })
+    }
+
+    fn identity(&self) -> Result<Option<Identity>, Diags> {
+        let version = self.version(self.entry.identity_schema_version)?;
+        let json = match &self.entry.identity {
+            Some(raw) => self.compact(Some(raw))?,
+            None if version != 0 => Arc::default(),
+            None => return Ok(None),
+        };
+        Ok(Some(Identity { version, json }))
+    }
+
+    /// The legacy flat attributes as JSON, if the instance has no others.
+    fn flat_attributes(&self) -> Option<Raw<'a>> {
+        if self.entry.attributes.is_some() {
+            return None;
+        }
+
+        let json = serde_json::to_vec(self.entry.attributes_flat.as_ref()?).ok()?;
+        Raw::owned(json).ok()
+    }
+
+    fn version(&self, version: u64) -> Result<i64, Diags> {
+        i64::try_from(version).map_err(|_| {
+            let detail = format!("{} has a schema version that is out of range.", self.name);
+            self.error(INVALID_INSTANCE, detail)
+        })
+    }
+
+    /// Returns JSON in the compact layout. An absent field is an empty object.
+    fn compact(&self, raw: Option<&Raw<'_>>) -> Result<Arc<[u8]>, Diags> {
+        let text = raw.map_or("{}", |raw| raw.text());
+        layout::compact(text).map(Arc::from).ok_or_else(|| {
+            let detail = format!("The attributes of {} are nested too deeply.", self.name);
+            self.error(INVALID_INSTANCE, detail)
+        })
+    }
+}
+
 /// A number, which may be written as a float (`1.0`), or a string.
 fn read_key(json: &str) -> Option<InstanceKey> {
+    /// 2^53, from which floats no longer represent every integer.
+    const EXACT_LIMIT: f64 = 9_007_199_254_740_992.0;
+
     if json.starts_with('"') {
-        return serde_json::from_str::<String>(json)
-            .ok()
-            .map(|key| InstanceKey::String(key.into()));
+        let key: String = serde_json::from_str(json).ok()?;
+        return Some(InstanceKey::String(key.into()));
     }
-    let whole = |number: f64| {
-        let exact = number.fract() == 0.0 && number.abs() < 9_007_199_254_740_992.0;
-        #[expect(clippy::cast_possible_truncation, reason = "checked to be whole and in range")]
-        exact.then_some(number as i64)
-    };
-    json.parse()
-        .ok()
-        .or_else(|| json.parse().ok().and_then(whole))
-        .map(InstanceKey::Int)
+    if let Ok(index) = json.parse() {
+        return Some(InstanceKey::Int(index));
+    }
+
+    let number: f64 = json.parse().ok()?;
+    let is_whole = number.fract() == 0.0 && number.abs() < EXACT_LIMIT;
+    #[expect(clippy::cast_possible_truncation, reason = "checked to be whole and in range")]
+    is_whole.then_some(InstanceKey::Int(number as i64))
 }
 
 fn read_path(steps: &[Step<'_>]) -> Option<Path> {
@@ -316,6 +379,7 @@ pub fn decode_journal_object(
     let [instance] = resource.instances.as_slice() else {
         return Err(undecodable());
     };
+
     let cache = &mut AddressCache::default();
     let (address, provider) = read_address(&resource, cache)?;
     let (key, deposed, object) = read_instance(&address, instance, cache)?;

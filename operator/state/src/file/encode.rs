@@ -18,10 +18,12 @@ pub(crate) fn to_wire<'a>(
     stored: &'a ResourceState,
 ) -> Result<wire::Resource<'a>, Diags> {
     let mut instances = Vec::with_capacity(stored.instances.len());
+    // If any instance has a provider key, each instance stores its provider instead of the resource.
     let keyed = stored
         .instances
         .values()
         .any(|instance| instance.provider_key != InstanceKey::None);
+
     for (key, instance) in &stored.instances {
         let provider = keyed.then(|| stored.provider_of(key));
         for (deposed, object) in instance.objects() {
@@ -29,6 +31,7 @@ pub(crate) fn to_wire<'a>(
             instances.push(encoded.ok_or_else(|| encoding_error(&format!("an object of {address}{key}")))?);
         }
     }
+
     let provider = (!keyed).then_some(&stored.provider);
     Ok(resource_to_wire(module, address, provider, instances))
 }
@@ -66,29 +69,29 @@ fn instance_to_wire<'a>(
         .iter()
         .map(path_to_wire)
         .collect::<Option<Vec<_>>>()?;
-    let identity = object.identity.as_ref();
+
+    let (attributes, attributes_flat) = if object.is_flat {
+        (None, Some(serde_json::from_slice(&object.attributes).ok()?))
+    } else {
+        (Some(Raw::borrowed(&object.attributes).ok()?), None)
+    };
+    let identity_version = object.identity.as_ref().map_or(0, |identity| identity.version);
+    let identity = match &object.identity {
+        Some(identity) if !identity.json.is_empty() => Some(Raw::borrowed(&identity.json).ok()?),
+        _ => None,
+    };
+
     Some(Instance {
         index_key: index_key.map(Raw::owned).transpose().ok()?,
         status: (object.status == Status::Tainted).then_some("tainted".into()),
         deposed: deposed.map(|key| key.to_string().into()),
         provider: provider.map(|provider| provider.to_string().into()),
         schema_version: u64::try_from(object.schema_version).ok()?,
-        attributes: (!object.is_flat)
-            .then(|| Raw::borrowed(&object.attributes))
-            .transpose()
-            .ok()?,
-        attributes_flat: object
-            .is_flat
-            .then(|| serde_json::from_slice(&object.attributes))
-            .transpose()
-            .ok()?,
+        attributes,
+        attributes_flat,
         sensitive_attributes: Some(sensitive),
-        identity_schema_version: identity.map_or(Some(0), |identity| u64::try_from(identity.version).ok())?,
-        identity: identity
-            .filter(|identity| !identity.json.is_empty())
-            .map(|identity| Raw::borrowed(&identity.json))
-            .transpose()
-            .ok()?,
+        identity_schema_version: u64::try_from(identity_version).ok()?,
+        identity,
         private: (!object.private.is_empty()).then(|| STANDARD.encode(&object.private).into()),
         dependencies: (!object.dependencies.is_empty()).then_some(Dependencies::Parsed(&object.dependencies)),
         create_before_destroy: object.create_before_destroy,
@@ -123,6 +126,7 @@ pub fn encode_journal_object(
     let keyed = provider.key != InstanceKey::None;
     let instance_provider = keyed.then_some(provider);
     let instance = instance_to_wire(&address.key, deposed, instance_provider, object).ok_or_else(error)?;
+
     let module = address.resource.module.to_string();
     let resource_provider = (!keyed).then_some(provider);
     let resource = resource_to_wire(module, &address.resource, resource_provider, vec![instance]);

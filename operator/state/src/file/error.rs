@@ -12,6 +12,7 @@ pub(crate) const INVALID_FORMAT: &str = "Invalid state file format";
 const MAX_QUOTED_BYTES: usize = 500;
 /// Depth of the deepest structured field, `.resources[0].instances[0].sensitive_attributes[0][0].type`.
 const MAX_DEPTH: usize = 8;
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 type Fields<'a> = BTreeMap<String, &'a RawValue>;
 
@@ -35,12 +36,13 @@ pub(crate) fn describe(bytes: &[u8], error: &Error) -> String {
             "The state file is encoded as {encoding}. Convert it to UTF-8 without a byte order mark."
         );
     }
-    if bytes.starts_with(&[0x1f, 0x8b]) {
+    if bytes.starts_with(&GZIP_MAGIC) {
         return "The state file is compressed with gzip. Decompress it first.".to_owned();
     }
     if bytes.trim_ascii().is_empty() {
         return "The state file is empty. Restore it from a backup.".to_owned();
     }
+
     let problem = match error.classify() {
         Category::Eof => "is truncated".to_owned(),
         _ if std::str::from_utf8(bytes).is_err() => "is not valid UTF-8".to_owned(),
@@ -70,6 +72,7 @@ fn foreign_encoding(bytes: &[u8]) -> Option<&'static str> {
     }
 }
 
+/// Describes the requirement that a field violates, without the value that serde's message quotes.
 fn requirement(error: &Error) -> String {
     let message = error.to_string();
     let message = message
@@ -78,6 +81,7 @@ fn requirement(error: &Error) -> String {
     if message.starts_with("missing field") || message.starts_with("duplicate field") {
         return message.replace('`', "\"");
     }
+
     let expected = match message.rsplit(", expected ").next() {
         Some("u64") => "a non-negative whole number",
         Some("a boolean") => "true or false",
@@ -94,12 +98,16 @@ fn locate(bytes: &[u8], error: &Error) -> String {
         .split_inclusive(|byte| *byte == b'\n')
         .take(error.line().saturating_sub(1));
     let offset = lines.map(<[u8]>::len).sum::<usize>() + error.column();
+
     // Raw values borrow from `bytes`, so their addresses give their offsets.
     let contains_error = |raw: &RawValue| {
         let start = raw.get().as_ptr().addr() - bytes.as_ptr().addr();
         (start..=start + raw.get().len()).contains(&offset)
     };
-    let (mut path, mut resource, mut current) = (String::new(), String::new(), bytes);
+
+    let mut path = String::new();
+    let mut resource = String::new();
+    let mut current = bytes;
     for depth in 0..MAX_DEPTH {
         let Some((step, child)) = children(current).into_iter().find(|(_, raw)| contains_error(raw)) else {
             break;
@@ -113,6 +121,7 @@ fn locate(bytes: &[u8], error: &Error) -> String {
         path.push_str(&step);
         current = child.get().as_bytes();
     }
+
     if path.is_empty() {
         path
     } else {
@@ -120,6 +129,7 @@ fn locate(bytes: &[u8], error: &Error) -> String {
     }
 }
 
+/// The members of a JSON object or array, each with its path step.
 fn children(json: &[u8]) -> Vec<(String, &RawValue)> {
     if let Ok(fields) = serde_json::from_slice::<Fields<'_>>(json) {
         return fields
@@ -127,6 +137,7 @@ fn children(json: &[u8]) -> Vec<(String, &RawValue)> {
             .map(|(name, raw)| (format!(".{}", truncate(&name).escape_debug()), raw))
             .collect();
     }
+
     let items: Vec<&RawValue> = serde_json::from_slice(json).unwrap_or_default();
     items
         .into_iter()

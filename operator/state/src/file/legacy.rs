@@ -61,13 +61,16 @@ struct Object {
 pub(crate) fn upgrade(bytes: &[u8], version: u64) -> Result<Vec<u8>, Diags> {
     let file: File = serde_json::from_slice(bytes)
         .map_err(|error| Diag::error(INVALID_FORMAT, describe(bytes, &error)))?;
-    let (mut resources, mut outputs) = (Vec::new(), Map::new());
+
+    let mut resources = Vec::new();
+    let mut outputs = Map::new();
     for module in file.modules {
         let calls = match module.path.split_first() {
             Some((root, calls)) if root == "root" => calls,
             None if version == 1 => &[],
             _ => return Err(invalid("module path", &module.path.join("."))),
         };
+
         let prefix: String = calls.iter().map(|name| format!("module.{name}.")).collect();
         for (key, instance) in module.resources {
             resources.push(upgrade_resource(&prefix, &key, instance, version)?);
@@ -80,6 +83,7 @@ pub(crate) fn upgrade(bytes: &[u8], version: u64) -> Result<Vec<u8>, Diags> {
             outputs.extend(converted);
         }
     }
+
     let upgraded = json!({
         "version": 4, "serial": file.serial, "lineage": file.lineage.filter(|lineage| !lineage.is_empty()),
         "outputs": outputs, "resources": resources,
@@ -105,11 +109,13 @@ fn upgrade_resource(prefix: &str, key: &str, instance: Instance, version: u64) -
     let (Some(kind), Some(name), Ok(index)) = (parts.next(), parts.next(), index) else {
         return Err(invalid("resource address", key));
     };
+
     let provider = match &*instance.provider {
         "" => format!("{prefix}provider.{}", kind.split('_').next().unwrap_or(kind)),
         absolute if absolute.contains("provider.") => absolute.to_owned(),
         local => format!("{prefix}provider.{local}"),
     };
+
     let current = instance.primary.into_iter().map(|object| (String::new(), object));
     let deposed = (1_u32..)
         .map(|number| format!("{number:08x}"))
@@ -117,6 +123,7 @@ fn upgrade_resource(prefix: &str, key: &str, instance: Instance, version: u64) -
     let objects = current
         .chain(deposed)
         .map(|(deposed, old)| upgrade_object(old, index, &deposed, version));
+
     Ok(json!({
         "module": prefix.trim_end_matches('.'), "mode": mode, "type": kind, "name": name,
         "provider": provider, "instances": objects.collect::<Json>(),
@@ -130,12 +137,14 @@ fn upgrade_object(mut old: Object, index: Option<i64>, deposed: &str, version: u
     if !old.id.is_empty() && old.attributes.get("id").is_none_or(String::is_empty) {
         old.attributes.insert("id".to_owned(), old.id);
     }
+
     let schema_version = old.meta.get("schema_version");
     let schema_version =
         schema_version.and_then(|version| version.as_u64().or_else(|| version.as_str()?.parse().ok()));
     if schema_version.is_some() {
         old.meta.remove("schema_version");
     }
+
     let private = (!old.meta.is_empty()).then(|| STANDARD.encode(Json::Object(old.meta).to_string()));
     json!({
         "index_key": index, "deposed": deposed, "status": old.tainted.then_some("tainted"),
@@ -151,17 +160,26 @@ fn mark_maps(attributes: &mut BTreeMap<String, String>) {
             .next()
             .is_some_and(|first| first.parse::<i64>().is_ok())
     };
+
     // The length keys that change, each with its replacement, if any.
-    let edits = Vec::from_iter(attributes.keys().filter_map(|key| {
-        let prefix = key.strip_suffix('#').filter(|prefix| prefix.ends_with('.'))?;
+    let mut edits = Vec::new();
+    for key in attributes.keys() {
+        let Some(prefix) = key.strip_suffix('#').filter(|prefix| prefix.ends_with('.')) else {
+            continue;
+        };
         let mut contents = attributes
             .range(prefix.to_owned()..)
             .map_while(|(other, _)| other.strip_prefix(prefix))
             .filter(|rest| !matches!(*rest, "#" | "%"))
             .peekable();
-        let replacement = contents.peek().map(|_| format!("{prefix}%"));
-        (replacement.is_none() || !contents.all(is_index)).then(|| (key.clone(), replacement))
-    }));
+
+        if contents.peek().is_none() {
+            edits.push((key.clone(), None));
+        } else if !contents.all(is_index) {
+            edits.push((key.clone(), Some(format!("{prefix}%"))));
+        }
+    }
+
     for (key, replacement) in edits {
         let length = attributes.remove(&key);
         attributes.extend(replacement.zip(length));
@@ -174,37 +192,45 @@ fn upgrade_output(old: Json, version: u64) -> Json {
         1 => (&old, false),
         _ => (&old["value"], old["sensitive"] == true),
     };
-    json!({ "value": value, "type": inferred_type(value, true), "sensitive": sensitive })
+    json!({ "value": value, "type": inferred_type(value), "sensitive": sensitive })
 }
 
 /// Infers the type of a JSON value, and returns it in the state file's notation.
 ///
-/// An array is a tuple, and a JSON object is an object. With `prefer_collections`, they are a list and a map instead if
-/// they are not empty and all their members have the same type.
-fn inferred_type(value: &Json, prefer_collections: bool) -> Json {
-    let (collection, structure, types, members): (_, _, Json, Vec<&Json>) = match value {
-        Json::Null => return "dynamic".into(),
-        Json::Bool(_) => return "bool".into(),
-        Json::Number(_) => return "number".into(),
-        Json::String(_) => return "string".into(),
+/// An array or a JSON object is a list or a map if it is not empty and all its members have the same type.
+fn inferred_type(value: &Json) -> Json {
+    let (collection, members): (_, Vec<&Json>) = match value {
+        Json::Array(items) => ("list", items.iter().collect()),
+        Json::Object(fields) => ("map", fields.values().collect()),
+        _ => return structural_type(value),
+    };
+
+    let is_uniform = members
+        .windows(2)
+        .all(|pair| structural_type(pair[0]) == structural_type(pair[1]));
+    match members.first() {
+        Some(first) if is_uniform => json!([collection, inferred_type(first)]),
+        _ => structural_type(value),
+    }
+}
+
+/// Like [`inferred_type`], but every array is a tuple and every JSON object is an object.
+fn structural_type(value: &Json) -> Json {
+    match value {
+        Json::Null => "dynamic".into(),
+        Json::Bool(_) => "bool".into(),
+        Json::Number(_) => "number".into(),
+        Json::String(_) => "string".into(),
         Json::Array(items) => {
-            let types = items.iter().map(|item| inferred_type(item, false));
-            ("list", "tuple", types.collect(), items.iter().collect())
+            let types: Json = items.iter().map(structural_type).collect();
+            json!(["tuple", types])
         }
         Json::Object(fields) => {
-            let types = fields
+            let types: Json = fields
                 .iter()
-                .map(|(name, field)| (name.clone(), inferred_type(field, false)));
-            ("map", "object", types.collect(), fields.values().collect())
+                .map(|(name, field)| (name.clone(), structural_type(field)))
+                .collect();
+            json!(["object", types])
         }
-    };
-    let is_uniform = || {
-        members
-            .windows(2)
-            .all(|pair| inferred_type(pair[0], false) == inferred_type(pair[1], false))
-    };
-    match members.first() {
-        Some(first) if prefer_collections && is_uniform() => json!([collection, inferred_type(first, true)]),
-        _ => json!([structure, types]),
     }
 }

@@ -37,6 +37,7 @@ pub fn read(bytes: &[u8]) -> Result<State, Diags> {
     if let Ok(file @ File { version: VERSION, .. }) = serde_json::from_slice(bytes) {
         return decode(file, bytes);
     }
+
     let upgraded = match format_version(bytes)? {
         VERSION => None,
         older => Some(legacy::upgrade(bytes, older)?),
@@ -50,10 +51,8 @@ pub fn read(bytes: &[u8]) -> Result<State, Diags> {
 /// If OpenTofu has encrypted this file, returns a message with the remedy. Unlike the errors of [`read`], it never quotes
 /// the file.
 pub fn encryption_error(bytes: &[u8]) -> Option<&'static str> {
-    VersionFields::parse(bytes)
-        .ok()?
-        .encryption_version
-        .map(|_| ENCRYPTED)
+    let fields = VersionFields::parse(bytes).ok()?;
+    fields.encryption_version.is_some().then_some(ENCRYPTED)
 }
 
 fn decode(file: File<'_, DecodedResources>, bytes: &[u8]) -> Result<State, Diags> {
@@ -62,15 +61,18 @@ fn decode(file: File<'_, DecodedResources>, bytes: &[u8]) -> Result<State, Diags
         .lineage
         .map_or_else(|| derived_lineage(bytes), Cow::into_owned);
     state.serial = file.serial;
+
     for (name, output) in file.outputs.into_iter().flatten() {
         if let Some(output) = diags.take(read_output(&name, &output)) {
             state.outputs.insert(Arc::from(&*name), output);
         }
     }
+
     state.check_results = match file.check_results {
         Some(results) if !results.is_empty() => serde_json::to_value(results).ok(),
         _ => None,
     };
+
     if diags.has_errors() { Err(diags) } else { Ok(state) }
 }
 
@@ -91,19 +93,17 @@ fn format_version(bytes: &[u8]) -> Result<u64, Diags> {
     if fields.encryption_version.is_some() {
         return Err(unsupported(ENCRYPTED.to_owned()));
     }
-    let version = fields.version.and_then(|raw| raw.text().parse::<u64>().ok());
-    let supported = version.filter(|version| (1..=VERSION).contains(version));
-    supported.ok_or_else(|| {
-        unsupported(match version {
-            Some(version) if version > VERSION => {
-                format!("Reading state format {version} needs a later release of Ashlar.")
-            }
-            _ => format!(
-                "Expected a top-level \"version\" field with an integer from 1 to {VERSION}. Check that \
-                 the file is an unencrypted state."
-            ),
-        })
-    })
+
+    match fields.version.and_then(|raw| raw.text().parse::<u64>().ok()) {
+        Some(version @ 1..=VERSION) => Ok(version),
+        Some(version) if version > VERSION => Err(unsupported(format!(
+            "Reading state format {version} needs a later release of Ashlar."
+        ))),
+        _ => Err(unsupported(format!(
+            "Expected a top-level \"version\" field with an integer from 1 to {VERSION}. Check that \
+             the file is an unencrypted state."
+        ))),
+    }
 }
 
 fn read_output(name: &str, output: &Output<'_>) -> Result<OutputState, Diags> {
@@ -117,6 +117,7 @@ fn read_output(name: &str, output: &Output<'_>) -> Result<OutputState, Diags> {
                 format!("Output {name:?} in the state file has an invalid \"type\" field."),
             )
         })?;
+
     let value = json::decode(output.value.text().as_bytes(), &ty).map_err(|error| {
         Diag::error(
             "Invalid output value saved in state",
@@ -126,6 +127,7 @@ fn read_output(name: &str, output: &Output<'_>) -> Result<OutputState, Diags> {
             ),
         )
     })?;
+
     Ok(OutputState {
         value,
         sensitive: output.sensitive,
@@ -152,6 +154,7 @@ pub fn write_streamed(
     for (name, output) in &state.outputs {
         outputs.insert(Cow::Borrowed(&**name), write_output(name, output)?);
     }
+
     let resources = ResourceEncoder::new(state);
     let check_results: Option<Vec<CheckResult>> = match &state.check_results {
         None => None,
@@ -159,6 +162,7 @@ pub fn write_streamed(
             serde::Deserialize::deserialize(results).map_err(|_| encoding_error("the check results"))?
         }
     };
+
     let file = File {
         version: VERSION,
         terraform_version: terraform_version.into(),
@@ -168,6 +172,7 @@ pub fn write_streamed(
         resources: Some(&resources),
         check_results: check_results.filter(|results| !results.is_empty()),
     };
+
     let mut writer = layout::IndentedStream::new(sink);
     serde_json::to_writer(&mut writer, &file).map_err(|error| match resources.error.take() {
         Some(diags) => diags,
@@ -188,6 +193,7 @@ fn write_output<'a>(name: &str, output: &'a OutputState) -> Result<Output<'a>, D
         );
         Diag::error("Failed to serialize state", detail)
     })?;
+
     let ty = json::type_to_json(&ty).to_string();
     Ok(Output {
         value: Raw::owned(value).map_err(|_| error())?,
@@ -201,6 +207,7 @@ pub fn same_content(a: &State, b: &State) -> bool {
     if a.resources == b.resources && a.outputs == b.outputs && a.check_results == b.check_results {
         return true;
     }
+
     // Each resource is encoded on its own, so those that are equal in both states cannot make a difference.
     let hash = |state: &State, other: &State| {
         let resources = state.resources.iter();
@@ -213,10 +220,12 @@ pub fn same_content(a: &State, b: &State) -> bool {
             check_results: state.check_results.clone(),
             ..State::default()
         };
+
         let mut hasher = Sha256::new();
         write_streamed(&rest, "", &mut |piece| hasher.update(piece)).ok()?;
         Some(hasher.finalize())
     };
+
     matches!((hash(a, b), hash(b, a)), (Some(a), Some(b)) if a == b)
 }
 

@@ -2,6 +2,8 @@
 //!
 //! Those releases skip unknown fields, but not unknown kinds of checks or the addresses of ephemeral resources. The next
 //! apply records both again. The order of destruction is unaffected, because dependencies are recorded transitively.
+//!
+//! A state's replica in a Terraform backend has this portable form, and states are compared with it in that form.
 
 use std::{borrow::Cow, sync::Arc};
 
@@ -20,12 +22,13 @@ pub fn portable_state(state: &State) -> State {
         results.retain(is_portable_check);
         state.check_results = (!results.is_empty()).then_some(Json::Array(results));
     }
+
     let is_portable = |address: &ConfigResource| matches!(address.resource.mode, Mode::Managed | Mode::Data);
-    for instance in state
+    let instances = state
         .resources
         .values_mut()
-        .flat_map(|resource| resource.instances.values_mut())
-    {
+        .flat_map(|resource| resource.instances.values_mut());
+    for instance in instances {
         for object in instance.current.iter_mut().chain(instance.deposed.values_mut()) {
             if !object.dependencies.iter().all(is_portable) {
                 let dependencies = object.dependencies.iter().filter(|address| is_portable(address));
@@ -42,12 +45,14 @@ pub fn portable_file<'a>(file: &'a [u8], state: &State) -> Result<Cow<'a, [u8]>,
     if portable == *state {
         return Ok(Cow::Borrowed(file));
     }
+
     let version = serde_json::from_slice::<File<'_, IgnoredAny>>(file).map(|file| file.terraform_version);
     write(&portable, &version.unwrap_or_default()).map(Cow::Owned)
 }
 
 fn is_portable_check(result: &Json) -> bool {
     let address = result["config_addr"].as_str().unwrap_or_default();
+    // Every second word is `module` until the resource's own address begins.
     let mode = address.split('.').step_by(2).find(|word| *word != "module");
     matches!(result["object_kind"].as_str(), Some("resource" | "output")) && mode != Some("ephemeral")
 }

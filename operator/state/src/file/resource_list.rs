@@ -65,9 +65,21 @@ impl Serialize for ResourceEncoder<'_> {
             .collect();
         // Terraform sorts by the printed module address, which is not the order of addresses.
         sorted.sort_by(|(a_module, a, _), (b_module, b, _)| {
-            let (a, b) = (&a.resource, &b.resource);
-            (a_module, a.mode.as_str(), &a.kind, &a.name).cmp(&(b_module, b.mode.as_str(), &b.kind, &b.name))
+            let a_key = (
+                a_module,
+                a.resource.mode.as_str(),
+                &a.resource.kind,
+                &a.resource.name,
+            );
+            let b_key = (
+                b_module,
+                b.resource.mode.as_str(),
+                &b.resource.kind,
+                &b.resource.name,
+            );
+            a_key.cmp(&b_key)
         });
+
         let mut list = to.serialize_seq(Some(sorted.len()))?;
         for (module, address, stored) in sorted {
             let resource = encode::to_wire(module, address, stored).map_err(|diags| {

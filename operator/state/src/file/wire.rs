@@ -65,6 +65,7 @@ impl<'a> VersionFields<'a> {
                 VersionFields::deserialize(MapAccessDeserializer::new(map))
             }
         }
+
         let mut parser = serde_json::Deserializer::from_slice(json);
         let fields = serde::Deserializer::deserialize_map(&mut parser, ObjectOnly)?;
         parser.end()?;
@@ -179,7 +180,9 @@ impl Serialize for Dependencies<'_> {
             Self::Unparsed(json) => return json.serialize(to),
             Self::Parsed(addresses) => *addresses,
         };
-        let (mut list, mut text) = (to.serialize_seq(Some(addresses.len()))?, String::new());
+
+        let mut list = to.serialize_seq(Some(addresses.len()))?;
+        let mut text = String::new();
         for address in addresses {
             text.clear();
             address.print_to(&mut text);

@@ -109,6 +109,7 @@ fn write(number: u64, line: &Line<'_>) -> Result<Vec<u8>, Diags> {
     if line.get().contains('\n') {
         return Err(encoding_error());
     }
+
     let envelope = Envelope {
         number,
         sum: checksum(number, line.get()),
@@ -120,11 +121,24 @@ fn write(number: u64, line: &Line<'_>) -> Result<Vec<u8>, Diags> {
     Ok(bytes)
 }
 
+/// A state that the journal can be replayed over.
+pub(super) struct Basis {
+    pub(super) digest: String,
+    /// The number of the last record that the state contains.
+    pub(super) covered: u64,
+}
+
+impl Basis {
+    pub(super) fn new(digest: &str, covered: u64) -> Self {
+        let digest = digest.to_owned();
+        Self { digest, covered }
+    }
+}
+
 /// A decoded line.
 pub(super) enum Entry {
     Record(Record),
-    /// The state with this digest contains the records up to this number.
-    Basis(String, u64),
+    Basis(Basis),
 }
 
 /// Verifies and decodes a line. Returns its sequence number and content.
@@ -134,9 +148,13 @@ pub(super) fn read(bytes: &[u8]) -> Result<(u64, Entry), &'static str> {
     if checksum(number, line.get()) != sum {
         return Err("has an incorrect checksum");
     }
+
     let line: Line<'_> = serde_json::from_str(line.get()).map_err(|_| "contains an unrecognized record")?;
     let record = match line {
-        Line::Basis { state, covered } => return Ok((number, Entry::Basis(state, covered))),
+        Line::Basis {
+            state: digest,
+            covered,
+        } => return Ok((number, Entry::Basis(Basis { digest, covered }))),
         Line::Intent {
             address,
             deposed,
