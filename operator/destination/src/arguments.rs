@@ -1,32 +1,33 @@
-//! Splits the value of a `provider` block.
+//! Splits the value of a `provider` block into its primitive values, and classifies each by the name that describes it.
 
 use ashlar_value::{Data, Marks, Path, Value};
 
 use crate::{
     name::{Kind, Parent, describing_name},
-    text::{self, Part, flag},
+    text::{self, Flag, Part, flag},
 };
 
-/// A shorter credential occurs in too much other text.
+/// The minimum length of a credential that is searched for in other text. A shorter one would match by chance.
 const MIN_SEARCHED_BYTES: usize = 6;
-/// A shorter run of lowercase letters is probably a word.
+/// A run of lowercase letters below this length is probably a word, so it is not searched for either.
 const MIN_WORD_BYTES: usize = 12;
-/// A longer key is no part of a path, because every value below it would repeat it.
+/// The maximum length of a key in a path. Every value below a key repeats it, so the members of a longer key are
+/// treated like those of a set.
 const MAX_KEY_BYTES: usize = 256;
 
 /// A string, number or bool in a `provider` block, or an unknown value of any type.
 pub struct Argument {
-    /// Its path or, because their elements have no address, that of the set that contains it.
+    /// The path of the value. The elements of a set have no address, so they have the path of the set.
     pub path: Path,
-    /// Its names inside that set.
+    /// The names that lead from that set to the value, such as `/rule/port`. Empty outside a set.
     pub member: String,
-    /// What its name says that it is for.
+    /// The purpose of the value, according to its name.
     pub kind: Kind,
-    /// Its own marks and those of its containers.
+    /// The marks of the value and of its containers.
     pub marks: Marks,
-    /// Its value, if that is a known string.
+    /// The value, if it is a known string.
     pub text: Option<String>,
-    /// `None` if the value is unknown.
+    /// The settings in the value, or `None` if it is unknown.
     pub parts: Option<Vec<Part>>,
 }
 
@@ -61,10 +62,11 @@ pub fn of_arguments(value: &Value) -> Vec<Argument> {
     arguments
 }
 
+/// The position of a value in the block, and what the value inherits from its containers.
 #[derive(Clone, Default)]
 struct Place {
     path: Path,
-    /// Set inside a set.
+    /// The value of [`Argument::member`], or `None` outside a set.
     member: Option<String>,
     /// The name that describes the value.
     name: String,
@@ -88,25 +90,31 @@ impl Place {
 fn collect(value: &Value, mut place: Place, arguments: &mut Vec<Argument>) {
     place.marks = place.marks.union(value.marks());
     let kind = place.parent.classify(&place.name);
+
     let (kind, parts) = match value.data() {
         Data::Null(_) => return,
         Data::Object(_) | Data::Map(..) => return collect_entries(value, &place, arguments),
         Data::List(_, items) | Data::Tuple(items) => return collect_items(items, &place, arguments),
         Data::Set(_, items) => {
             place.member.get_or_insert_default();
-            return items
-                .iter()
-                .for_each(|item| collect(item, place.clone(), arguments));
+            for item in items.iter() {
+                collect(item, place.clone(), arguments);
+            }
+            return;
         }
         Data::Unknown(..) => (kind, None),
         // A switch such as `skip_child_token` is neither a credential nor a destination.
         Data::Bool(value) => (Kind::Other, Some(text::split(Kind::Other, &value.to_string()))),
         Data::Number(number) => (kind, Some(text::split(kind, &number.to_string()))),
         Data::String(text) => match flag(text) {
-            Some((name, Some(value))) => (Kind::of_name(name), Some(split_flag(name, value))),
+            Some(Flag {
+                name,
+                value: Some(value),
+            }) => (Kind::of_name(name), Some(split_flag(name, value))),
             _ => (kind, Some(text::split(kind, text))),
         },
     };
+
     arguments.push(Argument {
         path: place.path,
         member: place.member.unwrap_or_default(),
@@ -122,6 +130,7 @@ fn collect_entries(value: &Value, place: &Place, arguments: &mut Vec<Argument>) 
         return;
     };
     let label = entries.get("name").and_then(Value::as_str).map(|label| &**label);
+
     // A large provider has hundreds of arguments, most of which are null.
     for (key, entry) in entries.iter().filter(|(_, entry)| !entry.is_null()) {
         let path = match value.data() {
@@ -132,6 +141,7 @@ fn collect_entries(value: &Value, place: &Place, arguments: &mut Vec<Argument>) 
         let name = &name[..name.floor_char_boundary(MAX_KEY_BYTES)];
 
         let mut container = place.clone();
+        // A key that is too long for a path becomes an argument of its own.
         if key.len() > MAX_KEY_BYTES {
             container.member.get_or_insert_default();
             collect(&Value::shared_string(key), container.clone(), arguments);
@@ -151,7 +161,9 @@ fn collect_items(items: &[Value], place: &Place, arguments: &mut Vec<Argument>) 
     for (item, index) in items.iter().zip(0_i64..) {
         let own_flag = item.as_str().and_then(|text| flag(text));
         let mut child = place.child(&index.to_string(), place.path.index(Value::number(index)));
-        if let (Some((name, None)), None) = (previous_flag, own_flag) {
+        if own_flag.is_none()
+            && let Some(Flag { name, value: None }) = previous_flag
+        {
             child.name = String::from(name);
         }
 

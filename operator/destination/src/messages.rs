@@ -14,21 +14,36 @@ pub fn redact_escaped(text: &str, mut redact: impl FnMut(&str) -> String) -> Str
         return redact(text);
     }
 
-    let mut reveal = |line: &str| {
-        // The most thorough decoding comes first.
-        let revealed = ESCAPES.iter().rev().find_map(|escapes| {
-            let decoded = decode(line, escapes).filter(|decoded| decoded != line)?;
-            let redacted = Some(redact(&decoded)).filter(|redacted| *redacted != decoded)?;
-            let plain = redact(line);
-            (decode(&plain, escapes).unwrap_or(plain) != redacted).then_some(decoded)
-        });
-        revealed.unwrap_or_else(|| line.to_owned())
-    };
-    let text = String::from_iter(text.split_inclusive('\n').map(&mut reveal));
-    redact(&text)
+    let mut revealed = String::new();
+    for line in text.split_inclusive('\n') {
+        let decoded = reveal(line, &mut redact);
+        revealed.push_str(decoded.as_deref().unwrap_or(line));
+    }
+    redact(&revealed)
 }
 
-/// How a secret that itself looks escaped reads in a decoded line.
+/// Returns a decoded form of the line, if `redact` hides more in that form than in the line itself.
+fn reveal(line: &str, redact: &mut impl FnMut(&str) -> String) -> Option<String> {
+    // The most thorough decoding comes first.
+    for escapes in ESCAPES.iter().rev() {
+        let Some(decoded) = decode(line, escapes).filter(|decoded| decoded != line) else {
+            continue;
+        };
+        let redacted = redact(&decoded);
+        if redacted == decoded {
+            continue;
+        }
+
+        // Decoding is unnecessary if the same secrets are found without it.
+        let plain = redact(line);
+        if decode(&plain, escapes).unwrap_or(plain) != redacted {
+            return Some(decoded);
+        }
+    }
+    None
+}
+
+/// The forms that a secret takes in a decoded line, if the secret itself looks escaped.
 pub fn decoded_forms(secret: &str) -> impl Iterator<Item = String> {
     ESCAPES.iter().filter_map(|escapes| decode(secret, escapes))
 }
@@ -39,12 +54,17 @@ fn decode(line: &str, escapes: &[u8]) -> Option<String> {
         return None;
     }
 
-    let (mut decoded, mut rest) = (Vec::with_capacity(line.len()), line.as_bytes());
+    let mut decoded = Vec::with_capacity(line.len());
+    let mut rest = line.as_bytes();
     while let Some((&first, tail)) = rest.split_first() {
-        let sequence = escapes.contains(&first).then(|| escaped_byte(rest)).flatten();
-        let (byte, next) = sequence
-            .filter(|(byte, _)| !byte.is_ascii_control())
-            .unwrap_or((first, tail));
+        let (byte, next) = if escapes.contains(&first)
+            && let Some((byte, next)) = escaped_byte(rest)
+            && !byte.is_ascii_control()
+        {
+            (byte, next)
+        } else {
+            (first, tail)
+        };
         decoded.push(byte);
         rest = next;
     }
@@ -54,7 +74,9 @@ fn decode(line: &str, escapes: &[u8]) -> Option<String> {
 /// The byte that the start of `text` stands for, and the remaining text.
 fn escaped_byte(text: &[u8]) -> Option<(u8, &[u8])> {
     let hex = |high: u8, low: u8| {
-        u8::try_from(char::from(high).to_digit(16)? * 16 + char::from(low).to_digit(16)?).ok()
+        let high = char::from(high).to_digit(16)?;
+        let low = char::from(low).to_digit(16)?;
+        u8::try_from(high * 16 + low).ok()
     };
     match text {
         [b'%', high, low, rest @ ..] | [b'\\', b'u', b'0', b'0', high, low, rest @ ..] => {
@@ -83,21 +105,29 @@ pub fn mask_url_passwords<'t>(text: &'t str, mask: &str) -> Cow<'t, str> {
     masked.into()
 }
 
-/// The user, and the text from the `@` after the password. A URL that failed to parse can have any character in its password.
+/// Returns the user, and the text that starts at the `@` after the password.
+///
+/// The password can contain any character, because messages also quote URLs that failed to parse.
 fn split_password<'t>(after_scheme: &'t str, mask: &str) -> Option<(&'t str, &'t str)> {
     // Parts of the URL may be masked already, and the space in a mask does not end it.
     let unbroken = after_scheme.replace(mask, &"*".repeat(mask.len()));
     let end = unbroken.find(|character: char| character.is_whitespace() || character == '"');
     let url = &after_scheme[..end.unwrap_or(after_scheme.len())];
-    let (user, rest) = url
-        .split_once(':')
-        .filter(|(user, _)| !user.contains(['/', '?', '[']))?;
 
-    // As in `registry:5000/image@sha256:…`.
+    let (user, rest) = url.split_once(':')?;
+    if user.contains(['/', '?', '[']) {
+        return None;
+    }
+
+    // The colon can also start a port, as in `registry:5000/image@sha256:…`.
     let after_digits = rest.trim_start_matches(|character: char| character.is_ascii_digit());
     let is_port = after_digits.len() < rest.len() && after_digits.starts_with(['/', '?', ',']);
-    let length = rest.rfind('@').filter(|length| *length > 0 && !is_port)?;
-    Some((user, &after_scheme[user.len() + 1 + length..]))
+    let password_length = rest.rfind('@')?;
+    if is_port || password_length == 0 {
+        return None;
+    }
+
+    Some((user, &after_scheme[user.len() + 1 + password_length..]))
 }
 
 #[cfg(test)]

@@ -1,4 +1,7 @@
 //! Classifies a setting by the last significant word of its name.
+//!
+//! A word is significant unless it only describes the form of the value: `token_file` is classified by `token`. Each list
+//! of words is one string, separated by spaces.
 
 /// What a setting is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,6 +34,7 @@ const CREDENTIALS: &str = "accesskey accountkey apikey apitoken assertion auth a
 const SUFFIXES: &str = "apikey passwd password secret token";
 /// A name that ends with one of these words refers to a credential instead of containing it.
 const REFERENCES: &str = "arn file files fingerprint name names path thumbprint";
+/// These words name a certificate authority, whose certificate is public.
 const AUTHORITIES: &str = "authority ca cacert cacerts pgsslrootcert sslrootcert";
 const USERS: &str = "client email login uid user userid username";
 const LOCATIONS: &str = "account addr address addresses broker brokers catalog cloud cluster context database datacenter \
@@ -38,6 +42,7 @@ const LOCATIONS: &str = "account addr address addresses broker brokers catalog c
                          org organization owner partition port project realm region server servers site subdomain \
                          subscription tenancy tenant uri url urls workspace zone";
 const ROLES: &str = "profile role";
+/// The last words of the arguments that [`is_selector`] accepts.
 const SELECTORS: &str = "backend mount name path";
 /// After these words, `key` names a key instead of containing one.
 const KEY_REFERENCES: &str = "host kms label partition public tag";
@@ -69,15 +74,17 @@ impl Kind {
         let Some((word, earlier)) = significant.and_then(|index| words[..=index].split_last()) else {
             return Self::Other;
         };
+
         let follows = |list| earlier.last().is_some_and(|previous| is_among(list, previous));
         let is_identifier = words.last().is_some_and(|last| is_among("arn id name", last));
 
         // The variables of PostgreSQL have no separator, as in PGHOST.
-        let is =
+        let is_in =
             |list| is_among(list, word) || word.strip_prefix("pg").is_some_and(|rest| is_among(list, rest));
         let has_suffix = SUFFIXES
             .split(' ')
             .any(|suffix| word.strip_suffix('s').unwrap_or(word).ends_with(suffix));
+
         match word.as_str() {
             "key" | "keys" if follows(KEY_REFERENCES) => Self::Other,
             "key" if is_identifier && !earlier.is_empty() && !follows(ISSUED_KEYS) => Self::Other,
@@ -88,10 +95,10 @@ impl Kind {
             "tags" | "labels" => Self::Tag,
             // The path of such a URL is the credential, or names its owner.
             "url" | "uri" if follows("cert webhook") => Self::Credential,
-            _ if is(CREDENTIALS) || has_suffix => Self::Credential,
-            _ if is(LOCATIONS) => Self::Location,
-            _ if is(ROLES) => Self::Role,
-            _ if is(USERS) => Self::User,
+            _ if is_in(CREDENTIALS) || has_suffix => Self::Credential,
+            _ if is_in(LOCATIONS) => Self::Location,
+            _ if is_in(ROLES) => Self::Role,
+            _ if is_in(USERS) => Self::User,
             _ => Self::Other,
         }
     }
@@ -102,7 +109,10 @@ pub fn is_selector(name: &str) -> bool {
     words(name).last().is_some_and(|word| is_among(SELECTORS, word))
 }
 
-/// The name that describes a member. For `value`, that is its sibling `name`, as in a list of headers, or else its container.
+/// The name that describes the member `key` of a block or map.
+///
+/// The key `value` says nothing. It is described by `label`, the value of its sibling `name` as in a list of headers, or
+/// else by the name of its container.
 pub(crate) fn describing_name<'n>(key: &'n str, label: Option<&'n str>, container: &'n str) -> &'n str {
     match key {
         "value" => label.unwrap_or(container),
@@ -142,9 +152,10 @@ impl Parent {
     }
 }
 
-/// Vault's `secret_id` is a password, and for some providers a session's ID is one too.
+/// Whether the name of a credential denotes a public value that belongs to it: see [`Kind::Accessory`].
 fn is_accessory(words: &[String]) -> bool {
     match words {
+        // Vault's `secret_id` is a password, and for some providers a session's ID is one too.
         [.., word, last] if last == "id" => !is_among("secret session", word),
         [.., last] if is_among(REFERENCES, last) => true,
         _ => {

@@ -15,11 +15,11 @@ const PART_BYTES: usize = 64;
 /// One setting in a text. It may be secret, so it does not implement `Debug`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Part {
-    /// Its place in the text, which can be as secret as the text. It is empty if the text is not split.
+    /// The position of the setting in the text, which can be as secret as the text. Empty if the text is not split.
     pub field: String,
-    /// What it is for.
+    /// The purpose of the setting.
     pub kind: Kind,
-    /// Its value.
+    /// The value of the setting.
     pub text: String,
 }
 
@@ -35,39 +35,54 @@ pub(crate) fn split(kind: Kind, text: &str) -> Vec<Part> {
         return splitter.parts;
     }
 
-    let (field, text) = (String::new(), text.to_owned());
-    vec![Part { field, kind, text }]
+    vec![Part {
+        field: String::new(),
+        kind,
+        text: text.to_owned(),
+    }]
 }
 
-/// The name of a flag such as `--token` or `-token`, and its value if it has the form `--token=VALUE`.
-pub(crate) fn flag(text: &str) -> Option<(&str, Option<&str>)> {
+/// A flag of a command, such as `--token` or `-token`.
+#[derive(Clone, Copy)]
+pub(crate) struct Flag<'t> {
+    pub(crate) name: &'t str,
+    /// The value, if the flag has the form `--token=VALUE`.
+    pub(crate) value: Option<&'t str>,
+}
+
+/// Parses a word of a command as a flag.
+pub(crate) fn flag(text: &str) -> Option<Flag<'_>> {
     let flag = text.strip_prefix("--").or_else(|| text.strip_prefix('-'))?;
-    let (name, value) = flag
-        .split_once('=')
-        .map_or((flag, None), |(name, value)| (name, Some(value)));
-    // A random token can start with a hyphen too, but has more capitals and digits than a name.
-    let is_name = name.len() <= MAX_NAME_BYTES
-        && name.starts_with(|first: char| first.is_ascii_lowercase())
-        && name
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
-        && name
-            .bytes()
-            .filter(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())
-            .count()
-            <= 2;
-    is_name.then_some((name, value))
+    let (name, value) = match flag.split_once('=') {
+        Some((name, value)) => (name, Some(value)),
+        None => (flag, None),
+    };
+    is_flag_name(name).then_some(Flag { name, value })
 }
 
+/// A random token can start with a hyphen too, but has more capitals and digits than a name.
+fn is_flag_name(name: &str) -> bool {
+    const MAX_CAPITALS_AND_DIGITS: usize = 2;
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+    let is_capital_or_digit = |byte: &u8| byte.is_ascii_uppercase() || byte.is_ascii_digit();
+
+    name.len() <= MAX_NAME_BYTES
+        && name.starts_with(|first: char| first.is_ascii_lowercase())
+        && name.bytes().all(is_allowed)
+        && name.bytes().filter(is_capital_or_digit).count() <= MAX_CAPITALS_AND_DIGITS
+}
+
+/// Collects the parts of one text. Each method adds the parts of one format, below the position `field`.
 #[derive(Default)]
 struct Splitter {
     parts: Vec<Part>,
     depth: usize,
+    /// The bytes that count towards [`MAX_WORK_BYTES`] so far.
     work: usize,
 }
 
 impl Splitter {
-    /// Returns whether splitting may continue.
+    /// Adds to the work so far, and returns whether splitting may continue.
     fn charge(&mut self, bytes: usize) -> bool {
         self.work = self.work.saturating_add(bytes + PART_BYTES);
         self.work <= MAX_WORK_BYTES
@@ -84,6 +99,7 @@ impl Splitter {
         if kind == Kind::Tag || self.depth >= MAX_DEPTH || !self.charge(text.len()) {
             return self.push(field, kind, text);
         }
+
         let parent = match kind {
             Kind::Credential => Parent::Credentials,
             _ => Parent::Neutral,
@@ -97,7 +113,7 @@ impl Splitter {
         } else if kind == Kind::Other && is_command_line(text) {
             self.command_line(&field, text);
         } else if let Some(pairs) = pairs(text) {
-            for (section, name, value) in pairs {
+            for Pair { section, name, value } in pairs {
                 if !self.charge(field.len() + section.len()) {
                     break;
                 }
@@ -111,14 +127,20 @@ impl Splitter {
 
     /// A flag describes the word that follows it.
     fn command_line(&mut self, field: &str, text: &str) {
-        let mut previous = "";
+        let mut pending_name = "";
         for (index, word) in text.split_whitespace().enumerate() {
-            let (name, value, next) = match flag(word) {
-                Some((name, Some(value))) => (name, value, ""),
-                Some((name, None)) => ("", word, name),
-                None => (previous, word, ""),
+            let previous_name = std::mem::take(&mut pending_name);
+            let (name, value) = match flag(word) {
+                Some(Flag {
+                    name,
+                    value: Some(value),
+                }) => (name, value),
+                Some(Flag { name, value: None }) => {
+                    pending_name = name;
+                    ("", word)
+                }
+                None => (previous_name, word),
             };
-            previous = next;
 
             if self.charge(field.len()) {
                 self.text(
@@ -136,15 +158,17 @@ impl Splitter {
             Kind::Location,
             &format!("{}://{}", url.scheme, url.server),
         );
-        match url.login.map(|login| login.split_once(':').ok_or(login)) {
-            Some(Ok((user, password))) => {
+
+        if let Some(login) = url.login {
+            if let Some((user, password)) = login.split_once(':') {
                 self.push(format!("{field}/user"), Kind::User, user);
                 self.push(format!("{field}/password"), Kind::Credential, password);
+            } else if url.is_web() {
+                // Web APIs take a token in the place of the user.
+                self.push(format!("{field}/token"), Kind::Credential, login);
+            } else {
+                self.push(format!("{field}/user"), Kind::User, login);
             }
-            // Web APIs take a token in the place of the user.
-            Some(Err(token)) if url.is_web() => self.push(format!("{field}/token"), Kind::Credential, token),
-            Some(Err(user)) => self.push(format!("{field}/user"), Kind::User, user),
-            None => {}
         }
 
         // The path names a database, but on the web it can also be a secret.
@@ -152,6 +176,7 @@ impl Splitter {
         if !url.path.is_empty() {
             self.push(format!("{field}/path"), path_kind, url.path);
         }
+
         for parameter in url.query.split('&').filter(|parameter| !parameter.is_empty()) {
             let (name, value) = parameter.split_once('=').unwrap_or(("", parameter));
             if self.charge(field.len()) {
@@ -187,6 +212,8 @@ impl Splitter {
     }
 }
 
+/// The parts of a URL.
+///
 /// Connection strings list several hosts and leave passwords unescaped, which a strict parser would reject.
 struct Url<'t> {
     scheme: &'t str,
@@ -209,31 +236,16 @@ impl<'t> Url<'t> {
             return None;
         }
 
-        let end_from = |start: usize| {
-            rest[start..]
-                .find(['/', '?'])
-                .map_or(rest.len(), |length| start + length)
-        };
-        let mut end = end_from(0);
-        // Text after a colon that is no port must be the start of a password with an unescaped separator.
-        let is_port = |text: &str| {
-            !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) || text.ends_with(']')
-        };
-        if !rest[..end].contains('@')
-            && rest[..end]
-                .rsplit_once(':')
-                .is_some_and(|(_, last)| !is_port(last))
-        {
-            end = rest.find('@').map_or(end, end_from);
-        }
-
-        let (authority, rest) = rest.split_at(end);
+        let (authority, rest) = rest.split_at(authority_length(rest));
         let (path, query) = rest.split_once('?').unwrap_or((rest, ""));
-        let (login, server) = authority.rsplit_once('@').unzip();
+        let (login, server) = match authority.rsplit_once('@') {
+            Some((login, server)) => (Some(login), server),
+            None => (None, authority),
+        };
         Some(Self {
             scheme,
             login,
-            server: server.unwrap_or(authority),
+            server,
             path: path.trim_end_matches('/'),
             query,
         })
@@ -244,6 +256,33 @@ impl<'t> Url<'t> {
             .iter()
             .any(|web| self.scheme.eq_ignore_ascii_case(web))
     }
+}
+
+/// The length of the login and the server, in the text that follows a URL's scheme.
+fn authority_length(text: &str) -> usize {
+    let end_from = |start: usize| {
+        text[start..]
+            .find(['/', '?'])
+            .map_or(text.len(), |length| start + length)
+    };
+    let end = end_from(0);
+    let authority = &text[..end];
+
+    // Text after a colon that is not a port must be the start of a password with an unescaped separator.
+    let is_cut_in_password = !authority.contains('@')
+        && authority
+            .rsplit_once(':')
+            .is_some_and(|(_, last)| !is_port_or_ipv6(last));
+    match text.find('@') {
+        Some(at) if is_cut_in_password => end_from(at),
+        _ => end,
+    }
+}
+
+/// Whether the text after the last colon of a server is its port, or the end of an IPv6 address.
+fn is_port_or_ipv6(text: &str) -> bool {
+    let is_port = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    is_port || text.ends_with(']')
 }
 
 fn is_command_line(text: &str) -> bool {
@@ -265,7 +304,8 @@ fn document(text: &str) -> Option<Map<String, Json>> {
     Some(document)
 }
 
-/// Replaces the contexts of a kubeconfig with what they select, because their names often include the user.
+/// Replaces the current context of a kubeconfig with the server and namespace that it selects, because the names of
+/// contexts often include the user. Returns `None` for any other document.
 fn resolve_context(config: &mut Map<String, Json>) -> Option<()> {
     let named = |list: &str, name: &Json| {
         let mut entries = config.get(list)?.as_array()?.iter();
@@ -282,28 +322,44 @@ fn resolve_context(config: &mut Map<String, Json>) -> Option<()> {
     Some(())
 }
 
-/// Parses an INI file or a connection string such as `host=db port=5432`, as sections, names and values.
+/// A `name=value` entry. The section includes its brackets, and is empty if there is none.
+struct Pair<'t> {
+    section: &'t str,
+    name: &'t str,
+    value: &'t str,
+}
+
+/// Parses an INI file or a connection string such as `host=db port=5432`.
 ///
-/// Returns `None` unless the whole text has that form. A single pair could be base64 with padding.
-fn pairs(text: &str) -> Option<Vec<(&str, &str, &str)>> {
+/// Returns `None` unless the whole text has that form.
+fn pairs(text: &str) -> Option<Vec<Pair<'_>>> {
     let text = text.trim();
     let separator = ['\n', ';']
         .into_iter()
         .find(|separator| text.contains(*separator));
     let entries = text.split(separator.unwrap_or(' ')).map(str::trim);
 
-    let (mut section, mut pairs) = ("", Vec::new());
+    let mut section = "";
+    let mut pairs = Vec::new();
     for entry in entries.filter(|entry| !entry.is_empty() && !entry.starts_with(['#', ';'])) {
         if entry.starts_with('[') && entry.ends_with(']') {
             section = entry;
             continue;
         }
+
         let (name, value) = entry.split_once('=')?;
         let is_name = |byte: u8| byte.is_ascii_alphanumeric() || b"_-. ".contains(&byte);
         if name.is_empty() || name.len() > MAX_NAME_BYTES || !name.bytes().all(is_name) {
             return None;
         }
-        pairs.push((section, name.trim(), value.trim().trim_matches(['"', '\''])));
+        pairs.push(Pair {
+            section,
+            name: name.trim(),
+            value: value.trim().trim_matches(['"', '\'']),
+        });
     }
-    (pairs.len() > 1 || !section.is_empty()).then_some(pairs)
+
+    // A single pair without a section could be base64 with padding.
+    let is_ambiguous = pairs.len() <= 1 && section.is_empty();
+    (!is_ambiguous).then_some(pairs)
 }

@@ -42,14 +42,17 @@ impl Arguments {
     }
 }
 
+/// Whether the apply is certain to compute the same value: no part of it is unknown or ephemeral.
 fn is_final(value: &Value) -> bool {
     value.is_wholly_known() && !value.marks_deep().contains(Mark::Ephemeral)
 }
 
+/// Like [`is_final`], but ignores the parts of the value.
 fn is_final_itself(value: &Value) -> bool {
     value.is_known() && !value.marks().contains(Mark::Ephemeral)
 }
 
+/// Returns the keyed hash of all values that the apply uses again.
 pub(crate) fn compute(
     key: &[u8],
     walk: &FinishedWalk<'_, '_>,
@@ -64,53 +67,66 @@ pub(crate) fn compute(
     add_ephemerals(&mut trace, walk, origins);
 
     while let Some(used) = trace.next_use() {
-        if !add_values(key, walk, &used, &mut hashes) {
+        let is_determined = add_values(key, walk, &used, &mut hashes);
+        if !is_determined {
             trace.follow(&used);
         }
     }
     keyed_bytes(key, json!(hashes).to_string().as_bytes())
 }
 
-/// Returns the hashes of the arguments, by address.
+/// The changes of all instances of one resource block.
+#[derive(Default)]
+struct BlockChanges<'a> {
+    /// The arguments and blocks that are undetermined in any instance.
+    undetermined: BTreeSet<&'a Arc<str>>,
+    /// Whether any change is more than an update, so that provisioners may run.
+    may_provision: bool,
+}
+
+/// Adds the undetermined arguments of the changes to the trace. Returns the hashes of all their arguments, by address.
 fn add_changes<'t>(
     trace: &mut Trace<'t>,
     walk: &FinishedWalk<'t, '_>,
     arguments: &HashMap<ResourceInstance, Arguments>,
 ) -> BTreeMap<String, String> {
     let mut hashes = BTreeMap::new();
-    let mut blocks = BTreeMap::<_, (BTreeSet<&Arc<str>>, bool)>::new();
+    let mut blocks = BTreeMap::<_, BlockChanges<'_>>::new();
     for change in walk.changes {
         let is_evaluated = !matches!(change.action, Action::NoOp | Action::Delete | Action::Forget);
-        if let Some(arguments) = arguments.get(&change.address).filter(|_| is_evaluated) {
+        if is_evaluated && let Some(arguments) = arguments.get(&change.address) {
             hashes.insert(change.address.to_string(), arguments.hash.clone());
-            let (names, creates) = blocks.entry(change.address.resource.config()).or_default();
-            names.extend(&arguments.undetermined);
-            *creates |= change.action != Action::Update;
+            let block = blocks.entry(change.address.resource.config()).or_default();
+            block.undetermined.extend(&arguments.undetermined);
+            block.may_provision |= change.action != Action::Update;
         }
     }
 
-    for (resource, (names, creates)) in blocks {
+    for (resource, block) in blocks {
         let Some(config) = walk.tree.resource(&resource) else {
             continue;
         };
+
         let context = Context::of_resource(&resource.module, config);
-        for name in names {
+        for name in block.undetermined {
             trace.add_body(&context, &config.body, &[Some(name.to_string())]);
         }
+
         // Provisioners that run at a destroy can refer only to their own object.
-        for (body, _) in config.provisioner_bodies().filter(|_| creates) {
-            trace.add_body(&context, body, &[]);
+        if block.may_provision {
+            for (body, _) in config.provisioner_bodies() {
+                trace.add_body(&context, body, &[]);
+            }
         }
     }
     hashes
 }
 
+/// Adds the configuration of each action that the plan invokes.
 pub(crate) fn add_actions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
-    let invoked = walk
-        .invocations
-        .iter()
-        .map(|invocation| invocation.action.config());
-    for action in BTreeSet::from_iter(invoked) {
+    let invocations = walk.invocations.iter();
+    let invoked: BTreeSet<_> = invocations.map(|invocation| invocation.action.config()).collect();
+    for action in invoked {
         if let Some(config) = walk.tree.action(&action) {
             let context = Context {
                 module: action.module.clone(),
@@ -121,6 +137,7 @@ pub(crate) fn add_actions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>
     }
 }
 
+/// Adds the root outputs that the plan does not know.
 fn add_outputs<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
     let unknown = walk
         .outputs
@@ -171,7 +188,10 @@ fn add_resource_conditions<'t>(trace: &mut Trace<'t>, module: &Module, config: &
     );
 }
 
-/// An apply opens every ephemeral resource. Those of providers get renewed arguments, unless a change refers to them too.
+/// Adds the ephemeral resources, because an apply opens all of them.
+///
+/// One that supplies a provider is skipped, so that its arguments can be renewed. The trace still reaches it if a change
+/// refers to it too.
 fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origins: &Origins) {
     for (module, member) in &walk.tree.members {
         for (resource, config) in &member.module.resources {

@@ -1,4 +1,7 @@
 //! Finds the sources of a provider's arguments.
+//!
+//! A *read* is a data source or an ephemeral resource. A read that a provider's argument refers to, directly or through
+//! other values, *supplies* that provider.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -61,19 +64,23 @@ pub struct Origins {
 impl Origins {
     /// `tree` must be the one with which `arguments` were evaluated.
     pub fn find(tree: &Tree, arguments: &BlockArguments) -> Self {
-        let (mut origins, mut applying) = (Self::default(), BTreeMap::new());
-        // Providers come first, so their sources are known when the reads follow.
+        let mut origins = Self::default();
+        let mut applying = BTreeMap::new();
+
+        // Providers sort first, so their suppliers are known when the reads follow.
         for (block, value) in arguments {
-            if matches!(block, Block::Read(address) if !origins.providers.contains_key(&address.resource.config()))
+            if let Block::Read(address) = block
+                && !origins.is_supplier(&address.resource.config())
             {
                 continue;
             }
 
             let mut found = Vec::new();
-            for (path, is_ephemeral) in leaves(value) {
+            for Leaf { path, is_ephemeral } in leaves(value) {
                 let mut origin = trace(tree, block, &selector::of_path(&path));
                 origin.is_read_with_applying = is_read_with_applying(tree, &origin, &mut applying);
                 origin.uses_applying |= origin.is_read_with_applying && is_ephemeral;
+
                 if origin != Origin::default() {
                     let read = origin
                         .reads(tree)
@@ -90,7 +97,8 @@ impl Origins {
     /// The origin of the argument at `path`, or of the collection that contains it. `None` for a constant.
     pub fn of(&self, block: &Block, path: &Path) -> Option<&Origin> {
         let mut origins = self.arguments.get(block)?.iter();
-        origins.find_map(|(leaf, origin)| path.starts_with(leaf).then_some(origin))
+        let (_, origin) = origins.find(|(leaf, _)| path.starts_with(leaf))?;
+        Some(origin)
     }
 
     /// The paths of the arguments that can differ between a plan and its apply because of `terraform.applying`.
@@ -104,12 +112,17 @@ impl Origins {
     /// The instances of these provider configurations, and all the reads and other providers that supply their arguments.
     pub fn with_suppliers(&self, mut providers: BTreeSet<ProviderConfig>) -> Vec<&Block> {
         let mut resources = BTreeSet::new();
+        // Each round adds the suppliers of the blocks so far, and the providers of those suppliers.
         loop {
             let is_used = |block: &Block| match block {
                 Block::Provider(config) => providers.contains(&config.without_key()),
                 Block::Read(address) => resources.contains(&address.resource.config()),
             };
-            let used = Vec::from_iter(self.arguments.iter().filter(|(block, _)| is_used(block)));
+            let used: Vec<_> = self
+                .arguments
+                .iter()
+                .filter(|(block, _)| is_used(block))
+                .collect();
 
             let known = resources.len();
             let origins = used.iter().flat_map(|(_, origins)| *origins);
@@ -117,6 +130,7 @@ impl Origins {
             if resources.len() == known {
                 return used.into_iter().map(|(block, _)| block).collect();
             }
+
             providers.extend(
                 resources
                     .iter()
@@ -147,10 +161,16 @@ impl Origin {
     }
 }
 
-/// The paths of the arguments, and whether each is ephemeral. They include null and empty ones, which the apply may set.
+/// An argument that is traced as a whole.
+struct Leaf {
+    path: Path,
+    is_ephemeral: bool,
+}
+
+/// Lists the arguments, including null and empty ones, which the apply may set.
 ///
 /// A set counts as one argument. So does an ephemeral collection, whose keys can differ in the apply.
-fn leaves(value: &Value) -> Vec<(Path, bool)> {
+fn leaves(value: &Value) -> Vec<Leaf> {
     let mut leaves = Vec::new();
     value.walk(&mut |path, part| {
         let has_parts = match part.data() {
@@ -162,13 +182,17 @@ fn leaves(value: &Value) -> Vec<(Path, bool)> {
         };
         let is_split = has_parts && !part.marks().contains(Mark::Ephemeral);
         if !is_split {
-            leaves.push((path.clone(), part.marks_deep().contains(Mark::Ephemeral)));
+            leaves.push(Leaf {
+                path: path.clone(),
+                is_ephemeral: part.marks_deep().contains(Mark::Ephemeral),
+            });
         }
         is_split
     });
     leaves
 }
 
+/// Adds the expressions that determine the selected arguments of a block.
 pub(crate) fn add_block<'t>(trace: &mut Trace<'t>, tree: &'t Tree, block: &Block, selector: &[Key]) {
     match block {
         Block::Provider(config) => {
@@ -189,6 +213,8 @@ pub(crate) fn add_block<'t>(trace: &mut Trace<'t>, tree: &'t Tree, block: &Block
     }
 }
 
+/// Finds the origin of the selected arguments of a block.
+///
 /// A managed resource has its planned or applied value, so the search ends there.
 fn trace(tree: &Tree, block: &Block, selector: &[Key]) -> Origin {
     let mut trace = Trace::new(tree);
@@ -212,6 +238,8 @@ fn trace(tree: &Tree, block: &Block, selector: &[Key]) -> Origin {
     origin
 }
 
+/// Computes [`Origin::is_read_with_applying`].
+///
 /// `known` caches, for each provider configuration, whether it depends on `terraform.applying`.
 fn is_read_with_applying(tree: &Tree, origin: &Origin, known: &mut BTreeMap<ProviderConfig, bool>) -> bool {
     origin.reads(tree).any(|(_, provider)| {

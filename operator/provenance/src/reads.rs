@@ -28,7 +28,7 @@ pub struct Reads(BTreeMap<String, BTreeSet<Selector>>);
 pub struct Attribute {
     /// The object's instance.
     pub address: ResourceInstance,
-    /// Continues inside a string that contains JSON, so it can be sensitive.
+    /// The keys that lead to the value. They continue inside a string that contains JSON, so they can be sensitive.
     path: Vec<String>,
 }
 
@@ -36,10 +36,12 @@ pub struct Attribute {
 pub type Observed = BTreeMap<Attribute, Json>;
 
 impl Reads {
+    /// The attributes of managed resources and data sources that the changes, actions and changed outputs refer to.
     pub(crate) fn find(walk: &FinishedWalk<'_, '_>) -> Self {
         let mut trace = Trace::new(walk.tree);
         add_changes(&mut trace, walk);
         add_actions(&mut trace, walk);
+
         let changed = walk
             .outputs
             .iter()
@@ -56,16 +58,16 @@ impl Reads {
     /// The attributes of managed resources that the providers refer to, directly or through reads.
     pub(crate) fn of_providers(tree: &Tree, arguments: &BlockArguments) -> Self {
         let mut trace = Trace::new(tree);
-        for block in arguments
+        let providers = arguments
             .keys()
-            .filter(|block| matches!(block, Block::Provider(_)))
-        {
+            .filter(|block| matches!(block, Block::Provider(_)));
+        for block in providers {
             add_block(&mut trace, tree, block, &[]);
         }
         Self::of_trace(trace, |mode| mode == Mode::Managed)
     }
 
-    /// The search ends at the resources whose mode is listed.
+    /// Collects the references to resources whose mode is listed. The search continues through all other references.
     fn of_trace(mut trace: Trace<'_>, is_listed: fn(Mode) -> bool) -> Self {
         let mut reads = Self::default();
         while let Some(used) = trace.next_use() {
@@ -102,9 +104,10 @@ impl Reads {
                     .iter()
                     .filter_map(|selector| within(key, selector))
                     .peekable();
-                let Some(object) = instance.current.as_ref().filter(|_| selectors.peek().is_some()) else {
+                let Some(object) = &instance.current else { continue };
+                if selectors.peek().is_none() {
                     continue;
-                };
+                }
 
                 let json = serde_json::from_slice(&object.attributes).unwrap_or_default();
                 let mut attribute = Attribute {
@@ -120,8 +123,10 @@ impl Reads {
     }
 }
 
-/// Includes the repetition of blocks and module calls, which decides whether an instance is created or deleted.
+/// Adds the expressions that determine the changes. These include `count`, `for_each` and `enabled` of the block and of
+/// its enclosing module calls, which decide whether an instance is created or deleted.
 fn add_changes<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
+    // For each changed block, whether any of its changes evaluates its arguments.
     let mut blocks = BTreeMap::<_, bool>::new();
     for change in walk.changes.iter().filter(|change| change.is_effective()) {
         let is_evaluated = !matches!(change.action, Action::Delete | Action::Forget);
@@ -142,9 +147,11 @@ fn add_changes<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
         };
         let context = Context::of_resource(&resource.module, config);
         trace.add_all(&context, config.expressions());
-        let provisioners = config.provisioner_bodies().map(|(body, _)| body);
-        for body in provisioners.chain([&config.body]).filter(|_| is_evaluated) {
-            trace.add_body(&context, body, &[]);
+        if is_evaluated {
+            let provisioners = config.provisioner_bodies().map(|(body, _)| body);
+            for body in provisioners.chain([&config.body]) {
+                trace.add_body(&context, body, &[]);
+            }
         }
     }
 }
@@ -160,6 +167,8 @@ fn within<'s>(key: &InstanceKey, selector: &'s [Key]) -> Option<&'s [Key]> {
     }
 }
 
+/// Adds the selected primitive values in `json`, which is at the path of `attribute`, to `observed`.
+///
 /// A document in a string is split too, because a login's response can have both a token and stable settings.
 fn collect(json: &Json, selector: &[Key], attribute: &mut Attribute, observed: &mut Observed) {
     let parts: Vec<(String, &Json)> = match json {
@@ -178,6 +187,7 @@ fn collect(json: &Json, selector: &[Key], attribute: &mut Attribute, observed: &
         }
     };
 
+    // A key that the value does not have selects all of it.
     let (wanted, rest) = match selector {
         [Some(key), rest @ ..] if parts.iter().any(|(name, _)| name == key) => (Some(key), rest),
         [None, rest @ ..] => (None, rest),

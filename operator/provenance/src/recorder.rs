@@ -56,6 +56,7 @@ impl<'k> Recorder<'k> {
         let arguments = std::mem::take(&mut *self.arguments.lock());
         let origins = Origins::find(walk.tree, blocks);
         let fingerprint = fingerprint::compute(self.key, walk, &arguments, &origins);
+
         let arguments = arguments
             .into_iter()
             .map(|(address, arguments)| (address, arguments.hash));

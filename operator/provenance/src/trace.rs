@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use ashlar_addr::Module;
+use ashlar_addr::{Module, Resource};
 use ashlar_config::{ResourceConfig, Tree};
 use ashlar_eval::{Reference, Subject, traversals};
 use ashlar_syntax::{Body, Expr, ExprKind, Literal, ObjectItem, Traversal};
@@ -48,12 +48,22 @@ pub(crate) struct Use<'t> {
     pub(crate) selector: Selector,
 }
 
+/// An expression, and the parts of its value that are used.
+struct Pending<'t> {
+    context: Context<'t>,
+    expr: &'t Expr,
+    selector: Selector,
+}
+
 /// Yields each [`Use`] once. The caller decides which ones to follow.
 pub(crate) struct Trace<'t> {
     tree: &'t Tree,
-    pending: Vec<(Context<'t>, &'t Expr, Selector)>,
+    /// The expressions that are not visited yet.
+    pending: Vec<Pending<'t>>,
+    /// The uses that are not yielded yet.
     found: Vec<Use<'t>>,
     seen: HashMap<(Module, Subject), BTreeSet<Selector>>,
+    /// Caches the arguments of the call of each module.
     call_arguments: HashMap<Module, BTreeMap<Arc<str>, &'t Expr>>,
 }
 
@@ -75,7 +85,12 @@ impl<'t> Trace<'t> {
     }
 
     fn add(&mut self, context: &Context<'t>, expr: &'t Expr, selector: Selector) {
-        self.pending.push((context.clone(), expr, selector));
+        let context = context.clone();
+        self.pending.push(Pending {
+            context,
+            expr,
+            selector,
+        });
     }
 
     /// Adds the expressions that determine the selected parts of a block's value.
@@ -110,7 +125,11 @@ impl<'t> Trace<'t> {
 
     pub(crate) fn next_use(&mut self) -> Option<Use<'t>> {
         while self.found.is_empty() {
-            let (context, expr, selector) = self.pending.pop()?;
+            let Pending {
+                context,
+                expr,
+                selector,
+            } = self.pending.pop()?;
             self.visit(&context, expr, selector);
         }
         self.found.pop()
@@ -118,10 +137,11 @@ impl<'t> Trace<'t> {
 
     /// Adds the expressions that define the selected value. For a resource, these are all of its arguments.
     pub(crate) fn follow(&mut self, used: &Use<'t>) {
-        let (tree, module) = (self.tree, &used.module);
-        let Some(member) = tree.members.get(module) else {
+        let module = &used.module;
+        let Some(member) = self.tree.members.get(module) else {
             return;
         };
+
         match &used.reference.subject {
             Subject::Local(name) => {
                 if let Some(local) = member.module.locals.get(name) {
@@ -144,6 +164,7 @@ impl<'t> Trace<'t> {
         let Some((parent, call)) = tree.call(module) else {
             return;
         };
+
         let arguments = self.call_arguments.entry(module.clone());
         let arguments = arguments.or_insert_with(|| tree.arguments(module));
         if let Some(&expr) = arguments.get(name) {
@@ -156,9 +177,11 @@ impl<'t> Trace<'t> {
     }
 
     fn follow_call(&mut self, module: &Module, selector: &[Key]) {
-        let Some(((_, call), member)) = self.tree.call(module).zip(self.tree.members.get(module)) else {
+        let (Some((_, call)), Some(member)) = (self.tree.call(module), self.tree.members.get(module)) else {
             return;
         };
+
+        // In a call with `count` or `for_each`, the instance key precedes the name of the output.
         let is_repeated = call.count.is_some() || call.for_each.is_some();
         let (name, rest) = match selector.get(usize::from(is_repeated)..) {
             Some([name, rest @ ..]) => (name.as_deref(), rest),
@@ -173,6 +196,8 @@ impl<'t> Trace<'t> {
         }
     }
 
+    /// Passes the selector on to the operands of an expression. An operand is used as a whole unless the syntax shows
+    /// which of its parts reach the result.
     fn visit(&mut self, context: &Context<'t>, expr: &'t Expr, selector: Selector) {
         let after = |prefix: Selector| [prefix, selector.clone()].concat();
         match &expr.kind {
@@ -223,15 +248,18 @@ impl<'t> Trace<'t> {
             [name, rest @ ..] => (name.as_deref(), rest),
             [] => (None, selector),
         };
+
         for item in items {
             let key = item.key.keyword().or(match &item.key.expr.kind {
                 ExprKind::Literal(Literal::String(text)) => Some(text),
                 _ => None,
             });
+
             if key.is_none() {
                 self.add_all(context, [&item.key.expr]);
             }
-            if key.zip(name).is_none_or(|(key, name)| key == name) {
+            let may_be_selected = key.is_none() || name.is_none() || key == name;
+            if may_be_selected {
                 self.add(context, &item.value, rest.to_vec());
             }
         }
@@ -248,23 +276,30 @@ impl<'t> Trace<'t> {
         let Subject::Resource(resource) = &reference.subject else {
             return false;
         };
-        let config = self
-            .tree
-            .resource(&resource.within_config(context.module.clone()));
+
+        let config = self.resource(context, resource);
         traversal.steps.len() == reference.consumed && config.is_some_and(|config| config.count.is_some())
+    }
+
+    fn resource(&self, context: &Context<'t>, resource: &Resource) -> Option<&'t ResourceConfig> {
+        self.tree
+            .resource(&resource.within_config(context.module.clone()))
     }
 
     fn visit_traversal(&mut self, context: &Context<'t>, traversal: &'t Traversal, rest: &[Key]) {
         let Ok(Some(reference)) = Reference::parse(traversal) else {
             return;
         };
+
         let steps = traversal.steps.get(reference.consumed..).unwrap_or_default();
         let mut selector = [&selector::of_steps(steps), rest].concat();
 
         let subject = match &reference.subject {
-            // The keys are part of the addresses.
+            // Only `each.value` is followed, because `each.key` is already part of the instance's address.
             Subject::Each(name) => {
-                if let Some(for_each) = context.for_each.filter(|_| &**name == "value") {
+                if &**name == "value"
+                    && let Some(for_each) = context.for_each
+                {
                     selector.insert(0, None);
                     self.add(&Context::of_module(&context.module), for_each, selector);
                 }
@@ -275,14 +310,7 @@ impl<'t> Trace<'t> {
                 output: None,
             },
             // The iterator of a `dynamic` block looks like a resource.
-            Subject::Resource(resource)
-                if self
-                    .tree
-                    .resource(&resource.within_config(context.module.clone()))
-                    .is_none() =>
-            {
-                return;
-            }
+            Subject::Resource(resource) if self.resource(context, resource).is_none() => return,
             subject => subject.clone(),
         };
 
