@@ -71,7 +71,11 @@ impl<'a> Args<'a> {
 
     /// Like [`Args::int`], but returns `None` for an unknown argument.
     pub(crate) fn int_if_known(&self, index: usize) -> Result<Option<i64>, FuncError> {
-        self.get(index).is_known().then(|| self.int(index)).transpose()
+        if self.get(index).is_known() {
+            self.int(index).map(Some)
+        } else {
+            Ok(None)
+        }
     }
 
     /// Returns a known number argument as a 64-bit float.
@@ -84,6 +88,7 @@ impl<'a> Args<'a> {
                 f64::MAX
             )));
         }
+
         Ok(float)
     }
 
@@ -123,12 +128,11 @@ impl<'a> Args<'a> {
 
     /// Fails if the run is canceled, or if `expected` more time would exceed its limit. Slow functions must call this.
     pub(crate) fn check_time(&self, expected: std::time::Duration) -> Result<(), FuncError> {
+        let Some(budget) = self.context.budget() else {
+            return Ok(());
+        };
         // The evaluator replaces this error with the budget's, and `try` cannot suppress it.
-        let checked = self
-            .context
-            .budget()
-            .map_or(Ok(()), |budget| budget.check_time(expected));
-        checked.map_err(|_| FuncError::memory())
+        budget.check_time(expected).map_err(|_| FuncError::memory())
     }
 
     /// Charges the part of the result's size that has not been reserved.

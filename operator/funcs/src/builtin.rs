@@ -42,6 +42,7 @@ impl Builtin {
         if needs_type && matches!(self.code, Code::Run(_)) {
             return Type::Dynamic;
         }
+
         match self.result {
             TypeRule::Is(ty) => ty.to_type(),
             TypeRule::By(rule) => {

@@ -1,7 +1,8 @@
 //! The steps common to every function call.
 //!
-//! [`call`] checks the argument count, converts the arguments, handles null, unknown and marked values, and charges the
-//! result to the run's memory budget. An implementation opts out of a step only through the flags of a [`crate::Param`].
+//! [`call`] checks the argument count, converts the arguments, handles null, unknown and marked values, and charges
+//! the result to the run's memory budget. An implementation opts out of a step only through the flags of a
+//! [`crate::Param`].
 //!
 //! Behavior reference: go-cty `Function.Call` and HCL's function call expression.
 
@@ -66,6 +67,7 @@ fn check_argument_count(builtin: &Builtin, count: usize) -> Result<(), FuncError
             (FuncErrorKind::TooMany, Some(required), advice)
         }
     };
+
     let message = format!("the signature is {}; {advice}", signature(builtin));
     Err(FuncError { fault, arg, message })
 }
@@ -122,44 +124,60 @@ fn call_converted(
         .iter()
         .map(|value| value.marks_deep().union(inherited))
         .collect();
-    let lifted = values
-        .iter_mut()
-        .zip(params())
-        .filter(|(value, param)| !param.marked && !value.marks_deep().is_empty())
-        .map(|(value, _)| {
+
+    // Unless a parameter accepts marks, they move from its argument to the result.
+    let mut lifted = Marks::NONE;
+    for (value, param) in values.iter_mut().zip(params()) {
+        if !param.marked && !value.marks_deep().is_empty() {
             let (unmarked, marks) = value.clone().unmark_deep();
             *value = unmarked;
-            marks
-        })
-        .fold(Marks::NONE, Marks::union);
-    if let Some(outcome) = values
-        .iter()
-        .enumerate()
-        .find_map(|(index, value)| forced_outcome(builtin, index, value))
-    {
-        return Ok(outcome?.with_marks(lifted));
+            lifted = lifted.union(marks);
+        }
+    }
+
+    for (index, value) in values.iter().enumerate() {
+        if let Some(outcome) = forced_outcome(builtin, index, value) {
+            return Ok(outcome?.with_marks(lifted));
+        }
     }
 
     let args = Args::new(&values, &redactions, context);
-    let ready = values
+    let is_ready = values
         .iter()
         .zip(params())
         .all(|(value, param)| param.unknown || value.is_known());
-    let result = match (ready, builtin.code, builtin.result) {
-        (true, Code::Run(run), _) => run(&args).and_then(|result| args.charge(&result).map(|()| result)),
-        (true, Code::Form, _) => Err(FuncError::call(format!(
-            "{} cannot be used as a plain function",
-            builtin.name
-        ))),
-        (false, _, TypeRule::Is(ty)) => Ok(Value::unknown(ty.to_type())),
-        (false, _, TypeRule::By(rule)) => rule(&args).map(Value::unknown),
-    }?;
+    let result = if is_ready {
+        run(builtin, &args)?
+    } else {
+        unknown_result(builtin, &args)?
+    };
+
     let result = if builtin.not_null {
         ops::refine_not_null(result)
     } else {
         result
     };
     Ok(result.with_marks(lifted))
+}
+
+/// Runs the implementation, and charges its result to the memory budget.
+fn run(builtin: &Builtin, args: &Args<'_>) -> Result<Value, FuncError> {
+    let Code::Run(implementation) = builtin.code else {
+        let message = format!("{} cannot be used as a plain function", builtin.name);
+        return Err(FuncError::call(message));
+    };
+
+    let result = implementation(args)?;
+    args.charge(&result)?;
+    Ok(result)
+}
+
+/// The result of a call whose implementation cannot run, because an argument is unknown.
+fn unknown_result(builtin: &Builtin, args: &Args<'_>) -> Result<Value, FuncError> {
+    match builtin.result {
+        TypeRule::Is(ty) => Ok(Value::unknown(ty.to_type())),
+        TypeRule::By(rule) => rule(args).map(Value::unknown),
+    }
 }
 
 /// The outcome of the call, if this argument alone determines it.
@@ -189,23 +207,23 @@ fn forced_outcome(builtin: &Builtin, index: usize, value: &Value) -> Option<Resu
 
 /// Appends the arguments that the message does not already quote.
 fn with_arguments(mut error: FuncError, builtin: &Builtin, args: &[Value], inherited: Marks) -> FuncError {
-    let listed: Vec<String> = args
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| *index < MAX_LISTED_ARGUMENTS || error.arg == Some(*index))
-        .filter_map(|(index, arg)| {
-            let description = describe::value(arg, inherited);
-            if arg.as_str().is_some()
-                && (OPAQUE_INPUT.contains(&builtin.name) || error.message.contains(&description))
-            {
-                return None;
-            }
-            Some(match builtin.params.get(index) {
-                Some(param) => format!("{} is {description}", param.name),
-                None => format!("argument {} is {description}", index + 1),
-            })
-        })
-        .collect();
+    let is_opaque = OPAQUE_INPUT.contains(&builtin.name);
+    let mut listed = Vec::new();
+    for (index, arg) in args.iter().enumerate() {
+        if index >= MAX_LISTED_ARGUMENTS && error.arg != Some(index) {
+            continue;
+        }
+        let description = describe::value(arg, inherited);
+        if arg.as_str().is_some() && (is_opaque || error.message.contains(&description)) {
+            continue;
+        }
+
+        listed.push(match builtin.params.get(index) {
+            Some(param) => format!("{} is {description}", param.name),
+            None => format!("argument {} is {description}", index + 1),
+        });
+    }
+
     if error.fault != FuncErrorKind::Memory && !listed.is_empty() {
         error.message = format!("{} ({})", error.message, listed.join(", "));
     }

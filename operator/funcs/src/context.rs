@@ -2,6 +2,9 @@
 //!
 //! The application implements [`FunctionContext`], so this crate performs no I/O. Planning and applying differ only in
 //! the results of its methods: `None` makes the function's result unknown.
+//!
+//! A function reports a file as absent only if the source lacks it. If the run received only part of the source, an
+//! access outside that part ends the run: see [`FunctionContext::check_available`].
 
 use std::{fmt, sync::Arc};
 

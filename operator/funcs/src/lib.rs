@@ -13,51 +13,35 @@
 //!
 //! - `watch`: detects that the result of a filesystem function has changed.
 //! - `registry`, `call`: lookup by name, and the steps common to every call.
-//! - `text`, `numeric`, `files` and the other families, with their helpers `gzip`, `rsa`, `scan`, `shape` and `explain`.
+//! - `families`: the definition and implementation of every function, such as `text`, `numeric` and `files`.
+//! - `support`: the helpers that families share.
 //! - `builtin`, `args`: function definitions, and the arguments that an implementation receives.
-//! - `context`, `budget`, `memory`, `limits`, `error`: the environment of a call, evaluation limits and errors.
+//! - `context`, `error`: the environment of a call, and its errors.
+//! - `budget`: the evaluation limits of a run, and its use of time and memory.
 //!
 //! # Invariants
 //!
 //! - Results match Terraform's byte for byte, because any difference would cause a planned change.
 //! - Files, time, randomness, providers and the memory budget are accessed only through [`FunctionContext`].
+//! - Instances, planned values, memory, nesting and time are charged to the run's [`Budget`]. The first exceeded limit
+//!   ends the run.
 //! - Errors identify the offending input unless it is sensitive or ephemeral.
 
 mod args;
-mod assume;
 mod budget;
 mod builtin;
 mod call;
-mod collection;
 mod compat;
 mod context;
-mod convert;
-mod digest;
-mod encoding;
 mod error;
-mod explain;
-mod files;
-mod format;
-mod gzip;
-mod limits;
-mod mapping;
-mod marks;
-mod memory;
-mod net;
-mod numeric;
-mod regex;
+mod families;
 mod registry;
-mod rsa;
-mod scan;
-mod sequence;
-mod sets;
-mod shape;
-mod text;
-mod time;
+mod support;
 mod watch;
-mod yaml;
 
 pub use args::Args;
+pub use budget::limits::{EvaluationLimits, is_cancellation, is_limit_error, is_memory_shortage};
+pub use budget::memory::{Evictable, Reservations};
 pub use budget::{Budget, Exhausted, RunMonitor, Timer};
 pub use builtin::{Builtin, Code, Param, Purity, Ty, TypeRule};
 pub use call::{call, call_redacted};
@@ -65,8 +49,6 @@ pub use call::{call, call_redacted};
 pub use compat::*;
 pub use context::{EmptyContext, FileAccess, FileCall, FileError, FileKind, FileVersion, FunctionContext};
 pub use error::{FuncError, FuncErrorKind};
-pub use files::path::clean as clean_path;
-pub use limits::{EvaluationLimits, is_cancellation, is_limit_error, is_memory_shortage};
-pub use memory::{Evictable, Reservations};
+pub use families::files::path::clean as clean_path;
 pub use registry::{Family, all, families, find};
 pub use watch::FileWatch;

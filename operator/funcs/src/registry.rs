@@ -4,9 +4,10 @@ use std::{collections::HashMap, sync::LazyLock};
 
 use ashlar_value::Dialect;
 
-use crate::{
-    Builtin, assume, collection, convert, digest, encoding, files, format, mapping, marks, net, numeric,
-    regex, sequence, sets, text, time, yaml,
+use crate::Builtin;
+use crate::families::{
+    assume, collection, convert, digest, encoding, files, format, mapping, marks, net, numeric, regex,
+    sequence, sets, text, time, yaml,
 };
 
 const FAMILIES: &[Family] = &[
@@ -62,9 +63,9 @@ pub fn find(name: &str, dialect: Dialect) -> Option<&'static Builtin> {
         };
         Dialect::ALL.into_iter().flat_map(entries).collect()
     });
-    BY_NAME
-        .get(&(dialect, name.strip_prefix("core::").unwrap_or(name)))
-        .copied()
+
+    let name = name.strip_prefix("core::").unwrap_or(name);
+    BY_NAME.get(&(dialect, name)).copied()
 }
 
 #[cfg(test)]

@@ -1,4 +1,5 @@
-//! Records what a filesystem function looked at, so that a later call can tell cheaply that its result is unchanged.
+//! Records the paths that a filesystem function accessed, so that a later call can check cheaply that its result is
+//! unchanged. A cache that relies on this check never hides a changed file.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -7,18 +8,18 @@ use parking_lot::Mutex;
 
 use crate::{
     Budget, Builtin, FileAccess, FileError, FileKind, FileVersion, FuncError, FunctionContext, call_redacted,
-    files::path,
+    families::files::path,
 };
 
-/// The approximate size of an observation, excluding its path.
-const OBSERVATION_BYTES: usize = 128;
+/// The approximate size of a [`PathState`], excluding its path.
+const PATH_STATE_BYTES: usize = 128;
 
 /// The state of the files and directories that determine the result of one call.
 #[derive(Debug, Default)]
-pub struct FileWatch(BTreeMap<String, Observation>);
+pub struct FileWatch(BTreeMap<String, PathState>);
 
 #[derive(Debug)]
-enum Observation {
+enum PathState {
     /// The contents of a file, or the names in a directory.
     Version(FileVersion),
     /// The target of a link, or a path that could not be listed.
@@ -36,6 +37,7 @@ impl FileWatch {
         // `fileexists` is as cheap as checking a watch.
         let watch = Mutex::new((builtin.name != "fileexists").then(Self::default));
         let recorder = Recorder { context, watch };
+
         let result = call_redacted(builtin, args, &recorder, inherited);
         let watch = recorder.watch.into_inner().filter(|_| result.is_ok());
         (result, watch)
@@ -43,9 +45,9 @@ impl FileWatch {
 
     /// Whether the call would still have the same result.
     pub fn is_unchanged(&self, context: &dyn FunctionContext) -> bool {
-        self.0.iter().all(|(path, observation)| match observation {
-            Observation::Version(version) => context.file_version(path) == Some(*version),
-            Observation::Kind(kind) => context.file_kind(path) == *kind,
+        self.0.iter().all(|(path, state)| match state {
+            PathState::Version(version) => context.file_version(path) == Some(*version),
+            PathState::Kind(kind) => context.file_kind(path) == *kind,
         })
     }
 
@@ -53,22 +55,23 @@ impl FileWatch {
     pub fn size(&self) -> u64 {
         self.0
             .keys()
-            .map(|path| (OBSERVATION_BYTES + path.len()) as u64)
+            .map(|path| (PATH_STATE_BYTES + path.len()) as u64)
             .sum()
     }
 
     fn add_version(&mut self, context: &dyn FunctionContext, path: &str) -> Option<()> {
         let version = context.file_version(path)?;
-        self.0.insert(path.to_owned(), Observation::Version(version));
+        self.0.insert(path.to_owned(), PathState::Version(version));
         Some(())
     }
 
     /// Watches the names and kinds of a directory's entries. Symlinks are watched separately, because their target's
     /// kind can change while the directory does not.
     fn add_directory(&mut self, context: &dyn FunctionContext, directory: &str) -> Option<()> {
-        if let Some(Observation::Version(_)) = self.0.get(directory) {
+        if let Some(PathState::Version(_)) = self.0.get(directory) {
             return Some(());
         }
+
         let watched = match context.file_kind(directory) {
             Ok(FileKind::Directory) => {
                 self.add_version(context, directory)?;
@@ -77,8 +80,9 @@ impl FileWatch {
             }
             _ => vec![directory.to_owned()],
         };
+
         for path in watched {
-            let observe = |path: &String| Observation::Kind(context.file_kind(path));
+            let observe = |path: &String| PathState::Kind(context.file_kind(path));
             self.0.entry(path).or_insert_with_key(observe);
         }
         Some(())

@@ -1,0 +1,95 @@
+//! Length-limited prefix codes: package-merge (Larmore and Hirschberg) and canonical codes (RFC 1951, 3.2.2).
+//!
+//! Several codes can be optimal. Two tie-breaking rules select the one that Go's `compress/flate` produces: a package
+//! sorts before a symbol of the same weight, and symbols of the same weight sort by number.
+
+/// A bit field, written least significant bit first.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Bits {
+    pub(super) value: usize,
+    pub(super) width: usize,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Coin {
+    /// Two adjacent coins of the next smaller denomination.
+    Package,
+    Symbol(usize),
+}
+
+/// The optimal code length of each symbol, at most `limit` bits. Unused symbols get 0.
+///
+/// Each of the n used symbols has one coin in each denomination from 2^-limit to 1/2. Its code length is the number of
+/// its coins in the lightest selection worth n - 1.
+pub(super) fn lengths(weights: &[u32], limit: usize) -> Vec<usize> {
+    let symbols: Vec<_> = weights
+        .iter()
+        .enumerate()
+        .filter(|(_, weight)| **weight > 0)
+        .map(|(symbol, weight)| (*weight, Coin::Symbol(symbol)))
+        .collect();
+    if symbols.len() < 2 {
+        return weights.iter().map(|weight| usize::from(*weight > 0)).collect();
+    }
+
+    let mut denominations: Vec<Vec<(u32, Coin)>> = Vec::new();
+    for _ in 0..limit {
+        let pairs = denominations
+            .last()
+            .into_iter()
+            .flat_map(|smaller| smaller.chunks_exact(2));
+        let mut coins = symbols.clone();
+        coins.extend(pairs.map(|pair| (pair[0].0 + pair[1].0, Coin::Package)));
+        coins.sort_unstable();
+        denominations.push(coins);
+    }
+
+    let mut lengths = vec![0; weights.len()];
+    let mut selected = 2 * (symbols.len() - 1);
+    for coins in denominations.iter().rev() {
+        // Each selected package selects two coins of the next smaller denomination.
+        let count = std::mem::take(&mut selected);
+        for (_, coin) in coins.iter().take(count) {
+            match coin {
+                Coin::Package => selected += 2,
+                Coin::Symbol(symbol) => lengths[*symbol] += 1,
+            }
+        }
+    }
+    lengths
+}
+
+/// Assigns codes in order of length, then symbol. A code is the sum of 2^-length over the codes before it.
+pub(super) fn canonical(lengths: &[usize]) -> Vec<Bits> {
+    let mut order: Vec<_> = (0..lengths.len()).filter(|symbol| lengths[*symbol] > 0).collect();
+    order.sort_by_key(|symbol| lengths[*symbol]);
+
+    let mut codes = vec![Bits::default(); lengths.len()];
+    let mut fraction = 0_u16;
+    for symbol in order {
+        let width = lengths[symbol];
+        codes[symbol] = Bits {
+            value: fraction.reverse_bits().into(),
+            width,
+        };
+        fraction = fraction.wrapping_add(1 << (16 - width));
+    }
+    codes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check(counts: &[u32], limit: usize, expected: &[usize]) {
+        assert_eq!(lengths(counts, limit), expected, "{counts:?}");
+    }
+
+    #[test]
+    fn frequent_symbols_get_short_codes() {
+        check(&[0, 5, 0], 15, &[0, 1, 0]);
+        check(&[1, 1, 2, 4], 15, &[3, 3, 2, 1]);
+        check(&[1, 1, 1, 1], 15, &[2, 2, 2, 2]);
+        check(&[1, 1, 2, 4, 8], 3, &[3, 3, 3, 3, 1]);
+    }
+}
