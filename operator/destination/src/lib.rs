@@ -1,11 +1,11 @@
 //! Separates the credentials in provider settings from the destination that they select. It has no I/O.
 //!
-//! A plan can wait for longer than its credentials last. Its apply may then use new credentials, but must reach the same
-//! *destination*: the host, account, region or role that determines which objects a provider changes.
+//! A plan can wait for longer than its credentials last. Its apply may then use new credentials, but must reach the
+//! same *destination*: the host, account, region or role that determines which objects a provider changes.
 //!
-//! Providers do not declare which arguments are credentials, and many do not mark them as sensitive. This crate decides by
-//! names, and by the structure of URLs and documents. [`of_arguments`] and [`of_text`] split a setting into [`Part`]s, each
-//! with a [`Kind`].
+//! Providers do not declare which arguments are credentials, and many do not mark them as sensitive. This crate
+//! decides by names, and by the structure of URLs and documents. [`of_arguments`] and [`of_text`] split a setting
+//! into [`Part`]s, each with a [`Kind`].
 //!
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|

@@ -7,8 +7,8 @@ const ESCAPES: [&[u8]; 3] = [b"%", b"\\", b"%\\"];
 
 /// Applies `redact` to a text, and also to each line as it reads without percent-encoding and backslash escapes.
 ///
-/// Libraries disagree on the characters that they escape. A line that reveals more of a secret that way is returned decoded, so
-/// `redact` must also know the [`decoded_forms`] of its secrets.
+/// Libraries disagree on the characters that they escape. A line that reveals more of a secret that way is returned
+/// decoded, so `redact` must also know the [`decoded_forms`] of its secrets.
 pub fn redact_escaped(text: &str, mut redact: impl FnMut(&str) -> String) -> String {
     if !text.contains(['%', '\\']) {
         return redact(text);
@@ -48,7 +48,8 @@ pub fn decoded_forms(secret: &str) -> impl Iterator<Item = String> {
     ESCAPES.iter().filter_map(|escapes| decode(secret, escapes))
 }
 
-/// Decodes the sequences that start with one of `escapes`, except those of control characters. `None` if there are none.
+/// Decodes the sequences that start with one of `escapes`, except those of control characters. `None` if there are
+/// none.
 fn decode(line: &str, escapes: &[u8]) -> Option<String> {
     if !escapes.iter().any(|escape| line.as_bytes().contains(escape)) {
         return None;

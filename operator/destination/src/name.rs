@@ -1,14 +1,15 @@
 //! Classifies a setting by the last significant word of its name.
 //!
-//! A word is significant unless it only describes the form of the value: `token_file` is classified by `token`. Each list
-//! of words is one string, separated by spaces.
+//! A word is significant unless it only describes the form of the value: `token_file` is classified by `token`. Each
+//! list of words is one string, separated by spaces.
 
 /// What a setting is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     /// A token, password, key or client certificate.
     Credential,
-    /// A public value that is renewed with a credential: a CA certificate, a session name, or a credential's ID or path.
+    /// A public value that is renewed with a credential: a CA certificate, a session name, or a credential's ID or
+    /// path.
     Accessory,
     /// A user name or client ID, which may be issued together with its password.
     User,
@@ -104,15 +105,16 @@ impl Kind {
     }
 }
 
-/// Whether an argument of a data source or an ephemeral resource selects the object that it reads, such as a role in Vault.
+/// Whether an argument of a data source or an ephemeral resource selects the object that it reads, such as a role in
+/// Vault.
 pub fn is_selector(name: &str) -> bool {
     words(name).last().is_some_and(|word| is_among(SELECTORS, word))
 }
 
 /// The name that describes the member `key` of a block or map.
 ///
-/// The key `value` says nothing. It is described by `label`, the value of its sibling `name` as in a list of headers, or
-/// else by the name of its container.
+/// The key `value` says nothing. It is described by `label`, the value of its sibling `name` as in a list of headers,
+/// or else by the name of its container.
 pub(crate) fn describing_name<'n>(key: &'n str, label: Option<&'n str>, container: &'n str) -> &'n str {
     match key {
         "value" => label.unwrap_or(container),

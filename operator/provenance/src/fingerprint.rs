@@ -1,7 +1,8 @@
 //! Hashes the values that an apply uses again, other than the arguments of providers.
 //!
-//! An argument that the plan knows is covered by its value, however it was computed. For an unknown or ephemeral argument, the
-//! hash covers the values that its expression refers to. An attribute that nothing reads therefore has no effect.
+//! An argument that the plan knows is covered by its value, however it was computed. For an unknown or ephemeral
+//! argument, the hash covers the values that its expression refers to. An attribute that nothing reads therefore has
+//! no effect.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -190,8 +191,8 @@ fn add_resource_conditions<'t>(trace: &mut Trace<'t>, module: &Module, config: &
 
 /// Adds the ephemeral resources, because an apply opens all of them.
 ///
-/// One that supplies a provider is skipped, so that its arguments can be renewed. The trace still reaches it if a change
-/// refers to it too.
+/// One that supplies a provider is skipped, so that its arguments can be renewed. The trace still reaches it if a
+/// change refers to it too.
 fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origins: &Origins) {
     for (module, member) in &walk.tree.members {
         for (resource, config) in &member.module.resources {
@@ -204,7 +205,8 @@ fn add_ephemerals<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>, origin
     }
 }
 
-/// Hashes the selected value in each instance of its module. Returns whether that determines the value during the apply.
+/// Hashes the selected value in each instance of its module. Returns whether that determines the value during the
+/// apply.
 fn add_values(
     key: &[u8],
     walk: &FinishedWalk<'_, '_>,

@@ -1,11 +1,11 @@
 //! Determines which values can affect the apply of a plan, and where they come from.
 //!
-//! A plan can wait for longer than its credentials last, so its apply reads them again. This crate supplies the facts that
-//! make that safe: the sources of each provider argument, and a hash of the other values that the apply evaluates again.
-//! Version 2 of the plan digest covers that hash instead of whole objects.
+//! A plan can wait for longer than its credentials last, so its apply reads them again. This crate supplies the facts
+//! that make that safe: the sources of each provider argument, and a hash of the other values that the apply
+//! evaluates again. Version 2 of the plan digest covers that hash instead of whole objects.
 //!
-//! A [`Recorder`] receives the evaluated arguments through the engine's hooks during a plan, and returns its [`Provenance`].
-//! The analysis follows the references of those arguments without evaluating their expressions.
+//! A [`Recorder`] receives the evaluated arguments through the engine's hooks during a plan, and returns its
+//! [`Provenance`]. The analysis follows the references of those arguments without evaluating their expressions.
 //!
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|

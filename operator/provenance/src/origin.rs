@@ -109,7 +109,8 @@ impl Origins {
             .map(|(path, _)| path)
     }
 
-    /// The instances of these provider configurations, and all the reads and other providers that supply their arguments.
+    /// The instances of these provider configurations, and all the reads and other providers that supply their
+    /// arguments.
     pub fn with_suppliers(&self, mut providers: BTreeSet<ProviderConfig>) -> Vec<&Block> {
         let mut resources = BTreeSet::new();
         // Each round adds the suppliers of the blocks so far, and the providers of those suppliers.

@@ -1,7 +1,7 @@
 //! Follows references through local values, variables and outputs, to the attributes that they select.
 //!
-//! Nothing is evaluated. The search narrows a reference only where the syntax shows which part is used. It needs the tree that
-//! the engine has walked, because that walk decodes the bodies in JSON syntax.
+//! Nothing is evaluated. The search narrows a reference only where the syntax shows which part is used. It needs the
+//! tree that the engine has walked, because that walk decodes the bodies in JSON syntax.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;

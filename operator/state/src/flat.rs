@@ -1,7 +1,8 @@
 //! Flat attributes, the encoding of objects before Terraform 0.12.
 //!
-//! Every primitive value is a string under a dotted key such as `rule.0.port`. The keys `#` and `%` hold the length of a
-//! list or set and of a map. Providers upgrade such objects during planning; this module decodes them for display.
+//! Every primitive value is a string under a dotted key such as `rule.0.port`. The keys `#` and `%` hold the length
+//! of a list or set and of a map. Providers upgrade such objects during planning; this module decodes them for
+//! display.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,8 +4,8 @@
 //! state and the last record that this state *covers*, or already contains. An intent is *pending* until an outcome
 //! with the same subject follows it. A later run resolves a pending intent by appending that outcome.
 //!
-//! After a crash, [`replay`] rebuilds the state, and each pending intent is reported as an *uncertain change*. A journal
-//! is replayed only over a state that it names as a basis.
+//! After a crash, [`replay`] rebuilds the state, and each pending intent is reported as an *uncertain change*. A
+//! journal is replayed only over a state that it names as a basis.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -146,8 +146,8 @@ pub fn decode_object(object: &Object, schema: &Schema) -> Result<Value, Diags> {
 
 /// Removes the attribute `"store": null`, or returns `None` if the object does not have it.
 ///
-/// Terraform 1.16 writes it in each `terraform_data` object. A run without a `store` block uses the earlier schema, which
-/// lacks the attribute.
+/// Terraform 1.16 writes it in each `terraform_data` object. A run without a `store` block uses the earlier schema,
+/// which lacks the attribute.
 fn without_null_store(json: &[u8]) -> Option<Vec<u8>> {
     let mut attributes: BTreeMap<&str, &RawValue> = serde_json::from_slice(json).ok()?;
     if attributes.remove("store")?.get() != "null" {

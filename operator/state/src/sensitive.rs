@@ -7,8 +7,8 @@ use crate::model::Object;
 
 /// The attributes of an object, and a parallel tree in which `true` marks the sensitive parts.
 ///
-/// Both have the form of `before` and `before_sensitive` in `terraform show -json`. A path that does not lead to a value marks
-/// the last value that it reaches.
+/// Both have the form of `before` and `before_sensitive` in `terraform show -json`. A path that does not lead to a
+/// value marks the last value that it reaches.
 pub fn attributes_and_sensitivity(object: &Object) -> (Json, Json) {
     let mut attributes = serde_json::from_slice(&object.attributes).unwrap_or(Json::Null);
     unwrap_dynamic(&mut attributes);

@@ -1,4 +1,5 @@
-//! The `backend` and `cloud` blocks. Only the local backend is decoded here; `load::backend` evaluates the others on request.
+//! The `backend` and `cloud` blocks. Only the local backend is decoded here; `load::backend` evaluates the others on
+//! request.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Shape, evaluate_constant, only_arguments};

@@ -1,6 +1,7 @@
 //! The `terraform` block: version constraints, provider requirements and provider metadata.
 //!
-//! Behavior reference: Terraform `configs/parser_config.go`, `provider_requirements.go`, `version_constraint.go`, `experiments.go`.
+//! Behavior reference: Terraform `configs/parser_config.go`, `provider_requirements.go`, `version_constraint.go`,
+//! `experiments.go`.
 
 use std::sync::Arc;
 

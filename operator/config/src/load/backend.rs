@@ -22,7 +22,8 @@ const WORKSPACES: Shape = Shape {
     blocks: &[("workspaces", &[])],
 };
 
-/// The type of the root module's backend, such as `s3`, or `cloud` for a `cloud` block. Errors in the files are ignored.
+/// The type of the root module's backend, such as `s3`, or `cloud` for a `cloud` block. Errors in the files are
+/// ignored.
 pub fn backend_type(root_files: &Files, dialect: Dialect) -> Option<String> {
     let (block, _) = BackendBlock::read(root_files, dialect, &mut Sources::new());
     Some(block?.kind)

@@ -1,7 +1,7 @@
 //! Determines what OpenTofu would encrypt, so that Ashlar does not write it in plain text unnoticed.
 //!
-//! The settings can contain passphrases, so no diagnostic leaves this module. A setting that cannot be understood counts
-//! as encryption.
+//! The settings can contain passphrases, so no diagnostic leaves this module. A setting that cannot be understood
+//! counts as encryption.
 
 use std::sync::Arc;
 

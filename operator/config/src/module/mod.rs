@@ -110,8 +110,8 @@ fn compact<K: Ord, V>(map: &mut BTreeMap<K, V>) {
 
 /// Decodes only the root module, for callers that need its declarations before child modules are loaded.
 ///
-/// Version constraints are not checked. An entry of `required_providers` lacks its `source` or `version` if that argument
-/// is not a literal, so select providers only from a loaded [`Tree`](crate::Tree).
+/// Version constraints are not checked. An entry of `required_providers` lacks its `source` or `version` if that
+/// argument is not a literal, so select providers only from a loaded [`Tree`](crate::Tree).
 pub fn read_root(files: &Files, dialect: Dialect, sources: &mut Sources) -> (Module, Diags) {
     let builder = build_root(files, dialect, sources);
     (builder.module, builder.diags)

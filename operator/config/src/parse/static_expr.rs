@@ -1,6 +1,7 @@
 //! Reads lists, references and keywords without evaluating them. In JSON syntax, references and keywords are strings.
 //!
-//! Behavior reference: HCL `ExprList`, `ExprMap`, `AbsTraversalForExpr`; Terraform `configs/compat_shim.go` for references in quotes.
+//! Behavior reference: HCL `ExprList`, `ExprMap`, `AbsTraversalForExpr`; Terraform `configs/compat_shim.go` for
+//! references in quotes.
 
 use std::{borrow::Cow, sync::Arc};
 

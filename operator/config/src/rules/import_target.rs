@@ -50,7 +50,8 @@ pub fn import_elements(for_each: &Expr, scope: &dyn Scope) -> Result<Option<Vec<
     }
 }
 
-/// Returns the instance that `to` names. In Terraform its keys can refer only to `each`; in OpenTofu, to all of `scope`.
+/// Returns the instance that `to` names. In Terraform its keys can refer only to `each`; in OpenTofu, to all of
+/// `scope`.
 pub fn import_target(
     to: &Expr,
     each: Option<&(Value, Value)>,

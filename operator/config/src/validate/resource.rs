@@ -18,7 +18,11 @@ use crate::model::ResourceConfig;
 use crate::{blocks::lifecycle, rules::reference::schema_of};
 
 impl<'t> Validator<'t> {
-    pub(super) fn resource(&self, resource: &'t Resource, plain: StaticScope<'_, 't>) -> Option<NodeOutcome<'t>> {
+    pub(super) fn resource(
+        &self,
+        resource: &'t Resource,
+        plain: StaticScope<'_, 't>,
+    ) -> Option<NodeOutcome<'t>> {
         let path = plain.path;
         let config = plain.member.module.resources.get(resource)?;
         let repetition = Repetition::of(config.count.as_ref(), config.for_each.as_ref());

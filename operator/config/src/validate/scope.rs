@@ -9,10 +9,7 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Reference, Scope, Subject, reference_errors};
 use ashlar_funcs::FunctionContext;
 use ashlar_syntax::Expr;
-use ashlar_value::{
-    Dialect, Marks, Type, Value,
-    schema::ProviderSchema,
-};
+use ashlar_value::{Dialect, Marks, Type, Value, schema::ProviderSchema};
 
 use super::Validator;
 use crate::model::{DependsOn, LoadedModule};

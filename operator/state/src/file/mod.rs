@@ -48,8 +48,8 @@ pub fn read(bytes: &[u8]) -> Result<State, Diags> {
     decode(file, bytes)
 }
 
-/// If OpenTofu has encrypted this file, returns a message with the remedy. Unlike the errors of [`read`], it never quotes
-/// the file.
+/// If OpenTofu has encrypted this file, returns a message with the remedy. Unlike the errors of [`read`], it never
+/// quotes the file.
 pub fn encryption_error(bytes: &[u8]) -> Option<&'static str> {
     let fields = VersionFields::parse(bytes).ok()?;
     fields.encryption_version.is_some().then_some(ENCRYPTED)

@@ -1,7 +1,8 @@
 //! Omits the parts of a state that make earlier releases of Terraform 1.x reject the whole file.
 //!
-//! Those releases skip unknown fields, but not unknown kinds of checks or the addresses of ephemeral resources. The next
-//! apply records both again. The order of destruction is unaffected, because dependencies are recorded transitively.
+//! Those releases skip unknown fields, but not unknown kinds of checks or the addresses of ephemeral resources. The
+//! next apply records both again. The order of destruction is unaffected, because dependencies are recorded
+//! transitively.
 //!
 //! A state's replica in a Terraform backend has this portable form, and states are compared with it in that form.
 
