@@ -31,6 +31,7 @@ pub fn orphan_provider_errors(graph: &Graph<Node>, inputs: &GraphInputs<'_>) -> 
         if resource.resource.mode == Mode::Data || provider_exists(inputs.tree, &state.provider) {
             continue;
         }
+
         for (key, instance) in &state.instances {
             let current = instance.current.iter().map(|_| String::new());
             let deposed = instance
@@ -53,5 +54,6 @@ pub fn orphan_provider_errors(graph: &Graph<Node>, inputs: &GraphInputs<'_>) -> 
 
 /// Whether the provider configuration exists. A default configuration in the root module needs no block.
 fn provider_exists(tree: &Tree, provider: &ProviderConfig) -> bool {
-    provider.module.is_root() && provider.alias.is_none() || tree.provider_block(provider).is_some()
+    let is_implicit = provider.module.is_root() && provider.alias.is_none();
+    is_implicit || tree.provider_block(provider).is_some()
 }

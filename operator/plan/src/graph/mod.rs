@@ -18,7 +18,7 @@ pub(crate) mod triggers;
 pub use errors::{cycle_errors, orphan_provider_errors};
 pub(crate) use node::import_resource;
 pub use node::{GraphInputs, Node};
-pub(crate) use passes::{LAST_UNTARGETED_PASS, build_with};
+pub(crate) use passes::{LAST_UNTARGETED_PASS, OrphanEdges, build_with};
 pub use passes::{PASSES, Pass, build, build_untargeted};
 pub(crate) use references::{
     CallArguments, ReferencedKeys, SourceReference, call_arguments, condition_nodes, source_references,

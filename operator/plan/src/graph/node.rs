@@ -107,6 +107,7 @@ pub struct GraphInputs<'a> {
     pub applying: bool,
 }
 
+/// The resource that an `import` block of the root module targets.
 pub(crate) fn import_resource(import: &Import) -> ConfigResource {
     let (module, resource) = &import.resource;
     resource.within_config(module.clone())

@@ -42,10 +42,13 @@ impl DependencyOrder {
     ) -> Self {
         let graph = untargeted.unwrap_or(walked);
         let orphans = awaited_orphans(graph);
+        let dependencies_without_orphans = dependencies(graph, &[]);
+        let with_orphans = (!orphans.is_empty())
+            .then(|| without_reversed(dependencies(graph, &orphans), graph, inputs.state));
+
         Self {
-            dependencies: dependencies(graph, &[]),
-            with_orphans: (!orphans.is_empty())
-                .then(|| without_reversed(dependencies(graph, &orphans), graph, inputs.state)),
+            dependencies: dependencies_without_orphans,
+            with_orphans,
             created_first: created_first(walked, inputs, visited),
         }
     }
@@ -78,31 +81,49 @@ impl DependencyOrder {
     }
 }
 
-/// Interned sets of resources. A resource is represented by its index in printed-address order, which the state uses
-/// too.
+/// Represents a resource by its position in the order of printed addresses, which the state uses too.
+type Rank = u32;
+
+/// Identifies a set in [`ResourceSets`].
+type SetId = usize;
+
+const EMPTY_SET: SetId = 0;
+
+/// Interned sets of resources.
 struct ResourceSets {
-    /// The first set is empty.
-    members: Vec<Vec<u32>>,
-    unions: HashMap<(Vec<usize>, Vec<u32>), usize, RandomState>,
+    /// The sorted members of each set.
+    members: Vec<Vec<Rank>>,
+    /// Caches the result of [`Self::union`] by its arguments.
+    unions: HashMap<(Vec<SetId>, Vec<Rank>), SetId, RandomState>,
 }
 
 impl ResourceSets {
+    /// Creates a table that contains only [`EMPTY_SET`].
+    fn new() -> Self {
+        Self {
+            members: vec![Vec::new()],
+            unions: HashMap::default(),
+        }
+    }
+
     /// Returns the set that contains the members of `sets`, and `ranks`.
-    fn union(&mut self, mut sets: Vec<usize>, mut ranks: Vec<u32>) -> usize {
-        sets.retain(|set| *set != 0);
+    fn union(&mut self, mut sets: Vec<SetId>, mut ranks: Vec<Rank>) -> SetId {
+        sets.retain(|set| *set != EMPTY_SET);
         sets.sort_unstable();
         sets.dedup();
         if ranks.is_empty() && sets.len() <= 1 {
-            return sets.pop().unwrap_or(0);
+            return sets.pop().unwrap_or(EMPTY_SET);
         }
+
         ranks.sort_unstable();
         ranks.dedup();
+
         *self
             .unions
             .entry((sets, ranks))
             .or_insert_with_key(|(sets, ranks)| {
                 let inherited = sets.iter().flat_map(|set| &self.members[*set]);
-                let mut members: Vec<u32> = inherited.chain(ranks).copied().collect();
+                let mut members: Vec<Rank> = inherited.chain(ranks).copied().collect();
                 // A stable sort merges the sorted runs.
                 members.sort();
                 members.dedup();
@@ -131,13 +152,13 @@ fn awaited_orphans(graph: &Graph<Node>) -> Vec<(usize, ConfigResource)> {
 fn without_reversed(mut lists: Dependencies, graph: &Graph<Node>, state: &State) -> Dependencies {
     for node in graph.nodes() {
         let Node::Orphan(address) = node else { continue };
-        let instances = state
-            .resources
-            .get(address)
-            .into_iter()
-            .flat_map(|stored| stored.instances.values());
+        let Some(stored) = state.resources.get(address) else {
+            continue;
+        };
+        let instances = stored.instances.values();
         let objects = instances.flat_map(|instance| instance.current.iter().chain(instance.deposed.values()));
-        let former = BTreeSet::from_iter(objects.flat_map(|object| object.dependencies.iter()));
+        let former: BTreeSet<_> = objects.flat_map(|object| object.dependencies.iter()).collect();
+
         let orphan = address.config();
         for resource in former {
             if resource.resource.mode == Mode::Managed
@@ -151,8 +172,11 @@ fn without_reversed(mut lists: Dependencies, graph: &Graph<Node>, state: &State)
     lists
 }
 
-/// Resources with the same direct dependencies share one list. Orphans count only if they are in `orphans`.
+/// Computes the transitive dependencies of all resources. Orphans count only if they are in `orphans`.
+///
+/// Resources with the same direct dependencies share one list.
 fn dependencies(graph: &Graph<Node>, orphans: &[(usize, ConfigResource)]) -> Dependencies {
+    // The node index and the address of each resource, by rank.
     let indexed = graph.nodes().enumerate();
     let mut resources: Vec<(usize, &ConfigResource)> = indexed
         .filter_map(|(index, node)| match node {
@@ -162,7 +186,9 @@ fn dependencies(graph: &Graph<Node>, orphans: &[(usize, ConfigResource)]) -> Dep
         .chain(orphans.iter().map(|(index, resource)| (*index, resource)))
         .collect();
     resources.sort_by(|(_, one), (_, other)| one.cmp_printed(other));
-    let mut ranks = vec![None; graph.len()];
+
+    // The rank of each node that is a resource.
+    let mut ranks: Vec<Option<Rank>> = vec![None; graph.len()];
     for ((index, _), rank) in resources.iter().zip(0..) {
         ranks[*index] = Some(rank);
     }
@@ -174,49 +200,55 @@ fn dependencies(graph: &Graph<Node>, orphans: &[(usize, ConfigResource)]) -> Dep
             }
         }
     }
-    let mut sets = ResourceSets {
-        members: vec![Vec::new()],
-        unions: HashMap::default(),
-    };
-    let mut set_of = vec![0; graph.len()];
+
+    // A node's set contains its direct dependencies and their sets.
+    let mut sets = ResourceSets::new();
+    let mut set_of = vec![EMPTY_SET; graph.len()];
     for node in graph.sorted_indexes().unwrap_or_default() {
         if ranks[node].is_none() && matches!(graph.get(node), Some(Node::Orphan(_))) {
             continue;
         }
         let direct = || graph.dependency_indexes(node);
         let inherited = direct().map(|dependency| set_of[dependency]).collect();
-        set_of[node] = sets.union(
-            inherited,
-            direct().filter_map(|dependency| ranks[dependency]).collect(),
-        );
+        let own = direct().filter_map(|dependency| ranks[dependency]).collect();
+        set_of[node] = sets.union(inherited, own);
     }
+
+    // Convert each set to a list of addresses once.
     let mut lists: Vec<Option<Arc<[ConfigResource]>>> = vec![None; sets.members.len()];
-    let with_dependencies = resources.iter().filter(|(index, _)| set_of[*index] != 0);
+    let with_dependencies = resources.iter().filter(|(index, _)| set_of[*index] != EMPTY_SET);
     with_dependencies
         .map(|(index, resource)| {
             let set = set_of[*index];
-            let addresses = sets.members[set]
-                .iter()
-                .map(|rank| resources[*rank as usize].1.clone());
+            let addresses = sets.members[set].iter().map(|&rank| {
+                let (_, address) = resources[rank as usize];
+                address.clone()
+            });
             let list = lists[set].get_or_insert_with(|| addresses.collect());
             ((*resource).clone(), list.clone())
         })
         .collect()
 }
 
+/// Finds the instances that set `create_before_destroy`, or inherit it from a dependent.
 fn created_first(
     graph: &Graph<Node>,
     inputs: &GraphInputs<'_>,
     visited: &dyn Fn(&ConfigResource, &InstanceKey) -> bool,
 ) -> HashMap<ConfigResource, InstanceSet> {
-    let mut configs = (inputs.tree.members.values()).flat_map(|member| member.module.resources.values());
+    let members = inputs.tree.members.values();
+    let mut configs = members.flat_map(|member| member.module.resources.values());
     if configs.all(|config| config.lifecycle.create_before_destroy != Some(true)) {
         return HashMap::new();
     }
+
     let order = graph.sorted_indexes().unwrap_or_default();
+    let referenced_keys = ReferencedKeys::new(inputs, graph);
+    // The nodes that pass the flag on to their dependencies.
     let mut forced: BTreeSet<&Node> = BTreeSet::new();
-    let named = ReferencedKeys::new(inputs, graph);
     let mut result = HashMap::new();
+
+    // Visit dependents before their dependencies.
     for node in order.into_iter().rev().filter_map(|index| graph.get(index)) {
         let config = match node {
             Node::Resource(resource) => inputs.tree.resource(resource),
@@ -234,25 +266,33 @@ fn created_first(
             forced.insert(node);
             continue;
         };
-        let mut keys = BTreeSet::new();
+
         let repeats = config.count.is_some() || config.for_each.is_some();
-        // A reference depends on all instances if it has no key, or if the instance that it names has no step.
-        let applies_to_all = is_explicit
-            || !repeats
-            || dependents.any(|dependent| match named.of(dependent, resource) {
-                Some(referenced) if referenced.iter().all(|key| visited(resource, key)) => {
-                    keys.extend(referenced.iter().cloned());
-                    false
-                }
-                _ => true,
-            });
-        let instances = if applies_to_all {
+        let instances = if is_explicit || !repeats {
             InstanceSet::All
         } else {
-            InstanceSet::Keys(keys)
+            let keys = dependents.map(|dependent| referenced_keys.of(dependent, resource));
+            awaited_instances(keys, |key| visited(resource, key))
         };
         result.insert(resource.clone(), instances);
         forced.insert(node);
     }
     result
+}
+
+/// The instances of a repeated resource that its dependents wait for, given the keys in the references of each dependent.
+///
+/// A reference depends on all instances if it has no key, or if the instance that it names has no step.
+fn awaited_instances<'k>(
+    referenced_keys: impl Iterator<Item = Option<&'k BTreeSet<InstanceKey>>>,
+    has_step: impl Fn(&InstanceKey) -> bool,
+) -> InstanceSet {
+    let mut awaited = BTreeSet::new();
+    for keys in referenced_keys {
+        match keys {
+            Some(keys) if keys.iter().all(&has_step) => awaited.extend(keys.iter().cloned()),
+            _ => return InstanceSet::All,
+        }
+    }
+    InstanceSet::Keys(awaited)
 }

@@ -47,14 +47,25 @@ pub fn build_untargeted(inputs: &GraphInputs<'_>) -> Graph<Node> {
 
 /// Runs the passes up to and including the one called `until` (all of them if `None`).
 pub fn build(inputs: &GraphInputs<'_>, until: Option<&str>) -> Graph<Node> {
-    build_with(inputs, until, true)
+    build_with(inputs, until, OrphanEdges::Include)
 }
 
-/// Like [`build`]. Without `awaits_orphans`, the dependents of a module do not depend on its orphans.
-pub(crate) fn build_with(inputs: &GraphInputs<'_>, until: Option<&str>, awaits_orphans: bool) -> Graph<Node> {
+/// Whether the dependents of a module wait for its orphans.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OrphanEdges {
+    Include,
+    Omit,
+}
+
+/// Like [`build`], with a choice about the edges to orphans.
+pub(crate) fn build_with(
+    inputs: &GraphInputs<'_>,
+    until: Option<&str>,
+    orphan_edges: OrphanEdges,
+) -> Graph<Node> {
     let mut graph = Graph::new();
     for (name, pass) in PASSES {
-        if awaits_orphans || *name != AWAITED_ORPHANS_PASS {
+        if orphan_edges == OrphanEdges::Include || *name != AWAITED_ORPHANS_PASS {
             pass(&mut graph, inputs);
         }
         if until == Some(*name) {
@@ -85,13 +96,11 @@ fn add_variables(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     for (path, member) in &inputs.tree.members {
         let variables = &member.module.variables;
         for (name, variable) in variables {
-            let node = Node::Variable(path.clone(), name.clone());
-            let validation = Node::Validation(path.clone(), name.clone());
             if !path.is_root() || inputs.refused.contains_key(name) {
-                graph.add(node.clone());
+                graph.add(Node::Variable(path.clone(), name.clone()));
             }
             if !variable.validations.is_empty() {
-                graph.add(validation.clone());
+                graph.add(Node::Validation(path.clone(), name.clone()));
             }
         }
     }
@@ -131,8 +140,12 @@ fn add_checks(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
 fn actions(tree: &Tree) -> impl Iterator<Item = (Node, &ActionConfig)> {
     tree.members.iter().flat_map(|(path, member)| {
         member.module.actions.iter().map(|((kind, name), config)| {
-            let (module, kind, name) = (path.clone(), kind.clone(), name.clone());
-            (Node::Action(ConfigAction { module, kind, name }), config)
+            let action = ConfigAction {
+                module: path.clone(),
+                kind: kind.clone(),
+                name: name.clone(),
+            };
+            (Node::Action(action), config)
         })
     })
 }
@@ -156,6 +169,7 @@ fn add_triggers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     if !inputs.invoke.is_empty() {
         return;
     }
+
     for (path, member) in &inputs.tree.members {
         for (resource, config) in &member.module.resources {
             let resource = resource.within_config(path.clone());
@@ -184,6 +198,7 @@ fn link_providers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     for (resource, provider) in undeclared_imports(inputs.tree, inputs.state) {
         graph.depend(Node::Resource(resource), Node::Provider(provider));
     }
+
     for (resource, state) in &inputs.state.resources {
         let orphan = Node::Orphan(resource.clone());
         // A data source only leaves the state, which needs no provider.
@@ -197,14 +212,17 @@ fn link_providers(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
 fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     let is_in_call = |node: &&Node| node.module().and_then(|path| inputs.tree.call(path)).is_some();
     let nodes: Vec<Node> = graph.nodes().filter(is_in_call).cloned().collect();
+
     for path in inputs.tree.members.keys().filter(|path| !path.is_root()) {
-        let (call, close) = (Node::Call(path.clone()), Node::Close(path.clone()));
+        let call = Node::Call(path.clone());
+        let close = Node::Close(path.clone());
         graph.depend(close.clone(), call.clone());
         if let Some(parent) = path.parent().filter(|parent| !parent.is_root()) {
             graph.depend(call, Node::Call(parent.clone()));
             graph.depend(Node::Close(parent), close);
         }
     }
+
     for node in nodes {
         let Some(module) = node.module().cloned() else {
             continue;
@@ -212,6 +230,7 @@ fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         graph.depend(node.clone(), Node::Call(module.clone()));
         graph.depend(Node::Close(module), node);
     }
+
     for (module, orphan) in module_orphans(graph, inputs) {
         graph.depend(orphan, Node::Call(module));
     }
@@ -242,12 +261,10 @@ fn module_orphans(graph: &Graph<Node>, inputs: &GraphInputs<'_>) -> Vec<(ModuleA
 fn link_references(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     let mut edges = Vec::new();
     for (node, NodeReferences { nodes, .. }) in node_references(inputs, graph).enumerate() {
-        edges.extend(
-            nodes
-                .iter()
-                .filter_map(|dependency| Some((node, graph.index_of(dependency)?))),
-        );
+        let dependencies = nodes.iter().filter_map(|dependency| graph.index_of(dependency));
+        edges.extend(dependencies.map(|dependency| (node, dependency)));
     }
+
     for (node, dependency) in edges {
         graph.link(node, dependency);
     }

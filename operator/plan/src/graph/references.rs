@@ -12,14 +12,16 @@ use ashlar_addr::{ConfigAction, ConfigResource, InstanceKey, Mode, Module as Mod
 use ashlar_config::{DependsOn, Tree};
 use ashlar_eval::{CheckRule, Reference, Subject, block_references, references};
 use ashlar_graph::Graph;
-use ashlar_syntax::{Expr, Step, Traversal};
-use ashlar_value::Dialect;
+use ashlar_syntax::{Body, Expr, Step, Traversal};
+use ashlar_value::{Dialect, schema::Block};
 
 use super::{GraphInputs, Node};
 use crate::model::find_schema;
 
+/// Collects the references of one node.
 pub(crate) struct NodeReferences<'t> {
     tree: &'t Tree,
+    /// The nodes that the references depend on. The graph need not contain all of them.
     pub(crate) nodes: BTreeSet<Node>,
     /// The instances that are referenced by key.
     keys: Vec<(ConfigResource, InstanceKey)>,
@@ -83,7 +85,7 @@ impl<'a> ReferencedKeys<'a> {
     /// The keys with which `node` refers to `resource`. Returns `None` if any reference lacks a key, or if there is
     /// none.
     pub(crate) fn of(&self, node: &Node, resource: &ConfigResource) -> Option<&BTreeSet<InstanceKey>> {
-        let resolved = (self.resolved).get_or_init(|| {
+        let resolved = self.resolved.get_or_init(|| {
             node_references(self.inputs, self.graph)
                 .map(NodeReferences::into_keys)
                 .collect()
@@ -122,12 +124,13 @@ pub(crate) fn subject_nodes(tree: &Tree, module: &ModuleAddr, subject: &Subject)
             let called = module.child(call.clone());
             let outputs = tree.members.get(&called).map(|member| &member.module.outputs);
             // A name that is not an output can be an instance key, as in `module.a.key.output`.
-            vec![match output {
+            let node = match output {
                 Some(output) if outputs.is_some_and(|outputs| outputs.contains_key(output)) => {
                     Node::Output(called, output.clone())
                 }
                 _ => Node::Close(called),
-            }]
+            };
+            vec![node]
         }
         Subject::Action { kind, name } => vec![Node::Action(ConfigAction {
             module: module.clone(),
@@ -138,18 +141,15 @@ pub(crate) fn subject_nodes(tree: &Tree, module: &ModuleAddr, subject: &Subject)
     }
 }
 
-/// The output that `module.a.key.output` uses if the call has `for_each`. The reference has the key in its place.
+/// The output that `module.a.key.output` uses if the call has `for_each`. The parsed reference mistakes the key for it.
 fn output_after_key(tree: &Tree, module: &ModuleAddr, reference: &Reference<'_>) -> Option<Subject> {
-    let (
-        Subject::Module {
-            call,
-            output: Some(_),
-        },
-        InstanceKey::None,
-    ) = (&reference.subject, &reference.key)
-    else {
+    let Subject::Module { call, output } = &reference.subject else {
         return None;
     };
+    if output.is_none() || reference.key != InstanceKey::None {
+        return None;
+    }
+
     let (_, config) = tree.call(&module.child(call.clone()))?;
     config.for_each.is_some().then(|| Subject::Module {
         call: call.clone(),
@@ -160,6 +160,7 @@ fn output_after_key(tree: &Tree, module: &ModuleAddr, reference: &Reference<'_>)
     })
 }
 
+/// The nodes that one expression depends on.
 pub(crate) fn condition_nodes(tree: &Tree, module: &ModuleAddr, condition: &Expr) -> BTreeSet<Node> {
     let mut resolved = NodeReferences::new(tree);
     resolved.add_exprs(module, [condition]);
@@ -226,10 +227,7 @@ impl<'t> NodeReferences<'t> {
             Node::Provider(provider) => {
                 let block = inputs.tree.provider_block(provider);
                 if let (Some(block), Some(schemas)) = (block, inputs.schemas.get(&provider.provider)) {
-                    self.add_references(
-                        &provider.module,
-                        &block_references(&block.body, &schemas.provider.block).0,
-                    );
+                    self.add_body(&provider.module, &block.body, &schemas.provider.block);
                 }
             }
             Node::Check(path, name) => {
@@ -246,7 +244,7 @@ impl<'t> NodeReferences<'t> {
                     self.add_exprs(path, config.count.iter().chain(&config.for_each));
                     let schemas = inputs.schemas.get(&config.provider_config.provider);
                     if let Some(schema) = schemas.and_then(|schemas| schemas.actions.get(&action.kind)) {
-                        self.add_references(path, &block_references(&config.body, schema).0);
+                        self.add_body(path, &config.body, schema);
                     }
                 }
             }
@@ -266,18 +264,16 @@ impl<'t> NodeReferences<'t> {
         if let Some(config) = inputs.tree.resource(resource) {
             let path = &resource.module;
             self.add_exprs(path, config.expressions());
-            if let Some(schema) = find_schema(
-                &config.provider_config.provider,
-                &resource.resource,
-                inputs.schemas,
-            ) {
-                self.add_references(path, &block_references(&config.body, &schema.block).0);
+            let provider = &config.provider_config.provider;
+            if let Some(schema) = find_schema(provider, &resource.resource, inputs.schemas) {
+                self.add_body(path, &config.body, &schema.block);
             }
             for (body, schema) in config.provisioner_bodies() {
-                self.add_references(path, &block_references(body, schema).0);
+                self.add_body(path, body, schema);
             }
             self.add_depends_on(path, &config.depends_on);
         }
+
         if !inputs.applying {
             self.add_imports(inputs, resource);
         }
@@ -314,8 +310,14 @@ impl<'t> NodeReferences<'t> {
 
     fn add_exprs<'e>(&mut self, module: &ModuleAddr, exprs: impl IntoIterator<Item = &'e Expr>) {
         for expr in exprs {
-            self.add_references(module, &references(expr).0);
+            let (used, _) = references(expr);
+            self.add_references(module, &used);
         }
+    }
+
+    fn add_body(&mut self, module: &ModuleAddr, body: &Body, schema: &Block) {
+        let (used, _) = block_references(body, schema);
+        self.add_references(module, &used);
     }
 
     fn add_rules(&mut self, module: &ModuleAddr, rules: &[CheckRule]) {
@@ -329,11 +331,14 @@ impl<'t> NodeReferences<'t> {
         for (module, import) in inputs.tree.imports_into(resource) {
             let exprs = import.id.iter().chain(&import.identity).chain(&import.for_each);
             self.add_exprs(module, exprs);
+
             if inputs.tree.root().dialect == Dialect::OpenTofu {
-                // Root variables have values from the start. An edge to their validation could form a cycle.
-                let keys = import.computed_keys().flat_map(|key| references(key).0);
-                let needed = Vec::from_iter(keys.filter(|used| !matches!(used.subject, Subject::Var(_))));
-                self.add_references(module, &needed);
+                for key in import.computed_keys() {
+                    let (mut used, _) = references(key);
+                    // Root variables have values from the start. An edge to their validation could form a cycle.
+                    used.retain(|used| !matches!(used.subject, Subject::Var(_)));
+                    self.add_references(module, &used);
+                }
             }
         }
     }

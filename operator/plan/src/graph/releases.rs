@@ -9,20 +9,29 @@ pub(crate) fn is_ephemeral(resource: &ConfigResource) -> bool {
     resource.resource.mode == Mode::Ephemeral
 }
 
-/// Adds the node that `release` returns for each ephemeral resource. It runs after all dependents of the resource, and
-/// after the release of the ephemeral ones. `is_barrier` identifies nodes that do no work and need not be awaited.
+/// Adds the node that `release` returns for each ephemeral resource.
+///
+/// That node runs after all dependents of the resource, and after the release of those dependents that are ephemeral too.
+/// `is_barrier` identifies nodes that do no work and need not be awaited.
 pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
     graph: &mut Graph<N>,
     release: impl Fn(&N) -> Option<N>,
     is_barrier: impl Fn(&N) -> bool,
 ) {
+    // Waiting for the dependents on which no other work depends implies waiting for all the others.
     let is_sink = |node: &N| !is_barrier(node) && graph.dependents(node).all(&is_barrier);
     let awaited = |resource: &N| -> BTreeSet<N> {
-        let users = graph.transitive_dependents([resource]);
-        let others = users.into_iter().filter(|user| *user != resource);
-        let ends = others.flat_map(|user| [is_sink(user).then(|| user.clone()), release(user)]);
-        ends.flatten().chain([resource.clone()]).collect()
+        let mut awaited = BTreeSet::from([resource.clone()]);
+        let users = graph.transitive_dependents([resource]).into_iter();
+        for user in users.filter(|user| *user != resource) {
+            if is_sink(user) {
+                awaited.insert(user.clone());
+            }
+            awaited.extend(release(user));
+        }
+        awaited
     };
+
     // Step numbers, and therefore plan digests, depend on the order of insertion.
     let releases: Vec<_> = graph
         .nodes()

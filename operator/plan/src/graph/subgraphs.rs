@@ -26,11 +26,10 @@ pub(crate) fn destroy_subgraph(
         let config = tree.resource(&resource.config());
         let provider = config.map(|config| &config.provider_config);
         needed.push(Node::Provider(provider.unwrap_or(&stored.provider).clone()));
-        needed.extend(
-            destroy_actions(tree, &resource.config())
-                .into_iter()
-                .map(Node::Action),
-        );
+
+        let actions = destroy_actions(tree, &resource.config());
+        needed.extend(actions.into_iter().map(Node::Action));
+
         if let Some(expr) = config.and_then(|config| config.lifecycle.prevent_destroy_when.as_ref()) {
             let module = resource.module.config();
             let referenced = condition_nodes(tree, &module, expr)
@@ -53,9 +52,15 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
             continue;
         }
         needed.add(node.clone());
+
+        let is_stored = matches!(&node, Node::Resource(resource) if !is_ephemeral(resource));
         for dependency in graph.dependencies(&node) {
-            let is_stored = matches!(&node, Node::Resource(resource) if !is_ephemeral(resource));
-            if matches!(dependency, Node::Orphan(_)) || is_stored && !matches!(dependency, Node::Call(_)) {
+            let is_needed = match dependency {
+                Node::Call(_) => true,
+                Node::Orphan(_) => false,
+                _ => !is_stored,
+            };
+            if !is_needed {
                 continue;
             }
             needed.depend(node.clone(), dependency.clone());
@@ -68,10 +73,11 @@ fn stored_value_subgraph(graph: &Graph<Node>, mut stack: Vec<Node>) -> Graph<Nod
 /// The requests with their dependencies, and the root outputs that depend on no other resources.
 pub(crate) fn invoke_subgraph(graph: &Graph<Node>) -> Graph<Node> {
     let needed = graph.transitive_dependencies(graph.nodes().filter(|node| matches!(node, Node::Request(_))));
-    let retained = with_outputs(graph, needed, |_| false);
+    let retained: BTreeSet<_> = with_outputs(graph, needed, |_| false).into_iter().collect();
+
     // Plan digests depend on the order of insertion, which differs from that of `Graph::subgraph`.
     let mut subgraph = Graph::new();
-    for node in BTreeSet::from_iter(retained) {
+    for node in retained {
         subgraph.add(node.clone());
         for dependency in graph.dependencies(node) {
             subgraph.depend(node.clone(), dependency.clone());

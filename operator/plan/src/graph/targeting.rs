@@ -17,7 +17,9 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     if inputs.selection.is_whole() {
         return;
     }
+
     let mut retained = graph.transitive_dependencies(selected_resources(graph, inputs));
+
     // A resource includes its action triggers, which may depend on further resources. A whole module includes its
     // orphans, although the graph of an apply has no edge to them.
     loop {
@@ -38,6 +40,7 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
         }
         retained.extend(graph.transitive_dependencies(missing));
     }
+
     let is_partial = |orphan: &AbsResource| {
         stored_instances(orphan, inputs.state).any(|instance| !inputs.selection.includes_directly(&instance))
     };
@@ -46,7 +49,7 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
 }
 
 /// Adds the root outputs that depend on a retained resource and on no omitted one, with their dependencies.
-/// An orphan that `is_partial` counts as omitted, unless its whole module is retained.
+/// An orphan for which `is_partial` is true counts as omitted, unless its whole module is retained.
 pub(super) fn with_outputs<'g>(
     graph: &'g Graph<Node>,
     mut retained: HashSet<&'g Node>,
@@ -57,6 +60,7 @@ pub(super) fn with_outputs<'g>(
         Node::Orphan(orphan) if is_partial(orphan) => retained.contains(&Node::Close(orphan.module.config())),
         _ => retained.contains(*node),
     });
+
     let stale = graph.transitive_dependents(omitted);
     let outputs = graph
         .transitive_dependents(selected)
@@ -79,6 +83,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
             .filter(|node| touches(targets, node, inputs.state))
             .collect();
     }
+
     let mut omitted: HashSet<&Node> = HashSet::new();
     for excluded in graph.nodes().filter(|node| touches(excludes, node, inputs.state)) {
         // A partly excluded resource does not omit itself, even in a cycle.
@@ -86,6 +91,7 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
         dependents.remove(excluded);
         omitted.extend(dependents);
     }
+
     let has_remainder = |node: &Node| match node {
         Node::Resource(resource) => !excludes.iter().any(|address| address.contains_all(resource)),
         Node::Orphan(resource) => stored_instances(resource, inputs.state)

@@ -62,6 +62,7 @@ fn has_destroy_event(block: &ActionTrigger) -> bool {
     block.destroy_events().next().is_some()
 }
 
+/// The actions that a block of `resource` lists.
 fn listed(resource: &ConfigResource, block: &ActionTrigger) -> impl Iterator<Item = ConfigAction> {
     block.action_names().map(|(kind, name)| ConfigAction {
         module: resource.module.clone(),

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::ConfigResource;
+use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
 use ashlar_state::{State, decode_object};
 
@@ -29,57 +29,74 @@ use crate::{
     runtime::Deferrals,
 };
 
-/// The results of a walk, with their steps and deferred changes.
-pub(super) type Scheduled = (WalkResults, Vec<Step>, Vec<DeferredChange>);
+/// The work that a plan applies, and the work that it leaves to a later plan.
+#[derive(Default)]
+pub(super) struct Schedule {
+    pub(super) steps: Vec<Step>,
+    pub(super) deferred: Vec<DeferredChange>,
+}
+
+/// The results of a walk, with the schedule that was built from them.
+pub(super) struct ScheduledWalk {
+    pub(super) results: WalkResults,
+    pub(super) schedule: Schedule,
+}
 
 /// Sorts and checks the results, removes the deferred changes, and builds the steps. A plan with errors has no steps.
-pub(super) fn schedule(
+pub(super) fn build_schedule(
     runner: &WalkRunner<'_>,
     inputs: &GraphInputs<'_>,
     results: &mut WalkResults,
     deferrals: &Deferrals,
-) -> (Vec<Step>, Vec<DeferredChange>) {
+) -> Schedule {
     let mode = runner.inputs.options.mode;
     let deferred = split_deferred(results, deferrals, runner);
-    let WalkResults {
-        changes,
-        drift,
-        invocations,
-        diags,
-        ..
-    } = results;
+
+    // Restrict the graph to the nodes that the apply evaluates.
     let mut graph = Cow::Borrowed(runner.graph);
     if mode == Mode::Destroy {
-        let removed = changes.iter().map(|change| change.address.resource.clone());
+        let removed = results
+            .changes
+            .iter()
+            .map(|change| change.address.resource.clone());
         graph = Cow::Owned(runner.destroy_graph(removed));
     } else if !deferrals.is_empty() {
         graph = Cow::Owned(graph.subgraph(|node| !deferrals.covers(node)));
-        remove_deferred_actions(invocations, changes, &deferred.unfinished);
+        remove_deferred_actions(&mut results.invocations, &results.changes, &deferred.unfinished);
     }
+
     // A declaration that was skipped or deferred may still have instances.
-    let has_errors = diags.has_errors();
+    let has_errors = results.diags.has_errors();
     let status = |node: &Node| {
-        if has_errors && !results.reached.contains(node) || !graph.contains(node) || deferrals.affects(node) {
+        let is_skipped = has_errors && !results.reached.contains(node);
+        if is_skipped || !graph.contains(node) || deferrals.affects(node) {
             CheckStatus::Unknown
         } else {
             CheckStatus::Pass
         }
     };
     add_empty_declarations(inputs.tree, status, &mut results.checks);
-    changes.sort_by_cached_key(|change| (change.address.clone(), change.deposed));
+
     // Except in refresh-only mode, the changes already report the moves.
-    drift.retain(|change| change.action != Action::NoOp || mode == Mode::RefreshOnly);
+    results
+        .drift
+        .retain(|change| change.action != Action::NoOp || mode == Mode::RefreshOnly);
     if has_errors && mode == Mode::RefreshOnly {
-        drift.extend(unrefreshed_moves(runner, drift));
+        results.drift.extend(unrefreshed_moves(runner, &results.drift));
     }
-    drift.sort_by(|a, b| a.address.cmp(&b.address));
-    invocations.sort_by_cached_key(|invocation| (invocation.caller(), invocation.action.clone()));
-    diags.extend(duplicate_errors(changes));
-    diags.extend(forget_warning(changes));
-    if diags.has_errors() {
-        return (Vec::new(), deferred.changes);
+
+    sort_results(results);
+    results.diags.extend(duplicate_errors(&results.changes));
+    results.diags.extend(forget_warning(&results.changes));
+    if results.diags.has_errors() {
+        return Schedule {
+            steps: Vec::new(),
+            deferred: deferred.changes,
+        };
     }
-    let stored: Vec<Arc<[ConfigResource]>> = changes
+
+    let stored: Vec<Arc<[ConfigResource]>> = results
+        .changes
         .iter()
         .map(|change| stored_dependencies(change, &results.refreshed, runner.order))
         .collect();
@@ -88,59 +105,76 @@ pub(super) fn schedule(
     }
     let step_inputs = steps::StepInputs {
         graph_inputs: inputs,
-        changes,
-        invocations,
+        changes: &results.changes,
+        invocations: &results.invocations,
         mode,
         unfinished: &deferred.unfinished,
     };
     let built = steps::build(&graph, &step_inputs, &stored);
-    (diags.take(built).unwrap_or_default(), deferred.changes)
+
+    Schedule {
+        steps: results.diags.take(built).unwrap_or_default(),
+        deferred: deferred.changes,
+    }
+}
+
+/// Makes the plan independent of the order in which the concurrent visits finished.
+fn sort_results(results: &mut WalkResults) {
+    let WalkResults {
+        changes,
+        drift,
+        invocations,
+        ..
+    } = results;
+    changes.sort_by_cached_key(|change| (change.address.clone(), change.deposed));
+    drift.sort_by(|a, b| a.address.cmp(&b.address));
+    invocations.sort_by_cached_key(|invocation| (invocation.caller(), invocation.action.clone()));
 }
 
 /// The drift entries of the moved objects that an error prevented from being refreshed.
 fn unrefreshed_moves(runner: &WalkRunner<'_>, drift: &[Change]) -> Vec<Change> {
-    let reported = BTreeSet::from_iter(drift.iter().map(|change| &change.address));
+    let reported: BTreeSet<_> = drift.iter().map(|change| &change.address).collect();
     let moves = runner.moves.from.iter();
     moves
         .filter(|(to, _)| to.resource.resource.mode == ashlar_addr::Mode::Managed && !reported.contains(to))
-        .filter_map(|(to, from)| {
-            let provider = runner.state.resources.get(&to.resource)?.provider_of(&to.key);
-            let schema =
-                resource_schema(runner.inputs.schemas, &provider.provider, &to.resource.resource).ok()?;
-            let value = mark_sensitive(
-                &schema.block,
-                decode_object(runner.state.current(to)?, schema).ok()?,
-            );
-            Some(Change {
-                previous_address: Some(from.clone()),
-                ..Change::new(to.clone(), provider, Action::NoOp, value.clone(), value)
-            })
-        })
+        .filter_map(|(to, from)| move_entry(runner, from, to))
         .collect()
 }
 
-pub(super) fn assemble_plan(
-    inputs: Inputs<'_>,
-    results: WalkResults,
-    steps: Vec<Step>,
-    deferred: Vec<DeferredChange>,
-) -> PlanResult {
+/// The drift entry that reports only the move of a stored object. Returns `None` if the object cannot be decoded.
+fn move_entry(runner: &WalkRunner<'_>, from: &ResourceInstance, to: &ResourceInstance) -> Option<Change> {
+    let provider = runner.state.resources.get(&to.resource)?.provider_of(&to.key);
+    let schema = resource_schema(runner.inputs.schemas, &provider.provider, &to.resource.resource).ok()?;
+    let decoded = decode_object(runner.state.current(to)?, schema).ok()?;
+    let value = mark_sensitive(&schema.block, decoded);
+
+    Some(Change {
+        previous_address: Some(from.clone()),
+        ..Change::new(to.clone(), provider, Action::NoOp, value.clone(), value)
+    })
+}
+
+/// Combines the inputs and the results into the plan.
+pub(super) fn assemble_plan(inputs: Inputs<'_>, scheduled: ScheduledWalk) -> PlanResult {
+    let ScheduledWalk { results, schedule } = scheduled;
     let mut diags = results.diags;
     let errored = diags.has_errors();
+
     let declared = &inputs.tree.root().variables;
     let is_ephemeral_variable = |name: &str| declared.get(name).is_some_and(|variable| variable.ephemeral);
     let mut variables = inputs.variables;
     variables.retain(|name, _| !is_ephemeral_variable(name));
+
+    let members = inputs.tree.members.iter();
+    let modules = members
+        .filter(|(path, _)| !path.is_root())
+        .map(|(path, member)| (path.clone(), member.folder.clone()))
+        .collect();
+
     let mut plan = Plan {
         options: inputs.options,
         config: inputs.files,
-        modules: inputs
-            .tree
-            .members
-            .iter()
-            .filter(|(path, _)| !path.is_root())
-            .map(|(path, member)| (path.clone(), member.folder.clone()))
-            .collect(),
+        modules,
         packages: inputs.packages,
         variables,
         given_again: inputs.given_again,
@@ -148,11 +182,11 @@ pub(super) fn assemble_plan(
         previous_state: inputs.state,
         prior_state: results.refreshed,
         changes: results.changes,
-        deferred,
+        deferred: schedule.deferred,
         drift: results.drift,
         outputs: results.outputs,
         checks: results.checks,
-        steps,
+        steps: schedule.steps,
         providers: inputs.pins,
         functions: FunctionResults::default(),
         timestamp: inputs.timestamp,
@@ -161,14 +195,20 @@ pub(super) fn assemble_plan(
         generated: results.generated,
         module_outputs: results.module_outputs,
     };
+
     if let (Some(name), Some(text)) = (inputs.generate, generated_file(&plan)) {
         // Insert the file in sorted position, so that the plan equals one created after the file is written.
-        let before = |(file, _): &&(Arc<str>, Arc<str>)| !file.contains('/') && *file < name;
-        let index = plan.config.iter().take_while(before).count();
+        let sorts_earlier = |file: &str| !file.contains('/') && *file < *name;
+        let index = plan
+            .config
+            .iter()
+            .take_while(|(file, _)| sorts_earlier(file))
+            .count();
         diags = locate::in_file(diags, &plan.generated, &text);
         plan.config.insert(index, (name, text.into()));
         diags.push(generation_warning());
     }
+
     PlanResult {
         plan: Some(plan),
         diags,
@@ -190,6 +230,7 @@ fn duplicate_errors(changes: &[Change]) -> Diags {
         );
         Diag::error("Duplicate planned change", detail)
     };
+
     pairs.map(error).collect()
 }
 

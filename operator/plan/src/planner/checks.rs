@@ -25,6 +25,7 @@ pub(crate) fn add_empty_declarations(
             checks.insert(address, check);
         }
     };
+
     for (path, LoadedModule { module, .. }) in &tree.members {
         for (resource, config) in &module.resources {
             if config.has_conditions() {
@@ -32,18 +33,21 @@ pub(crate) fn add_empty_declarations(
                 add(resource.to_string(), Node::Resource(resource));
             }
         }
+
         for (name, output) in &module.outputs {
             if !output.preconditions.is_empty() {
                 let node = Node::Output(path.clone(), name.clone());
                 add(check_address(path, "output", name), node);
             }
         }
+
         for (name, variable) in &module.variables {
             if !variable.validations.is_empty() {
                 let node = Node::Validation(path.clone(), name.clone());
                 add(check_address(path, "var", name), node);
             }
         }
+
         for name in module.checks.keys() {
             let node = Node::Check(path.clone(), name.clone());
             add(check_address(path, "check", name), node);
@@ -60,8 +64,10 @@ fn declaration_of(address: &str) -> String {
     }
 }
 
-/// The results of a destroy, which validates only the variables that are `needed` for it. All other results are unknown,
-/// and of those only the removed root outputs are listed as instances.
+/// The check results of a destroy plan.
+///
+/// A destroy validates only the variables that are `needed` for it. All other results are unknown, and among those only
+/// the removed root outputs are listed as instances.
 pub(super) fn destroy_checks(
     tree: &Tree,
     selection: &Selection,
@@ -74,10 +80,16 @@ pub(super) fn destroy_checks(
             Some((module, "var", name)) if needed.contains(&Node::Validation(module.config(), name.into()))
         )
     });
-    let outputs = tree.root().outputs.iter();
-    let checked = outputs.filter(|(_, output)| selection.is_whole() && !output.preconditions.is_empty());
-    let address = |name: &str| check_address(&ModuleInstance::root(), "output", name);
-    checks.extend(checked.map(|(name, _)| (address(name), Check::of(CheckStatus::Unknown))));
+
+    if selection.is_whole() {
+        for (name, output) in &tree.root().outputs {
+            if !output.preconditions.is_empty() {
+                let address = check_address(&ModuleInstance::root(), "output", name);
+                checks.insert(address, Check::of(CheckStatus::Unknown));
+            }
+        }
+    }
+
     add_empty_declarations(tree, |_| CheckStatus::Unknown, &mut checks);
     checks
 }

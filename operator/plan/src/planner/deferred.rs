@@ -38,29 +38,25 @@ pub(crate) fn split_deferred(
     if deferrals.is_empty() {
         return deferred;
     }
+
     for change in std::mem::take(&mut results.changes) {
-        match deferrals.reason(&change.address) {
-            Some(reason) => {
-                if change.reason == Some(Reason::ReplaceByTriggers) && change.action.is_replace() {
-                    results
-                        .diags
-                        .push(replace_triggers::deferral_warning(&change.address));
-                }
-                deferred.changes.push(DeferredChange { reason, change });
-            }
-            None => results.changes.push(change),
+        let Some(reason) = deferrals.reason(&change.address) else {
+            results.changes.push(change);
+            continue;
+        };
+        if change.reason == Some(Reason::ReplaceByTriggers) && change.action.is_replace() {
+            let warning = replace_triggers::deferral_warning(&change.address);
+            results.diags.push(warning);
+        }
+        deferred.changes.push(DeferredChange { reason, change });
+    }
+
+    for address in &options.replace {
+        if deferrals.reason(address).is_some() {
+            results.diags.push(deferred_request_warning(address));
         }
     }
-    let requested = options
-        .replace
-        .iter()
-        .filter(|address| deferrals.reason(address).is_some());
-    results.diags.extend(requested.map(|address| {
-        let detail = format!(
-            "{address} is deferred, so this plan does not replace it. Request the replacement again in the next plan."
-        );
-        Diag::warning("Requested replacement is deferred", detail)
-    }));
+
     if options.mode == Mode::RefreshOnly {
         add_deferred_reads(
             &results.refreshed,
@@ -73,10 +69,18 @@ pub(crate) fn split_deferred(
         defer_destruction(results, &used, &mut deferred);
         add_moves(results, &mut deferred);
     }
+
     deferred
         .changes
         .sort_by_cached_key(|entry| (entry.change.address.clone(), entry.change.deposed));
     deferred
+}
+
+fn deferred_request_warning(address: &ResourceInstance) -> Diag {
+    let detail = format!(
+        "{address} is deferred, so this plan does not replace it. Request the replacement again in the next plan."
+    );
+    Diag::warning("Requested replacement is deferred", detail)
 }
 
 /// A refresh-only plan has no changes, so it reports each object that it could not read as a deferred read.
@@ -89,10 +93,13 @@ fn add_deferred_reads(state: &State, deferrals: &Deferrals, schemas: &Schemas, d
                 || resource.mode == ResourceMode::Data
                 || deferrals.is_unreadable(&address)
         };
-        let reason = deferrals.reason(&address).filter(is_unreadable);
-        let Some((reason, stored)) = reason.zip(state.resources.get(&address.resource)) else {
+        let Some(reason) = deferrals.reason(&address).filter(is_unreadable) else {
             continue;
         };
+        let Some(stored) = state.resources.get(&address.resource) else {
+            continue;
+        };
+
         let value = resource_schema(schemas, &stored.provider.provider, resource)
             .and_then(|schema| ashlar_state::decode_object(object, schema))
             .unwrap_or_else(|_| Value::dynamic());
@@ -113,26 +120,32 @@ fn defer_destruction(results: &mut WalkResults, used: &HashSet<ConfigResource>, 
             results.changes.push(change);
             continue;
         }
-        let change = if change.action == Action::Delete {
+
+        let destruction = if change.action == Action::Delete {
             change
         } else {
-            let null = Value::null(change.before.ty());
-            let old = Change {
-                deposed: change.depose_as,
-                ..Change::new(
-                    change.address.clone(),
-                    change.provider.clone(),
-                    Action::Delete,
-                    change.before.clone(),
-                    null,
-                )
-            };
+            // The plan still creates the replacement.
+            let destruction = destruction_of_replaced(&change);
             deferred.unfinished.insert(change.address.clone());
             results.changes.push(change);
-            old
+            destruction
         };
-        let reason = DeferredReason::DeferredPrereq;
-        deferred.changes.push(DeferredChange { reason, change });
+        deferred.changes.push(DeferredChange {
+            reason: DeferredReason::DeferredPrereq,
+            change: destruction,
+        });
+    }
+}
+
+/// The change that destroys the object that a `create_before_destroy` replacement deposes.
+fn destruction_of_replaced(replacement: &Change) -> Change {
+    let address = replacement.address.clone();
+    let provider = replacement.provider.clone();
+    let before = replacement.before.clone();
+    let after = Value::null(before.ty());
+    Change {
+        deposed: replacement.depose_as,
+        ..Change::new(address, provider, Action::Delete, before, after)
     }
 }
 
@@ -151,11 +164,10 @@ fn resources_in_use(
     runner: &WalkRunner<'_>,
 ) -> HashSet<ConfigResource> {
     let mut dependencies_of: HashMap<ConfigResource, HashSet<ConfigResource>> = HashMap::new();
-    for change in results
-        .changes
-        .iter()
-        .filter(|change| is_deferrable_destroy(change))
-    {
+    for change in &results.changes {
+        if !is_deferrable_destroy(change) {
+            continue;
+        }
         let object = results.refreshed.object(&change.address, change.deposed);
         let recorded = object
             .into_iter()
@@ -165,6 +177,7 @@ fn resources_in_use(
             .or_default()
             .extend(recorded);
     }
+
     // Recorded dependencies use the addresses from before a move.
     for (to, from) in &runner.moves.from {
         dependencies_of
@@ -172,6 +185,8 @@ fn resources_in_use(
             .or_default()
             .insert(to.resource.config());
     }
+
+    // Start at the dependencies of the deferred objects, and follow those of each object whose destruction must wait.
     let mut stack = Vec::new();
     for (address, _, object) in results.refreshed.objects() {
         if deferrals.reason(&address).is_some() {
@@ -179,6 +194,7 @@ fn resources_in_use(
             stack.extend_from_slice(&runner.order.dependencies(&address.resource.config()));
         }
     }
+
     let mut used = HashSet::new();
     while let Some(resource) = stack.pop() {
         if !results.awaited.contains(&resource) && used.insert(resource.clone()) {
@@ -203,6 +219,7 @@ fn add_moves(results: &mut WalkResults, deferred: &mut DeferredWork) {
             ..drift.clone()
         })
         .collect();
+
     deferred
         .unfinished
         .extend(moves.iter().map(|change| change.address.clone()));

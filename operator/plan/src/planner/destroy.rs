@@ -22,7 +22,7 @@ use crate::{
     runtime::{
         Engine,
         instance::{
-            removal::{Removal, skips_destroy},
+            removal::{Removal, SkippedDestroy},
             stored::{read_stored, to_object},
         },
         outputs,
@@ -43,24 +43,24 @@ pub(crate) fn objects_to_destroy(
     if selection.is_whole() {
         return keys().collect();
     }
+
     let graph = destruction_order(state, keys(), extra_dependencies);
-    let named = graph.nodes().filter(|node| match node {
-        DestroyNode::Object(key) => selection.includes_directly(&key.0) != selection.targets.is_empty(),
-        DestroyNode::Dependents(..) | DestroyNode::Peers(_) => false,
-    });
-    let reached = if selection.targets.is_empty() {
-        graph.transitive_dependents(named)
+    let objects = || graph.nodes().filter_map(|node| Some((node, node.object()?)));
+    let is_selected = |(address, _): &ObjectKey| selection.includes_directly(address);
+
+    if selection.targets.is_empty() {
+        // An excluded object remains, and so do the objects that would have to wait for its destruction.
+        let excluded = objects().filter(|(_, key)| !is_selected(key));
+        let protected = graph.transitive_dependents(excluded.map(|(node, _)| node));
+        let removed = objects().filter(|(node, _)| !protected.contains(*node));
+        removed.map(|(_, key)| key.clone()).collect()
     } else {
-        graph.transitive_dependencies(named)
-    };
-    let is_removed = |node: &&DestroyNode| reached.contains(*node) != selection.targets.is_empty();
-    let removed = graph.nodes().filter(is_removed);
-    removed
-        .filter_map(|node| match node {
-            DestroyNode::Object(key) => Some((**key).clone()),
-            DestroyNode::Dependents(..) | DestroyNode::Peers(_) => None,
-        })
-        .collect()
+        // A target is destroyed, and so are the objects whose destruction it waits for.
+        let targeted = objects().filter(|(_, key)| is_selected(key));
+        let required = graph.transitive_dependencies(targeted.map(|(node, _)| node));
+        let removed = objects().filter(|(node, _)| required.contains(*node));
+        removed.map(|(_, key)| key.clone()).collect()
+    }
 }
 
 /// A node of the destruction order, in which an object follows its dependents.
@@ -69,8 +69,18 @@ enum DestroyNode {
     Object(Box<ObjectKey>),
     /// All objects that depend on a resource, in one instance of its module or outside of it.
     Dependents(ConfigResource, Option<ModuleInstance>),
-    /// The objects of one module instance that share a list of dependencies. They need only one edge for each of its entries.
+    /// The objects of one module instance that share a list of dependencies. They need only one edge for each of its
+    /// entries.
     Peers(usize),
+}
+
+impl DestroyNode {
+    fn object(&self) -> Option<&ObjectKey> {
+        match self {
+            Self::Object(key) => Some(key),
+            Self::Dependents(..) | Self::Peers(_) => None,
+        }
+    }
 }
 
 /// Orders objects by `extra_dependencies` and by the dependencies recorded for each instance's current object.
@@ -80,35 +90,42 @@ fn destruction_order(
     extra_dependencies: impl Fn(&ConfigResource) -> Arc<[ConfigResource]>,
 ) -> Graph<DestroyNode> {
     let mut graph = Graph::new();
-    // Each entry retains its list, so that no other list can get the same pointer.
+    // The `Peers` nodes, by the pointer of their list and by module instance. Each entry retains its list, so that no other
+    // list can get the same pointer.
     let mut groups = HashMap::new();
+
     for (address, deposed) in keys {
-        let (module, resource) = (&address.resource.module, address.resource.config());
+        let module = &address.resource.module;
+        let resource = address.resource.config();
         let object = graph.insert(DestroyNode::Object(Box::new((address.clone(), deposed))));
+
+        // The dependencies of the object wait for it.
         let recorded = state
             .current(&address)
             .map(|current| current.dependencies.clone());
         let lists = recorded.into_iter().chain([extra_dependencies(&resource)]);
         for list in lists.filter(|list| !list.is_empty()) {
-            let (peers, _) = groups
-                .entry((Arc::as_ptr(&list), module.clone()))
-                .or_insert_with(|| {
-                    let peers = graph.insert(DestroyNode::Peers(graph.len()));
-                    for dependency in list.iter() {
-                        // Instances of one module do not depend on each other.
-                        let within = (dependency.module == resource.module).then(|| module.clone());
-                        let dependents = graph.insert(DestroyNode::Dependents(dependency.clone(), within));
-                        graph.link(dependents, peers);
-                    }
-                    (peers, list.clone())
-                });
+            let group = groups.entry((Arc::as_ptr(&list), module.clone()));
+            let (peers, _) = group.or_insert_with(|| {
+                let peers = graph.insert(DestroyNode::Peers(graph.len()));
+                for dependency in list.iter() {
+                    // Instances of one module do not depend on each other.
+                    let within = (dependency.module == resource.module).then(|| module.clone());
+                    let dependents = graph.insert(DestroyNode::Dependents(dependency.clone(), within));
+                    graph.link(dependents, peers);
+                }
+                (peers, list.clone())
+            });
             graph.link(*peers, object);
         }
+
+        // The object waits for its dependents in other modules, and for those in its own module instance.
         for within in [None, Some(module.clone())] {
             let dependents = graph.insert(DestroyNode::Dependents(resource.clone(), within));
             graph.link(object, dependents);
         }
     }
+
     graph
 }
 
@@ -128,12 +145,9 @@ pub(crate) async fn plan_removals(
     let unchanged = changes.filter(|change| change.action == Action::NoOp);
     let evaluated: HashMap<_, _> = unchanged.map(|change| (change.address, change.after)).collect();
     results.drift.clear();
-    results.checks = destroy_checks(
-        engine.tree,
-        selection,
-        needed,
-        std::mem::take(&mut results.checks),
-    );
+    let checks = std::mem::take(&mut results.checks);
+    results.checks = destroy_checks(engine.tree, selection, needed, checks);
+
     let state = &results.refreshed;
     let removed_outputs = state.outputs.iter().filter(|_| selection.is_whole());
     results.outputs = removed_outputs
@@ -159,29 +173,36 @@ pub(crate) async fn plan_removals(
                 }),
             }
         }
+
         let Some((key, result)) = running.next().await else {
             break;
         };
         let (planned, diags) = result.unwrap_or_else(|diags| (None, diags));
         if let Some(PlannedRemoval { mut change, upgraded }) = planned {
+            let (address, _) = &*key;
             // The engine retains the values of the walk, so sharing them halves the memory.
-            if let Some(value) = evaluated
-                .get(&key.0)
-                .filter(|value| value.has_identical_content(&change.before))
+            if let Some(value) = evaluated.get(address)
+                && value.has_identical_content(&change.before)
             {
                 change.before = value.clone();
             }
-            change.previous_address = moved.and_then(|moved| moved.get(&key.0)).cloned();
-            upgrades.extend(upgraded.map(|object| (results.changes.len(), object)));
+            change.previous_address = moved.and_then(|moved| moved.get(address)).cloned();
+            if let Some(object) = upgraded {
+                upgrades.push((results.changes.len(), object));
+            }
             results.changes.push(change);
         }
         walk.done(&DestroyNode::Object(key), !diags.has_errors());
         results.diags.extend(diags);
     }
+
+    // The futures borrow the state, so it can receive the upgraded objects only now.
     drop(running);
     for (index, object) in upgrades {
-        let (state, change) = (&mut results.refreshed, &results.changes[index]);
-        state.set(&change.address, change.deposed, &change.provider, Some(object));
+        let change = &results.changes[index];
+        results
+            .refreshed
+            .set(&change.address, change.deposed, &change.provider, Some(object));
     }
     results
 }
@@ -196,6 +217,7 @@ fn planning_order(state: &State, selection: &Selection) -> Graph<DestroyNode> {
         // Building the steps reports the cycle. Until then, plan all objects in any order.
         order = Graph::new();
     }
+
     for key in deposed.into_iter().chain(current) {
         order.add(DestroyNode::Object(Box::new(key)));
     }
@@ -208,6 +230,7 @@ struct PlannedRemoval {
     upgraded: Option<Arc<Object>>,
 }
 
+/// Plans to destroy or forget one object. Also returns the diagnostics that do not prevent the change from being shown.
 async fn plan_removal(
     engine: &Engine<'_>,
     state: &State,
@@ -217,38 +240,47 @@ async fn plan_removal(
     let Some((resource, object)) = resource.zip(state.object(&address, deposed)) else {
         return Ok((None, Diags::new()));
     };
+
     let stored = resource.provider_of(&address.key);
     let config = engine.tree.resource(&address.resource.config());
     let provider_block = config.map_or(&stored, |config| &config.provider_config);
     let schema = engine.resource_schema(&provider_block.provider, &address.resource.resource);
+
     if address.resource.resource.mode == ResourceMode::Data {
         // The provider may have removed the data source or changed its schema.
         let before = schema.and_then(|schema| ashlar_state::decode_object(object, schema));
         let before = before.unwrap_or_else(|_| Value::null(Type::Dynamic));
         let after = Value::null(before.ty());
         let change = Change::new(address, provider_block.clone(), Action::Delete, before, after);
-        let upgraded = None;
-        return Ok((Some(PlannedRemoval { change, upgraded }), Diags::new()));
+        let planned = PlannedRemoval {
+            change,
+            upgraded: None,
+        };
+        return Ok((Some(planned), Diags::new()));
     }
+
     let schema = schema?;
     let provider_config = engine.provider_from_state(config, &address, deposed, &stored)?;
     // A change that violates `prevent_destroy` is still planned, so that it can be displayed.
     let current = config.filter(|_| deposed.is_none());
-    let (forgets, forget_reason) = skips_destroy(engine, config, object);
-    let errors = current.map(|config| engine.check_prevent_destroy(&address, config, !forgets));
+    let skipped = SkippedDestroy::of(engine, config, object);
+    let is_destroyed = skipped.is_none();
+    let errors = current.map(|config| engine.check_prevent_destroy(&address, config, is_destroyed));
+
     let provider = engine.provider(&provider_config)?;
     let (decoded, mut diags) = read_stored(engine, &*provider, &address, schema, object, None).await?;
     let upgraded = (object.schema_version != schema.version)
         .then(|| to_object(&decoded, schema))
         .transpose()?;
+
     let removal = Removal {
         engine,
         address,
         deposed,
         provider: provider_config,
         schema,
-        reason: forget_reason,
-        forgets,
+        reason: skipped.and_then(|skipped| skipped.reason),
+        forgets: !is_destroyed,
     };
     let change = if removal.forgets {
         removal.forget(&decoded)

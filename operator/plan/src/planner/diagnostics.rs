@@ -33,12 +33,16 @@ pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
         let text = (diag.summary.clone(), diag.detail.clone());
         (diag.subject, text, diag.is_error())
     };
+
+    // How often each diagnostic may still be reported. The default is once.
     let mut remaining: HashMap<_, usize> = HashMap::new();
     for diag in validation.iter() {
         *remaining.entry(key(diag)).or_default() += 1;
     }
+
     let mut should_report = |diag: &Diag| {
-        if diag.kind().is_some_and(|kind| NEVER_DEDUPLICATED.contains(&kind)) || diag.subject.is_none() {
+        let is_distinct = diag.kind().is_some_and(|kind| NEVER_DEDUPLICATED.contains(&kind));
+        if is_distinct || diag.subject.is_none() {
             return true;
         }
         let remaining = remaining.entry(key(diag)).or_insert(1);
@@ -46,6 +50,7 @@ pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
         *remaining = remaining.saturating_sub(1);
         should_report
     };
+
     in_source_order(diags)
         .into_iter()
         .filter(|diag| should_report(diag))

@@ -30,7 +30,7 @@ pub fn evaluate_state<'a>(
     workspace: &'a str,
     caps: &'a dyn FunctionContext,
 ) -> (Values<'a>, Diags) {
-    let values = Values::with_console(tree, variables, schemas, workspace, None, true, caps);
+    let values = Values::for_console(tree, variables, schemas, workspace, caps);
     let inputs = GraphInputs {
         tree,
         state,
@@ -40,16 +40,19 @@ pub fn evaluate_state<'a>(
         selection: &Selection::whole(),
         applying: false,
     };
+
     let mut graph = build(&inputs, None);
     // Orphans have no value, and their providers could form a cycle with their modules.
     let is_orphan = |node: &Node| matches!(node, Node::Orphan(_));
     if graph.nodes().any(is_orphan) {
         graph = graph.subgraph(|node| !is_orphan(node));
     }
+
     let mut diags = cycle_errors(&graph);
     if diags.has_errors() {
         return (values, diags);
     }
+
     let mut walk = graph.walk();
     while let Some(turn) = walk.next_ready() {
         let (ReadyNode::Run(node) | ReadyNode::Skip(node)) = turn;
@@ -60,6 +63,7 @@ pub fn evaluate_state<'a>(
     (values, diags)
 }
 
+/// Evaluates one node in all instances of its module.
 fn visit(
     tree: &Tree,
     values: &Values<'_>,
@@ -68,18 +72,28 @@ fn visit(
     node: &Node,
 ) -> Result<Diags, Diags> {
     match node {
-        Node::Call(module) => module_nodes::expand_module(tree, values, module, false),
-        Node::Variable(module, name) => module_nodes::evaluate_variable(tree, values, module, name)
-            .inspect_err(|_| {
+        Node::Call(module) => {
+            let may_defer = false;
+            module_nodes::expand_module(tree, values, module, may_defer)
+        }
+        Node::Variable(module, name) => {
+            let result = module_nodes::evaluate_variable(tree, values, module, name);
+            if result.is_err() {
                 for instance in &*values.instances(module) {
                     instance.set_variable(name, Value::dynamic());
                 }
-            }),
-        Node::Local(module, name) => module_nodes::evaluate_local(values, module, name).inspect_err(|_| {
-            for instance in &*values.instances(module) {
-                instance.set_local(name, Value::dynamic());
             }
-        }),
+            result
+        }
+        Node::Local(module, name) => {
+            let result = module_nodes::evaluate_local(values, module, name);
+            if result.is_err() {
+                for instance in &*values.instances(module) {
+                    instance.set_local(name, Value::dynamic());
+                }
+            }
+            result
+        }
         Node::Output(module, name) if !module.is_root() => {
             for_each_instance(&*values.instances(module), |instance| {
                 let Some(output) = instance.module().outputs.get(name) else {
@@ -96,11 +110,11 @@ fn visit(
                 new_diags
             })
         }
-
         Node::Resource(resource) => {
             let Some(config) = tree.resource(resource) else {
                 return Ok(Diags::new());
             };
+
             let mut diags = Diags::new();
             for (module, address) in values.resource_addresses(resource) {
                 let value = if is_ephemeral(resource) {

@@ -4,7 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_addr::{ConfigResource, ModuleInstance, ProviderConfig, ResourceInstance};
+use ashlar_addr::{
+    AbsResource, ConfigResource, InstanceKey, ModuleInstance, ProviderConfig, ResourceInstance,
+};
 use ashlar_config::{Import, Tree, import_elements, import_target};
 use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::{ErrorCause, Scope, describe_references, evaluate_as};
@@ -30,11 +32,20 @@ impl ImportTargets {
     /// The import for an instance without an object. If some targets are unknown, the instance may be one of them and
     /// must not be created, so its import ID is unknown.
     pub(crate) fn of(&self, address: &ResourceInstance) -> Option<Importing> {
-        let unknown = || {
-            self.has_unknown_targets(&address.resource.module)
-                .then(|| Importing::Id(Value::unknown(Type::String)))
-        };
-        self.known.get(address).cloned().or_else(unknown)
+        if let Some(importing) = self.known.get(address) {
+            return Some(importing.clone());
+        }
+        let may_be_target = self.has_unknown_targets(&address.resource.module);
+        may_be_target.then(|| Importing::Id(Value::unknown(Type::String)))
+    }
+
+    /// Fails if an import names an instance of `resource` that its expansion does not have.
+    pub(crate) fn check_keys(&self, resource: &AbsResource, expansion: &Expansion) -> Result<(), Diags> {
+        // The instances of a resource are adjacent in the map, and the one without a key sorts first.
+        let first = resource.instance(InstanceKey::None);
+        let targets = self.known.range(first..).map(|(target, _)| target);
+        let own_targets = targets.take_while(|target| target.resource == *resource);
+        reject_missing(own_targets.filter(|target| !expansion.contains(&target.key)))
     }
 
     /// Whether an import in the module instance or one of its ancestors has unknown targets.
@@ -55,11 +66,14 @@ pub(crate) fn targets(
 ) -> Result<ImportTargets, Diags> {
     let mut result = ImportTargets::default();
     let mut diags = Diags::new();
-    for blocks in engine.tree.imports_into(resource).chunk_by(|a, b| a.0 == b.0) {
-        for module in engine.values.known_instances(blocks[0].0) {
+
+    let all_blocks = engine.tree.imports_into(resource);
+    for blocks in all_blocks.chunk_by(|(module, _), (next_module, _)| module == next_module) {
+        let (declaring_module, _) = blocks[0];
+        for module in engine.values.known_instances(declaring_module) {
             // Targeting can leave the inputs of the other instances of a child module unknown.
             let is_needed = |to: &ResourceInstance| {
-                module.address.is_root() || selection.includes(to) && result.of(to).is_none()
+                module.address.is_root() || (selection.includes(to) && result.of(to).is_none())
             };
             let imports = blocks.iter().map(|(_, import)| *import);
             let own = targets_in(
@@ -69,6 +83,7 @@ pub(crate) fn targets(
             result.unknown_in.extend(own.unknown_in);
         }
     }
+
     result.known.retain(|address, _| !is_managed(address));
     into_result(diags).map(|_| result)
 }
@@ -90,6 +105,8 @@ fn targets_in<'i>(
             name: &name,
             span: import.to.span,
         };
+
+        // The `each.key` and `each.value` of every instance of the block.
         let elements = match &import.for_each {
             None => vec![None],
             Some(for_each) => match import_elements(for_each, &module.scope()) {
@@ -113,6 +130,7 @@ fn targets_in<'i>(
                 }
             },
         };
+
         for each in elements {
             let repetition = Repetition {
                 count_index: None,
@@ -123,23 +141,32 @@ fn targets_in<'i>(
                 continue;
             };
             to.resource.module = ModuleInstance([&*module.address.0, &*to.resource.module.0].concat().into());
-            if is_needed(&to)
-                && let Some(object) =
-                    diags.take(evaluate_importing(engine, import, resource, provider, &scope))
-            {
-                let (Importing::Id(value) | Importing::Identity(value)) = &object;
-                module.charge_planned(block, value.expanded_size())?;
-                // Loading finds the duplicates among literal addresses.
-                let is_computed = import.for_each.is_none() && import.computed_keys().next().is_some();
-                if result.known.insert(to.clone(), object).is_some() && is_computed {
-                    let summary = format!("Duplicate import configuration for \"{to}\"");
-                    let detail = "Another import block has the same target. Remove one of the blocks.";
-                    diags.push(Diag::error(summary, detail).at(import.to.span));
-                }
+            if !is_needed(&to) {
+                continue;
+            }
+
+            let importing = evaluate_importing(engine, import, resource, provider, &scope);
+            let Some(importing) = diags.take(importing) else {
+                continue;
+            };
+            let (Importing::Id(value) | Importing::Identity(value)) = &importing;
+            module.charge_planned(block, value.expanded_size())?;
+
+            // Loading finds the duplicates among literal addresses.
+            let is_computed = import.for_each.is_none() && import.computed_keys().next().is_some();
+            let is_duplicate = result.known.insert(to.clone(), importing).is_some();
+            if is_duplicate && is_computed {
+                diags.push(duplicate_error(import, &to));
             }
         }
     }
     Ok(result)
+}
+
+fn duplicate_error(import: &Import, to: &ResourceInstance) -> Diag {
+    let summary = format!("Duplicate import configuration for \"{to}\"");
+    let detail = "Another import block has the same target. Remove one of the blocks.";
+    Diag::error(summary, detail).at(import.to.span)
 }
 
 fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
@@ -228,6 +255,7 @@ fn evaluate_importing(
             Err(Diag::error(format!("Invalid import {name} argument"), detail).at(expr.span))
         }
     };
+
     match (&import.id, &import.identity) {
         (Some(expr), _) => {
             let id = Argument::evaluate(expr, scope, Some(&Type::String))?;
@@ -241,18 +269,15 @@ fn evaluate_importing(
                 Diag::error(format!("unknown identity type \"{kind}\""), detail)
             })?;
             let identity = Argument::new(evaluate_as(expr, &schema.import_type(), scope), None)?;
-            Ok(Importing::Identity(accept(
-                identity,
-                IDENTITY_RULES,
-                "identity",
-                expr,
-            )?))
+            let identity = accept(identity, IDENTITY_RULES, "identity", expr)?;
+            Ok(Importing::Identity(identity))
         }
         (None, None) => Err(Diags::new()),
     }
 }
 
-/// Marks the whole value as sensitive if any part is sensitive or ephemeral. The plan stores it for apply but never shows it.
+/// Marks the whole value as sensitive if any part is sensitive or ephemeral. The plan stores it for apply but never
+/// shows it.
 fn mark_whole_if_sensitive(value: Value) -> Value {
     match value.unmark_deep() {
         (plain, marks) if marks.is_empty() => plain,

@@ -89,6 +89,7 @@ pub async fn fetch_schemas_of(
     providers: &dyn Providers,
 ) -> Result<Schemas, Diags> {
     let fetched = join_all(needed.iter().map(|provider| providers.schema(provider))).await;
+
     let mut diags = Diags::new();
     let schemas = needed
         .iter()

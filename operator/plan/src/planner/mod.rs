@@ -3,6 +3,9 @@
 //! `pipeline` applies `moves` to the state and builds the graph. `walk_runner` runs a `walk` over it, followed by
 //! `destroy` in destroy mode. `assemble` then separates the `deferred` changes, builds the `steps` and returns the plan.
 //! After a walk that has read only the changed objects, `minimal` reads those that the changes refer to.
+//!
+//! An *orphan* is an object that is in the state but no longer in the configuration. A *deposed* object has been replaced
+//! with `create_before_destroy`, but not destroyed yet. A *deferred* change is only previewed, and left to a later plan.
 
 mod assemble;
 mod checks;

@@ -2,24 +2,24 @@
 
 use std::borrow::Cow;
 
-use ashlar_addr::AbsResource;
+use ashlar_addr::{AbsResource, ConfigResource, InstanceKey};
 use ashlar_diag::Diags;
 use ashlar_state::State;
 use futures::future::BoxFuture;
 
 use super::{
-    assemble::{Scheduled, assemble_plan, schedule},
+    assemble::{Schedule, ScheduledWalk, assemble_plan, build_schedule},
     diagnostics::{deduplicate, in_source_order},
     inputs::{Inputs, PlanResult},
     minimal,
     moves::{self, Moves},
     removed::RemovedBlocks,
-    walk::{action_requests::undeclared_actions, refresh::RefreshPolicy, results::WalkResults},
+    walk::{action_requests::undeclared_actions, refresh::RefreshPolicy},
     walk_runner::WalkRunner,
 };
 use crate::{
     graph::{
-        GraphInputs, LAST_UNTARGETED_PASS, build_with, cycle_errors,
+        GraphInputs, LAST_UNTARGETED_PASS, OrphanEdges, build_with, cycle_errors,
         order::DependencyOrder,
         orphan_provider_errors,
         subgraphs::{invoke_subgraph, query_subgraph},
@@ -50,18 +50,20 @@ async fn validate_and_plan(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanRes
         diags,
         ..PlanResult::default()
     };
+
     for member in inputs.tree.members.values() {
-        inputs
-            .checked
-            .extend(ashlar_config::self_referencing_expansions(&member.module));
+        let errors = ashlar_config::self_referencing_expansions(&member.module);
+        inputs.checked.extend(errors);
     }
     let validation = inputs.checked.clone();
     if validation.has_errors() {
         return without_plan(in_source_order(validation));
     }
+
     if inputs.options.mode == Mode::Destroy && hooks.refresh_scope() == RefreshScope::Changed {
         inputs.options.refresh = false;
     }
+
     let warning = inputs.options.selection.plan_warning();
     let mut result = plan_validated(inputs, hooks).await.unwrap_or_else(without_plan);
     result.diags.extend(warning);
@@ -72,50 +74,60 @@ async fn validate_and_plan(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanRes
 /// Plans a valid configuration. An `Err` means that there is not even a partial plan.
 async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanResult, Diags> {
     let (state, moves) = prepare_state(&inputs, hooks).await?;
+
+    // Only a minimal refresh can need more than one walk.
     let mut refresh = RefreshPolicy::new(&inputs.options, hooks);
     let mut walks = 0;
     let scheduled = loop {
         let scheduled = walk_avoiding_cycles(&inputs, &state, &moves, hooks, &refresh).await;
         walks += 1;
         match scheduled {
-            Ok((results, ..)) if minimal::needs_another_walk(&results, walks) => {
+            Ok(ScheduledWalk { results, .. }) if minimal::needs_another_walk(&results, walks) => {
                 refresh.outdated.extend(results.reads.outdated);
             }
             scheduled => break scheduled,
         }
     };
+
     if refresh.scope == RefreshScope::Referenced {
         hooks.refresh_finished(minimal::report(scheduled.as_ref().ok()));
     }
-    let (results, steps, deferred) = scheduled?;
+
+    let scheduled = scheduled?;
     if inputs.query {
+        let results = scheduled.results;
         return Ok(PlanResult {
             plan: None,
             diags: results.diags,
             listings: results.listings.into_values().collect(),
         });
     }
-    Ok(assemble_plan(inputs, results, steps, deferred))
+    Ok(assemble_plan(inputs, scheduled))
 }
 
-/// Walks again without waiting for orphans if that caused a cycle. No value comes from an orphan, so waiting for one
-/// must not make a valid change impossible.
+/// Walks the graph, and walks it again without waiting for orphans if they may have caused a cycle.
+///
+/// No value comes from an orphan, so waiting for one must not make a valid change impossible.
 async fn walk_avoiding_cycles(
     inputs: &Inputs<'_>,
     state: &State,
     moves: &Moves,
     hooks: &dyn Hooks,
     refresh: &RefreshPolicy,
-) -> Result<Scheduled, Diags> {
-    let scheduled = walk_and_schedule(inputs, state, moves, hooks, refresh, true).await;
-    let (Ok((WalkResults { diags, .. }, ..)) | Err(diags)) = &scheduled;
+) -> Result<ScheduledWalk, Diags> {
+    let scheduled = walk_and_schedule(inputs, state, moves, hooks, refresh, OrphanEdges::Include).await;
+
+    let diags = match &scheduled {
+        Ok(scheduled) => &scheduled.results.diags,
+        Err(diags) => diags,
+    };
     let is_orphan = |resource: &AbsResource| {
         let resource = resource.config();
         inputs.tree.resource(&resource).is_none() && inputs.tree.call(&resource.module).is_some()
     };
     if diags.iter().any(ashlar_config::is_cycle) && state.resources.keys().any(is_orphan) {
         drop(scheduled);
-        return walk_and_schedule(inputs, state, moves, hooks, refresh, false).await;
+        return walk_and_schedule(inputs, state, moves, hooks, refresh, OrphanEdges::Omit).await;
     }
     scheduled
 }
@@ -127,9 +139,9 @@ async fn walk_and_schedule(
     moves: &Moves,
     hooks: &dyn Hooks,
     refresh: &RefreshPolicy,
-    awaits_orphans: bool,
-) -> Result<Scheduled, Diags> {
-    let (tree, options) = (inputs.tree, &inputs.options);
+    orphan_edges: OrphanEdges,
+) -> Result<ScheduledWalk, Diags> {
+    let Inputs { tree, options, .. } = inputs;
     let graph_inputs = GraphInputs {
         tree,
         state,
@@ -140,7 +152,8 @@ async fn walk_and_schedule(
         // Like an apply, a destroy without a refresh visits neither imports nor orphans.
         applying: options.mode == Mode::Destroy && !options.refresh,
     };
-    let build = |until| build_with(&graph_inputs, until, awaits_orphans);
+
+    let build = |until| build_with(&graph_inputs, until, orphan_edges);
     let mut graph = build(None);
     if !options.invoke.is_empty() {
         graph = invoke_subgraph(&graph);
@@ -148,17 +161,17 @@ async fn walk_and_schedule(
     if inputs.query {
         graph = query_subgraph(&graph);
     }
-    let full_graph =
-        (inputs.query || !options.selection.is_whole()).then(|| build(Some(LAST_UNTARGETED_PASS)));
+
+    // The dependencies that the state records come from the whole configuration, even if the walk covers only a part.
+    let is_partial = inputs.query || !options.selection.is_whole();
+    let full_graph = is_partial.then(|| build(Some(LAST_UNTARGETED_PASS)));
     let untargeted = full_graph.as_ref().unwrap_or(&graph);
     // A cycle outside the targets is no error, but it would leave the stored dependencies empty.
-    if awaits_orphans
-        && full_graph
-            .as_ref()
-            .is_some_and(|graph| graph.sorted_indexes().is_none())
-    {
-        return Box::pin(walk_and_schedule(inputs, state, moves, hooks, refresh, false)).await;
+    if is_partial && orphan_edges == OrphanEdges::Include && untargeted.sorted_indexes().is_none() {
+        let retry = walk_and_schedule(inputs, state, moves, hooks, refresh, OrphanEdges::Omit);
+        return Box::pin(retry).await;
     }
+
     let removed = RemovedBlocks::of(tree);
     let mut errors: Diags = ashlar_config::missing_provider(tree).into_iter().collect();
     errors.extend(cycle_errors(&graph));
@@ -167,9 +180,11 @@ async fn walk_and_schedule(
     }
     extend_or_fail(&mut errors, orphan_provider_errors(untargeted, &graph_inputs))?;
 
+    // The steps do not exist yet, so planning assumes that every instance has one.
+    let has_step = |_: &ConfigResource, _: &InstanceKey| true;
     let runner = WalkRunner {
         inputs,
-        order: &DependencyOrder::of(full_graph.as_ref(), &graph, &graph_inputs, &|_, _| true),
+        order: &DependencyOrder::of(full_graph.as_ref(), &graph, &graph_inputs, &has_step),
         moves,
         removed: &removed,
         state,
@@ -181,16 +196,19 @@ async fn walk_and_schedule(
     if refresh.scope == RefreshScope::Referenced {
         return Box::pin(minimal::plan(&runner, &graph_inputs)).await;
     }
+
     let (mut results, deferrals) = match options.mode {
         Mode::Destroy => (runner.destroy().await?, Deferrals::default()),
         Mode::Normal | Mode::RefreshOnly => runner.plan().await?,
     };
+
     results.diags.extend(inputs.checked.iter().cloned());
-    if inputs.query {
-        return Ok((results, Vec::new(), Vec::new()));
-    }
-    let (steps, deferred) = schedule(&runner, &graph_inputs, &mut results, &deferrals);
-    Ok((results, steps, deferred))
+    let schedule = if inputs.query {
+        Schedule::default()
+    } else {
+        build_schedule(&runner, &graph_inputs, &mut results, &deferrals)
+    };
+    Ok(ScheduledWalk { results, schedule })
 }
 
 /// Applies the moves to the state, and checks the targets and the requested actions.
@@ -203,7 +221,9 @@ async fn prepare_state<'i>(
         // The first plan chooses the lineage that its apply will write.
         state.to_mut().lineage = inputs.outside.uuid();
     }
+
     let moves = moves::apply(inputs.tree, &mut state, inputs.schemas, inputs.providers).await?;
+
     let mut errors = undeclared_actions(inputs.tree, &inputs.options.invoke);
     if hooks.only_reads() {
         errors.take(Box::pin(moves.check_imports(inputs)).await);
@@ -211,6 +231,7 @@ async fn prepare_state<'i>(
         let selection = &inputs.options.selection;
         errors.extend(selection.move_errors(&moves.from, |resource| moves.span_of(resource)));
     }
+
     fail_on_errors(&mut errors)?;
     Ok((state, moves))
 }

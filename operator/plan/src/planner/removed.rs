@@ -10,7 +10,7 @@ use ashlar_diag::{Diag, Diags};
 
 use crate::model::{Action, Change};
 
-/// The `destroy` setting for each address in a `removed` block.
+/// The `destroy` setting for each address in a `removed` block. An address without a resource names the whole module.
 #[derive(Debug, Default)]
 pub(crate) struct RemovedBlocks(BTreeMap<(ModuleAddr, Option<Resource>), bool>);
 
@@ -34,7 +34,10 @@ impl RemovedBlocks {
     let resource = resource.as_ref().map(|name| name.within_config(module.clone()));
     let (kind, header, subject) = match resource {
         Some(resource) => ("resource", tree.resource(&resource)?.header, resource.to_string()),
-        None => ("module", tree.call(module)?.1.header, module.to_string()),
+None => {
+let (_, call) = tree.call(module)?;
+("module", call.header, module.to_string())
+}
     };
     let detail = format!(
                 "A removed block refers to {subject}, which is still declared. Delete either the {kind} block \
@@ -46,6 +49,8 @@ impl RemovedBlocks {
     }
 
     /// Whether to destroy the objects of an orphaned resource, or `None` if no block applies to it.
+    ///
+    /// Blocks for the resource and for its enclosing modules apply. One `destroy = false` among them preserves the objects.
     pub(crate) fn destroys(&self, resource: &AbsResource) -> Option<bool> {
         let module = resource.module.config();
         std::iter::successors(Some(module.clone()), ModuleAddr::parent)
@@ -63,12 +68,17 @@ pub(super) fn forget_warning(changes: &[Change]) -> Option<Diag> {
         .filter(|change| matches!(change.action, Action::Forget | Action::ForgetThenCreate))
         .map(|change| format!("\n - {}", change.address))
         .collect();
-    (!lines.is_empty()).then(|| {
-        let detail = format!(
-            "These objects will continue to exist, but with no entry in the state. Only an import brings them \
-             back under management:{}",
-            lines.concat()
-        );
-        Diag::warning("Some objects will no longer be managed by Terraform", detail)
-    })
+    if lines.is_empty() {
+        return None;
+    }
+
+    let detail = format!(
+        "These objects will continue to exist, but with no entry in the state. Only an import brings them \
+         back under management:{}",
+        lines.concat()
+    );
+    Some(Diag::warning(
+        "Some objects will no longer be managed by Terraform",
+        detail,
+    ))
 }

@@ -37,15 +37,31 @@ pub(crate) struct WalkRunner<'w> {
     /// The stored state, after the moves.
     pub(crate) state: &'w State,
     pub(crate) graph: &'w Graph<Node>,
+    /// The graph before it was restricted to the targets.
     pub(crate) untargeted: &'w Graph<Node>,
     pub(crate) hooks: &'w dyn Hooks,
     pub(crate) refresh: &'w RefreshPolicy,
 }
 
+/// Whether a walk may defer changes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum DeferralMode {
+    /// It may if the options of the plan allow deferral.
+    IfEnabled,
+    Never,
+}
+
 impl<'w> WalkRunner<'w> {
     /// Plans in normal or refresh-only mode. An `Err` means that not even a partial plan can be shown.
     pub(crate) async fn plan(&self) -> Result<(WalkResults, Deferrals), Diags> {
-        let engine = self.engine(self.inputs.options.invoke.is_empty());
+        let invokes_actions = !self.inputs.options.invoke.is_empty();
+        let deferral = if invokes_actions {
+            DeferralMode::Never
+        } else {
+            DeferralMode::IfEnabled
+        };
+        let engine = self.engine(deferral);
+
         let walk = self.walk_and_validate(&engine, self.graph, PlanScope::All);
         let mut results = self.run_and_close(&engine, walk).await?;
         self.add_unvisited(&mut results);
@@ -56,10 +72,10 @@ impl<'w> WalkRunner<'w> {
     pub(super) fn add_unvisited(&self, results: &mut WalkResults) {
         let Inputs { tree, options, .. } = self.inputs;
         if options.mode == Mode::Normal {
-            results
-                .diags
-                .extend(imports::unvisited_errors(tree, self.untargeted));
+            let errors = imports::unvisited_errors(tree, self.untargeted);
+            results.diags.extend(errors);
         }
+
         if options.invoke.is_empty() && options.selection.is_whole() {
             for (name, before) in &self.state.outputs {
                 if !tree.root().outputs.contains_key(name) {
@@ -71,20 +87,15 @@ impl<'w> WalkRunner<'w> {
 
     /// Refreshes the state if that is enabled, and plans the removal of the selected objects.
     pub(crate) async fn destroy(&self) -> Result<WalkResults, Diags> {
-        let (options, selection) = (&self.inputs.options, &self.inputs.options.selection);
+        let options = &self.inputs.options;
+        let selection = &options.selection;
         let removed = objects_to_destroy(self.state, selection, |resource| {
             self.order.dependencies(resource)
         });
         let needed = self.destroy_graph(removed.into_iter().map(|(address, _)| address.resource));
         let refreshes = options.refresh && !self.state.is_empty();
-        // The removals need newly configured providers if those use ephemeral resources, which the refresh closes, or if
-        // they may have deferred during the refresh: a removal is never deferred.
-        let opens = |node: &Node| matches!(node, Node::Resource(resource) if is_ephemeral(resource));
-        // Destroy actions need the stored values, whereas the refresh evaluates planned ones.
-        let mut stored = self.state.resources.keys();
-        let has_actions =
-            stored.any(|resource| !destroy_actions(self.inputs.tree, &resource.config()).is_empty());
-        let reconfigures = refreshes && (has_actions || needed.nodes().any(opens) || options.allow_deferral);
+        let reconfigures = refreshes && self.removals_need_new_engine(&needed);
+
         let mut merged;
         let (graph, scope) = if !refreshes {
             (&needed, PlanScope::Nothing)
@@ -99,7 +110,12 @@ impl<'w> WalkRunner<'w> {
         // After a refresh, the moves count as part of the prior state.
         let moved = (!refreshes).then_some(&self.moves.from);
 
-        let engine = self.engine(refreshes);
+        let deferral = if refreshes {
+            DeferralMode::IfEnabled
+        } else {
+            DeferralMode::Never
+        };
+        let engine = self.engine(deferral);
         let first_walk = async {
             let mut results = self.walk_and_validate(&engine, graph, scope).await?;
             // The changes and warnings of this walk are not those of a destroy, so only a failure shows its warnings.
@@ -111,6 +127,7 @@ impl<'w> WalkRunner<'w> {
                 }
                 return Err(self.with_validation(diags));
             }
+
             if !reconfigures {
                 results = plan_removals(&engine, results, selection, &needed, moved).await;
                 plan_destroy_actions(&engine, &mut results).await;
@@ -118,16 +135,19 @@ impl<'w> WalkRunner<'w> {
             Ok(results)
         };
         let mut results = self.run_and_close(&engine, first_walk).await?;
+
+        // Only the module outputs that the destroy evaluates belong to the plan.
         results.module_outputs.retain(|module, names| {
             let path = module.config();
             names.retain(|name| needed.contains(&Node::Output(path.clone(), name.clone())));
             !names.is_empty()
         });
+
         if !reconfigures {
             return Ok(results);
         }
 
-        let engine = self.engine(false);
+        let engine = self.engine(DeferralMode::Never);
         let second_walk = async {
             let walk = self.walk(&engine, &needed, &results.refreshed, PlanScope::Nothing);
             into_result(walk.await.diags)?;
@@ -138,13 +158,29 @@ impl<'w> WalkRunner<'w> {
         self.run_and_close(&engine, second_walk).await
     }
 
+    /// Whether the removals of a destroy need a second walk, because they cannot use the providers and values of the
+    /// refresh.
+    fn removals_need_new_engine(&self, needed: &Graph<Node>) -> bool {
+        // Destroy actions need the stored values, whereas the refresh evaluates planned ones.
+        let mut stored = self.state.resources.keys();
+        let has_actions =
+            stored.any(|resource| !destroy_actions(self.inputs.tree, &resource.config()).is_empty());
+        // The refresh closes the ephemeral resources that providers are configured with.
+        let is_ephemeral_node =
+            |node: &Node| matches!(node, Node::Resource(resource) if is_ephemeral(resource));
+        // A provider may have deferred during the refresh, but a removal is never deferred.
+        let may_have_deferred = self.inputs.options.allow_deferral;
+
+        has_actions || needed.nodes().any(is_ephemeral_node) || may_have_deferred
+    }
+
     /// The nodes that must be evaluated to destroy the given resources.
     pub(crate) fn destroy_graph(&self, removed: impl Iterator<Item = AbsResource>) -> Graph<Node> {
         destroy_subgraph(self.untargeted, self.inputs.tree, self.state, &removed.collect())
     }
 
-    /// Creates the engine for one walk. It defers changes only if both `may_defer` and the options allow that.
-    pub(super) fn engine(&self, may_defer: bool) -> Engine<'w> {
+    /// Creates the engine for one walk.
+    pub(super) fn engine(&self, deferral: DeferralMode) -> Engine<'w> {
         let inputs = self.inputs;
         let values = Values::new(
             inputs.tree,
@@ -154,6 +190,7 @@ impl<'w> WalkRunner<'w> {
             None,
             inputs.caps,
         );
+
         let mut engine = Engine::new(
             inputs.tree,
             values,
@@ -164,7 +201,7 @@ impl<'w> WalkRunner<'w> {
             &inputs.options,
         )
         .with_hooks(self.hooks);
-        engine.may_defer = may_defer && inputs.options.allow_deferral;
+        engine.may_defer = deferral == DeferralMode::IfEnabled && inputs.options.allow_deferral;
         engine
     }
 
@@ -182,6 +219,7 @@ impl<'w> WalkRunner<'w> {
                 .or_default()
                 .push(address.clone());
         }
+
         let walk = PlanWalk {
             engine,
             inputs: self.inputs,
@@ -206,6 +244,7 @@ impl<'w> WalkRunner<'w> {
         scope: PlanScope<'_>,
     ) -> Result<WalkResults, Diags> {
         let mut results = self.walk(engine, graph, self.state, scope).await;
+
         // A run that invokes actions expands too few resources to validate moves.
         if self.inputs.options.invoke.is_empty() {
             into_result(self.moves.validate(&engine.values, &results.expansions))?;
@@ -223,9 +262,14 @@ impl<'w> WalkRunner<'w> {
         engine: &Engine<'_>,
         work: impl Future<Output = Result<WalkResults, Diags>>,
     ) -> Result<WalkResults, Diags> {
-        let work = async { (work.await, engine.release_all().await) };
+        let work = async {
+            let result = work.await;
+            let release_diags = engine.release_all().await;
+            (result, release_diags)
+        };
         let (mut result, release_diags) = engine.with_renewals(work).await;
         engine.close().await;
+
         let (Ok(WalkResults { diags, .. }) | Err(diags)) = &mut result;
         diags.extend(release_diags);
 
@@ -239,6 +283,7 @@ impl<'w> WalkRunner<'w> {
                 checks: &results.checks,
             });
         }
+
         match result {
             Ok(results) if engine.has_rejection() => Err(self.with_validation(results.diags)),
             result => result,
@@ -260,9 +305,10 @@ fn store_known_outputs(results: &mut WalkResults) {
         if change.after.is_null() {
             refreshed.outputs.remove(name);
         } else if change.after.is_wholly_known() && ashlar_state::is_within_nesting_limit(&change.after) {
+            let (_, sensitive) = change.sensitive;
             let value = OutputState {
                 value: change.after.clone(),
-                sensitive: change.sensitive.1,
+                sensitive,
             };
             refreshed.outputs.insert(name.clone(), value);
         }

@@ -34,6 +34,7 @@ pub(crate) enum Defect {
 /// A defect and its message. `{}` is replaced with the offending type or the conversion error.
 pub(crate) type Rule = (Defect, &'static str);
 
+/// The evaluated value of a meta-argument.
 pub(crate) struct Argument {
     /// Converted to the expected type, unless there is a conversion error.
     pub(crate) value: Value,
@@ -51,9 +52,11 @@ impl Argument {
         if diags.has_errors() {
             return Err(diags);
         }
-        let (value, conversion_error) = match ty.map(|ty| convert(&value, ty)).transpose() {
-            Ok(converted) => (converted.unwrap_or(value), None),
-            Err(error) => (value, Some(error.message)),
+
+        let (value, conversion_error) = match ty.map(|ty| convert(&value, ty)) {
+            None => (value, None),
+            Some(Ok(converted)) => (converted, None),
+            Some(Err(error)) => (value, Some(error.message)),
         };
         Ok(Self {
             value,

@@ -18,6 +18,7 @@ pub fn evaluate(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>
     let Some(check) = module.module().checks.get(name) else {
         return (Check::of(CheckStatus::Pass), Diags::new());
     };
+
     let mut total = Check::of(CheckStatus::Pass);
     let mut diags = Diags::new();
     for assert in &check.asserts {
@@ -25,6 +26,7 @@ pub fn evaluate(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>
         let rule = std::slice::from_ref(assert);
         let (result, new_diags) = conditions::check(rule, &module.scope(), summary, Severity::Warning);
         diags.extend(new_diags);
+
         if result.status == CheckStatus::Unknown {
             let detail = "The condition depends on unknown values and will be checked during apply.";
             let diag = Diag::warning(DiagKind::AssertionUnknown, detail);

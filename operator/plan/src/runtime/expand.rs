@@ -12,6 +12,14 @@ use ashlar_value::{Type, Value};
 
 use super::{Argument, BlockRef, Defect, Expansion, ModuleValues, Rule};
 
+/// The meta-arguments of a block that can determine its instances.
+#[derive(Clone, Copy)]
+pub(crate) struct RepetitionArguments<'e> {
+    pub(crate) count: Option<&'e Expr>,
+    pub(crate) for_each: Option<&'e Expr>,
+    pub(crate) enabled: Option<&'e Expr>,
+}
+
 /// A meta-argument that determines the instances of a block.
 struct Repeater {
     error_summary: &'static str,
@@ -127,13 +135,16 @@ pub fn expand_resource(
     module: &ModuleValues<'_>,
     may_defer: bool,
 ) -> Result<Expansion, Diags> {
-    let enabled = config.lifecycle.enabled.as_ref().map(|enabled| &enabled.expr);
     let name = name_of(&module.module().resources, config);
     let block = BlockRef {
         name: &name,
         span: config.header,
     };
-    let arguments = [config.count.as_ref(), config.for_each.as_ref(), enabled];
+    let arguments = RepetitionArguments {
+        count: config.count.as_ref(),
+        for_each: config.for_each.as_ref(),
+        enabled: config.lifecycle.enabled.as_ref().map(|enabled| &enabled.expr),
+    };
     expand_block(block, arguments, module, may_defer)
 }
 
@@ -143,13 +154,16 @@ pub(crate) fn expand_call(
     module: &ModuleValues<'_>,
     may_defer: bool,
 ) -> Result<Expansion, Diags> {
-    let enabled = call.enabled.as_ref().map(|enabled| &enabled.expr);
     let name = name_of(&module.module().calls, call);
     let block = BlockRef {
         name: &format_args!("module.{name}"),
         span: call.header,
     };
-    let arguments = [call.count.as_ref(), call.for_each.as_ref(), enabled];
+    let arguments = RepetitionArguments {
+        count: call.count.as_ref(),
+        for_each: call.for_each.as_ref(),
+        enabled: call.enabled.as_ref().map(|enabled| &enabled.expr),
+    };
     expand_block(block, arguments, module, may_defer)
 }
 
@@ -167,34 +181,48 @@ fn name_of<'a, K: Display, B>(blocks: &'a BTreeMap<K, B>, block: &'a B) -> impl 
 /// [`Expansion::Unknown`].
 pub(crate) fn expand_block(
     block: BlockRef<'_>,
-    [count, for_each, enabled]: [Option<&Expr>; 3],
+    arguments: RepetitionArguments<'_>,
     module: &ModuleValues<'_>,
     may_defer: bool,
 ) -> Result<Expansion, Diags> {
-    let expansion = evaluate_expansion([count, for_each, enabled], module, may_defer)?;
-    let span = count.or(for_each).map_or(block.span, |expr| expr.span);
+    let expansion = evaluate_expansion(arguments, module, may_defer)?;
+
+    let span = arguments
+        .count
+        .or(arguments.for_each)
+        .map_or(block.span, |expr| expr.span);
     module.charge_instances(BlockRef { span, ..block }, &expansion)?;
     Ok(expansion)
 }
 
 fn evaluate_expansion(
-    [count, for_each, enabled]: [Option<&Expr>; 3],
+    arguments: RepetitionArguments<'_>,
     module: &ModuleValues<'_>,
     may_defer: bool,
 ) -> Result<Expansion, Diags> {
     if module.address.is_placeholder() {
         return Ok(Expansion::Unknown);
     }
-    let mut candidates = [(ENABLED, enabled), (COUNT, count), (FOR_EACH, for_each)].into_iter();
-    let Some((repeater, expr)) = candidates.find_map(|(repeater, expr)| Some((repeater, expr?))) else {
-        return Ok(Expansion::Single);
+    let (repeater, expr) = match arguments {
+        RepetitionArguments {
+            enabled: Some(expr), ..
+        } => (ENABLED, expr),
+        RepetitionArguments {
+            count: Some(expr), ..
+        } => (COUNT, expr),
+        RepetitionArguments {
+            for_each: Some(expr), ..
+        } => (FOR_EACH, expr),
+        _ => return Ok(Expansion::Single),
     };
+
     let scope = &module.scope();
     let argument = Argument::evaluate(expr, scope, repeater.ty.as_ref())?;
     let Some((defect, mut detail)) = argument.violation(repeater.rules) else {
         return Ok((repeater.instances)(&argument));
     };
-    let blame = match defect {
+
+    let cause = match defect {
         Defect::Unknown | Defect::UnknownKeys if may_defer => return Ok(Expansion::Unknown),
         Defect::Unknown | Defect::UnknownKeys => {
             detail.push_str(
@@ -211,21 +239,17 @@ fn evaluate_expansion(
         Defect::NonStringKeys | Defect::NullKey => "Invalid for_each set argument",
         _ => repeater.error_summary,
     };
-    let diag = Diag::error(summary, detail);
-    Err(diag
-        .at(expr.span)
-        .with_values(describe_references(expr, scope, blame))
-        .into())
+    let diag = Diag::error(summary, detail).at(expr.span);
+    Err(diag.with_values(describe_references(expr, scope, cause)).into())
 }
 
 /// The entries of a map or an object, or the elements of a set keyed by themselves.
 fn by_key(collection: &Value) -> BTreeMap<Arc<str>, Value> {
-    let entries = collection
-        .as_entries()
-        .into_iter()
-        .flat_map(|entries| entries.iter());
-    let entries = entries.map(|(key, value)| (key.clone(), value.clone()));
+    if let Some(entries) = collection.as_entries() {
+        return BTreeMap::clone(entries);
+    }
     let members = collection.as_items().unwrap_or_default().iter();
-    let members = members.filter_map(|member| Some((member.as_str()?.clone(), member.clone())));
-    entries.chain(members).collect()
+    members
+        .filter_map(|member| Some((member.as_str()?.clone(), member.clone())))
+        .collect()
 }

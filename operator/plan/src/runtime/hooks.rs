@@ -56,7 +56,8 @@ pub trait Hooks: Sync {
     /// Receives the evaluated arguments of any block, with their marks, before they are sent to a provider or provisioner.
     fn arguments_evaluated(&self, _arguments: &Value) {}
 
-    /// Receives the evaluated arguments, with their marks, before a data source or an ephemeral resource is read or deferred.
+    /// Receives the evaluated arguments, with their marks, before a data source or an ephemeral resource is read or
+    /// deferred.
     fn read_evaluated(&self, _address: &ResourceInstance, _arguments: &Value) {}
 
     /// Receives the evaluated arguments, with their marks, of an instance that is to be created, updated or read.
@@ -122,11 +123,13 @@ impl Hooks for NoHooks {}
 
 /// Converts a dotted attribute path to the matching `ignore_changes` paths in `object`.
 pub(crate) fn expand_path(object: &Value, dotted: &str) -> Vec<Path> {
-    let (names, mut paths) = (Vec::from_iter(dotted.split('.')), Vec::new());
+    let names: Vec<&str> = dotted.split('.').collect();
+    let mut paths = Vec::new();
     expand(object, &names, Path::root(), &mut paths);
     paths
 }
 
+/// Adds the paths that the remaining `names` select within `value`, which is at `path`.
 fn expand(value: &Value, names: &[&str], path: Path, paths: &mut Vec<Path>) {
     let Some((name, rest)) = names.split_first() else {
         return paths.push(path);

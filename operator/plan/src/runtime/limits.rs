@@ -25,6 +25,7 @@ pub(crate) struct BlockRef<'a> {
 }
 
 impl ModuleValues<'_> {
+    /// Runs `check` on the budget, if the run has one, and reports an exceeded limit at `span`.
     fn enforce(&self, span: Span, check: impl FnOnce(&Budget) -> Result<(), Exhausted>) -> Result<(), Diags> {
         match self.scope().caps().budget() {
             Some(budget) if check(&budget).is_err() => Err(budget.error_at(span).into_iter().collect()),
@@ -32,10 +33,14 @@ impl ModuleValues<'_> {
         }
     }
 
+    /// Prefixes a block's name with the address of this module instance.
     fn qualified(&self, name: &dyn Display) -> impl Display {
-        std::fmt::from_fn(move |f| match self.address.is_root() {
-            true => write!(f, "{name}"),
-            false => write!(f, "{}.{name}", self.address),
+        std::fmt::from_fn(move |f| {
+            if self.address.is_root() {
+                write!(f, "{name}")
+            } else {
+                write!(f, "{}.{name}", self.address)
+            }
         })
     }
 
@@ -51,6 +56,7 @@ impl ModuleValues<'_> {
             _ => 0,
         });
         let key_bytes = count.saturating_mul(module_keys.sum()).saturating_add(own_keys);
+
         let name = self.qualified(block.name);
         self.enforce(block.span, |budget| {
             budget.add_instances(count, &name)?;
@@ -111,7 +117,8 @@ fn instance_count(expansion: &Expansion) -> u64 {
     }
 }
 
-/// Unset arguments do not count. Their number depends on the schema, and the instance limit covers them.
+/// The size of a block's arguments. Unset ones do not count: their number depends on the schema, and the instance limit
+/// covers them.
 pub(super) fn arguments_size(object: &Value, schema: &Block) -> u64 {
     let has_dynamic_type = |name: &str| {
         let ty = schema.attributes.get(name).map(|attribute| &attribute.ty);
@@ -126,6 +133,7 @@ pub(super) fn arguments_size(object: &Value, schema: &Block) -> u64 {
             value.expanded_size()
         }
     };
+
     object
         .as_entries()
         .into_iter()

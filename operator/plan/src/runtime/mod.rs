@@ -1,6 +1,8 @@
 //! The evaluation and provider calls that planning and applying share.
 //!
 //! An [`Engine`] holds the providers and [`Values`] of one walk. The other modules each handle one kind of node.
+//!
+//! Many functions return a `Result<Diags, Diags>`, in which `Ok` holds the warnings of an operation that succeeded.
 
 pub mod actions;
 mod argument;

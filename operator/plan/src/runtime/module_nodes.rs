@@ -35,6 +35,7 @@ pub fn expand_module<'a>(
     let Some((parent, call)) = tree.call(module) else {
         return Ok(Diags::new());
     };
+
     let mut expansions = Vec::new();
     let warnings = merge_results(values.instances(&parent).iter().map(|caller| {
         let expansion = expand_call(call, caller, may_defer)?;
@@ -44,6 +45,7 @@ pub fn expand_module<'a>(
         expansions.push((caller.clone(), expansion));
         Ok(Diags::new())
     }))?;
+
     values.expand(module, expansions);
     Ok(warnings)
 }
@@ -63,15 +65,18 @@ pub fn evaluate_variable<'a>(
 ) -> Result<Diags, Diags> {
     let arguments = tree.arguments(module);
     let expr = arguments.get(name).copied();
+
     // The last argument and its converted value, which instances with the same argument share.
     let mut last: Option<(Value, Value)> = None;
     for_each_instance(&*values.instances(module), |instance| {
-        let mut diags = Diags::new();
-        let (Some(variable), Some(caller)) =
-            (instance.module().variables.get(name), caller(values, instance))
-        else {
-            return diags;
+        let Some(variable) = instance.module().variables.get(name) else {
+            return Diags::new();
         };
+        let Some(caller) = caller(values, instance) else {
+            return Diags::new();
+        };
+
+        let mut diags = Diags::new();
         let supplied = expr.map(|expr| {
             let scope = caller.instance_scope(instance.repetition.clone(), None);
             let (value, errors) = evaluate(expr, &scope);
@@ -81,28 +86,31 @@ pub fn evaluate_variable<'a>(
                 place: Some(expr.span),
             }
         });
-        if !diags.has_errors() {
-            let argument = supplied
-                .as_ref()
-                .map_or_else(Value::dynamic, |supplied| supplied.value.clone());
-            if let Some((_, value)) = last.as_ref().filter(|(last, _)| last.is_identical(&argument)) {
-                instance.set_variable(name, value.clone());
-                return diags;
-            }
-            let _timer = caller
-                .scope()
-                .caps()
-                .budget()
-                .map(ashlar_funcs::Budget::start_timer);
-            let (value, errors) = variable.value(supplied.as_ref());
-            diags.extend(errors);
-            // Type conversion copies the argument.
-            let span = expr.map_or(variable.declared, |expr| expr.span);
-            diags.take(caller.charge_copy(&value, span));
-            let value = variable.marked(value);
-            last = diags.is_empty().then(|| (argument, value.clone()));
-            instance.set_variable(name, value);
+        if diags.has_errors() {
+            return diags;
         }
+
+        let argument = supplied
+            .as_ref()
+            .map_or_else(Value::dynamic, |supplied| supplied.value.clone());
+        if let Some((last_argument, value)) = &last
+            && last_argument.is_identical(&argument)
+        {
+            instance.set_variable(name, value.clone());
+            return diags;
+        }
+
+        // Type conversion takes time and copies the argument, so both are charged to the budget.
+        let budget = caller.scope().caps().budget();
+        let _timer = budget.map(ashlar_funcs::Budget::start_timer);
+        let (value, errors) = variable.value(supplied.as_ref());
+        diags.extend(errors);
+        let span = expr.map_or(variable.declared, |expr| expr.span);
+        diags.take(caller.charge_copy(&value, span));
+
+        let value = variable.marked(value);
+        last = diags.is_empty().then(|| (argument, value.clone()));
+        instance.set_variable(name, value);
         diags
     })
 }
@@ -122,11 +130,13 @@ pub fn validate_variable<'a>(
     } else {
         tree.arguments(module).get(name).map(|expr| expr.span)
     };
+
     for_each_instance(&values.known_instances(module), |instance| {
         let mut diags = Diags::new();
         let Some(variable) = instance.module().variables.get(name) else {
             return diags;
         };
+
         let span = supplied.unwrap_or(variable.declared);
         let mut check = Check::of(CheckStatus::Pass);
         for rule in &variable.validations {
@@ -134,6 +144,7 @@ pub fn validate_variable<'a>(
             check = check.and(validation_result(rule, &new_diags, &instance.scope()));
             diags.extend(new_diags);
         }
+
         let address = check_address(&instance.address, "var", name);
         let diags = with_address(diags, &address);
         on_check(address, check);
@@ -143,22 +154,26 @@ pub fn validate_variable<'a>(
 
 /// Derives the result of a validation rule from its diagnostics.
 fn validation_result(rule: &CheckRule, new_diags: &Diags, scope: &dyn Scope) -> Check {
-    let mut check = Check::of(CheckStatus::Pass);
     let mut errors = new_diags.iter().filter(|diag| diag.severity == Severity::Error);
-    // An error message that cannot be displayed causes an additional error.
-    let invalid = errors
+
+    // An error message that cannot be displayed causes an additional error, so the failure need not be the first.
+    let failure = errors
         .clone()
         .find(|diag| diag.kind() == Some(DiagKind::VariableValidationFailed));
-    match (invalid, errors.next()) {
-        (Some(error), _) => {
-            check.status = CheckStatus::Fail;
-            check.problems.push(error.detail.to_string());
-        }
-        (None, _) if !evaluate(&rule.condition, scope).0.is_known() => check.status = CheckStatus::Unknown,
-        (None, Some(_)) => check.status = CheckStatus::Error,
-        (None, None) => {}
+    if let Some(failure) = failure {
+        let mut check = Check::of(CheckStatus::Fail);
+        check.problems.push(failure.detail.to_string());
+        return check;
     }
-    check
+
+    let (condition, _) = evaluate(&rule.condition, scope);
+    if !condition.is_known() {
+        Check::of(CheckStatus::Unknown)
+    } else if errors.next().is_some() {
+        Check::of(CheckStatus::Error)
+    } else {
+        Check::of(CheckStatus::Pass)
+    }
 }
 
 /// Evaluates a local value.
@@ -177,7 +192,12 @@ pub fn evaluate_local(values: &Values<'_>, module: &ModuleAddr, name: &Arc<str>)
 
 /// Marks the value of a child module's output as sensitive or ephemeral, as declared.
 pub(crate) fn mark_output(output: &ashlar_config::Output, value: Value) -> Value {
-    let mark_if = |is_declared, marks| if is_declared { marks } else { Marks::NONE };
-    let marks = mark_if(output.sensitive, Marks::SENSITIVE);
-    value.with_marks(marks.union(mark_if(output.ephemeral, Marks::EPHEMERAL)))
+    let mut marks = Marks::NONE;
+    if output.sensitive {
+        marks = marks.union(Marks::SENSITIVE);
+    }
+    if output.ephemeral {
+        marks = marks.union(Marks::EPHEMERAL);
+    }
+    value.with_marks(marks)
 }

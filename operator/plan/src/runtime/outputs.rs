@@ -35,6 +35,7 @@ pub fn evaluate_output(
         let error = Diag::error("Reference to undeclared output value", detail);
         return (None, Err(error.into()));
     };
+
     let mut check = None;
     let mut diags = Diags::new();
     if !output.preconditions.is_empty() {
@@ -45,30 +46,46 @@ pub fn evaluate_output(
         let address = check_address(&module.address, "output", name);
         diags.extend(conditions::with_address(new_diags, &address));
     }
-    let result = into_result(diags).and_then(|mut diags| {
-        let value = match known {
-            Some(value) => Ok(value.clone()),
-            None => evaluate_value(module, name, output, &mut diags),
-        };
-        let Some(value) = diags.take(value) else {
-            return Err(diags);
-        };
-        if module.address.is_root() {
-            let block = BlockRef {
-                name: &format_args!("output.{name}"),
-                span: output.value.span,
-            };
-            diags.take(module.charge_planned(block, value.expanded_size_with_type()));
-        }
-        Ok(Evaluated {
-            value,
-            sensitive: output.sensitive,
-            diags: into_result(diags)?,
-        })
-    });
-    (check, result)
+    if diags.has_errors() {
+        return (check, Err(diags));
+    }
+
+    (check, finish_output(module, name, output, known, diags))
 }
 
+/// Determines the value of an output whose preconditions caused only the warnings in `diags`.
+fn finish_output(
+    module: &ModuleValues<'_>,
+    name: &str,
+    output: &ashlar_config::Output,
+    known: Option<&Value>,
+    mut diags: Diags,
+) -> Result<Evaluated, Diags> {
+    let value = match known {
+        Some(value) => Ok(value.clone()),
+        None => evaluate_value(module, name, output, &mut diags),
+    };
+    let Some(value) = diags.take(value) else {
+        return Err(diags);
+    };
+
+    // Only root outputs are stored in the plan and the state.
+    if module.address.is_root() {
+        let block = BlockRef {
+            name: &format_args!("output.{name}"),
+            span: output.value.span,
+        };
+        diags.take(module.charge_planned(block, value.expanded_size_with_type()));
+    }
+
+    Ok(Evaluated {
+        value,
+        sensitive: output.sensitive,
+        diags: into_result(diags)?,
+    })
+}
+
+/// Evaluates the `value` argument, converts it to the declared type, and checks its marks.
 fn evaluate_value(
     module: &ModuleValues<'_>,
     name: &str,
@@ -77,6 +94,7 @@ fn evaluate_value(
 ) -> Result<Value, Diags> {
     let (value, new_diags) = evaluate(&output.value, &module.scope());
     diags.extend(into_result(new_diags)?);
+
     let value = output
         .defaults
         .as_ref()
@@ -94,6 +112,7 @@ fn evaluate_value(
         Diags::from(Diag::error("Invalid output value", detail).at(output.value.span))
     })?;
     module.charge_copy(&value, output.value.span)?;
+
     let marks = value.marks_deep();
     let is_root = module.address.is_root();
     if is_root && marks.contains(Mark::Sensitive) && !output.sensitive {
@@ -111,11 +130,13 @@ fn evaluate_value(
             .at(output.value.span)
             .into());
     }
-    Ok(if is_root {
-        without_negative_zero(value.unmark_deep().0)
+
+    if is_root {
+        let (plain, _) = value.unmark_deep();
+        Ok(without_negative_zero(plain))
     } else {
-        mark_output(output, value)
-    })
+        Ok(mark_output(output, value))
+    }
 }
 
 /// Terraform's plan format does not distinguish negative zero from zero.
@@ -129,6 +150,7 @@ fn without_negative_zero(value: Value) -> Value {
     if !found {
         return value;
     }
+
     let changed = value.transform::<ops::OpError>(&mut |_, part| {
         Ok(if is_negative_zero(&part) {
             Value::number(0)
@@ -149,6 +171,7 @@ pub(crate) fn compare(before: Option<&OutputState>, after: Value, sensitive: boo
         Some(_) => Action::Update,
         None => Action::Create,
     };
+
     OutputChange {
         action,
         before: old,

@@ -26,6 +26,8 @@ fn locate(reported: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt:
         Severity::Error => Diag::error(reported.summary, reported.detail),
         Severity::Warning => Diag::warning(reported.summary, reported.detail),
     };
+
+    // A call that failed, for example because the provider crashed, has no cause in the configuration.
     if reported.fault.is_some() {
         // The address goes in the detail because Terraform's JSON diagnostic for a failed call has no address field.
         // It comes first because the detail can end with a long crash log.
@@ -34,6 +36,7 @@ fn locate(reported: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt:
         }
         return diag;
     }
+
     let path = reported.path.as_ref().filter(|path| !path.is_root());
     if let Some(body) = body {
         let span = path.and_then(|path| ashlar_eval::locate(body, path));
@@ -42,9 +45,10 @@ fn locate(reported: ProviderDiag, body: Option<&Body>, address: Option<&dyn fmt:
     if diag.subject.is_none() {
         diag.attribute = path.map(Path::to_string);
     }
-    match body.and(address) {
-        Some(address) => diag.or_address(address),
-        None => diag,
+
+    match address {
+        Some(address) if body.is_some() => diag.or_address(address),
+        _ => diag,
     }
 }
 

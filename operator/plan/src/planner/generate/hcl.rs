@@ -9,17 +9,27 @@ use ashlar_value::{
     schema::{Attribute, AttributeType, Block, Nesting},
 };
 
-/// Formats the arguments and nested blocks of `value`, indented by two spaces. With `is_state`, the value is a state
-/// object rather than a configuration, so read-only attributes are omitted. `provider` adds a `provider` argument.
-pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Option<&str>) -> String {
+/// What the value that is formatted represents.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ValueKind {
+    /// A configuration that the provider generated.
+    Config,
+    /// A state object, whose read-only attributes must be omitted.
+    State,
+}
+
+/// Formats the arguments and nested blocks of `value`, indented by two spaces. `provider` adds a `provider` argument.
+pub(crate) fn body(block: &Block, value: &Value, kind: ValueKind, provider: Option<&str>) -> String {
     let mut writer = Writer {
-        is_state,
+        is_state: kind == ValueKind::State,
         lines: Vec::new(),
     };
     if let Some(provider) = provider {
-        writer.assignment(1, "provider", provider, false);
+        writer.assignment(TOP_LEVEL, "provider", provider);
     }
-    writer.body(1, block, value);
+    writer.body(TOP_LEVEL, block, value);
+
+    // The lines form a table whose columns are the key, the value and a comment.
     let first_cell = |line: &Line| "  ".repeat(line.level) + line.key.as_ref().unwrap_or(&line.text);
     let mut rows: Vec<_> = writer.lines.iter().map(|line| (first_cell(line), line)).collect();
     append_column(&mut rows, " = ", |line| line.key.is_some().then_some(&line.text));
@@ -27,17 +37,33 @@ pub(crate) fn body(block: &Block, value: &Value, is_state: bool, provider: Optio
     rows.into_iter().map(|(row, _)| row + "\n").collect()
 }
 
+/// The indentation level of the resource block's own arguments.
+const TOP_LEVEL: usize = 1;
+
 struct Line {
     level: usize,
     /// The left side of a single-line assignment.
     key: Option<String>,
+    /// The right side of the assignment, or the whole line if there is no key.
     text: String,
+    /// Whether the text is a placeholder for a sensitive value.
     is_masked: bool,
+}
+
+impl Line {
+    fn assignment(level: usize, key: &str, text: &str) -> Self {
+        Self {
+            level,
+            key: Some(key.to_owned()),
+            text: text.to_owned(),
+            is_masked: false,
+        }
+    }
 }
 
 /// Appends a column to the rows that have a cell in it. The cells of adjacent rows are aligned.
 fn append_column(rows: &mut [(String, &Line)], separator: &str, cell: impl Fn(&Line) -> Option<&str>) {
-    for run in rows.chunk_by_mut(|(_, a), (_, b)| cell(a).and(cell(b)).is_some()) {
+    for run in rows.chunk_by_mut(|(_, a), (_, b)| cell(a).is_some() && cell(b).is_some()) {
         let width = run.iter().map(|(row, _)| row.chars().count()).max().unwrap_or(0);
         for (row, line) in run {
             if let Some(cell) = cell(line) {
@@ -62,22 +88,25 @@ impl Writer {
         });
     }
 
-    fn assignment(&mut self, level: usize, key: &str, text: &str, is_masked: bool) {
+    fn assignment(&mut self, level: usize, key: &str, text: &str) {
+        self.lines.push(Line::assignment(level, key, text));
+    }
+
+    fn masked_assignment(&mut self, level: usize, key: &str, placeholder: &str) {
         self.lines.push(Line {
-            level,
-            key: Some(key.to_owned()),
-            text: text.to_owned(),
-            is_masked,
+            is_masked: true,
+            ..Line::assignment(level, key, placeholder)
         });
     }
 
     fn body(&mut self, level: usize, block: &Block, object: &Value) {
         for (name, attribute) in &block.attributes {
             let value = member(object, name);
-            match self.rendering(attribute, &value, level == 1 && &**name == "id") {
+            let is_id = level == TOP_LEVEL && &**name == "id";
+            match self.rendering(attribute, &value, is_id) {
                 Rendering::Omitted => {}
-                Rendering::Masked(text) => self.assignment(level, name, text, true),
-                Rendering::Null => self.assignment(level, name, "null", false),
+                Rendering::Masked(placeholder) => self.masked_assignment(level, name, placeholder),
+                Rendering::Null => self.assignment(level, name, "null"),
                 Rendering::Expression => match embedded_json(&value) {
                     Some(json) => self.expression(level, name, &Outline::of("jsonencode(", &json, ")")),
                     None => self.expression(level, name, &Outline::of("", &value, "")),
@@ -99,9 +128,10 @@ impl Writer {
                 }
             }
         }
+
         for (name, nested) in &block.blocks {
             let value = member(object, name);
-            if value.is_null() || self.is_state && nested.block.deprecated.is_some() {
+            if value.is_null() || (self.is_state && nested.block.deprecated.is_some()) {
                 continue;
             }
             for (key, element) in objects(nested.nesting, value) {
@@ -111,6 +141,7 @@ impl Writer {
         }
     }
 
+    /// Writes an object between braces, with `prefix` before the opening one and `suffix` after the closing one.
     fn braced(&mut self, level: usize, prefix: &str, block: &Block, object: &Value, suffix: &str) {
         self.line(level, format!("{prefix}{{"));
         self.body(level + 1, block, object);
@@ -119,16 +150,21 @@ impl Writer {
 
     fn expression(&mut self, level: usize, key: &str, outline: &Outline<'_>) {
         let Some(first) = outline.objects.first() else {
-            return self.assignment(level, key, &outline.tail, false);
+            return self.assignment(level, key, &outline.tail);
         };
+
         self.line(level, format!("{key} = {}", first.lead));
         self.members(level + 1, first);
-        // An object is indented once more for each earlier one that is shallower than all since.
+
+        // Terraform's formatter indents an object once more for each earlier object that has fewer enclosing lists than all
+        // objects after it. `shallower` holds the depths of those earlier objects.
         let mut shallower = Vec::new();
         for (previous, object) in outline.objects.iter().zip(&outline.objects[1..]) {
             shallower.retain(|depth| *depth < object.depth);
             self.line(level + 1 + shallower.len(), object.lead.clone());
-            shallower.extend((previous.depth < object.depth).then_some(previous.depth));
+            if previous.depth < object.depth {
+                shallower.push(previous.depth);
+            }
             self.members(level + 1 + shallower.len(), object);
         }
         self.line(level, outline.tail.clone());
@@ -143,9 +179,10 @@ impl Writer {
     /// Decides how to write an attribute. Legacy providers store `""` for an unset string and add a top-level `id`.
     fn rendering(&self, attribute: &Attribute, value: &Value, is_id: bool) -> Rendering {
         let is_blank = attribute.optional && value.as_str().is_some_and(|text| text.is_empty());
-        let is_unset = value.is_null() || self.is_state && is_blank;
-        let is_provider_owned =
-            attribute.computed && (is_unset || self.is_state && (is_id || !attribute.optional));
+        let is_unset = value.is_null() || (self.is_state && is_blank);
+        let is_read_only = self.is_state && (is_id || !attribute.optional);
+        let is_provider_owned = attribute.computed && (is_unset || is_read_only);
+
         match (&attribute.ty, attribute.sensitive) {
             _ if is_provider_owned || attribute.deprecated.is_some() => Rendering::Omitted,
             (AttributeType::Plain(_), true) => Rendering::Masked("null"),
@@ -156,14 +193,11 @@ impl Writer {
             (_, false) if is_unset => Rendering::Null,
             (AttributeType::Plain(_), false) => Rendering::Expression,
             (AttributeType::Nested { nesting, attributes }, false) => {
-                let attributes = attributes.clone();
-                Rendering::Objects(
-                    *nesting,
-                    Block {
-                        attributes,
-                        ..Block::default()
-                    },
-                )
+                let schema = Block {
+                    attributes: attributes.clone(),
+                    ..Block::default()
+                };
+                Rendering::Objects(*nesting, schema)
             }
         }
     }
@@ -220,7 +254,9 @@ impl<'v> Outline<'v> {
             Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
                 self.tail += "[";
                 for (index, item) in items.iter().enumerate() {
-                    self.tail += if index == 0 { "" } else { ", " };
+                    if index > 0 {
+                        self.tail += ", ";
+                    }
                     self.append(item, depth + 1);
                 }
                 self.tail += "]";

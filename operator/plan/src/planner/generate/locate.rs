@@ -19,11 +19,18 @@ pub(crate) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, 
     let address = Some(address.to_string());
     diags.map(|mut diag| {
         let subject = diag.subject.filter(|_| diag.address == address);
-        let before = subject.and_then(|span| planned.get(..span.start as usize));
+        let preceding_text = subject.and_then(|span| planned.get(..span.start as usize));
+
         diag.context = None;
-        diag.subject = before.map(|before| match before.matches('\n').count() {
-            0 => Span::new(PENDING, 0, 0),
-            line => Span::new(PENDING, line + added, line + added),
+        diag.subject = preceding_text.map(|text| {
+            let planned_line = text.matches('\n').count();
+            // The header of the block precedes the added argument.
+            let line = if planned_line == 0 {
+                0
+            } else {
+                planned_line + added
+            };
+            Span::new(PENDING, line, line)
         });
         diag
     })
@@ -31,14 +38,16 @@ pub(crate) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, 
 
 /// Replaces the line numbers from [`in_block`] with positions in `text`, the whole generated file.
 pub(crate) fn in_file(diags: Diags, generated: &GeneratedBlocks, text: &str) -> Diags {
-    let find = |diag: &Diag, line: usize| {
+    // The span of a line in the diagnostic's block, without its indentation.
+    let find = |diag: &Diag, line_number: usize| {
         let mut blocks = generated.iter();
         let (_, block) = blocks.find(|(address, _)| diag.address == Some(address.to_string()))?;
-        let skipped: usize = block.split_inclusive('\n').take(line).map(str::len).sum();
-        let line = block.lines().nth(line)?;
-        let end = text.find(&**block)? + skipped + line.len();
+        let offset_in_block: usize = block.split_inclusive('\n').take(line_number).map(str::len).sum();
+        let line = block.lines().nth(line_number)?;
+        let end = text.find(&**block)? + offset_in_block + line.len();
         Some(Span::new(PENDING, end - line.trim_start().len(), end))
     };
+
     diags.map(|mut diag| {
         if let Some(span) = diag.subject.filter(|span| span.file == PENDING) {
             diag.subject = find(&diag, span.start as usize);

@@ -13,6 +13,7 @@ use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_port::Provider;
 use ashlar_value::Value;
 
+use self::hcl::ValueKind;
 use crate::{
     model::{Importing, Plan},
     runtime::{DecodedObject, Instance, into_result, locate_optional},
@@ -26,6 +27,7 @@ pub fn generated_file(plan: &Plan) -> Option<String> {
     if plan.generated.is_empty() {
         return None;
     }
+
     let mut text = String::from(
         "# Generated from imported objects. Review these blocks before adding them to your configuration.\n",
     );
@@ -46,31 +48,32 @@ pub(crate) fn generation_warning() -> Diag {
     Diag::warning("Config generation is experimental", detail)
 }
 
-/// Returns the configuration that the provider generates or, if it lacks that capability, the object's state. The flag
-/// is true for the state.
+/// Returns the configuration that the provider generates or, if it lacks that capability, the object's state.
 pub(super) async fn config_source(
     instance: &Instance<'_, '_>,
     provider: &dyn Provider,
     imported: &DecodedObject,
-) -> Result<(Value, bool), Diags> {
+) -> Result<(Value, ValueKind), Diags> {
     let Instance { engine, address, .. } = instance;
     let (state, _) = imported.value.clone().unmark_deep();
     let capabilities = engine.schemas.get(&instance.provider.provider);
     if !capabilities.is_some_and(|capabilities| capabilities.generate_resource_config) {
-        return Ok((state, true));
+        return Ok((state, ValueKind::State));
     }
+
     let response = engine
         .with_permit(provider.generate_config(&address.resource.resource.kind, &state))
         .await;
     into_result(locate_optional(response.diags, None, address))?;
-    let config = response.value.filter(Value::is_wholly_known);
-    config.map(|config| (config, false)).ok_or_else(|| {
+
+    let Some(config) = response.value.filter(Value::is_wholly_known) else {
         let detail = format!(
             "The provider returned a missing or unknown configuration for {address}. Report this bug \
-                 to the provider's developers."
+             to the provider's developers."
         );
-        Diag::error("Provider produced invalid config", detail).into()
-    })
+        return Err(Diag::error("Provider produced invalid config", detail).into());
+    };
+    Ok((config, ValueKind::Config))
 }
 
 /// The block's `provider` argument, unless the resource type implies it.
@@ -102,6 +105,7 @@ pub(super) fn parse_block(
     let files = vec![("generated.tf".into(), text.into())];
     let dialect = ashlar_value::Dialect::Terraform;
     let (tree, errors) = ashlar_config::load(files, dialect, &BTreeMap::new(), &mut (), &mut Sources::new());
+
     match tree.root().resources.get(resource) {
         Some(config) if !errors.has_errors() => Ok(ResourceConfig {
             provider_config: provider.clone(),

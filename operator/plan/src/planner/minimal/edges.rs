@@ -31,11 +31,17 @@ impl<'a> Edges<'a> {
             .iter()
             .flat_map(|reference| subject_nodes(inputs.tree, &reference.module, &reference.subject))
             .collect();
+
+        // A traversal is identified by its address in memory.
         let id = |traversal: &Traversal| std::ptr::from_ref(traversal).addr();
-        let ids: HashSet<usize> = references.iter().map(|reference| reference.traversal).collect();
-        // A traversal that is no reference starts at a loop variable. A function could return another result each time.
+        let reference_ids: HashSet<usize> = references.iter().map(|reference| reference.traversal).collect();
+        // An index can be evaluated again unless it calls a function, which could return another result, or uses a loop
+        // variable, whose traversal is not a reference.
         let is_repeatable = |index: &Expr| {
-            calls(index).is_empty() && traversals(index).into_iter().all(|used| ids.contains(&id(used)))
+            calls(index).is_empty()
+                && traversals(index)
+                    .into_iter()
+                    .all(|used| reference_ids.contains(&id(used)))
         };
         let indexes: HashMap<usize, &Expr> = expressions(inputs.tree, node, arguments)
             .into_iter()
@@ -43,13 +49,16 @@ impl<'a> Edges<'a> {
             .filter(|(_, index)| is_repeatable(index))
             .map(|(traversal, index)| (id(traversal), index))
             .collect();
-        let (mut indexed, mut plain) = (Vec::new(), Vec::new());
+
+        let mut indexed = Vec::new();
+        let mut plain = Vec::new();
         for reference in references {
             match indexes.get(&reference.traversal) {
                 Some(&index) if reference.ends_at_subject => indexed.push((reference, index)),
                 _ => plain.push(reference),
             }
         }
+
         let dependencies = graph
             .index_of(node)
             .into_iter()
@@ -70,7 +79,9 @@ fn expressions<'a>(tree: &'a Tree, node: &Node, arguments: &CallArguments<'a>) -
     let Some(member) = node.module().and_then(|path| tree.members.get(path)) else {
         return Vec::new();
     };
-    let (module, mut exprs) = (&member.module, Vec::<&Expr>::new());
+    let module = &member.module;
+
+    let mut exprs: Vec<&Expr> = Vec::new();
     match node {
         Node::Variable(path, name) => {
             exprs.extend(arguments.get(path).and_then(|call| call.get(name).copied()));

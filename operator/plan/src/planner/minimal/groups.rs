@@ -24,9 +24,10 @@ pub(super) struct Group<'c> {
 impl<'c> Group<'c> {
     /// The referenced objects or, without any, one sample.
     pub(super) fn to_read(&self) -> &[&'c Change] {
-        match self.referenced.is_empty() {
-            true => self.others.get(..1).unwrap_or_default(),
-            false => &self.referenced,
+        if self.referenced.is_empty() {
+            self.others.get(..1).unwrap_or_default()
+        } else {
+            &self.referenced
         }
     }
 }
@@ -40,27 +41,36 @@ pub(super) fn groups<'c>(
 ) -> Vec<Group<'c>> {
     let mut groups: BTreeMap<_, Group<'c>> = BTreeMap::new();
     for change in changes.iter().filter(|change| !change.is_effective()) {
-        let (address, resource) = (&change.address, change.address.resource.config());
+        let address = &change.address;
+        let resource = address.resource.config();
         let is_referenced = referenced.contains(&resource, address);
-        if resource.resource.mode != Mode::Managed
-            || !(is_referenced || used.contains(&resource))
-            || reads.objects.contains(&(address.clone(), None))
-        {
+        let is_relevant =
+            resource.resource.mode == Mode::Managed && (is_referenced || used.contains(&resource));
+        if !is_relevant || reads.objects.contains(&(address.clone(), None)) {
             continue;
         }
+
         let mut unset = BTreeSet::new();
         collect_unset(&change.before, &mut Vec::new(), &mut unset);
         let group = groups.entry((resource, unset)).or_default();
-        match is_referenced {
-            true => group.referenced.push(change),
-            false => group.others.push(change),
+        if is_referenced {
+            group.referenced.push(change);
+        } else {
+            group.others.push(change);
         }
     }
     groups.into_values().collect()
 }
 
-/// Collects the paths of null values and empty collections, without keys or indexes, and whether each is null.
-fn collect_unset<'v>(value: &'v Value, path: &mut Vec<&'v str>, unset: &mut BTreeSet<(Vec<&'v str>, bool)>) {
+/// A null value or an empty collection within an object.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct UnsetAttribute<'v> {
+    /// The attribute names that lead to it, without keys or indexes.
+    path: Vec<&'v str>,
+    is_null: bool,
+}
+
+fn collect_unset<'v>(value: &'v Value, path: &mut Vec<&'v str>, unset: &mut BTreeSet<UnsetAttribute<'v>>) {
     if let Data::Object(members) = value.data() {
         for (name, member) in members.iter() {
             path.push(name);
@@ -69,15 +79,19 @@ fn collect_unset<'v>(value: &'v Value, path: &mut Vec<&'v str>, unset: &mut BTre
         }
         return;
     }
-    let (items, entries) = (value.as_items(), value.as_entries());
-    if value.is_null() || items.is_some_and(<[Value]>::is_empty) || entries.is_some_and(BTreeMap::is_empty) {
-        unset.insert((path.clone(), value.is_null()));
+
+    let items = value.as_items();
+    let entries = value.as_entries();
+    let is_empty = items.is_some_and(<[Value]>::is_empty) || entries.is_some_and(BTreeMap::is_empty);
+    if value.is_null() || is_empty {
+        unset.insert(UnsetAttribute {
+            path: path.clone(),
+            is_null: value.is_null(),
+        });
     }
-    for element in items
-        .into_iter()
-        .flatten()
-        .chain(entries.into_iter().flat_map(BTreeMap::values))
-    {
+
+    let entry_values = entries.into_iter().flat_map(BTreeMap::values);
+    for element in items.into_iter().flatten().chain(entry_values) {
         collect_unset(element, path, unset);
     }
 }

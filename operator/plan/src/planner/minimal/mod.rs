@@ -13,9 +13,9 @@ use ashlar_diag::Diags;
 
 use self::groups::groups;
 use super::{
-    assemble::{Scheduled, schedule},
+    assemble::{Schedule, ScheduledWalk, build_schedule},
     walk::{PlanScope, concurrent::join_limited, refresh::differs, results::WalkResults},
-    walk_runner::WalkRunner,
+    walk_runner::{DeferralMode, WalkRunner},
 };
 use crate::{
     format::digest::used_resources,
@@ -28,25 +28,29 @@ use crate::{
 const MAX_WALKS: usize = 3;
 
 /// Walks the graph, orders the changes and reads the objects that they refer to.
-pub(super) async fn plan(runner: &WalkRunner<'_>, inputs: &GraphInputs<'_>) -> Result<Scheduled, Diags> {
-    let engine = runner.engine(true);
-    let (mut steps, mut deferred) = (Vec::new(), Vec::new());
+pub(super) async fn plan(runner: &WalkRunner<'_>, inputs: &GraphInputs<'_>) -> Result<ScheduledWalk, Diags> {
+    let engine = runner.engine(DeferralMode::IfEnabled);
+
+    // The steps determine which objects to read, so they are built while the providers are still open.
+    let mut schedule = Schedule::default();
     let work = async {
         let mut results = runner
             .walk_and_validate(&engine, runner.graph, PlanScope::All)
             .await?;
         runner.add_unvisited(&mut results);
         results.diags.extend(runner.inputs.checked.iter().cloned());
-        (steps, deferred) = schedule(runner, inputs, &mut results, &engine.deferrals.lock());
-        if deferred.is_empty() && !is_unusable(&results) {
-            read_referenced(runner, inputs, &engine, &steps, &mut results).await?;
+
+        schedule = build_schedule(runner, inputs, &mut results, &engine.deferrals.lock());
+        if schedule.deferred.is_empty() && !is_unusable(&results) {
+            read_referenced(runner, inputs, &engine, &schedule.steps, &mut results).await?;
         }
         Ok(results)
     };
     let mut results = runner.run_and_close(&engine, work).await?;
+
     // A provider that defers one object may defer the read of any other, and the digest lists all deferrals.
     results.reads.needs_full_plan |= !engine.deferrals.lock().is_empty();
-    Ok((results, steps, deferred))
+    Ok(ScheduledWalk { results, schedule })
 }
 
 /// Whether to repeat the walk with the outdated objects in `results`, after that many `walks`.
@@ -55,15 +59,20 @@ pub(super) fn needs_another_walk(results: &WalkResults, walks: usize) -> bool {
 }
 
 /// Summarizes the last walk, which has no results if it failed without a partial plan.
-pub(super) fn report(scheduled: Option<&Scheduled>) -> RefreshReport {
-    let results = scheduled.map(|(results, ..)| results);
+pub(super) fn report(scheduled: Option<&ScheduledWalk>) -> RefreshReport {
+    let Some(ScheduledWalk { results, .. }) = scheduled else {
+        return RefreshReport {
+            read: 0,
+            needs_full_plan: true,
+        };
+    };
     RefreshReport {
-        read: results.map_or(0, |results| results.reads.objects.len()),
-        needs_full_plan: results
-            .is_none_or(|results| is_unusable(results) || !results.reads.outdated.is_empty()),
+        read: results.reads.objects.len(),
+        needs_full_plan: is_unusable(results) || !results.reads.outdated.is_empty(),
     }
 }
 
+/// Whether the results must be discarded in favor of a full plan.
 fn is_unusable(results: &WalkResults) -> bool {
     results.reads.needs_full_plan || results.diags.has_errors()
 }
@@ -80,6 +89,7 @@ enum Comparison {
     Missing,
 }
 
+/// Reads the objects that the changes refer to and the samples of the other groups, and records those that are outdated.
 async fn read_referenced(
     runner: &WalkRunner<'_>,
     inputs: &GraphInputs<'_>,
@@ -90,21 +100,24 @@ async fn read_referenced(
     let referenced = trace::referenced(runner, inputs, &engine.values, results);
     let used = used_resources(steps, &results.changes, &results.outputs);
     let groups = groups(&results.changes, &results.reads, &referenced, &used);
+
     let mut reads = Vec::new();
     for group in &groups {
         for change in group.to_read() {
             reads.push(compare(engine, results, change));
         }
     }
-    let mut comparisons = join_limited(engine.max_started(), reads.into_iter())
-        .await
-        .into_iter();
+    let comparisons = join_limited(engine.max_started(), reads.into_iter()).await;
+
+    // The comparisons are in the order of the reads above.
+    let mut comparisons = comparisons.into_iter();
     for group in &groups {
         let mut is_group_outdated = false;
         for (change, compared) in group.to_read().iter().zip(&mut comparisons) {
             let (comparison, warnings) = compared?;
             results.diags.extend(warnings);
             results.reads.objects.insert((change.address.clone(), None));
+
             match comparison {
                 Comparison::Same => continue,
                 Comparison::Metadata => {}
@@ -115,11 +128,10 @@ async fn read_referenced(
             }
             results.reads.outdated.push(change.address.clone());
         }
+
         if is_group_outdated {
-            results
-                .reads
-                .outdated
-                .extend(group.others.iter().map(|change| change.address.clone()));
+            let others = group.others.iter().map(|change| change.address.clone());
+            results.reads.outdated.extend(others);
         }
     }
     Ok(())
@@ -135,14 +147,14 @@ async fn compare(
     let Some(object) = results.refreshed.current(address) else {
         return Ok((Comparison::Missing, Diags::new()));
     };
+
     let stored = DecodedObject::from_stored(object, change.before.clone(), change.before_identity.clone());
     let provider = engine.provider(&change.provider)?;
     let schema = engine.resource_schema(&change.provider.provider, &address.resource.resource)?;
-    let body = engine
-        .tree
-        .resource(&address.resource.config())
-        .map(|config| &config.body);
+    let config = engine.tree.resource(&address.resource.config());
+    let body = config.map(|config| &config.body);
     let (read, warnings) = refresh(engine, &*provider, address, schema, &stored, body).await?;
+
     let comparison = if read.value.is_null() {
         Comparison::Missing
     } else if differs(&stored, Some(&read), schema)? {

@@ -37,6 +37,7 @@ impl Selector {
         }
     }
 
+    /// Whether the selector has a key for every call on the path to `module`.
     fn names_instance_of(&self, module: &Module) -> bool {
         self.module.0.len() == module.0.len()
     }
@@ -50,12 +51,15 @@ impl Referenced {
         let Some(selectors) = self.0.get(&Node::Resource(resource.clone())) else {
             return false;
         };
+
         let path = &address.resource.module.0;
-        let has = |depth: usize, key| {
+        let has_selector = |depth: usize, key| {
             let module = ModuleInstance(path[..depth].into());
             selectors.contains(&Selector { module, key })
         };
-        has(path.len(), address.key.clone()) || (0..=path.len()).any(|depth| has(depth, InstanceKey::None))
+        // A selector can name the instance itself, or everything within one of its enclosing module instances.
+        has_selector(path.len(), address.key.clone())
+            || (0..=path.len()).any(|depth| has_selector(depth, InstanceKey::None))
     }
 }
 
@@ -74,6 +78,7 @@ pub(super) fn referenced(
         followed: HashSet::new(),
         pending: Vec::new(),
     };
+
     for change in results.changes.iter().filter(|change| change.is_effective()) {
         search.add_change(change);
     }
@@ -82,6 +87,7 @@ pub(super) fn referenced(
             search.add(Node::Output(Module::root(), name.clone()), Selector::default());
         }
     }
+
     let arguments = call_arguments(inputs.tree);
     let mut edges = HashMap::new();
     while let Some((node, selector)) = search.pending.pop() {
@@ -105,56 +111,55 @@ struct Search<'s, 'w, 'a> {
 
 impl Search<'_, '_, '_> {
     fn add(&mut self, node: Node, selector: Selector) {
-        if self.runner.graph.contains(&node)
-            && self
-                .seen
-                .entry(node.clone())
-                .or_default()
-                .insert(selector.clone())
-        {
+        if !self.runner.graph.contains(&node) {
+            return;
+        }
+        let seen = self.seen.entry(node.clone()).or_default();
+        if seen.insert(selector.clone()) {
             self.pending.push((node, selector));
         }
     }
 
     fn add_change(&mut self, change: &Change) {
-        let (address, resource) = (&change.address, change.address.resource.config());
+        let address = &change.address;
+        let resource = address.resource.config();
         let own = Selector {
             module: address.resource.module.clone(),
             key: address.key.clone(),
         };
         self.add(Node::Resource(resource.clone()), own.clone());
         self.add(Node::Orphan(address.resource.clone()), own.clone());
-        for (block, trigger) in trigger_blocks(self.runner.inputs.tree, &resource)
-            .iter()
-            .enumerate()
-        {
+
+        let triggers = trigger_blocks(self.runner.inputs.tree, &resource);
+        for (block, trigger) in triggers.iter().enumerate() {
             for entry in 0..trigger.entries().len() {
                 self.add(Node::Trigger(resource.clone(), block, entry), own.clone());
             }
         }
+
         // The state also has the references that the configuration no longer has, but without their keys.
         let configured = self.runner.order.dependencies(&resource);
         let stored = self.runner.state.object(address, change.deposed);
         if let Some(stored) = stored.filter(|stored| stored.dependencies != configured) {
             let configured: HashSet<&ConfigResource> = configured.iter().collect();
-            for former in stored
-                .dependencies
-                .iter()
-                .filter(|former| !configured.contains(former))
-            {
-                let selector = match former.module == resource.module {
-                    true => Selector::near(&own.module, &former.module),
-                    false => Selector::default(),
+            let dependencies = stored.dependencies.iter();
+            for former in dependencies.filter(|former| !configured.contains(former)) {
+                let selector = if former.module == resource.module {
+                    Selector::near(&own.module, &former.module)
+                } else {
+                    Selector::default()
                 };
                 self.add(Node::Resource(former.clone()), selector);
             }
         }
     }
 
+    /// Adds the dependencies of the instances of `node` that `from` selects.
     fn follow(&mut self, node: &Node, from: &Selector, edges: &Edges<'_>) {
         for (reference, index) in &edges.indexed {
             self.add_reference(node, from, reference, Some(*index));
         }
+
         // A long `for_each` or `depends_on` is followed once for the block, not once for each of its instances.
         let scope = match node {
             Node::Call(module) if let Some(parent) = module.parent() => {
@@ -165,9 +170,11 @@ impl Search<'_, '_, '_> {
         if !self.followed.insert((node.clone(), scope)) {
             return;
         }
+
         for reference in &edges.references {
             self.add_reference(node, from, reference, None);
         }
+
         // A trigger also depends on its resource and on the previous trigger, which were added with the change.
         if matches!(node, Node::Trigger(..)) {
             return;
@@ -192,7 +199,9 @@ impl Search<'_, '_, '_> {
         }
     }
 
-    /// The instances that a reference selects. A key that matches none may be an attribute name, or need a conversion.
+    /// The instances that a reference selects.
+    ///
+    /// If its key matches no instance, it selects all of them: the key may be an attribute name, or need a conversion.
     fn select(
         &self,
         node: &Node,
@@ -204,18 +213,19 @@ impl Search<'_, '_, '_> {
         if !selector.names_instance_of(&reference.module) {
             return selector;
         }
+
         let key = || {
             let computed = index
                 .and_then(|index| self.evaluate_key(index, &selector.module, self.repetition(node, from)));
             computed.unwrap_or_else(|| reference.key.clone())
         };
+
         match &reference.subject {
             Subject::Resource(resource) => {
                 let address = resource.within(selector.module.clone()).instance(key());
                 let expansion = self.results.expansions.get(&address.resource);
-                if expansion.is_some_and(|expansion| expansion.contains(&address.key))
-                    || self.runner.state.instance(&address).is_some()
-                {
+                let is_configured = expansion.is_some_and(|expansion| expansion.contains(&address.key));
+                if is_configured || self.runner.state.instance(&address).is_some() {
                     selector.key = address.key;
                 }
             }
@@ -264,6 +274,7 @@ impl Search<'_, '_, '_> {
         if diags.has_errors() || !key.marks().is_empty() {
             return None;
         }
+
         match key.as_str() {
             Some(text) => Some(InstanceKey::String(text.clone())),
             None => key.as_number()?.to_i64().map(InstanceKey::Int),

@@ -42,6 +42,7 @@ impl<'a> LastProcess<'a> {
         if let Some((_, process)) = self.open.as_ref().filter(|(open, _)| open == provider) {
             return Ok(process.clone());
         }
+
         self.close().await;
         let process = self.providers.start(provider).await?;
         self.open = Some((provider.clone(), process.clone()));
@@ -55,7 +56,7 @@ impl<'a> LastProcess<'a> {
     }
 }
 
-/// Converts the objects of one statement, whose `routes` are the old and new addresses and whose block is at `span`.
+/// Converts the objects that one statement moves. `routes` are their old and new addresses, and `span` is the block.
 ///
 /// Returns the converted objects by new address, and the errors for those that failed. `destination` is started only
 /// if there is a request to send.
@@ -76,10 +77,12 @@ pub(super) async fn convert_objects(
             pending.push((conversion, schema));
         }
     }
+
     let mut converted = Vec::new();
     if pending.is_empty() {
         return (converted, errors);
     }
+
     let started = process.switch_to(destination).await;
     if let Some(provider) = errors.take(started) {
         for (conversion, schema) in pending {
@@ -114,6 +117,7 @@ impl<'a> Conversion<'a> {
         let object: &Object = state.current(from)?;
         let source = &state.resources.get(&from.resource)?.provider.provider;
         let is_needed = source != destination || from.resource.resource.kind != to.resource.resource.kind;
+
         is_needed.then(|| Self {
             object,
             from,
@@ -137,6 +141,7 @@ impl<'a> Conversion<'a> {
             let error = Diag::error("Unsupported `moved` across resource types", detail);
             return Err(error.at(self.span).into());
         }
+
         let schema = resource_schema(schemas, self.destination, &to.resource.resource)?;
         if self.object.is_flat {
             let detail = format!(
@@ -168,6 +173,7 @@ impl<'a> Conversion<'a> {
         let Self { object, from, to, .. } = self;
         into_result(locate_optional(response.diags, None, from))?;
         let moved = response.value;
+
         let value = accept_object(moved.state, &schema.block, REJECTED_DEFECTS, |problem| {
             let detail = format!(
                 "Converting {from} to {to} produced {problem}. Report this bug to the developers of {}.",
@@ -176,6 +182,7 @@ impl<'a> Conversion<'a> {
             Diag::error("Provider returned invalid value", detail).at(self.span)
         })?;
         let identity = accept_identity(moved.identity, || unknown_identity(to))?;
+
         let metadata = ObjectMetadata {
             identity: identity.as_ref(),
             private: moved.private.into(),

@@ -12,7 +12,8 @@ use crate::planner::inputs::Inputs;
 impl Moves {
     /// Fails if one of these moves would not happen once the targets of the plan are in the state.
     ///
-    /// A move needs an empty instance, resource or module, depending on its block, so this repeats the moves and compares them.
+    /// A move needs an empty instance, resource or module, depending on its block, so this repeats the moves and
+    /// compares them.
     pub(crate) async fn check_imports(&self, inputs: &Inputs<'_>) -> Result<(), Diags> {
         for target in &inputs.options.selection.targets {
             let address = match target {
@@ -20,10 +21,11 @@ impl Moves {
                 Target::Resource(resource) => resource.instance(InstanceKey::None),
                 Target::Module(_) => continue,
             };
+
             let mut state = Cow::Owned(addresses_with(inputs, &address));
             let repeated = apply(inputs.tree, &mut state, inputs.schemas, inputs.providers).await?;
-            let mut moves = self.from.iter();
-            if let Some((to, from)) = moves.find(|(to, from)| repeated.from.get(*to) != Some(*from)) {
+            let is_prevented = |to, from| repeated.from.get(to) != Some(from);
+            if let Some((to, from)) = self.from.iter().find(|&(to, from)| is_prevented(to, from)) {
                 let detail = format!(
                     "Importing into {address} would prevent the move of {from} to {to}. Apply the move first."
                 );
@@ -37,7 +39,8 @@ impl Moves {
     }
 }
 
-/// The state with one more instance, if its resource is declared. It has no current objects, so no provider has to convert one.
+/// The state with one more instance, if its resource is declared. It has no current objects, so no provider has to
+/// convert one.
 fn addresses_with(inputs: &Inputs<'_>, address: &ResourceInstance) -> State {
     let mut state = inputs.state.clone();
     for resource in state.resources.values_mut() {
@@ -45,6 +48,7 @@ fn addresses_with(inputs: &Inputs<'_>, address: &ResourceInstance) -> State {
             instance.current = None;
         }
     }
+
     if let Some(config) = inputs.tree.resource(&address.resource.config()) {
         let resource = state
             .resources

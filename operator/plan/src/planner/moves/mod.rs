@@ -49,6 +49,7 @@ impl Statement {
             Some(_) => true,
             None => self.to.is_inside(&earlier.to) || earlier.from.is_inside(&self.from),
         };
+
         // The moves in a module match both its old and its new key, so they wait for a key change. If the key change
         // also waited for them, they would form a cycle.
         is_nested && !(self.is_key_change() && self.depth() < earlier.depth())
@@ -75,8 +76,15 @@ pub(crate) struct Moves {
     pub(crate) from: BTreeMap<ResourceInstance, ResourceInstance>,
     /// See [`Self::span_of`].
     spans: BTreeMap<AbsResource, Span>,
-    /// The source, the occupied destination and the block of each move that was not possible.
-    blocked: Vec<(String, String, Span)>,
+    blocked: Vec<BlockedMove>,
+}
+
+/// A move that was not possible because its destination was occupied.
+#[derive(Debug)]
+struct BlockedMove {
+    from: MoveAddress,
+    to: MoveAddress,
+    span: Span,
 }
 
 /// Moves objects in the state.
@@ -87,10 +95,21 @@ pub(crate) async fn apply(
     providers: &dyn Providers,
 ) -> Result<Moves, Diags> {
     let mut statements: Vec<_> = declared_statements(tree).collect();
-    let ends = || statements.iter().flat_map(|block| [&block.from, &block.to]);
-    let automatic = Vec::from_iter(state.resources.iter().filter_map(|(address, stored)| {
-        automatic_statement(tree, address, stored).filter(|_| !ends().any(|end| end.selects(address)))
-    }));
+
+    // A `moved` block that names a resource suppresses its automatic move.
+    let is_named = |address: &AbsResource| {
+        statements
+            .iter()
+            .any(|block| block.from.selects(address) || block.to.selects(address))
+    };
+    let mut automatic = Vec::new();
+    for (address, stored) in &state.resources {
+        if let Some(statement) = automatic_statement(tree, address, stored)
+            && !is_named(address)
+        {
+            automatic.push(statement);
+        }
+    }
     statements.extend(automatic);
 
     let graph = dependency_graph(&statements);
@@ -98,6 +117,7 @@ pub(crate) async fn apply(
         cycles: graph.cycles(),
         ..Moves::default()
     };
+
     let mut errors = Diags::new();
     let mut process = LastProcess::new(providers);
     // A cycle prevents all moves. Validation reports it after the walk.
@@ -106,6 +126,7 @@ pub(crate) async fn apply(
         errors.extend(moves.perform(statement, state, schemas, &mut process).await);
     }
     process.close().await;
+
     into_result(errors).map(|_| Moves { statements, ..moves })
 }
 
@@ -186,19 +207,22 @@ impl Moves {
     fn transfers(&mut self, statement: &Statement, state: &State) -> Vec<Transfer> {
         let mut in_use = occupied(statement, state);
         let route = |source: &MoveAddress| {
-            statement
-                .from
-                .rewrite(&statement.to, source)
-                .map(|target| (source.clone(), target))
+            let target = statement.from.rewrite(&statement.to, source)?;
+            Some((source.clone(), target))
         };
         let routes: Vec<_> = in_use.iter().filter_map(route).collect();
+
         let mut transfers = Vec::new();
         for (source, target) in routes {
             if !in_use.insert(target.clone()) {
-                self.blocked
-                    .push((source.to_string(), target.to_string(), statement.span));
+                self.blocked.push(BlockedMove {
+                    from: source,
+                    to: target,
+                    span: statement.span,
+                });
                 continue;
             }
+
             in_use.remove(&source);
             let resources = resource_pairs(state, &source, &target).into_iter();
             transfers.extend(resources.map(|(from, to)| Transfer::Resource(from, to)));
@@ -222,17 +246,21 @@ impl Moves {
             .iter()
             .flat_map(|transfer| transfer.instances(state))
             .collect();
+
         let span = statement.span;
         let (converted, errors) = match &statement.provider {
             Some(config) => convert_objects(&routes, &config.provider, span, state, schemas, process).await,
             None => (Vec::new(), Diags::new()),
         };
+
         for (from, to) in routes {
-            self.spans
-                .extend([&from, &to].map(|end| (end.resource.clone(), span)));
+            self.spans.insert(from.resource.clone(), span);
+            self.spans.insert(to.resource.clone(), span);
+            // An object that moves several times is reported with its first address.
             let initial = self.from.remove(&from).unwrap_or(from);
             self.from.insert(to, initial);
         }
+
         for transfer in transfers {
             match transfer {
                 Transfer::Instance(from, to) => state.to_mut().move_instance(&from, &to),
@@ -254,20 +282,19 @@ impl Moves {
 
     /// The warning about moves whose destinations were occupied.
     pub(crate) fn blocked(&self) -> Option<Diag> {
+        let first = self.blocked.first()?;
         let lines: Vec<String> = self
             .blocked
             .iter()
-            .map(|(from, to, _)| format!("\n  - {from} could not move to {to}"))
+            .map(|BlockedMove { from, to, .. }| format!("\n  - {from} could not move to {to}"))
             .collect();
-        self.blocked.first().map(|(.., span)| {
-            let detail = format!(
-                "Some objects could not be moved because their destination addresses are in \
-                 use:{}\n\nThis plan destroys the objects that were not moved. To keep them, resolve the \
-                 conflict with `ashlar state mv` before applying.",
-                lines.concat()
-            );
-            Diag::warning("Unresolved resource instance address changes", detail).with_context(*span)
-        })
+        let detail = format!(
+            "Some objects could not be moved because their destination addresses are in \
+             use:{}\n\nThis plan destroys the objects that were not moved. To keep them, resolve the \
+             conflict with `ashlar state mv` before applying.",
+            lines.concat()
+        );
+        Some(Diag::warning("Unresolved resource instance address changes", detail).with_context(first.span))
     }
 }
 
@@ -298,7 +325,7 @@ fn resource_pairs(
     match (source, target) {
         (MoveAddress::Resource(from), MoveAddress::Resource(to)) => vec![(from.clone(), to.clone())],
         (MoveAddress::Module(from), MoveAddress::Module(to)) => {
-            // The resources of a module are adjacent in the state.
+            // The resources of a module are adjacent in the state, and this address sorts before all of them.
             let first = Resource::new(Mode::Data, "", "").within(from.clone());
             let inside = state
                 .resources

@@ -51,6 +51,7 @@ impl fmt::Display for MoveAddress {
     }
 }
 
+/// The segments of a module instance's path, followed by `tail`.
 fn flatten(calls: &[(Arc<str>, InstanceKey)], tail: impl IntoIterator<Item = Segment>) -> Vec<Segment> {
     calls
         .iter()
@@ -96,32 +97,36 @@ fn assemble<'s>(segments: impl Iterator<Item = &'s Segment>) -> MoveAddress {
     )
 }
 
+/// The segments of an endpoint that is declared in a module. They always end with a key, which can be `None`.
+fn endpoint_segments(declared: &ModuleAddr, endpoint: &Endpoint) -> Vec<Segment> {
+    let scope = declared
+        .0
+        .iter()
+        .flat_map(|name| [Segment::Call(name.clone()), Segment::AnyKey]);
+    let tail = endpoint
+        .resource
+        .iter()
+        .flat_map(|(name, key)| [Segment::Resource(name.clone()), Segment::Key(key.clone())]);
+    scope.chain(flatten(&endpoint.module, tail)).collect()
+}
+
 impl MovePattern {
     /// Returns both endpoints of a `moved` block. If neither ends with a key, the move covers all instances.
     pub(crate) fn pair(declared: &ModuleAddr, from: &Endpoint, to: &Endpoint) -> (Self, Self) {
-        let patterns = [from, to].map(|end| {
-            let scope = declared
-                .0
-                .iter()
-                .flat_map(|name| [Segment::Call(name.clone()), Segment::AnyKey]);
-            let tail = end
-                .resource
-                .iter()
-                .flat_map(|(name, key)| [Segment::Resource(name.clone()), Segment::Key(key.clone())]);
-            scope.chain(flatten(&end.module, tail)).collect::<Vec<_>>()
-        });
-        let all_instances = patterns
-            .iter()
-            .all(|pattern| pattern.ends_with(&[Segment::Key(InstanceKey::None)]));
-        patterns
-            .map(|mut pattern| {
-                pattern.pop_if(|_| all_instances);
-                Self {
-                    declared: declared.clone(),
-                    pattern,
-                }
-            })
-            .into()
+        let mut from = endpoint_segments(declared, from);
+        let mut to = endpoint_segments(declared, to);
+
+        let no_key = [Segment::Key(InstanceKey::None)];
+        if from.ends_with(&no_key) && to.ends_with(&no_key) {
+            from.pop();
+            to.pop();
+        }
+
+        let endpoint = |pattern| Self {
+            declared: declared.clone(),
+            pattern,
+        };
+        (endpoint(from), endpoint(to))
     }
 
     /// Returns the endpoint that matches exactly one instance.
@@ -147,11 +152,12 @@ impl MovePattern {
         matches!(self.pattern.last(), Some(Segment::Key(_)))
     }
 
-    /// Returns the number of segments that belong to the declaring module.
+    /// Returns the number of segments that belong to the declaring module: a name and a key for each call.
     fn scope_len(&self) -> usize {
         2 * self.declared.0.len()
     }
 
+    /// The segments without the keys.
     fn names(&self) -> impl Iterator<Item = &Segment> {
         self.pattern.iter().step_by(2)
     }
@@ -166,11 +172,9 @@ impl MovePattern {
 
     /// Resolves the endpoint in one instance of the declaring module.
     pub(crate) fn within(&self, outer: &ModuleInstance) -> MoveAddress {
-        assemble(
-            flatten(&outer.0, [])
-                .iter()
-                .chain(&self.pattern[self.scope_len()..]),
-        )
+        let scope = flatten(&outer.0, []);
+        let relative = &self.pattern[self.scope_len()..];
+        assemble(scope.iter().chain(relative))
     }
 
     /// Returns the address relative to the declaring module.
@@ -203,14 +207,13 @@ impl MovePattern {
     /// Returns the address after a move from `self` to `to`, or `None` if the move does not affect it.
     pub(crate) fn rewrite(&self, to: &Self, address: &MoveAddress) -> Option<MoveAddress> {
         let address = segments(address);
-        let suffix = address
-            .get(self.pattern.len()..)
-            .filter(|_| self.overlaps(&address))?;
-        Some(assemble(
-            address[..self.scope_len()]
-                .iter()
-                .chain(&to.pattern[to.scope_len()..])
-                .chain(suffix),
-        ))
+        let suffix = address.get(self.pattern.len()..)?;
+        if !self.overlaps(&address) {
+            return None;
+        }
+
+        let scope = &address[..self.scope_len()];
+        let destination = &to.pattern[to.scope_len()..];
+        Some(assemble(scope.iter().chain(destination).chain(suffix)))
     }
 }

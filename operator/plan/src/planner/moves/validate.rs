@@ -5,47 +5,66 @@
 use std::collections::{BTreeMap, HashMap};
 
 use ashlar_addr::AbsResource;
-use ashlar_diag::{Diag, Diags};
+use ashlar_diag::{Diag, Diags, Span};
 
 use super::{Moves, Statement, pattern::MoveAddress};
 use crate::runtime::{Expansion, Values};
+
+/// A statement, resolved in one instance of its module.
+struct ResolvedMove {
+    from: MoveAddress,
+    to: MoveAddress,
+    span: Span,
+}
 
 impl Moves {
     /// Reports moves that conflict with the configuration or with each other.
     ///
     /// `values` holds the module instances that the walk expanded, and `resources` holds the resource instances.
     pub(crate) fn validate(&self, values: &Values<'_>, resources: &HashMap<AbsResource, Expansion>) -> Diags {
+        let moves = self.resolve(values);
+
+        // Moves must be one-to-one. The first move that uses a source or a destination owns it.
+        let mut by_source = BTreeMap::new();
+        let mut by_destination = BTreeMap::new();
+        for resolved in moves.iter().filter(|resolved| resolved.from != resolved.to) {
+            by_source.entry(&resolved.from).or_insert(resolved);
+            by_destination.entry(&resolved.to).or_insert(resolved);
+        }
+
+        let mut errors = Diags::new();
+        for resolved @ ResolvedMove { from, to, span } in &moves {
+            if from == to {
+                errors.push(resolved.redundant_error().at(*span));
+                continue;
+            }
+            if is_expanded(from, values, resources) {
+                errors.push(resolved.still_declared_error().at(*span));
+            }
+            for owner in [by_source[from], by_destination[to]] {
+                if owner.from != *from || owner.to != *to {
+                    errors.push(resolved.conflict_error(owner).at(*span));
+                }
+            }
+        }
+        if !errors.is_empty() {
+            return errors;
+        }
+
+        self.cycles.iter().map(|cycle| self.cycle_error(cycle)).collect()
+    }
+
+    fn resolve(&self, values: &Values<'_>) -> Vec<ResolvedMove> {
         let mut moves = Vec::new();
         for Statement { from, to, span, .. } in &self.statements {
             let modules = values.instances(&from.declared);
-            moves.extend(
-                modules
-                    .iter()
-                    .map(|module| ([from, to].map(|end| end.within(&module.address)), *span)),
-            );
+            moves.extend(modules.iter().map(|module| ResolvedMove {
+                from: from.within(&module.address),
+                to: to.within(&module.address),
+                span: *span,
+            }));
         }
-        // Moves must be one-to-one. The first move that uses a source (side 0) or a destination (side 1) owns it.
-        let effective = moves.iter().rev().filter(|([from, to], _)| from != to);
-        let owners: BTreeMap<_, _> = effective
-            .flat_map(|(ends, _)| [0, 1].map(|side| ((side, &ends[side]), ends)))
-            .collect();
-        let errors: Diags = moves
-            .iter()
-            .flat_map(|(ends, span)| {
-                let conflicting = [0, 1]
-                    .into_iter()
-                    .filter_map(|side| owners.get(&(side, &ends[side])).copied())
-                    .filter(|owner| *owner != ends);
-                errors_of(ends, conflicting, is_expanded(&ends[0], values, resources))
-                    .into_iter()
-                    .map(|error| error.at(*span))
-            })
-            .collect();
-        if errors.is_empty() {
-            self.cycles.iter().map(|cycle| self.cycle_error(cycle)).collect()
-        } else {
-            errors
-        }
+        moves
     }
 
     /// The error for one group of statements that wait for each other.
@@ -85,28 +104,27 @@ fn is_expanded(
     }
 }
 
-fn errors_of<'m>(
-    [from, to]: &[MoveAddress; 2],
-    conflicting: impl Iterator<Item = &'m [MoveAddress; 2]>,
-    source_exists: bool,
-) -> Vec<Diag> {
-    if from == to {
+impl ResolvedMove {
+    fn redundant_error(&self) -> Diag {
+        let from = &self.from;
         let detail = format!("The source and destination are both {from}. Remove the moved block.");
-        return vec![Diag::error("Redundant move statement", detail)];
+        Diag::error("Redundant move statement", detail)
     }
-    let still_declared = source_exists.then(|| {
+
+    fn still_declared_error(&self) -> Diag {
+        let Self { from, to, .. } = self;
         let detail = format!(
             "Cannot move {from} to {to}: the configuration still declares the source. Rename its block to \
              match the destination, or remove the moved block."
         );
         Diag::error("Moved object still exists", detail)
-    });
-    let conflicts = conflicting.map(|[other_from, other_to]| {
+    }
+
+    fn conflict_error(&self, other: &Self) -> Diag {
         let detail = format!(
-            "The move from {from} to {to} conflicts with the move from {other_from} to \
-             {other_to}. Remove one of the moved blocks."
+            "The move from {} to {} conflicts with the move from {} to {}. Remove one of the moved blocks.",
+            self.from, self.to, other.from, other.to
         );
         Diag::error("Ambiguous move statements", detail)
-    });
-    still_declared.into_iter().chain(conflicts).collect()
+    }
 }

@@ -37,6 +37,7 @@ pub(super) fn change_ops<'a>(inputs: &StepInputs<'a>) -> Vec<ChangeOp<'a>> {
                 index,
             })
         };
+
         let is_unfinished = inputs.unfinished.contains(&change.address);
         match change.action {
             Action::NoOp if is_unfinished => {}

@@ -21,14 +21,70 @@ use foldhash::fast::RandomState;
 use super::{
     change_ops::{ChangeOp, Phase},
     joins::Joins,
-    pairs::{Pair, pairs},
+    pairs::{Side, pairs},
 };
 use crate::model::{Mode, Op};
 
 const WRITE: &[Phase] = &[Phase::Write];
-const FIRST: &[Phase] = &[Phase::DestroyFirst];
-const LAST: &[Phase] = &[Phase::DestroyLast];
-const DESTROY: &[Phase] = &[Phase::DestroyFirst, Phase::DestroyLast];
+const DESTROY_FIRST: &[Phase] = &[Phase::DestroyFirst];
+const DESTROY_LAST: &[Phase] = &[Phase::DestroyLast];
+const ANY_DESTROY: &[Phase] = &[Phase::DestroyFirst, Phase::DestroyLast];
+
+/// Selects operations, by phase, from a resource or from the resources that depend on it.
+#[derive(Clone, Copy)]
+enum Operations {
+    Own(&'static [Phase]),
+    Dependents(&'static [Phase]),
+}
+
+/// Makes one set of operations wait for another.
+struct OrderRule {
+    waiting: Operations,
+    awaited: Operations,
+    direction: Direction,
+    /// Whether an edge between different providers is omitted if it would form a cycle. A provider may be configured
+    /// with an object that the same plan creates.
+    is_optional_across_providers: bool,
+}
+
+/// The order between a resource and its dependents. Plan digests depend on the order of these rules.
+const RULES: [OrderRule; 5] = [
+    // A dependent is written after the old object is destroyed.
+    OrderRule {
+        waiting: Operations::Dependents(WRITE),
+        awaited: Operations::Own(DESTROY_FIRST),
+        direction: Direction::Normal,
+        is_optional_across_providers: false,
+    },
+    // With `create_before_destroy`, the old object remains until its dependents are written.
+    OrderRule {
+        waiting: Operations::Own(DESTROY_LAST),
+        awaited: Operations::Dependents(WRITE),
+        direction: Direction::Reversed,
+        is_optional_across_providers: false,
+    },
+    // An object is destroyed after its dependents are.
+    OrderRule {
+        waiting: Operations::Own(ANY_DESTROY),
+        awaited: Operations::Dependents(ANY_DESTROY),
+        direction: Direction::Normal,
+        is_optional_across_providers: true,
+    },
+    // An object is written after its old dependents are destroyed.
+    OrderRule {
+        waiting: Operations::Own(WRITE),
+        awaited: Operations::Dependents(DESTROY_FIRST),
+        direction: Direction::Normal,
+        is_optional_across_providers: true,
+    },
+    // With `create_before_destroy`, an old dependent remains until the object is written.
+    OrderRule {
+        waiting: Operations::Dependents(DESTROY_LAST),
+        awaited: Operations::Own(WRITE),
+        direction: Direction::Reversed,
+        is_optional_across_providers: true,
+    },
+];
 
 /// Adds the edges to a graph that already contains the steps. `dependencies` is indexed by change.
 pub(super) fn link(
@@ -41,6 +97,7 @@ pub(super) fn link(
     if change_ops.iter().all(|change_op| change_op.phase == Phase::Write) {
         return;
     }
+
     let has_reversals = change_ops
         .iter()
         .any(|change_op| change_op.phase == Phase::DestroyLast);
@@ -48,77 +105,84 @@ pub(super) fn link(
         [one, other] => one.change.provider != other.change.provider,
         _ => false,
     });
-    let unreversed = (has_reversals && has_several_providers && mode != Mode::Destroy).then(|| graph.clone());
+    let needs_unreversed = has_reversals && has_several_providers && mode != Mode::Destroy;
+    let unreversed = needs_unreversed.then(|| graph.clone());
     let mut linker = Linker {
         graph,
         joins,
         unreversed,
     };
     linker.link_successors(change_ops);
-    let mut own: BTreeMap<ConfigResource, Vec<&ChangeOp<'_>>> = BTreeMap::new();
-    // Checking conditions does not touch the object.
-    for change_op in change_ops
-        .iter()
-        .filter(|change_op| !matches!(change_op.op, Op::Assert(_)))
-    {
-        own.entry(change_op.change.address.resource.config())
-            .or_default()
-            .push(change_op);
-    }
-    let mut cross_provider = Vec::new();
-    for (own, dependents) in own.values().zip(&dependents(&own, dependencies)) {
-        for (waiting, awaited, direction) in [
-            ((&**dependents, WRITE), (&**own, FIRST), Direction::Normal),
-            ((own, LAST), (dependents, WRITE), Direction::Reversed),
-        ] {
-            for pair in pairs(waiting, awaited) {
-                linker.connect(&pair.waiting, &pair.awaited, direction);
-            }
-        }
-        for (waiting, awaited, direction) in [
-            ((&**own, DESTROY), (&**dependents, DESTROY), Direction::Normal),
-            ((own, WRITE), (dependents, FIRST), Direction::Normal),
-            ((dependents, LAST), (own, WRITE), Direction::Reversed),
-        ] {
-            for pair in pairs(waiting, awaited) {
-                // A provider may be configured with what is created here, so waiting across providers may form a cycle.
-                // A destroy run creates nothing.
-                if pair.has_one_provider || mode == Mode::Destroy {
-                    linker.connect(&pair.waiting, &pair.awaited, direction);
+
+    let by_resource = group_by_resource(change_ops);
+    let all_dependents = dependents(&by_resource, dependencies);
+    let mut optional = Vec::new();
+    for (own, dependents) in by_resource.values().zip(&all_dependents) {
+        let side = |operations| match operations {
+            Operations::Own(phases) => Side {
+                change_ops: own,
+                phases,
+            },
+            Operations::Dependents(phases) => Side {
+                change_ops: dependents,
+                phases,
+            },
+        };
+        for rule in &RULES {
+            // A destroy run creates nothing that a provider could be configured with.
+            let may_omit = rule.is_optional_across_providers && mode != Mode::Destroy;
+            for pair in pairs(side(rule.waiting), side(rule.awaited)) {
+                if may_omit && !pair.has_one_provider {
+                    optional.push((pair, rule.direction));
                 } else {
-                    cross_provider.push((pair, direction));
+                    linker.connect(&pair.waiting, &pair.awaited, rule.direction);
                 }
             }
         }
     }
+
     // Optional edges come last, so that cycle detection sees all required edges.
-    for (Pair { waiting, awaited, .. }, direction) in cross_provider {
-        linker.link_acyclic(&waiting, &awaited, direction);
+    for (pair, direction) in optional {
+        linker.link_acyclic(&pair.waiting, &pair.awaited, direction);
     }
 }
 
-/// For each resource of `own`, in order, the operations of the other resources that depend on it.
+/// Groups the operations by resource, except those that only check conditions and so do not touch an object.
+fn group_by_resource<'a>(change_ops: &'a [ChangeOp<'a>]) -> BTreeMap<ConfigResource, Vec<&'a ChangeOp<'a>>> {
+    let mut by_resource: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for change_op in change_ops {
+        if !matches!(change_op.op, Op::Assert(_)) {
+            let resource = change_op.change.address.resource.config();
+            by_resource.entry(resource).or_default().push(change_op);
+        }
+    }
+    by_resource
+}
+
+/// For each resource of `by_resource`, in order, the operations of the other resources that depend on it.
 fn dependents<'a>(
-    own: &BTreeMap<ConfigResource, Vec<&'a ChangeOp<'a>>>,
+    by_resource: &BTreeMap<ConfigResource, Vec<&'a ChangeOp<'a>>>,
     dependencies: &[Arc<[ConfigResource]>],
 ) -> Vec<Vec<&'a ChangeOp<'a>>> {
-    let positions: HashMap<&ConfigResource, usize, RandomState> = own.keys().zip(0..).collect();
-    // Many objects share one list, which is looked up once.
-    let mut resolved: HashMap<*const [ConfigResource], Vec<usize>> = HashMap::new();
-    let mut dependents = vec![Vec::new(); own.len()];
-    for (position, change_ops) in own.values().enumerate() {
+    let positions: HashMap<&ConfigResource, usize, RandomState> = by_resource.keys().zip(0..).collect();
+    // Many objects share one list of dependencies, so the positions of its entries are cached by its pointer.
+    let mut cache: HashMap<*const [ConfigResource], Vec<usize>> = HashMap::new();
+
+    let mut dependents = vec![Vec::new(); by_resource.len()];
+    for (own_position, change_ops) in by_resource.values().enumerate() {
         for change_op in change_ops {
             let Some(list) = dependencies.get(change_op.index) else {
                 continue;
             };
-            let known = list
-                .iter()
-                .filter_map(|resource| positions.get(resource).copied());
-            let list = resolved
-                .entry(Arc::as_ptr(list))
-                .or_insert_with(|| known.collect());
-            for dependency in list.iter().filter(|dependency| **dependency != position) {
-                dependents[*dependency].push(*change_op);
+            let resolve = || {
+                list.iter()
+                    .filter_map(|resource| positions.get(resource).copied())
+                    .collect()
+            };
+            for &position in cache.entry(Arc::as_ptr(list)).or_insert_with(resolve).iter() {
+                if position != own_position {
+                    dependents[position].push(*change_op);
+                }
             }
         }
     }
@@ -147,38 +211,44 @@ impl Linker<'_> {
             .filter(|change_op| change_op.phase == Phase::Write)
             .map(|change_op| (&change_op.change.address, &change_op.op))
             .collect();
+
         for change_op in change_ops {
-            let Some(writes) = writes.get(&change_op.change.address) else {
+            let Some(write) = writes.get(&change_op.change.address) else {
                 continue;
             };
+            let write = from_ref(*write);
+            let destroy = from_ref(&change_op.op);
             match change_op.phase {
                 Phase::Write => {}
-                Phase::DestroyFirst => {
-                    self.connect(from_ref(*writes), from_ref(&change_op.op), Direction::Normal)
-                }
-                Phase::DestroyLast => {
-                    self.connect(from_ref(&change_op.op), from_ref(*writes), Direction::Reversed)
-                }
+                Phase::DestroyFirst => self.connect(write, destroy, Direction::Normal),
+                Phase::DestroyLast => self.connect(destroy, write, Direction::Reversed),
             }
         }
     }
 
     /// Adds the edges that form no cycle in the unreversed graph.
     fn link_acyclic(&mut self, waiting: &[Op], awaited: &[Op], direction: Direction) {
-        let graph = self.unreversed.as_ref().unwrap_or(self.graph);
-        let (ends, starts) = match direction {
+        // In the unreversed graph, the new edges make `later` wait for `earlier`.
+        let (later, earlier) = match direction {
             Direction::Normal => (waiting, awaited),
             Direction::Reversed => (awaited, waiting),
         };
-        let needing = graph.transitive_dependents(ends);
-        if !starts.iter().any(|op| needing.contains(op)) {
+
+        let graph = self.unreversed.as_ref().unwrap_or(self.graph);
+        let successors = graph.transitive_dependents(later);
+        if !earlier.iter().any(|op| successors.contains(op)) {
             return self.connect(waiting, awaited, direction);
         }
-        for op in ends {
+
+        // Some edge would form a cycle, so examine one operation at a time.
+        for op in later {
             let graph = self.unreversed.as_ref().unwrap_or(self.graph);
-            let needing = graph.transitive_dependents([op]);
-            let acyclic = starts.iter().filter(|op| !needing.contains(op));
-            let acyclic: Vec<Op> = acyclic.cloned().collect();
+            let successors = graph.transitive_dependents([op]);
+            let acyclic: Vec<Op> = earlier
+                .iter()
+                .filter(|op| !successors.contains(op))
+                .cloned()
+                .collect();
             match direction {
                 Direction::Normal => self.connect(from_ref(op), &acyclic, direction),
                 Direction::Reversed => self.connect(&acyclic, from_ref(op), direction),

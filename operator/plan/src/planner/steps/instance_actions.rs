@@ -17,17 +17,27 @@ use crate::{
     model::{Invocation, Op},
 };
 
-/// The sequences, grouped by resource and by whether they destroy an object.
+/// The sequences, grouped by resource and by the kind of operation that they surround.
 #[derive(Default)]
-pub(super) struct InstanceActions(BTreeMap<(ConfigResource, bool), Group>);
+pub(super) struct InstanceActions {
+    groups: BTreeMap<(ConfigResource, OperationKind), Group>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum OperationKind {
+    Write,
+    Destroy,
+}
 
 #[derive(Default)]
 struct Group {
     /// By the write or destruction that they surround.
     sequences: BTreeMap<Op, Sequence>,
+    /// The nodes of the actions that the sequences invoke.
     actions: BTreeSet<Node>,
 }
 
+/// The invocations around one operation, in order.
 #[derive(Default)]
 struct Sequence {
     before: Vec<Op>,
@@ -45,31 +55,41 @@ impl InstanceActions {
         if invocations.is_empty() {
             return all;
         }
-        let operations: HashMap<_, _> = change_ops
-            .iter()
-            .map(
-                |ChangeOp {
-                     op, phase, change, ..
-                 }| ((&change.address, change.deposed, *phase != Phase::Write), op),
-            )
-            .collect();
+
+        let mut operations = HashMap::with_capacity(change_ops.len());
+        for ChangeOp {
+            op, phase, change, ..
+        } in change_ops
+        {
+            let kind = match phase {
+                Phase::Write => OperationKind::Write,
+                Phase::DestroyFirst | Phase::DestroyLast => OperationKind::Destroy,
+            };
+            operations.insert((&change.address, change.deposed, kind), op);
+        }
+
         for (index, invocation) in invocations.iter().enumerate() {
+            // Only the callers of instance actions have an `on_failure` setting. `invoke` orders the other actions.
             let Some(caller) = invocation.caller().filter(|caller| caller.on_failure.is_some()) else {
                 continue;
             };
-            let destroys = caller.is_destroyed();
-            let Some(&op) = operations.get(&(&caller.resource, caller.deposed, destroys)) else {
+            let kind = if caller.is_destroyed() {
+                OperationKind::Destroy
+            } else {
+                OperationKind::Write
+            };
+            let Some(&op) = operations.get(&(&caller.resource, caller.deposed, kind)) else {
                 continue;
             };
-            let group = all
-                .0
-                .entry((caller.resource.resource.config(), destroys))
-                .or_default();
+
+            let resource = caller.resource.resource.config();
+            let group = all.groups.entry((resource, kind)).or_default();
             group.actions.insert(Node::Action(invocation.action.config()));
             let Sequence { before, after } = group.sequences.entry(op.clone()).or_default();
             let side = if caller.is_before() { before } else { after };
             side.push(Op::Invoke(index));
         }
+
         for (op, Sequence { before, after }) in all.sequences() {
             let steps = before.iter().chain([op]).chain(after);
             for (step, previous) in steps.clone().skip(1).zip(steps) {
@@ -87,10 +107,14 @@ impl InstanceActions {
         config_graph: &Graph<Node>,
         change_ops: &[ChangeOp<'_>],
     ) {
-        for group in self.0.values() {
+        for group in self.groups.values() {
             group.delay_dependents(graph, joins);
         }
-        for ((resource, _), group) in self.0.iter().filter(|((_, destroys), _)| *destroys) {
+
+        for ((resource, kind), group) in &self.groups {
+            if *kind != OperationKind::Destroy {
+                continue;
+            }
             let used = config_graph.transitive_dependencies(&group.actions).into_iter();
             let used = used.filter_map(|node| match node {
                 Node::Resource(used) if used != resource => Some(used),
@@ -98,32 +122,38 @@ impl InstanceActions {
             });
             group.link_used_resources(graph, joins, &used.collect(), change_ops);
         }
+
+        // The first `before` action inherits the dependencies of its operation.
         for (op, Sequence { before, .. }) in self.sequences() {
             let Some(first) = before.first() else { continue };
             let awaited = graph.dependencies(op).filter(|step| Some(*step) != before.last());
-            for step in Vec::from_iter(awaited.cloned()) {
+            let awaited: Vec<Op> = awaited.cloned().collect();
+            for step in awaited {
                 graph.depend(first.clone(), step);
             }
         }
     }
 
     fn sequences(&self) -> impl Iterator<Item = (&Op, &Sequence)> {
-        self.0.values().flat_map(|group| &group.sequences)
+        self.groups.values().flat_map(|group| &group.sequences)
     }
 }
 
 impl Group {
     /// Makes the dependents of each operation wait for its `after` actions.
     ///
-    /// An action can refer to its resource by name, or to a dependent. Such steps cannot wait, so their dependents do.
+    /// An action can refer to its own resource, or to a dependent of it. A step that the actions need cannot wait for them,
+    /// so the dependents of that step wait instead.
     fn delay_dependents(&self, graph: &mut Graph<Op>, joins: &mut Joins) {
         let ends = self
             .sequences
             .iter()
             .filter_map(|(op, sequence)| Some((op, sequence.after.last()?)));
-        let last_actions = Vec::from_iter(ends.clone().map(|(_, last)| last.clone()));
+        let last_actions: Vec<Op> = ends.clone().map(|(_, last)| last.clone()).collect();
         let needed = graph.transitive_dependencies(&last_actions);
-        let (mut edges, mut stack) = (Vec::new(), Vec::new());
+
+        let mut edges = Vec::new();
+        let mut stack = Vec::new();
         for (op, last) in ends {
             for dependent in graph.dependents(op) {
                 if needed.contains(dependent) {
@@ -133,13 +163,20 @@ impl Group {
                 }
             }
         }
+
+        // Search past the needed steps for the first dependents that can wait.
         let mut reached = BTreeSet::new();
         while let Some(step) = stack.pop() {
             if reached.insert(step) && needed.contains(step) {
                 stack.extend(graph.dependents(step));
             }
         }
-        let indirect = Vec::from_iter(reached.into_iter().filter(|step| !needed.contains(step)).cloned());
+        let indirect: Vec<Op> = reached
+            .into_iter()
+            .filter(|step| !needed.contains(step))
+            .cloned()
+            .collect();
+
         for (dependent, last) in edges {
             graph.depend(dependent, last);
         }
@@ -158,35 +195,42 @@ impl Group {
         if used.is_empty() {
             return;
         }
-        let changed = change_ops
+
+        let changed: Vec<&Op> = change_ops
             .iter()
-            .filter(|change_op| used.contains(&change_op.change.address.resource.config()));
-        let changed = Vec::from_iter(changed.map(|change_op| &change_op.op));
-        let sequences = self.sequences.values();
-        let invocations = Vec::from_iter(
-            sequences
-                .flat_map(|Sequence { before, after }| before.iter().chain(after))
-                .cloned(),
-        );
+            .filter(|change_op| used.contains(&change_op.change.address.resource.config()))
+            .map(|change_op| &change_op.op)
+            .collect();
+
+        let invocations: Vec<Op> = self
+            .sequences
+            .values()
+            .flat_map(|Sequence { before, after }| before.iter().chain(after))
+            .cloned()
+            .collect();
         let later = graph.transitive_dependents(&invocations);
-        let writes = changed
+        let is_awaited_write = |op: &&Op| matches!(op, Op::Write(_)) && !later.contains(op);
+        let writes: Vec<Op> = changed
             .iter()
             .copied()
-            .filter(|op| matches!(op, Op::Write(_)) && !later.contains(op));
-        let writes = Vec::from_iter(writes.cloned());
+            .filter(is_awaited_write)
+            .cloned()
+            .collect();
         joins.connect(graph, &invocations, &writes);
 
-        let ends = Vec::from_iter(
-            self.sequences
-                .iter()
-                .map(|(op, sequence)| sequence.after.last().unwrap_or(op).clone()),
-        );
+        let ends: Vec<Op> = self
+            .sequences
+            .iter()
+            .map(|(op, sequence)| sequence.after.last().unwrap_or(op).clone())
+            .collect();
         let earlier = graph.transitive_dependencies(&ends);
-        let deletes = changed
+        let is_waiting_delete = |op: &&Op| matches!(op, Op::Delete(_)) && !earlier.contains(op);
+        let deletes: Vec<Op> = changed
             .iter()
             .copied()
-            .filter(|op| matches!(op, Op::Delete(_)) && !earlier.contains(op));
-        let deletes = Vec::from_iter(deletes.cloned());
+            .filter(is_waiting_delete)
+            .cloned()
+            .collect();
         joins.connect(graph, &deletes, &ends);
     }
 }

@@ -37,14 +37,17 @@ pub(super) fn link(
             graph.depend(op.clone(), Op::Action(invocation.action.config()));
         }
         graph.depend(op.clone(), Op::Configure(invocation.provider.without_key()));
+
         let Some(caller) = caller.filter(|caller| caller.event.is_some()) else {
             continue;
         };
         let resource = caller.resource.resource.config();
         link_condition(graph, inputs, &resource, caller.block, &op);
+        // `instance_actions` orders the invocations that have this setting.
         if caller.on_failure.is_some() {
             continue;
         }
+
         if !resource.module.is_root() {
             graph.depend(Op::Close(resource.module.clone()), op.clone());
         }
@@ -59,12 +62,14 @@ pub(super) fn link(
     if before.is_empty() && after.is_empty() {
         return;
     }
+
     let by_resource = operations(inputs.changes, change_ops);
     let ops_of = |resource: &ConfigResource| {
         let mut ops = by_resource.get(resource).cloned().unwrap_or_default();
         ops.push(Op::Settle(resource.clone()));
         ops
     };
+
     for (resource, entries) in before {
         let last = chain(graph, joins, Vec::new(), entries);
         joins.connect(graph, &ops_of(&resource), &last);
@@ -87,6 +92,7 @@ fn link_condition(
     let Some(condition) = trigger.and_then(|trigger| trigger.condition.as_ref()) else {
         return;
     };
+
     for node in condition_nodes(inputs.graph_inputs.tree, &resource.module, condition) {
         if let Some(target) = op_of(&node).filter(|target| graph.contains(target)) {
             graph.depend(op.clone(), target);
@@ -106,16 +112,15 @@ fn chain(graph: &mut Graph<Op>, joins: &mut Joins, mut last: Vec<Op>, entries: E
 /// Groups the operations on objects by resource.
 fn operations(changes: &[Change], change_ops: &[ChangeOp<'_>]) -> HashMap<ConfigResource, Vec<Op>> {
     let mut all: HashMap<ConfigResource, Vec<Op>> = HashMap::new();
-    let active = change_ops
-        .iter()
-        .map(|change_op| (change_op.change, change_op.op.clone()));
-    let forgotten = changes
-        .iter()
-        .enumerate()
-        .filter(|(_, change)| change.action == Action::Forget)
-        .map(|(at, change)| (change, Op::Forget(at)));
-    for (change, op) in active.chain(forgotten) {
-        all.entry(change.address.resource.config()).or_default().push(op);
+    let mut add = |change: &Change, op| all.entry(change.address.resource.config()).or_default().push(op);
+
+    for change_op in change_ops {
+        add(change_op.change, change_op.op.clone());
+    }
+    for (index, change) in changes.iter().enumerate() {
+        if change.action == Action::Forget {
+            add(change, Op::Forget(index));
+        }
     }
     all
 }

@@ -8,8 +8,11 @@ use crate::model::Op;
 /// digests of plans.
 pub(super) const MANY_EDGES: usize = 100_000;
 
+/// Creates joins with distinct numbers.
 #[derive(Default)]
-pub(super) struct Joins(u32);
+pub(super) struct Joins {
+    next_number: u32,
+}
 
 impl Joins {
     /// Makes every step in `waiting` wait for every step in `awaited`, through a join if that needs fewer edges.
@@ -17,7 +20,10 @@ impl Joins {
         if waiting.is_empty() || awaited.is_empty() {
             return;
         }
-        if waiting.len() * awaited.len() <= waiting.len() + awaited.len() {
+
+        let direct_edges = waiting.len() * awaited.len();
+        let edges_with_join = waiting.len() + awaited.len();
+        if direct_edges <= edges_with_join {
             for op in waiting {
                 let step = graph.insert(op.clone());
                 for other in awaited {
@@ -29,16 +35,22 @@ impl Joins {
             }
             return;
         }
-        let mut indexes = |ops: &[Op]| Vec::from_iter(ops.iter().map(|op| graph.insert(op.clone())));
-        let (waiting, awaited) = (indexes(waiting), indexes(awaited));
+
+        let waiting: Vec<usize> = waiting.iter().map(|op| graph.insert(op.clone())).collect();
+        let awaited: Vec<usize> = awaited.iter().map(|op| graph.insert(op.clone())).collect();
         self.join(graph, &waiting, &awaited);
     }
 
     /// Adds a join between existing steps, given by index.
     pub(super) fn join(&mut self, graph: &mut Graph<Op>, waiting: &[usize], awaited: &[usize]) {
-        let join = graph.insert(Op::Join(self.0));
-        self.0 += 1;
-        waiting.iter().for_each(|step| graph.link(*step, join));
-        awaited.iter().for_each(|step| graph.link(join, *step));
+        let join = graph.insert(Op::Join(self.next_number));
+        self.next_number += 1;
+
+        for step in waiting {
+            graph.link(*step, join);
+        }
+        for step in awaited {
+            graph.link(join, *step);
+        }
     }
 }

@@ -32,6 +32,7 @@ use crate::{
     model::{Action, Change, Invocation, Mode, Op, Step, StepId, describe},
 };
 
+/// The parts of a plan that determine its steps.
 pub(crate) struct StepInputs<'a> {
     pub(crate) graph_inputs: &'a GraphInputs<'a>,
     /// The changes, sorted.
@@ -53,6 +54,7 @@ pub(crate) fn build(
     let mut joins = Joins::default();
     let change_ops = change_ops(inputs);
     add_operations(&mut graph, config_graph, inputs, &change_ops);
+
     invoke::link(&mut graph, &mut joins, inputs, &change_ops);
     let instance_actions = InstanceActions::attach(&mut graph, inputs.invocations, &change_ops);
     link_configuration(&mut graph, &mut joins, config_graph, inputs, &change_ops);
@@ -60,11 +62,13 @@ pub(crate) fn build(
     link_checks(&mut graph, inputs, &change_ops);
     link_forgets(&mut graph, &mut joins, inputs);
     instance_actions.link(&mut graph, &mut joins, config_graph, &change_ops);
+
     let release = |op: &Op| match op {
         Op::Open(resource) => Some(Op::Release(resource.clone())),
         _ => None,
     };
     add_releases(&mut graph, release, |op| matches!(op, Op::Close(_)));
+
     let order = graph
         .sorted_indexes()
         .ok_or_else(|| cycle_errors(&graph, inputs))?;
@@ -84,33 +88,33 @@ fn cycle_errors(graph: &Graph<Op>, inputs: &StepInputs<'_>) -> Diags {
     graph.cycles().into_iter().map(error).collect()
 }
 
+/// Adds the steps of the changes and of the configuration's nodes, with the edges to their providers.
 fn add_operations(
     graph: &mut Graph<Op>,
     config_graph: &Graph<Node>,
     &StepInputs { changes, mode, .. }: &StepInputs<'_>,
     change_ops: &[ChangeOp<'_>],
 ) {
-    for change_op in change_ops {
-        if matches!(change_op.op, Op::Drop(_)) {
-            graph.add(change_op.op.clone());
+    for ChangeOp {
+        op, phase, change, ..
+    } in change_ops
+    {
+        if matches!(op, Op::Drop(_)) {
+            graph.add(op.clone());
         } else {
-            graph.depend(
-                change_op.op.clone(),
-                Op::Configure(change_op.change.provider.without_key()),
-            );
+            graph.depend(op.clone(), Op::Configure(change.provider.without_key()));
         }
-        if change_op.phase == Phase::Write {
-            graph.depend(
-                Op::Settle(change_op.change.address.resource.config()),
-                change_op.op.clone(),
-            );
+        if *phase == Phase::Write {
+            graph.depend(Op::Settle(change.address.resource.config()), op.clone());
         }
     }
+
     for (index, change) in changes.iter().enumerate() {
         if change.action == Action::Forget {
             graph.add(Op::Forget(index));
         }
     }
+
     for node in config_graph.nodes() {
         match node {
             // A provider gets a step only if another step uses it.
@@ -142,6 +146,7 @@ fn link_forgets(graph: &mut Graph<Op>, joins: &mut Joins, inputs: &StepInputs<'_
     if inputs.mode != Mode::Destroy || inputs.graph_inputs.tree.root().dialect != Dialect::Terraform {
         return;
     }
+
     let removals = graph
         .nodes()
         .filter(|op| matches!(op, Op::Forget(_) | Op::Delete(_)));
@@ -151,24 +156,21 @@ fn link_forgets(graph: &mut Graph<Op>, joins: &mut Joins, inputs: &StepInputs<'_
 
 /// Makes the data sources of `check` blocks wait until all managed resources are created or updated.
 fn link_checks(graph: &mut Graph<Op>, inputs: &StepInputs<'_>, change_ops: &[ChangeOp<'_>]) {
-    // The read can have another reason, such as an unknown argument.
-    let reads = |ChangeOp { change, .. }: &&ChangeOp<'_>| {
-        let config = || {
-            inputs
-                .graph_inputs
-                .tree
-                .resource(&change.address.resource.config())
-        };
-        change.action == Action::Read && config().is_some_and(|config| config.check.is_some())
+    // The reason of a change does not identify these reads: it can also be an unknown argument.
+    let tree = inputs.graph_inputs.tree;
+    let is_in_check = |change: &Change| {
+        let config = tree.resource(&change.address.resource.config());
+        config.is_some_and(|config| config.check.is_some())
     };
     let nested: Vec<&Op> = change_ops
         .iter()
-        .filter(reads)
+        .filter(|ChangeOp { change, .. }| change.action == Action::Read && is_in_check(change))
         .map(|change_op| &change_op.op)
         .collect();
     if nested.is_empty() {
         return;
     }
+
     let is_managed_write = |change_op: &&ChangeOp<'_>| {
         change_op.phase == Phase::Write
             && change_op.change.address.resource.resource.mode == ResourceMode::Managed
@@ -212,10 +214,11 @@ fn instance_steps<'a>(inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_>]) -
     if inputs.mode != Mode::Normal {
         return instance_steps;
     }
-    for change_op in change_ops
+
+    let writes = change_ops
         .iter()
-        .filter(|change_op| change_op.phase == Phase::Write)
-    {
+        .filter(|change_op| change_op.phase == Phase::Write);
+    for change_op in writes {
         let ResourceInstance { resource, key } = &change_op.change.address;
         let is_data = resource.resource.mode == ResourceMode::Data;
         if *key != InstanceKey::None && (!is_data || resource.module.is_root()) {
@@ -237,9 +240,10 @@ fn link_configuration(
     change_ops: &[ChangeOp<'_>],
 ) {
     let instance_steps = instance_steps(inputs, change_ops);
-    let named = ReferencedKeys::new(inputs.graph_inputs, config_graph);
+    let referenced_keys = ReferencedKeys::new(inputs.graph_inputs, config_graph);
     let step_of = |node: &Node| graph.index_of(&op_of(node)?);
     let steps: Vec<Option<usize>> = config_graph.nodes().map(step_of).collect();
+
     for (index, node) in config_graph.nodes().enumerate() {
         let Some(step) = steps[index] else { continue };
         let changes = match graph.get(step) {
@@ -248,28 +252,43 @@ fn link_configuration(
         };
         // Combining a resource's value and evaluating an action need no provider.
         let needs_provider = !matches!(graph.get(step), Some(Op::Settle(_) | Op::Action(_)));
+        let is_in_module = node.module().is_some_and(|module| !module.is_root());
+
         for dependency in config_graph.dependency_indexes(index) {
-            let instances = match config_graph.get(dependency) {
-                Some(Node::Resource(resource)) => instance_steps.get(resource).and_then(|instance_steps| {
-                    let keys = named.of(node, resource)?.iter();
-                    let ops: Option<Vec<_>> = keys.map(|key| instance_steps.get(key)).collect();
-                    Some(
-                        ops?.into_iter()
-                            .flatten()
-                            .filter_map(|op| graph.index_of(op))
-                            .collect(),
-                    )
-                }),
-                _ => None,
+            let dependency_node = config_graph.get(dependency);
+            let instances = if let Some(Node::Resource(resource)) = dependency_node
+                && let Some(steps_by_key) = instance_steps.get(resource)
+                && let Some(keys) = referenced_keys.of(node, resource)
+            {
+                steps_of_keys(graph, steps_by_key, keys.iter())
+            } else {
+                None
             };
-            let targets: Vec<usize> = instances.unwrap_or_else(|| Vec::from_iter(steps[dependency]));
-            let is_in_module = node.module().is_some_and(|module| !module.is_root());
+            let targets: Vec<usize> = instances.unwrap_or_else(|| steps[dependency].into_iter().collect());
+
+            // Only a node in a child module can have so many instances on both sides that it needs a join.
             link_changes(graph, is_in_module.then_some(&mut *joins), &changes, &targets);
-            if needs_provider || !matches!(config_graph.get(dependency), Some(Node::Provider(_))) {
-                targets.iter().for_each(|target| graph.link(step, *target));
+            if needs_provider || !matches!(dependency_node, Some(Node::Provider(_))) {
+                for target in &targets {
+                    graph.link(step, *target);
+                }
             }
         }
     }
+}
+
+/// The indexes of the steps of the instances with these keys, or `None` if one of the instances has no step.
+fn steps_of_keys<'k>(
+    graph: &Graph<Op>,
+    steps_by_key: &BTreeMap<&InstanceKey, Vec<&Op>>,
+    keys: impl Iterator<Item = &'k InstanceKey>,
+) -> Option<Vec<usize>> {
+    let mut indexes = Vec::new();
+    for key in keys {
+        let ops = steps_by_key.get(key)?;
+        indexes.extend(ops.iter().filter_map(|op| graph.index_of(op)));
+    }
+    Some(indexes)
 }
 
 /// The steps of a resource's instances, given its `Settle` step.
@@ -287,15 +306,18 @@ fn link_changes(graph: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usi
         && changes.len() * targets.len() > MANY_EDGES
     {
         joins.join(graph, changes, targets);
-        // The digest covers the objects that a write or read waits for, but not through a join.
+        // The digest covers the objects that a write or read waits for directly, so one of them keeps its direct edges.
         let is_write_or_read = |step: &&usize| !matches!(graph.get(**step), Some(Op::Assert(_)));
         direct = changes
             .iter()
             .find(is_write_or_read)
             .map_or(&[], std::slice::from_ref);
     }
+
     for change in direct {
-        targets.iter().for_each(|target| graph.link(*change, *target));
+        for target in targets {
+            graph.link(*change, *target);
+        }
     }
 }
 
@@ -305,6 +327,7 @@ fn number_steps(graph: &Graph<Op>, order: &[usize]) -> Vec<Step> {
     for (index, id) in order.iter().zip(0..) {
         ids[*index] = StepId(id);
     }
+
     let mut steps = Vec::with_capacity(order.len());
     steps.extend(order.iter().filter_map(|index| {
         let mut after: Vec<StepId> = graph.dependency_indexes(*index).map(|index| ids[index]).collect();

@@ -1,7 +1,7 @@
 //! Pairs the operations of a resource with those of its dependents, by module instance and provider configuration.
 //!
-//! Instances of one module do not depend on each other, although the state does not distinguish them. Instances of different
-//! modules all depend on each other. Plan digests depend on the order of the pairs.
+//! Instances of one module do not depend on each other, although the state does not distinguish them. Instances of
+//! different modules all depend on each other. Plan digests depend on the order of the pairs.
 
 use std::collections::BTreeMap;
 
@@ -13,6 +13,7 @@ use super::{
 };
 use crate::model::Op;
 
+/// Two sets of steps. Each step of the first must wait for all steps of the second.
 pub(super) struct Pair {
     pub(super) waiting: Vec<Op>,
     pub(super) awaited: Vec<Op>,
@@ -20,93 +21,120 @@ pub(super) struct Pair {
 }
 
 /// One side of a pairing: operations, and the phases to select from them.
-pub(super) type Side<'s, 'a> = (&'s [&'a ChangeOp<'a>], &'s [Phase]);
+#[derive(Clone, Copy)]
+pub(super) struct Side<'s, 'a> {
+    pub(super) change_ops: &'s [&'a ChangeOp<'a>],
+    pub(super) phases: &'s [Phase],
+}
 
-type GroupKey<'a> = (&'a ModuleInstance, &'a ProviderConfig);
+impl Side<'_, '_> {
+    fn selects(&self, change_op: &ChangeOp<'_>) -> bool {
+        self.phases.contains(&change_op.phase)
+    }
 
-/// The steps of one module instance that use one provider configuration.
-type Group<'a> = (GroupKey<'a>, Vec<Op>);
+    fn is_empty(&self) -> bool {
+        !self.change_ops.iter().any(|change_op| self.selects(change_op))
+    }
+}
 
-/// Returns the groups of each module and provider configuration, sorted by module instance.
-fn groups<'a>((change_ops, phases): Side<'_, 'a>) -> BTreeMap<(Module, &'a ProviderConfig), Vec<Group<'a>>> {
-    let key = |change_op: &'a ChangeOp<'_>| {
-        (
-            &change_op.change.address.resource.module,
-            &change_op.change.provider,
-        )
-    };
-    let mut groups: BTreeMap<GroupKey<'a>, Vec<Op>> = BTreeMap::new();
-    for run in change_ops.chunk_by(|one, next| key(one) == key(next)) {
-        let mut chosen = run
-            .iter()
-            .filter(|change_op| phases.contains(&change_op.phase))
-            .peekable();
-        if let Some(first) = chosen.peek() {
-            groups
-                .entry(key(first))
-                .or_default()
-                .extend(chosen.map(|change_op| change_op.op.clone()));
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct GroupKey<'a> {
+    instance: &'a ModuleInstance,
+    provider: &'a ProviderConfig,
+}
+
+impl<'a> GroupKey<'a> {
+    fn of(change_op: &ChangeOp<'a>) -> Self {
+        Self {
+            instance: &change_op.change.address.resource.module,
+            provider: &change_op.change.provider,
         }
     }
-    let mut by_module: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for (key, ops) in groups {
-        by_module
-            .entry((key.0.config(), key.1))
-            .or_default()
-            .push((key, ops));
-    }
-    by_module
 }
 
-/// Merges all groups of each side if pairing them one by one would take too many edges.
-fn merged<'a>(waiting: &[Group<'a>], awaited: &[Group<'a>]) -> Option<[Group<'a>; 2]> {
-    let steps = |groups: &[Group<'_>]| groups.iter().map(|(_, ops)| ops.len()).sum::<usize>();
-    let edges = (waiting.len() * steps(awaited)).max(awaited.len() * steps(waiting));
-    let merge = |groups: &[Group<'a>]| {
-        let ops = groups.iter().flat_map(|(_, ops)| ops);
-        Some((groups.first()?.0, ops.cloned().collect()))
-    };
-    if edges <= MANY_EDGES {
-        return None;
-    }
-    Some([merge(waiting)?, merge(awaited)?])
+/// The steps of one module instance that use one provider configuration.
+struct Group<'a> {
+    key: GroupKey<'a>,
+    ops: Vec<Op>,
 }
 
+/// Pairs each group of `waiting` with the groups of `awaited` that it must wait for.
 pub(super) fn pairs<'a>(waiting: Side<'_, 'a>, awaited: Side<'_, 'a>) -> Vec<Pair> {
-    let is_empty = |(change_ops, phases): Side<'_, '_>| {
-        !change_ops
-            .iter()
-            .any(|change_op| phases.contains(&change_op.phase))
-    };
-    if is_empty(waiting) || is_empty(awaited) {
+    if waiting.is_empty() || awaited.is_empty() {
         return Vec::new();
     }
+
     let mut by_groups = BTreeMap::new();
-    let mut add = |(waiting_key, waiting): &Group<'a>, (awaited_key, awaited): &Group<'a>| {
+    let mut add = |waiting: &Group<'a>, awaited: &Group<'a>| {
         let pair = Pair {
-            waiting: waiting.clone(),
-            awaited: awaited.clone(),
-            has_one_provider: waiting_key.1 == awaited_key.1,
+            waiting: waiting.ops.clone(),
+            awaited: awaited.ops.clone(),
+            has_one_provider: waiting.key.provider == awaited.key.provider,
         };
-        by_groups.insert((*waiting_key, *awaited_key), pair);
+        by_groups.insert((waiting.key, awaited.key), pair);
     };
+
     let all_awaited = groups(awaited);
     for ((module, _), waiting) in &groups(waiting) {
         for ((other_module, _), awaited) in &all_awaited {
             if module == other_module {
-                for group @ ((instance, _), _) in waiting {
-                    if let Ok(index) = awaited.binary_search_by_key(instance, |((other, _), _)| other) {
+                for group in waiting {
+                    let same_instance =
+                        awaited.binary_search_by_key(&group.key.instance, |other| other.key.instance);
+                    if let Ok(index) = same_instance {
                         add(group, &awaited[index]);
                     }
                 }
-            } else if let Some([waiting, awaited]) = merged(waiting, awaited) {
-                add(&waiting, &awaited);
+            } else if has_many_edges(waiting, awaited) {
+                add(&merge(waiting), &merge(awaited));
             } else {
                 for group in waiting {
-                    awaited.iter().for_each(|other| add(group, other));
+                    for other in awaited {
+                        add(group, other);
+                    }
                 }
             }
         }
     }
     by_groups.into_values().collect()
+}
+
+/// Returns the groups of each module and provider configuration, sorted by module instance. No list is empty.
+fn groups<'a>(side: Side<'_, 'a>) -> BTreeMap<(Module, &'a ProviderConfig), Vec<Group<'a>>> {
+    // Operations with the same key are usually adjacent, so each run of them needs only one lookup.
+    let mut groups: BTreeMap<GroupKey<'a>, Vec<Op>> = BTreeMap::new();
+    for run in side
+        .change_ops
+        .chunk_by(|one, next| GroupKey::of(one) == GroupKey::of(next))
+    {
+        let mut selected = run.iter().filter(|change_op| side.selects(change_op)).peekable();
+        if let Some(first) = selected.peek() {
+            let ops = groups.entry(GroupKey::of(first)).or_default();
+            ops.extend(selected.map(|change_op| change_op.op.clone()));
+        }
+    }
+
+    let mut by_module: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (key, ops) in groups {
+        let groups = by_module
+            .entry((key.instance.config(), key.provider))
+            .or_default();
+        groups.push(Group { key, ops });
+    }
+    by_module
+}
+
+/// Whether pairing the groups one by one would take too many edges.
+fn has_many_edges(waiting: &[Group<'_>], awaited: &[Group<'_>]) -> bool {
+    let steps = |groups: &[Group<'_>]| groups.iter().map(|group| group.ops.len()).sum::<usize>();
+    let edges = (waiting.len() * steps(awaited)).max(awaited.len() * steps(waiting));
+    edges > MANY_EDGES
+}
+
+/// Merges a non-empty list of groups into one, which has the key of the first.
+fn merge<'a>(groups: &[Group<'a>]) -> Group<'a> {
+    Group {
+        key: groups[0].key,
+        ops: groups.iter().flat_map(|group| &group.ops).cloned().collect(),
+    }
 }

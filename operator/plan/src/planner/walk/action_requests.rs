@@ -47,6 +47,7 @@ pub(super) async fn plan_request(
     {
         return plan_for_callers(walk, module, requested, records).await;
     }
+
     let instances = module
         .as_ref()
         .and_then(|module| module.action(&requested.kind, &requested.name));
@@ -60,6 +61,7 @@ pub(super) async fn plan_request(
             results.push(plan_invocation(engine, &action, value, Origin::Requested(None), records).await);
         }
     }
+
     match engine.tree.action(&requested.config()) {
         Some(config) if results.is_empty() && !selects_all => {
             Err(missing_instance("Invalid action", requested, config.header))
@@ -68,6 +70,7 @@ pub(super) async fn plan_request(
     }
 }
 
+/// Plans one invocation for each resource instance that lists the requested action.
 async fn plan_for_callers(
     walk: &PlanWalk<'_, '_>,
     module: &ModuleValues<'_>,
@@ -81,6 +84,7 @@ async fn plan_for_callers(
             results.push(plan_invocation(walk.engine, &action, &config, origin, records).await);
         }
     }
+
     if results.is_empty() {
         let detail = format!(
             "{requested} uses caller, but no existing and selected resource instance lists it in an \
@@ -97,21 +101,26 @@ fn callers(
     module: &ModuleValues<'_>,
     requested: &ActionInstance,
 ) -> BTreeMap<(ResourceInstance, ActionInstance), Value> {
-    let (tree, selection) = (walk.engine.tree, &walk.options.selection);
+    let tree = walk.engine.tree;
+    let selection = &walk.options.selection;
+    let selects_all = requested.key == InstanceKey::None;
     let is_requested = |action: &ActionInstance| {
-        action.config() == requested.config() && [&InstanceKey::None, &action.key].contains(&&requested.key)
+        action.config() == requested.config() && (selects_all || action.key == requested.key)
     };
+
     let mut callers = BTreeMap::new();
     for resource in calling_resources(tree, &requested.config(), selection) {
         let address = resource.resource.within(module.address.clone());
         let stored = walk.state.resources.get(&address).into_iter();
         for key in stored.flat_map(|stored| stored.instances.keys()) {
             let caller = address.instance(key.clone());
-            let Some(object) =
-                refreshed_object(module, &caller).filter(|_| selection.includes_directly(&caller))
-            else {
+            let Some(object) = refreshed_object(module, &caller) else {
                 continue;
             };
+            if !selection.includes_directly(&caller) {
+                continue;
+            }
+
             let entries = trigger_blocks(tree, &resource)
                 .iter()
                 .flat_map(ActionTrigger::entries);
@@ -127,14 +136,13 @@ fn callers(
 /// Returns `None` if the object no longer exists, or if its key does not suit the resource block.
 fn refreshed_object<'m>(module: &'m ModuleValues<'_>, address: &ResourceInstance) -> Option<&'m Value> {
     let resource = &address.resource.resource;
-    let (value, config) = (
-        module.resource(resource)?,
-        module.module().resources.get(resource)?,
-    );
-    let object = match (&address.key, value.data(), config.for_each.is_some()) {
-        (InstanceKey::None, Data::Object(_), false) => value,
-        (InstanceKey::Int(index), Data::Tuple(items), _) => items.get(usize::try_from(*index).ok()?)?,
-        (InstanceKey::String(key), Data::Object(entries), true) => entries.get(key)?,
+    let value = module.resource(resource)?;
+    let has_for_each = module.module().resources.get(resource)?.for_each.is_some();
+
+    let object = match (&address.key, value.data()) {
+        (InstanceKey::None, Data::Object(_)) if !has_for_each => value,
+        (InstanceKey::Int(index), Data::Tuple(items)) => items.get(usize::try_from(*index).ok()?)?,
+        (InstanceKey::String(key), Data::Object(entries)) if has_for_each => entries.get(key)?,
         _ => return None,
     };
     object.is_known().then_some(object)

@@ -13,7 +13,7 @@ use futures::future::join_all;
 use super::{
     concurrent::join_limited,
     destroy_triggers::plan_destroy_entry,
-    invocations::{Origin, deferral_error, missing_instance, plan_invocation, resolve_action},
+    invocations::{EntryIndex, Origin, deferral_error, missing_instance, plan_invocation, resolve_action},
     results::{Record, Visit, merge_visits},
     upstream::Upstream,
 };
@@ -31,27 +31,28 @@ use crate::{
 pub(super) async fn plan_trigger(
     engine: &Engine<'_>,
     resource: &ConfigResource,
-    (block, at): (usize, usize),
+    index: EntryIndex,
     upstream: &Upstream,
     records: &mut Vec<Record>,
 ) -> Result<Diags, Diags> {
-    let entry = engine.tree.resource(resource).and_then(|resource| {
-        let config = resource.lifecycle.action_triggers.get(block)?;
-        Some((config, config.entries().get(at)?))
-    });
-    let (Mode::Normal, Some((config, expr))) = (engine.mode, entry) else {
+    if engine.mode != Mode::Normal {
+        return Ok(Diags::new());
+    }
+    let Some((config, expr)) = index.find(engine.tree, resource) else {
         return Ok(Diags::new());
     };
-    let changes = upstream
-        .resources
-        .get(resource)
-        .map_or(&[][..], |summary| &summary.triggering);
+
+    let summary = upstream.resources.get(resource);
+    let changes = summary.map_or(&[][..], |summary| &summary.triggering);
     let current = changes.iter().filter(|change| change.deposed.is_none());
     let planned: HashMap<_, _> = current.map(|change| (&change.address, &change.after)).collect();
     let on_failure = has_instance_actions(engine.tree, engine.schemas, resource)
         .then(|| config.on_failure().unwrap_or_default());
+
+    // Find the instances that may trigger the action with a create or update event.
     let addresses = engine.values.resource_addresses(resource);
-    let (mut candidates, mut errors) = (Vec::new(), Diags::new());
+    let mut candidates = Vec::new();
+    let mut errors = Diags::new();
     for (module, address) in &addresses {
         let Some(expansion) = upstream.expansion(address) else {
             continue;
@@ -60,13 +61,16 @@ pub(super) async fn plan_trigger(
         let instances = instances.filter(|instance| !engine.is_deferred(instance));
         candidates.extend(instances.filter_map(|instance| {
             let action = errors.take(resolve_action(expr, &instance))?;
-            let (change, ..) = upstream.changes(address)?.current.get(&instance.key)?;
-            let events = config.events.iter().filter(|event| causes(*change, **event));
+            let change = upstream.changes(address)?.current.get(&instance.key)?;
+            let events = config
+                .events
+                .iter()
+                .filter(|event| causes(change.action, **event));
             let callers = events.map(|&event| Caller {
                 resource: instance.clone(),
                 deposed: None,
-                block,
-                entry: at,
+                block: index.block,
+                entry: index.entry,
                 event: Some(event.into()),
                 on_failure,
             });
@@ -81,21 +85,15 @@ pub(super) async fn plan_trigger(
         }));
     }
     into_result(errors)?;
-    let visits = candidates.into_iter().map(|candidate| async move {
-        let mut records = Vec::new();
-        let result = match candidate.select(engine, config, expr.span) {
-            Ok(Some(value)) => {
-                let origin = Origin::Triggered(expr.span, candidate.callers);
-                plan_invocation(engine, &candidate.action, &value, origin, &mut records).await
-            }
-            unselected => unselected.map(|_| Diags::new()),
-        };
-        Visit::new(result, records)
-    });
+
+    let visits = candidates
+        .into_iter()
+        .map(|candidate| candidate.plan(engine, config, expr.span));
     let mut visits = join_all(visits).await;
+
     let destructions = changes
         .iter()
-        .map(|change| plan_destroy_entry(engine, change, (block, at)));
+        .map(|change| plan_destroy_entry(engine, change, index));
     visits.extend(join_limited(engine.max_started(), destructions).await);
     merge_visits(visits, records)
 }
@@ -113,26 +111,46 @@ struct Candidate<'c, 'a> {
 }
 
 impl Candidate<'_, '_> {
+    /// Plans the invocation, if the instance triggers it. `span` is the entry in the `actions` list.
+    async fn plan(self, engine: &Engine<'_>, block: &ActionTrigger, span: Span) -> Visit {
+        let mut records = Vec::new();
+        let result = match self.select(engine, block, span) {
+            Ok(Some(value)) => {
+                let origin = Origin::Triggered(span, self.callers);
+                plan_invocation(engine, &self.action, &value, origin, &mut records).await
+            }
+            Ok(None) => Ok(Diags::new()),
+            Err(errors) => Err(errors),
+        };
+        Visit::new(result, records)
+    }
+
     /// Returns the configuration of the action if it must be invoked.
     fn select(&self, engine: &Engine<'_>, block: &ActionTrigger, span: Span) -> Result<Option<Value>, Diags> {
         let Self { instance, action, .. } = self;
         let instances = self.module.action(&action.kind, &action.name);
-        let value = instances.and_then(|instances| instances.get(&action.key));
+        let exists = instances.is_some_and(|instances| instances.contains_key(&action.key));
         let is_blocked = is_blocked(engine, action, block);
-        let is_invoked = match (is_blocked, value, &block.condition) {
-            (false, None, _) => Err(missing_instance(
-                "Reference to non-existent action instance",
-                action,
-                span,
-            )),
-            _ if self.callers.is_empty() => Ok(false),
-            (false, _, None) => Ok(true),
-            (false, _, Some(condition)) => {
+
+        // A missing action is an error even if no event matches, but a deferred one is not.
+        if !is_blocked && !exists {
+            let summary = "Reference to non-existent action instance";
+            return Err(missing_instance(summary, action, span));
+        }
+        if self.callers.is_empty() {
+            return Ok(None);
+        }
+        if is_blocked {
+            return Err(deferral_error(action, instance, span));
+        }
+
+        let is_invoked = match &block.condition {
+            Some(condition) => {
                 let repetition = self.expansion.repetition(&instance.key);
-                condition_holds(condition, &block.events, self.module, repetition)
+                condition_holds(condition, &block.events, self.module, repetition)?
             }
-            (true, ..) => Err(deferral_error(action, instance, span)),
-        }?;
+            None => true,
+        };
         match self.object {
             Some(object) if is_invoked => config_for_caller(engine, self.module, action, instance, object),
             _ => Ok(None),
@@ -142,15 +160,20 @@ impl Candidate<'_, '_> {
 
 /// Whether the action, or anything that the block's condition refers to, is deferred.
 fn is_blocked(engine: &Engine<'_>, action: &ActionInstance, block: &ActionTrigger) -> bool {
-    let (action, deferrals) = (action.config(), engine.deferrals.lock());
+    let action = action.config();
+    let deferrals = engine.deferrals.lock();
+    if deferrals.is_empty() {
+        return false;
+    }
+
     let mut inputs = block
         .condition
         .iter()
         .flat_map(|condition| condition_nodes(engine.tree, &action.module, condition));
-    !deferrals.is_empty()
-        && (inputs.any(|node| deferrals.affects(&node)) || deferrals.covers(&Node::Action(action.clone())))
+    inputs.any(|node| deferrals.affects(&node)) || deferrals.covers(&Node::Action(action.clone()))
 }
 
+/// Whether a change with this action causes the event.
 fn causes(change: Action, event: TriggerEvent) -> bool {
     match event {
         TriggerEvent::BeforeCreate | TriggerEvent::AfterCreate => {

@@ -1,4 +1,5 @@
-//! Merges the records of completed visits, and prepares the input of later ones. Only the loop of the walk has access to it.
+//! Merges the records of completed visits, and prepares the input of later ones. Only the loop of the walk has access
+//! to it.
 
 use std::{
     collections::{HashMap, HashSet},
@@ -13,7 +14,7 @@ use super::{
     PlanWalk,
     observed::observed_resources,
     results::{Record, Visit, WalkResults},
-    upstream::{ResourceSummary, Upstream},
+    upstream::{ObjectChange, ResourceSummary, Upstream},
 };
 use crate::{
     graph::{Node, triggers::trigger_blocks},
@@ -21,12 +22,15 @@ use crate::{
     runtime::check_blocks,
 };
 
+/// The results of a walk so far, with the indexes from which the input of later visits is built.
 pub(super) struct Collector<'w, 'a> {
     walk: &'w PlanWalk<'w, 'a>,
     pub(super) results: WalkResults,
     /// The range of `results.changes` that each node produced, by node index.
     change_ranges: Vec<Range<usize>>,
+    /// See [`Record::TriggerValue`].
     trigger_values: HashMap<ResourceInstance, Value>,
+    /// See [`Record::Pending`].
     pending: HashSet<AbsResource>,
     /// The resources with conditions or `replace_triggered_by`. The others, usually most, need no lookup in the module.
     with_rules: HashSet<ConfigResource>,
@@ -46,6 +50,7 @@ impl<'w, 'a> Collector<'w, 'a> {
                 })
                 .map(|(resource, _)| resource.within_config(path.clone()))
         });
+
         Self {
             walk,
             with_rules: with_rules.collect(),
@@ -68,11 +73,16 @@ impl<'w, 'a> Collector<'w, 'a> {
         resource.resource.mode == Mode::Managed && !self.with_rules.contains(resource)
     }
 
+    /// Adds the records and the diagnostics of a node's visit.
     pub(super) fn merge(&mut self, node: &Node, upstream: &Upstream, visit: Visit) {
         let start = self.results.changes.len();
-        let changes = (visit.records.iter()).filter(|record| matches!(record, Record::Change(_)));
+        let changes = visit
+            .records
+            .iter()
+            .filter(|record| matches!(record, Record::Change(_)));
         self.results.changes.reserve(changes.count());
         self.add(upstream, visit.records);
+
         if let Node::Orphan(resource) = node
             && self.results.changes[start..]
                 .iter()
@@ -81,14 +91,16 @@ impl<'w, 'a> Collector<'w, 'a> {
             let modules = self.pending_orphans.entry(resource.config()).or_default();
             modules.push(resource.module.clone());
         }
+
         let range = start..self.results.changes.len();
         if !range.is_empty()
             && let Some(index) = self.walk.graph.index_of(node)
         {
             self.change_ranges[index] = range;
         }
-        if visit.result.is_ok() && !self.is_managed_without_rules(node) && self.walk.may_have_conditions(node)
-        {
+
+        let succeeded = visit.result.is_ok();
+        if succeeded && !self.is_managed_without_rules(node) && self.walk.may_have_conditions(node) {
             self.results.reached.insert(node.clone());
         }
         let (Ok(diags) | Err(diags)) = visit.result;
@@ -130,16 +142,19 @@ impl<'w, 'a> Collector<'w, 'a> {
         if self.is_managed_without_rules(node) {
             return upstream;
         }
+
         for resource in observed_resources(self.walk, node) {
             let cached = self.summaries.get(&resource).cloned();
             let summary = cached.unwrap_or_else(|| self.summarize(&resource));
             upstream.resources.insert(resource, summary);
         }
+
         if let Node::Check(module, name) = node {
             for instance in self.walk.engine.values.known_instances(module) {
                 let address = check_blocks::address(&instance, name);
-                let check = self.results.checks.get(&address).cloned();
-                upstream.checks.extend(check.map(|check| (address, check)));
+                if let Some(check) = self.results.checks.get(&address) {
+                    upstream.checks.insert(address, check.clone());
+                }
             }
         }
         upstream
@@ -151,6 +166,7 @@ impl<'w, 'a> Collector<'w, 'a> {
         if let Some(modules) = self.pending_orphans.get(resource) {
             summary.pending.extend(modules.iter().cloned());
         }
+
         for (_, address) in self.walk.engine.values.resource_addresses(resource) {
             if self.pending.contains(&address) {
                 summary.pending.insert(address.module.clone());
@@ -159,6 +175,7 @@ impl<'w, 'a> Collector<'w, 'a> {
                 summary.expansions.insert(address.module, expansion.clone());
             }
         }
+
         let index = self.walk.graph.index_of(&Node::Resource(resource.clone()));
         let range = index.map_or(0..0, |index| self.change_ranges[index].clone());
         let has_triggers = !trigger_blocks(self.walk.engine.tree, resource).is_empty();
@@ -166,16 +183,24 @@ impl<'w, 'a> Collector<'w, 'a> {
             let module = &change.address.resource.module;
             if change.action != Action::NoOp {
                 summary.pending.insert(module.clone());
-                summary.triggering.extend(has_triggers.then(|| change.clone()));
+                if has_triggers {
+                    summary.triggering.push(change.clone());
+                }
             }
+
             let changes = summary.changes.entry(module.clone()).or_default();
             changes.is_altered |= change.action == Action::Update || change.action.is_replace();
             if change.deposed.is_none() {
                 let after = self.trigger_values.get(&change.address).unwrap_or(&change.after);
-                let entry = (change.action, change.before.clone(), after.clone());
+                let entry = ObjectChange {
+                    action: change.action,
+                    before: change.before.clone(),
+                    after: after.clone(),
+                };
                 changes.current.insert(change.address.key.clone(), entry);
             }
         }
+
         let summary = Arc::new(summary);
         self.summaries.insert(resource.clone(), summary.clone());
         summary

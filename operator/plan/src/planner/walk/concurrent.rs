@@ -14,6 +14,9 @@ where
     if futures.size_hint().1.is_some_and(|most| most <= limit) {
         return join_all(futures).boxed();
     }
+
+    // Collect the results as they finish and sort them afterwards, so that a slow future does not delay the start of
+    // others.
     let numbered = futures
         .enumerate()
         .map(|(index, future)| future.map(move |result| (index, result)));

@@ -12,7 +12,7 @@ use ashlar_value::{Mark, Value};
 
 use super::{
     concurrent::join_limited,
-    invocations::{Origin, deferral_error, missing_instance, plan_invocation, resolve_action},
+    invocations::{EntryIndex, Origin, deferral_error, missing_instance, plan_invocation, resolve_action},
     results::{Record, Visit, WalkResults, merge_visits},
 };
 use crate::{
@@ -28,16 +28,15 @@ use crate::{
 pub(crate) async fn plan_destroy_actions(engine: &Engine<'_>, results: &mut WalkResults) {
     let mut visits = Vec::new();
     for change in &results.changes {
-        for (block, config) in trigger_blocks(engine.tree, &change.address.resource.config())
-            .iter()
-            .enumerate()
-        {
+        let triggers = trigger_blocks(engine.tree, &change.address.resource.config());
+        for (block, config) in triggers.iter().enumerate() {
             for entry in 0..config.entries().len() {
-                visits.push(plan_destroy_entry(engine, change, (block, entry)));
+                visits.push(plan_destroy_entry(engine, change, EntryIndex { block, entry }));
             }
         }
     }
     let visits = join_limited(engine.max_started(), visits.into_iter()).await;
+
     let mut records = Vec::new();
     let (Ok(diags) | Err(diags)) = merge_visits(visits, &mut records);
     results.diags.extend(diags);
@@ -60,6 +59,7 @@ pub(crate) fn remove_deferred_actions(
         .filter(|change| change.action.destroys())
         .map(|change| (&change.address, change.deposed))
         .collect();
+
     invocations.retain(|invocation| {
         let caller = invocation.caller().filter(Caller::is_destroyed);
         caller.is_none_or(|caller| destroyed.contains(&(&caller.resource, caller.deposed)))
@@ -67,37 +67,39 @@ pub(crate) fn remove_deferred_actions(
 }
 
 /// Plans one entry of an `action_trigger` block, if the block has a destroy event and the change destroys an object.
-pub(super) async fn plan_destroy_entry(
-    engine: &Engine<'_>,
-    change: &Change,
-    (block, entry): (usize, usize),
-) -> Visit {
-    let (mut result, mut records) = (Ok(Diags::new()), Vec::new());
-    if change.action.destroys()
-        && !engine.is_deferred(&change.address)
-        && let Some(config) = trigger_blocks(engine.tree, &change.address.resource.config()).get(block)
-        && let Some(expr) = config.entries().get(entry)
-    {
-        let callers = Vec::from_iter(config.destroy_events().map(|event| Caller {
-            resource: change.address.clone(),
-            deposed: change.deposed,
-            block,
-            entry,
-            event: Some(event),
-            on_failure: Some(config.on_failure().unwrap_or_default()),
-        }));
-        if !callers.is_empty() {
-            result = Box::pin(plan(engine, change, expr, callers, &mut records)).await;
-        }
-        // A destroy cannot first restore a missing object that the action needs.
-        if engine.mode == Mode::Destroy && config.on_failure() == Some(OnFailure::Continue) {
-            result = result.or_else(|errors: Diags| Ok(errors.map(|error| omission_warning(error, change))));
-        }
+pub(super) async fn plan_destroy_entry(engine: &Engine<'_>, change: &Change, index: EntryIndex) -> Visit {
+    let nothing = || Visit::new(Ok(Diags::new()), Vec::new());
+    if !change.action.destroys() || engine.is_deferred(&change.address) {
+        return nothing();
+    }
+    let Some((config, expr)) = index.find(engine.tree, &change.address.resource.config()) else {
+        return nothing();
+    };
+
+    let caller = |event| Caller {
+        resource: change.address.clone(),
+        deposed: change.deposed,
+        block: index.block,
+        entry: index.entry,
+        event: Some(event),
+        on_failure: Some(config.on_failure().unwrap_or_default()),
+    };
+    let callers: Vec<Caller> = config.destroy_events().map(caller).collect();
+    if callers.is_empty() {
+        return nothing();
+    }
+
+    let mut records = Vec::new();
+    let mut result = Box::pin(plan_for_callers(engine, change, expr, callers, &mut records)).await;
+    // A destroy cannot first restore a missing object that the action needs.
+    if engine.mode == Mode::Destroy && config.on_failure() == Some(OnFailure::Continue) {
+        result = result.or_else(|errors: Diags| Ok(errors.map(|error| omission_warning(error, change))));
     }
     Visit::new(result, records)
 }
 
-async fn plan(
+/// Plans the action that `entry` names. It may be missing only if the object is deleted without a replacement.
+async fn plan_for_callers(
     engine: &Engine<'_>,
     change: &Change,
     entry: &Expr,
@@ -115,34 +117,23 @@ async fn plan(
     if engine.deferrals.lock().covers(&Node::Action(action.config())) {
         return Err(deferral_error(&action, &change.address, entry.span));
     }
+
     let config = match engine.values.instance(&action.module) {
         Some(module) => config_for_caller(engine, &module, &action, &change.address, &change.before)?,
         None => config_in_removed_module(engine, &action, change),
     };
-    match config {
-        Some(config) => {
-            check_final(&config, &action, change, entry.span)?;
-            plan_invocation(
-                engine,
-                &action,
-                &config,
-                Origin::Triggered(entry.span, callers),
-                records,
-            )
-            .await
+    let Some(config) = config else {
+        if is_removed {
+            let cause = format!("the configuration no longer has {action}");
+            return omit(change, &callers, &cause, entry.span);
         }
-        None if is_removed => omit(
-            change,
-            &callers,
-            &format!("the configuration no longer has {action}"),
-            entry.span,
-        ),
-        None => Err(missing_instance(
-            "Reference to non-existent action instance",
-            &action,
-            entry.span,
-        )),
-    }
+        let summary = "Reference to non-existent action instance";
+        return Err(missing_instance(summary, &action, entry.span));
+    };
+
+    check_final(&config, &action, change, entry.span)?;
+    let origin = Origin::Triggered(entry.span, callers);
+    plan_invocation(engine, &action, &config, origin, records).await
 }
 
 /// A removed module instance has no values, so this succeeds only if the action needs nothing but its caller.
@@ -168,6 +159,7 @@ fn check_final(config: &Value, action: &ActionInstance, change: &Change, span: S
     } else {
         return Ok(());
     };
+
     let detail = format!(
         "The destruction of {} triggers {action}, so the plan must store all its arguments, but one is {problem}. \
          With on_failure = continue, a destroy plan omits the action instead.",
@@ -184,10 +176,10 @@ fn omit(change: &Change, callers: &[Caller], cause: &str, span: Span) -> Result<
          or declare the action without count or for_each and take its arguments from caller.",
         change.subject()
     );
-    if callers
-        .iter()
-        .any(|caller| caller.is_before() && caller.on_failure != Some(OnFailure::Continue))
-    {
+
+    let prevents_destruction =
+        |caller: &Caller| caller.is_before() && caller.on_failure != Some(OnFailure::Continue);
+    if callers.iter().any(prevents_destruction) {
         let detail = format!("{detail} To destroy the object without the action, set on_failure = continue.");
         return Err(Diag::error(SUMMARY, detail).at(span).into());
     }

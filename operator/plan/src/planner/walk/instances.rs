@@ -28,11 +28,15 @@ impl<'a> PlanWalk<'_, 'a> {
         expansion: &Expansion,
     ) -> Result<Instance<'i, 'a>, Diags> {
         let config = context.config;
-        let (resource, declared) = (&address.resource, address.resource.config());
-        let schema = self.engine.block_schema(&resource.resource, config)?;
-        let errors =
-            (context.self_references).get_or_init(|| self_references(&resource.resource, config, schema));
+        let resource = &address.resource.resource;
+        let declared = address.resource.config();
+        let schema = self.engine.block_schema(resource, config)?;
+
+        let errors = context
+            .self_references
+            .get_or_init(|| self_references(resource, config, schema));
         into_result(errors.clone())?;
+
         let repetition = expansion.repetition(&address.key);
         let provider = self.engine.provider_of(config, module, &address, &repetition)?;
         Ok(Instance {
@@ -58,24 +62,25 @@ impl<'a> PlanWalk<'_, 'a> {
         records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
         let instance = self.instance(module, address, context, expansion)?;
-        let address @ ResourceInstance { resource, key } = &instance.address;
+        let address = &instance.address;
+        let resource = &address.resource;
         if resource.resource.mode == ashlar_addr::Mode::Data {
             return Box::pin(self.visit_data(&instance, context.upstream, records)).await;
         }
+
         let triggered = replace_triggers::is_triggered(context.upstream, &instance);
-        let absent = self.options.mode == Mode::RefreshOnly && {
-            let stored = self.state.resources.get(resource);
-            conditions::is_absent(key, stored.and_then(|stored| stored.instances.keys().next_back()))
-        };
+        let absent = self.options.mode == Mode::RefreshOnly && self.is_absent(address);
         let stored = self.state.current(address).map(|object| &**object);
         if stored.is_none() && self.engine.hooks.only_reads() {
             // No change is planned for the missing object, but data sources that depend on it must still wait.
             records.push(Record::Pending(resource.clone()));
         }
+
         let importing = context.imports.of(address);
         let may_import = self.options.mode == Mode::Normal && self.state.instance(address).is_none();
         let importing = importing.filter(|_| may_import);
         let importing = importing.as_ref();
+
         let outcome = if self.refresh.scope == RefreshScope::All {
             instance
                 .plan_managed(stored, importing, None, self.options, triggered, absent)
@@ -86,6 +91,13 @@ impl<'a> PlanWalk<'_, 'a> {
         self.record_outcome(&instance, outcome, records)
     }
 
+    /// Applies [`conditions::is_absent`] to the stored instances of the resource.
+    fn is_absent(&self, address: &ResourceInstance) -> bool {
+        let stored = self.state.resources.get(&address.resource);
+        let last_key = stored.and_then(|stored| stored.instances.keys().next_back());
+        conditions::is_absent(&address.key, last_key)
+    }
+
     /// Converts the outcome of a managed instance to records, and returns its value and any warnings.
     pub(super) fn record_outcome(
         &self,
@@ -93,7 +105,9 @@ impl<'a> PlanWalk<'_, 'a> {
         outcome: Outcome,
         records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
-        let (address, provider) = (&instance.address, &instance.provider);
+        let Instance {
+            address, provider, ..
+        } = instance;
         if let Some(previous) = &outcome.previous {
             let refreshed = outcome.refreshed.as_ref();
             let object = refreshed
@@ -105,6 +119,7 @@ impl<'a> PlanWalk<'_, 'a> {
             }
             records.extend(self.drift(address, provider, previous, refreshed));
         }
+
         if let Some(check) = outcome.check {
             records.push(Record::Check(address.to_string(), check));
         }
@@ -112,6 +127,7 @@ impl<'a> PlanWalk<'_, 'a> {
             records.push(Record::TriggerValue(Box::new((address.clone(), value))));
         }
         records.extend(outcome.change.map(|change| self.change_record(change)));
+
         if outcome.failed {
             Err(outcome.diags)
         } else {
@@ -119,6 +135,7 @@ impl<'a> PlanWalk<'_, 'a> {
         }
     }
 
+    /// Reads or postpones one instance of a data source, and returns its value and any warnings.
     async fn visit_data(
         &self,
         instance: &Instance<'_, '_>,
@@ -128,10 +145,12 @@ impl<'a> PlanWalk<'_, 'a> {
         let address = &instance.address;
         let must_wait = upstream.pending_for(&address.resource).next().is_some();
         let outcome = instance.read_data(must_wait).await?;
+
         let object = outcome
             .read
             .map(|decoded| to_object(&decoded, instance.schema))
             .transpose()?;
+
         let read_failed = outcome.diags.has_errors() && object.is_none() && outcome.change.is_none();
         if !read_failed && !self.engine.is_deferred(address) {
             // No resource can depend on the data source of a check.
@@ -140,6 +159,7 @@ impl<'a> PlanWalk<'_, 'a> {
             }
             records.push(Record::state(address, None, &instance.provider, object));
         }
+
         if let Some(check) = outcome.check {
             records.push(Record::Check(address.to_string(), check));
         }
@@ -164,13 +184,15 @@ impl<'a> PlanWalk<'_, 'a> {
         previous: &DecodedObject,
         refreshed: Option<&DecodedObject>,
     ) -> Option<Record> {
-        let (before, previous_address) = (&previous.value, self.moves.from.get(address));
+        let before = &previous.value;
+        let previous_address = self.moves.from.get(address);
         let (action, after) = match refreshed {
             None => (Action::Delete, Value::null(before.ty())),
             Some(decoded) if decoded.value != *before => (Action::Update, decoded.value.clone()),
             Some(decoded) if previous_address.is_some() => (Action::NoOp, decoded.value.clone()),
             Some(_) => return None,
         };
+
         Some(Record::Drift(Box::new(Change {
             previous_address: previous_address.cloned(),
             create_before_destroy: previous.create_before_destroy,
@@ -181,12 +203,13 @@ impl<'a> PlanWalk<'_, 'a> {
     /// Whether the state already has this object for the instance, with the instance's provider configuration.
     fn is_stored(&self, instance: &Instance<'_, '_>, object: Option<&Object>) -> bool {
         let ResourceInstance { resource, key } = &instance.address;
-        self.state.resources.get(resource).is_some_and(|stored| {
-            let current = stored
-                .instances
-                .get(key)
-                .and_then(|stored| stored.current.as_deref());
-            current.is_some() && current == object && stored.provider_of(key) == instance.provider
-        })
+        let Some(stored) = self.state.resources.get(resource) else {
+            return false;
+        };
+        let current = stored
+            .instances
+            .get(key)
+            .and_then(|stored| stored.current.as_deref());
+        current.is_some() && current == object && stored.provider_of(key) == instance.provider
     }
 }

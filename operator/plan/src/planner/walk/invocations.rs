@@ -1,6 +1,7 @@
 //! Asks providers to plan the action instances that requests and triggers select.
 
-use ashlar_addr::{ActionInstance, ResourceInstance};
+use ashlar_addr::{ActionInstance, ConfigResource, ResourceInstance};
+use ashlar_config::{ActionTrigger, Tree};
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::{Reference, Subject};
 use ashlar_syntax::Expr;
@@ -16,6 +17,31 @@ use crate::{
         into_result, locate_all,
     },
 };
+
+/// The position of an action among the triggers of a resource.
+#[derive(Clone, Copy)]
+pub(super) struct EntryIndex {
+    /// The index of the `action_trigger` block.
+    pub(super) block: usize,
+    /// The index in the `actions` list of that block.
+    pub(super) entry: usize,
+}
+
+impl EntryIndex {
+    /// The block and the expression of the entry.
+    pub(super) fn find<'t>(
+        self,
+        tree: &'t Tree,
+        resource: &ConfigResource,
+    ) -> Option<(&'t ActionTrigger, &'t Expr)> {
+        let block = tree
+            .resource(resource)?
+            .lifecycle
+            .action_triggers
+            .get(self.block)?;
+        Some((block, block.entries().get(self.entry)?))
+    }
+}
 
 /// Why an action instance is invoked.
 pub(super) enum Origin {
@@ -37,6 +63,7 @@ pub(super) async fn plan_invocation(
         return Ok(Diags::new());
     };
     let provider = engine.provider(&config.provider_config)?;
+
     let premature = |summary, cause: String| {
         let detail = format!("{cause}. Apply the configuration before invoking the action.");
         Diags::from(Diag::error(summary, detail).at(config.header))
@@ -45,6 +72,7 @@ pub(super) async fn plan_invocation(
         let cause = format!("The configuration of {action} depends on resources that have not been created");
         return Err(premature("Partially applied configuration", cause));
     }
+
     let response = engine
         .with_permit(provider.plan_action(&action.kind, &unmarked(value)))
         .await;
@@ -59,6 +87,7 @@ pub(super) async fn plan_invocation(
             merged.into_iter().map(|diag| diag.at(span)).collect()
         }
     };
+
     let record = |caller: Option<Caller>| {
         Record::Invocation(Box::new(Invocation {
             action: action.clone(),
@@ -67,14 +96,15 @@ pub(super) async fn plan_invocation(
             config: without_ephemeral(value),
         }))
     };
-    match (origin, response.value) {
+    let deferral = response.value;
+    match (origin, deferral) {
         (Origin::Requested(caller), None) => records.push(record(caller)),
-        (Origin::Requested(_), Some(_)) => diags.extend(premature(
-            "Provider deferred an action",
-            format!(
+        (Origin::Requested(_), Some(_)) => {
+            let cause = format!(
                 "The provider deferred {action}, possibly because a resource it needs does not exist yet"
-            ),
-        )),
+            );
+            diags.extend(premature("Provider deferred an action", cause));
+        }
         (Origin::Triggered(..), None) if diags.has_errors() => {}
         (Origin::Triggered(_, callers), None) => records.extend(callers.into_iter().map(Some).map(record)),
         (Origin::Triggered(..), Some(_)) => diags.extend(unexpected_deferral(action)),

@@ -43,6 +43,7 @@ pub struct Listing {
 }
 
 impl<'a> PlanWalk<'_, 'a> {
+    /// Runs all instances of a `list` block, and sets its value.
     pub(super) async fn list(
         &self,
         resource: &ConfigResource,
@@ -54,14 +55,18 @@ impl<'a> PlanWalk<'_, 'a> {
         // Only the root module has query files.
         let module = self.engine.values.root();
         let address = resource.resource.within(module.address.clone());
-        let expansion = expand_resource(config, module, false)?;
+
+        let may_defer = false;
+        let expansion = expand_resource(config, module, may_defer)?;
         let keys = expansion.keys();
         let visits = keys.iter().map(|key| async {
-            let (address, mut records) = (address.instance(key.clone()), Vec::new());
+            let address = address.instance(key.clone());
+            let mut records = Vec::new();
             let visit = self.list_instance(module, address, config, expansion.repetition(key), &mut records);
             Visit::new(visit.await, records)
         });
         let visits = join_all(visits).await;
+
         let (values, result) = merge_instances(keys, visits, records);
         let new_diags = result?;
         module.set_resource(&address.resource, combine(&expansion, values));
@@ -81,6 +86,7 @@ impl<'a> PlanWalk<'_, 'a> {
         let provider = engine.provider(&provider_config)?;
         let resource = &address.resource.resource;
         let schema = engine.block_schema(resource, config)?;
+
         let scope = module.instance_scope(repetition, None);
         let (marked, mut diags) = decode_block(&config.body, &schema.block, &scope);
         fail_on_errors(&mut diags)?;
@@ -94,37 +100,29 @@ impl<'a> PlanWalk<'_, 'a> {
             diags.push(Diag::error("config is not known", detail).at(config.header));
             return Err(diags);
         }
+
         let arguments = config.list.as_ref();
-        let optional = |expr: Option<&Expr>, name, ty| {
-            expr.map(|expr| evaluate_argument(expr, name, &ty, &module.scope()))
-                .transpose()
-        };
-        let limit = arguments.and_then(|list| list.limit.as_ref());
-        let limit = optional(limit, "limit", Type::Number)?.and_then(|limit| limit.integer());
-        let limit = limit.map_or(DEFAULT_LIMIT, i64::unsigned_abs);
-        let include = arguments.and_then(|list| list.include_resource.as_ref());
-        let with_objects = optional(include, "include_resource", Type::Bool)?.is_some_and(|it| it.is_true());
+        let ListOptions { limit, with_objects } = ListOptions::evaluate(arguments, module)?;
+
         let kind = &*resource.kind;
-        let objects = engine.schemas.get(&provider_config.provider);
-        let objects = objects.and_then(|schemas| schemas.resources.get(kind));
-        let identity = objects.and_then(|schema| schema.identity.as_ref());
+        let provider_schema = engine.schemas.get(&provider_config.provider);
+        let object_schema = provider_schema.and_then(|schemas| schemas.resources.get(kind));
+        let identity = object_schema.and_then(|schema| schema.identity.as_ref());
+        let has_config = arguments.is_some_and(|list| list.has_config);
         let mut listing = Listing {
             address: address.clone(),
-            config: arguments
-                .is_some_and(|list| list.has_config)
-                .then(|| marked.clone()),
+            config: has_config.then(|| marked.clone()),
             identity_version: identity.map_or(0, |identity| identity.version),
             objects: None,
         };
         // This record reports a failed listing, unless the one below replaces it.
         records.push(Record::Listing(Box::new(listing.clone())));
+
         let locate_diags = |new_diags| locate_diags(new_diags, config, arguments, &address);
         let response = {
             let _permit = engine.permit().await;
-            extend_or_fail(
-                &mut diags,
-                locate_diags(provider.validate_list(kind, &plain).await),
-            )?;
+            let reported = provider.validate_list(kind, &plain).await;
+            extend_or_fail(&mut diags, locate_diags(reported))?;
             let request = ListRequest {
                 kind,
                 config: &plain,
@@ -134,15 +132,41 @@ impl<'a> PlanWalk<'_, 'a> {
             provider.list(request).await
         };
         extend_or_fail(&mut diags, locate_diags(response.diags))?;
+
         let data = response
             .value
             .iter()
-            .map(|listed| listed_value(listed, objects))
+            .map(|listed| listed_value(listed, object_schema))
             .collect();
         let value = Value::object([("config", marked), ("data", Value::tuple(data))]);
         listing.objects = Some(response.value);
         records.push(Record::Listing(Box::new(listing)));
         Ok((value, diags))
+    }
+}
+
+/// The evaluated meta-arguments of a `list` block.
+struct ListOptions {
+    limit: u64,
+    /// The value of `include_resource`.
+    with_objects: bool,
+}
+
+impl ListOptions {
+    fn evaluate(arguments: Option<&ListArguments>, module: &ModuleValues<'_>) -> Result<Self, Diags> {
+        let mut options = Self {
+            limit: DEFAULT_LIMIT,
+            with_objects: false,
+        };
+        if let Some(expr) = arguments.and_then(|list| list.limit.as_ref()) {
+            let limit = evaluate_argument(expr, "limit", &Type::Number, &module.scope())?;
+            options.limit = limit.integer().map_or(DEFAULT_LIMIT, i64::unsigned_abs);
+        }
+        if let Some(expr) = arguments.and_then(|list| list.include_resource.as_ref()) {
+            let include = evaluate_argument(expr, "include_resource", &Type::Bool, &module.scope())?;
+            options.with_objects = include.is_true();
+        }
+        Ok(options)
     }
 }
 
@@ -173,7 +197,9 @@ fn locate_diags(
             reported.fault.is_none() && reported.path.as_ref().is_none_or(|path| path.is_root());
         let new_diags = locate_all(vec![reported], &config.body, address);
         diags.extend(new_diags.map(|mut diag| {
-            if let Some(list) = arguments.filter(|_| is_about_block || diag.subject.is_none()) {
+            if let Some(list) = arguments
+                && (is_about_block || diag.subject.is_none())
+            {
                 diag.subject = Some(list.open);
             }
             diag

@@ -36,6 +36,7 @@ use self::{
     action_requests::plan_request,
     action_triggers::plan_trigger,
     collector::Collector,
+    invocations::EntryIndex,
     refresh::RefreshPolicy,
     removals::Configured,
     results::{Record, Visit, WalkResults},
@@ -83,6 +84,7 @@ impl PlanWalk<'_, '_> {
         let mut collector = Collector::new(self);
         let mut walk = self.graph.walk();
         let mut running = FuturesUnordered::new();
+
         loop {
             while running.len() < self.engine.max_started()
                 && let Some(turn) = walk.next_ready()
@@ -100,38 +102,43 @@ impl PlanWalk<'_, '_> {
                     }
                 }
             }
+
             let Some((node, upstream, visit)) = running.next().await else {
                 break;
             };
             walk.done(&node, visit.result.is_ok());
             collector.merge(&node, &upstream, visit);
         }
+
         if !matches!(self.scope, PlanScope::Nothing) && collector.results.diags.has_errors() {
             collector.add(&Upstream::default(), self.skipped_checks());
         }
         collector.results
     }
 
-    /// The futures of uncommon nodes are boxed, which keeps this one small.
+    /// Visits one node. The futures of uncommon nodes are boxed, which keeps this one small.
     async fn visit(
         &self,
         node: &Node,
         upstream: &Upstream,
         records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        let (tree, values) = (self.engine.tree, &self.engine.values);
+        let Engine { tree, values, .. } = self.engine;
         self.engine.deferrals.lock().propagate(self.graph, node);
+
         match node {
-            Node::Provider(config) => Box::pin(self.engine.configure(config, true)).await,
+            Node::Provider(config) => {
+                let unknown_allowed = true;
+                Box::pin(self.engine.configure(config, unknown_allowed)).await
+            }
             Node::Call(module) => self.visit_call(module),
+            // A root variable has a node only if its value is invalid.
             Node::Variable(module, name) if module.is_root() => {
                 Err(self.inputs.refused.get(name).cloned().unwrap_or_default())
             }
             Node::Variable(module, name) => {
-                if self
-                    .graph
-                    .contains(&Node::Validation(module.clone(), name.clone()))
-                {
+                let validation = Node::Validation(module.clone(), name.clone());
+                if self.graph.contains(&validation) {
                     records.extend(self.expected_checks(module, "var", name));
                 }
                 module_nodes::evaluate_variable(tree, values, module, name)
@@ -157,20 +164,17 @@ impl PlanWalk<'_, '_> {
                 let visit = self.visit_removals(resource, Configured::NoResource).await;
                 visit.merge_into(records)
             }
-            // A root output may be valid only after changes that such a plan omits.
+            // A read-only plan skips root outputs, which may be valid only after the changes that it omits.
             Node::Output(module, _) if module.is_root() && self.engine.hooks.only_reads() => Ok(Diags::new()),
             Node::Output(module, name) => self.visit_output(module, name, records),
             Node::Close(_) => Ok(Diags::new()),
             Node::Action(action) => actions::evaluate(self.engine, action),
             Node::Trigger(resource, block, entry) => {
-                Box::pin(plan_trigger(
-                    self.engine,
-                    resource,
-                    (*block, *entry),
-                    upstream,
-                    records,
-                ))
-                .await
+                let index = EntryIndex {
+                    block: *block,
+                    entry: *entry,
+                };
+                Box::pin(plan_trigger(self.engine, resource, index, upstream, records)).await
             }
             Node::Request(action) => Box::pin(plan_request(self, action, records)).await,
             Node::Check(..) if matches!(self.scope, PlanScope::Nothing) => Ok(Diags::new()),
@@ -200,6 +204,7 @@ impl PlanWalk<'_, '_> {
                 Ok(output) => output,
                 Err(diags) => return diags,
             };
+
             if !module.is_root() {
                 let declared = instance.module().outputs.get(name);
                 if !output.value.is_null() && declared.is_some_and(|declared| !declared.ephemeral) {
@@ -225,11 +230,10 @@ impl PlanWalk<'_, '_> {
 
     fn may_have_conditions(&self, node: &Node) -> bool {
         match node {
-            Node::Resource(resource) => self
-                .engine
-                .tree
-                .resource(resource)
-                .is_some_and(ResourceConfig::has_conditions),
+            Node::Resource(resource) => {
+                let config = self.engine.tree.resource(resource);
+                config.is_some_and(ResourceConfig::has_conditions)
+            }
             node => matches!(node, Node::Output(..) | Node::Validation(..)),
         }
     }

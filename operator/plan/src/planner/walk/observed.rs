@@ -39,6 +39,7 @@ fn data_dependencies(
     config: &ResourceConfig,
 ) -> BTreeSet<ConfigResource> {
     let mut resources = BTreeSet::new();
+    // The nodes whose transitive dependencies count.
     let mut transitive = Vec::new();
     if config.has_conditions() {
         resources.extend(walk.order.dependencies_with_orphans(resource).iter().cloned());
@@ -50,6 +51,7 @@ fn data_dependencies(
         }
         transitive.retain(|node| !matches!(node, Node::Resource(_)));
     }
+
     // The `depends_on` of a module call applies to everything in the module.
     let mut module = resource.module.clone();
     while let Some((parent, call)) = walk.engine.tree.call(&module) {
@@ -58,6 +60,7 @@ fn data_dependencies(
         }
         module = parent;
     }
+
     resources.extend(resources_among(walk.graph.transitive_dependencies(&transitive)));
     resources.retain(|resource| resource.resource.mode == Mode::Managed);
     resources

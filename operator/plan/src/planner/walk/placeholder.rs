@@ -1,5 +1,7 @@
 //! Visits resources and modules whose instance keys are unknown. Their current objects are refreshed but not removed,
 //! because any of them may still be configured.
+//! A *placeholder* is the one instance, with a wildcard key, that represents all the unknown instances of a block.
+//!
 //!
 //! Behavior reference: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
 
@@ -22,12 +24,16 @@ use crate::{
 };
 
 impl<'a> PlanWalk<'_, 'a> {
+    /// Expands a module call. If its keys are unknown, defers the nodes that must wait for them.
     pub(super) fn visit_call(&self, module: &Module) -> Result<Diags, Diags> {
         let engine = self.engine;
         let warnings = module_nodes::expand_module(engine.tree, &engine.values, module, engine.may_defer)?;
-        if engine.values.known_instances(module).len() == engine.values.instances(module).len() {
+        let has_placeholders =
+            engine.values.known_instances(module).len() != engine.values.instances(module).len();
+        if !has_placeholders {
             return Ok(warnings);
         }
+
         let mut deferrals = engine.deferrals.lock();
         if self.options.mode == Mode::RefreshOnly {
             // A refresh-only apply changes nothing, so the keys would still be unknown.
@@ -35,12 +41,8 @@ impl<'a> PlanWalk<'_, 'a> {
         } else if self.has_objects(module) {
             // Another plan is needed anyway. Deferring the outputs avoids replacing their dependents because of unknown
             // values.
-            let outputs = engine
-                .tree
-                .members
-                .get(module)
-                .into_iter()
-                .flat_map(|member| member.module.outputs.keys());
+            let member = engine.tree.members.get(module);
+            let outputs = member.into_iter().flat_map(|member| member.module.outputs.keys());
             for name in outputs {
                 deferrals.defer_node(&Node::Output(module.clone(), name.clone()));
             }
@@ -66,6 +68,7 @@ impl<'a> PlanWalk<'_, 'a> {
     ) -> Result<Diags, Diags> {
         let removed = self.visit_removals(resource, Configured::Unknown(context.config));
         let warnings = removed.await.merge_into(records)?;
+
         let mut value = Value::dynamic();
         if self.options.mode != Mode::RefreshOnly {
             self.plan_placeholder(module, resource, context, records).await?;
@@ -81,10 +84,14 @@ impl<'a> PlanWalk<'_, 'a> {
         let resource = &instance.address.resource;
         let has_objects = self.state.resources.contains_key(resource)
             || self.stored_addresses.contains_key(&resource.config());
-        (has_objects && replace_triggers::may_be_triggered(upstream, instance))
-            .then(|| Record::Warning(Box::new(replace_triggers::deferral_warning(&instance.address))))
+        if !has_objects || !replace_triggers::may_be_triggered(upstream, instance) {
+            return None;
+        }
+        let warning = replace_triggers::deferral_warning(&instance.address);
+        Some(Record::Warning(Box::new(warning)))
     }
 
+    /// Records a deferred change that previews the unknown instances.
     async fn plan_placeholder(
         &self,
         module: &Arc<ModuleValues<'a>>,
@@ -97,11 +104,13 @@ impl<'a> PlanWalk<'_, 'a> {
             .deferrals
             .lock()
             .defer(&address, DeferredReason::InstanceCountUnknown);
+
         let provider = &context.config.provider_config;
         let schema = self
             .engine
             .resource_schema(&provider.provider, &resource.resource)?;
         let ty = schema.block.ty();
+
         // There may be no instances, so errors are left to the plan that knows them.
         let after = match self.instance(module, address.clone(), context, &Expansion::Unknown) {
             Ok(instance) => {
@@ -111,6 +120,7 @@ impl<'a> PlanWalk<'_, 'a> {
             Err(_) => None,
         };
         let after = after.unwrap_or_else(|| Value::unknown(ty.clone()));
+
         let (action, reason) = match resource.resource.mode {
             ResourceMode::Data => (Action::Read, Some(Reason::ReadBecauseConfigUnknown)),
             _ => (Action::Create, None),
@@ -126,9 +136,11 @@ impl<'a> PlanWalk<'_, 'a> {
 /// Plans the attributes that all instances would have in common.
 async fn preview(instance: &Instance<'_, '_>) -> Result<Value, Diags> {
     if instance.address.resource.resource.mode == ResourceMode::Data {
-        let outcome = instance.read_data(true).await?;
+        let has_pending_dependency = true;
+        let outcome = instance.read_data(has_pending_dependency).await?;
         return into_result(outcome.diags).map(|_| outcome.value);
     }
+
     let provider = instance.engine.provider(&instance.provider)?;
     let planned = instance
         .plan_change(&*provider, None, ChangeOverrides::default())

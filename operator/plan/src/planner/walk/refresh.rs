@@ -29,6 +29,7 @@ pub(crate) struct RefreshPolicy {
     pub(crate) scope: RefreshScope,
     /// The [outdated](Reads::outdated) objects of the earlier walks, which are read even if they need no change.
     pub(crate) outdated: HashSet<ResourceInstance>,
+    /// The options of the plan, with refreshing turned off.
     without_refresh: Options,
 }
 
@@ -53,12 +54,15 @@ impl RefreshPolicy {
 /// The reads of a plan with [`RefreshScope::Referenced`].
 #[derive(Default)]
 pub(crate) struct Reads {
+    /// The objects that were read.
     pub(crate) objects: HashSet<(ResourceInstance, Option<DeposedKey>)>,
     /// The objects whose stored values the walk has used, although a read would have changed them.
     pub(crate) outdated: Vec<ResourceInstance>,
+    /// See [`RefreshReport::needs_full_plan`](crate::RefreshReport::needs_full_plan).
     pub(crate) needs_full_plan: bool,
 }
 
+/// The result of reading one object.
 pub(super) struct Read {
     object: (ResourceInstance, Option<DeposedKey>),
     has_drifted: bool,
@@ -81,10 +85,13 @@ impl PlanWalk<'_, '_> {
         triggered: Result<bool, Diags>,
         records: &mut Vec<Record>,
     ) -> Result<Outcome, Diags> {
+        // Only a refresh-only plan needs this flag, and it never has a minimal refresh.
+        let absent = false;
         let plan =
-            |options| instance.plan_managed(stored, importing, None, options, triggered.clone(), false);
+            |options| instance.plan_managed(stored, importing, None, options, triggered.clone(), absent);
         let has_change =
             |outcome: &Outcome| outcome.change.iter().any(|change| change.action != Action::NoOp);
+
         let plans_first = stored.is_some_and(|stored| !self.always_reads(instance, stored));
         if plans_first {
             let outcome = plan(&self.refresh.without_refresh).await?;
@@ -92,32 +99,41 @@ impl PlanWalk<'_, '_> {
                 return Ok(outcome);
             }
         }
+
         let outcome = plan(self.options).await?;
-        if let (Some(previous), RefreshScope::Referenced) = (&outcome.previous, self.refresh.scope) {
-            records.push(Record::Read(Box::new(Read {
-                object: (instance.address.clone(), None),
-                // Other resources routinely change the computed attributes of an object, such as the policies of a role.
-                has_drifted: (plans_first || has_change(&outcome))
-                    && differs(previous, outcome.refreshed.as_ref(), instance.schema)?,
-            })));
+        if let Some(previous) = &outcome.previous
+            && self.refresh.scope == RefreshScope::Referenced
+        {
+            // Other resources routinely change the computed attributes of an object, such as the policies of a role. A
+            // difference therefore counts only if the object needed a change before or after the read.
+            let needed_change = plans_first || has_change(&outcome);
+            let has_drifted =
+                needed_change && differs(previous, outcome.refreshed.as_ref(), instance.schema)?;
+            let object = (instance.address.clone(), None);
+            records.push(Record::Read(Box::new(Read { object, has_drifted })));
         }
         Ok(outcome)
     }
 
     /// Whether an object is read even if its stored form needs no change.
     fn always_reads(&self, instance: &Instance<'_, '_>, stored: &Object) -> bool {
+        if stored.schema_version < instance.schema.version {
+            return true;
+        }
+        if self.refresh.scope != RefreshScope::Referenced {
+            return false;
+        }
+
         let address = &instance.address;
         let has_new_provider = || {
             let resource = self.state.resources.get(&address.resource);
             resource.is_some_and(|resource| resource.provider_of(&address.key) != instance.provider)
         };
-        stored.schema_version < instance.schema.version
-            || self.refresh.scope == RefreshScope::Referenced
-                && (self.refresh.outdated.contains(address)
-                    // An archive notices new source files, and a rotation its time, only when it is read.
-                    || instance.provider.provider.is_local()
-                    || self.moves.from.contains_key(address)
-                    || has_new_provider())
+        self.refresh.outdated.contains(address)
+            // An archive notices new source files, and a rotation its time, only when it is read.
+|| instance.provider.provider.is_local()
+|| self.moves.from.contains_key(address)
+|| has_new_provider()
     }
 
     /// Upgrades an orphaned or deposed object, and reads it if the scope includes it.
@@ -125,15 +141,16 @@ impl PlanWalk<'_, '_> {
         &self,
         removal: &Removal<'_, '_>,
         stored: &Object,
-        plans: bool,
+        plans_removal: bool,
         records: &mut Vec<Record>,
     ) -> Result<RemovalOutcome, Diags> {
         let options = match self.refresh.scope {
             RefreshScope::Changed => &self.refresh.without_refresh,
             RefreshScope::All | RefreshScope::Referenced => self.options,
         };
-        let outcome = removal.read(stored, options, plans).await?;
-        if self.refresh.scope == RefreshScope::Referenced && removal.needs_refresh(plans) {
+        let outcome = removal.read(stored, options, plans_removal).await?;
+
+        if self.refresh.scope == RefreshScope::Referenced && removal.needs_refresh(plans_removal) {
             records.push(Record::Read(Box::new(Read {
                 object: (removal.address.clone(), removal.deposed),
                 has_drifted: differs(&outcome.previous, outcome.refreshed.as_ref(), removal.schema)?,
@@ -150,8 +167,11 @@ pub(crate) fn differs(
     schema: &Schema,
 ) -> Result<bool, Diags> {
     let Some(read) = read else { return Ok(true) };
-    Ok(
-        stored.value != read.value
-            && !is_equivalent(&*to_object(stored, schema)?, &*to_object(read, schema)?),
-    )
+    if stored.value == read.value {
+        return Ok(false);
+    }
+
+    let stored = to_object(stored, schema)?;
+    let read = to_object(read, schema)?;
+    Ok(!is_equivalent(&stored, &read))
 }

@@ -1,4 +1,7 @@
 //! Plans the removal of orphaned and deposed objects.
+//!
+//! An *orphan* is in the state but no longer in the configuration. A *deposed* object has been replaced, but not
+//! destroyed yet.
 
 use std::sync::Arc;
 
@@ -18,7 +21,7 @@ use crate::{
     runtime::{
         Expansion,
         instance::{
-            removal::{Removal, skips_destroy},
+            removal::{Removal, SkippedDestroy},
             stored::to_object,
         },
         into_result,
@@ -57,6 +60,13 @@ impl<'c> Configured<'c> {
     }
 }
 
+/// A stored object that is orphaned or deposed.
+struct ObjectToRemove<'s> {
+    key: &'s InstanceKey,
+    deposed: Option<DeposedKey>,
+    object: &'s Arc<Object>,
+}
+
 impl PlanWalk<'_, '_> {
     /// Plans the removal of a resource's orphaned and deposed objects. If the resource is still declared, its
     /// configured provider takes precedence over the one in the state.
@@ -66,51 +76,62 @@ impl PlanWalk<'_, '_> {
         let Some(state) = stored.filter(|_| !self.engine.hooks.only_reads()) else {
             return Visit::new(Ok(Diags::new()), records);
         };
+
         let provider = configured
             .config()
             .map_or(&state.provider, |config| &config.provider_config);
         let removals = self.objects_to_remove(address, state, configured);
+        // A data source only has to leave the state.
         if address.resource.mode == ashlar_addr::Mode::Data || removals.is_empty() {
-            for (key, deposed, _) in removals {
+            for ObjectToRemove { key, deposed, .. } in removals {
                 let address = address.instance(key.clone());
                 records.push(Record::state(&address, deposed, provider, None));
             }
             return Visit::new(Ok(Diags::new()), records);
         }
+
         let schema = match self.engine.resource_schema(&provider.provider, &address.resource) {
             Ok(schema) => schema,
             Err(errors) => return Visit::new(Err(errors), records),
         };
-        let destroy_setting = match configured.config() {
+        // A `removed` block takes precedence over `destroy = false` in the state.
+        let removed_block_destroys = match configured.config() {
             None => self.removed.destroys(address),
             Some(_) => None,
         };
-        let visits = removals.into_iter().map(|(key, deposed, object)| async move {
-            let (address, mut records) = (address.instance(key.clone()), Vec::new());
-            let provider =
-                match self.provider_of_removed(&address, deposed, &state.provider_of(key), configured) {
+
+        let visits = removals
+            .into_iter()
+            .map(|ObjectToRemove { key, deposed, object }| async move {
+                let address = address.instance(key.clone());
+                let mut records = Vec::new();
+                let provider =
+                    self.provider_of_removed(&address, deposed, &state.provider_of(key), configured);
+                let provider = match provider {
                     Ok(provider) => provider,
                     Err(errors) => return Visit::new(Err(errors), records),
                 };
-            let (is_skipped, forget_reason) = skips_destroy(self.engine, configured.config(), object);
-            let forgets = destroy_setting.map_or(is_skipped, |destroys| !destroys);
-            let delete_reason = deposed
-                .is_none()
-                .then(|| self.delete_reason(configured, &address));
-            let removal = Removal {
-                engine: self.engine,
-                address,
-                deposed,
-                provider,
-                schema,
-                reason: forget_reason.filter(|_| forgets).or(delete_reason),
-                forgets,
-            };
-            Visit::new(
-                self.remove(removal, object, configured, &mut records).await,
-                records,
-            )
-        });
+
+                let skipped = SkippedDestroy::of(self.engine, configured.config(), object);
+                let forgets = removed_block_destroys.map_or(skipped.is_some(), |destroys| !destroys);
+                let reason = match skipped {
+                    Some(SkippedDestroy { reason: Some(reason) }) if forgets => Some(reason),
+                    _ if deposed.is_none() => Some(self.delete_reason(configured, &address)),
+                    _ => None,
+                };
+
+                let removal = Removal {
+                    engine: self.engine,
+                    address,
+                    deposed,
+                    provider,
+                    schema,
+                    reason,
+                    forgets,
+                };
+                let result = self.remove(removal, object, configured, &mut records).await;
+                Visit::new(result, records)
+            });
         let visits = join_limited(self.engine.max_started(), visits).await;
         Visit::new(merge_visits(visits, &mut records), records)
     }
@@ -130,7 +151,7 @@ impl PlanWalk<'_, '_> {
         address: &AbsResource,
         state: &'s ResourceState,
         configured: Configured<'_>,
-    ) -> Vec<(&'s InstanceKey, Option<DeposedKey>, &'s Arc<Object>)> {
+    ) -> Vec<ObjectToRemove<'s>> {
         let mut removals = Vec::new();
         for (key, instance) in &state.instances {
             let instance_address = address.instance(key.clone());
@@ -140,6 +161,7 @@ impl PlanWalk<'_, '_> {
                     .lock()
                     .defer(&instance_address, DeferredReason::InstanceCountUnknown);
             }
+
             let is_selected = match configured {
                 Configured::NoResource => {
                     self.options.selection.includes_directly(&instance_address)
@@ -151,13 +173,23 @@ impl PlanWalk<'_, '_> {
                     self.options.selection.includes(&instance_address)
                 }
             };
-            let orphan = is_selected && !configured.contains(key);
-            if let (Some(object), true) = (&instance.current, orphan) {
-                removals.push((key, None, object));
+            let is_orphan = is_selected && !configured.contains(key);
+            if is_orphan && let Some(object) = &instance.current {
+                removals.push(ObjectToRemove {
+                    key,
+                    deposed: None,
+                    object,
+                });
             }
+
             if self.options.selection.includes_directly(&instance_address) {
-                let deposed = instance.deposed.iter();
-                removals.extend(deposed.map(|(deposed, object)| (key, Some(*deposed), object)));
+                for (&deposed, object) in &instance.deposed {
+                    removals.push(ObjectToRemove {
+                        key,
+                        deposed: Some(deposed),
+                        object,
+                    });
+                }
             }
         }
         removals
@@ -193,6 +225,7 @@ impl PlanWalk<'_, '_> {
         let Configured::Instances(_, expansion) = configured else {
             return engine.provider_of_orphan(config, address, deposed, stored, None);
         };
+
         let module = engine.values.instance(&address.resource.module);
         let repetition = expansion.repetition(&address.key);
         let declared_in = module.as_deref().filter(|_| expansion.contains(&address.key));
@@ -200,6 +233,7 @@ impl PlanWalk<'_, '_> {
         engine.provider_of_orphan(config, address, deposed, stored, configured)
     }
 
+    /// Refreshes one object and, if this walk plans changes for it, plans its removal.
     async fn remove(
         &self,
         removal: Removal<'_, '_>,
@@ -207,24 +241,34 @@ impl PlanWalk<'_, '_> {
         configured: Configured<'_>,
         records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        let plans = self.options.mode != Mode::RefreshOnly && !configured.has_unknown_keys();
-        let mut outcome = self.read_removal(&removal, object, plans, records).await?;
+        let plans_removal = self.options.mode != Mode::RefreshOnly && !configured.has_unknown_keys();
+        let mut outcome = self
+            .read_removal(&removal, object, plans_removal, records)
+            .await?;
         let refreshed = outcome
             .refreshed
             .as_ref()
             .map(|decoded| to_object(decoded, removal.schema))
             .transpose()?;
-        let (address, deposed, provider) = (&removal.address, removal.deposed, &removal.provider);
+
+        let Removal {
+            address, provider, ..
+        } = &removal;
+        let deposed = removal.deposed;
         // The result of the refresh is reported even if planning the removal fails.
         records.push(Record::state(address, deposed, provider, refreshed));
         if deposed.is_none() {
             records.extend(self.drift(address, provider, &outcome.previous, outcome.refreshed.as_ref()));
         }
-        if plans
-            && let Some(mut change) = removal
-                .plan_change(outcome.refreshed.as_ref(), &mut outcome.diags)
-                .await?
-        {
+
+        if !plans_removal {
+            return Ok(outcome.diags);
+        }
+
+        let change = removal
+            .plan_change(outcome.refreshed.as_ref(), &mut outcome.diags)
+            .await?;
+        if let Some(mut change) = change {
             let is_destroyed = change.action.destroys() && !self.engine.is_deferred(address);
             change.previous_address = self.moves.from.get(address).cloned();
             records.push(Record::Change(Box::new(change)));

@@ -1,6 +1,6 @@
 //! Evaluates `replace_triggered_by`.
 //!
-//! Each entry is looked up in the changes planned so far, which yields an [`Observation`].
+//! Each entry is looked up in the changes planned so far, which yields a [`SubjectChange`].
 
 use ashlar_addr::{AbsResource, InstanceKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
@@ -21,6 +21,7 @@ pub(super) fn is_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> 
     if instance.engine.mode == Mode::RefreshOnly {
         return Ok(false);
     }
+
     let mut diags = Diags::new();
     let mut triggers = instance.config.lifecycle.replace_triggered_by.iter();
     let fired = triggers.any(|expr| diags.take(fires(upstream, instance, expr)) == Some(true));
@@ -30,7 +31,11 @@ pub(super) fn is_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> 
 /// For a placeholder, whose key is unknown: whether any instance of a referenced resource is updated or replaced.
 pub(super) fn may_be_triggered(upstream: &Upstream, instance: &Instance<'_, '_>) -> bool {
     let triggers = instance.config.lifecycle.replace_triggered_by.iter();
-    triggers.flat_map(|expr| references(expr).0).any(|reference| {
+    let mut referenced = triggers.flat_map(|expr| {
+        let (references, _) = references(expr);
+        references
+    });
+    referenced.any(|reference| {
         let Subject::Resource(named) = &reference.subject else {
             return false;
         };
@@ -51,7 +56,7 @@ pub(crate) fn deferral_warning(address: &ResourceInstance) -> Diag {
 }
 
 /// The planned outcome for the subject of a trigger.
-enum Observation {
+enum SubjectChange {
     Unaltered,
     Altered,
     /// The instance is altered, but the trigger watches a part of it. `differs` includes differences in marks.
@@ -61,32 +66,33 @@ enum Observation {
 }
 
 /// Returns `None` if the plan has no entry for the subject.
-fn observe(
+fn subject_change(
     upstream: &Upstream,
     resource: &AbsResource,
     key: &InstanceKey,
     steps: &[Step],
-) -> Option<Observation> {
+) -> Option<SubjectChange> {
     if let Some(Expansion::Unknown) = upstream.expansion(resource) {
         // The watching instance is deferred too, and a later plan checks again.
-        return Some(Observation::Unaltered);
+        return Some(SubjectChange::Unaltered);
     }
+
     let planned = upstream.changes(resource)?;
     let change = match (key, steps) {
-        (InstanceKey::None, []) if planned.is_altered => return Some(Observation::Altered),
-        (InstanceKey::None, []) => return Some(Observation::Unaltered),
-        (InstanceKey::None, _) => planned.current.values().next(),
-        _ => planned.current.get(key),
+        (InstanceKey::None, []) if planned.is_altered => return Some(SubjectChange::Altered),
+        (InstanceKey::None, []) => return Some(SubjectChange::Unaltered),
+        (InstanceKey::None, _) => planned.current.values().next()?,
+        _ => planned.current.get(key)?,
     };
-    let (action, before, after) = change?;
-    let altered = *action == Action::Update || action.is_replace();
-    Some(match (altered, steps) {
-        (false, _) => Observation::Unaltered,
-        (true, []) => Observation::Altered,
-        (true, _) => Observation::Part {
-            differs: value_at(before, steps) != value_at(after, steps),
-        },
-    })
+
+    if change.action != Action::Update && !change.action.is_replace() {
+        return Some(SubjectChange::Unaltered);
+    }
+    if steps.is_empty() {
+        return Some(SubjectChange::Altered);
+    }
+    let differs = value_at(&change.before, steps) != value_at(&change.after, steps);
+    Some(SubjectChange::Part { differs })
 }
 
 fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Result<bool, Diags> {
@@ -95,26 +101,24 @@ fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Resul
     let Subject::Resource(named) = &reference.subject else {
         return Err(syntax_error(expr));
     };
+
+    let Some(config) = instance.module.module().resources.get(named) else {
+        let detail = format!("replace_triggered_by refers to {named}, which is not declared in this module.");
+        let error = Diag::error("Reference to undeclared resource", detail);
+        return Err(error.at(expr.span).into());
+    };
+
     let resource = named.within(instance.module.address.clone());
-    let observation = observe(upstream, &resource, &reference.key, reference.remaining);
-    match (instance.module.module().resources.get(named), observation) {
-        (Some(_), Some(Observation::Unaltered)) => Ok(false),
-        (Some(_), Some(Observation::Altered)) => Ok(true),
-        (Some(config), Some(Observation::Part { differs })) => {
-            let schema = instance
-                .engine
-                .resource_schema(&config.provider_config.provider, named)?;
-            let diags = reference_errors::steps(reference.remaining, &schema.block);
-            into_result(diags).map(|_| differs)
+    match subject_change(upstream, &resource, &reference.key, reference.remaining) {
+        Some(SubjectChange::Unaltered) => Ok(false),
+        Some(SubjectChange::Altered) => Ok(true),
+        Some(SubjectChange::Part { differs }) => {
+            let provider = &config.provider_config.provider;
+            let schema = instance.engine.resource_schema(provider, named)?;
+            into_result(reference_errors::steps(reference.remaining, &schema.block))?;
+            Ok(differs)
         }
-        (Some(_), None) => Err(no_change_error(&resource, &reference.key)),
-        (None, _) => {
-            let detail =
-                format!("replace_triggered_by refers to {named}, which is not declared in this module.");
-            Err(Diag::error("Reference to undeclared resource", detail)
-                .at(expr.span)
-                .into())
-        }
+        None => Err(no_change_error(&resource, &reference.key)),
     }
 }
 
@@ -143,9 +147,10 @@ fn syntax_error(expr: &Expr) -> Diags {
 }
 
 fn no_change_error(address: &AbsResource, key: &InstanceKey) -> Diags {
-    let module = match address.module.is_root() {
-        true => "the root module".to_owned(),
-        false => address.module.to_string(),
+    let module = if address.module.is_root() {
+        "the root module".to_owned()
+    } else {
+        address.module.to_string()
     };
     let detail = "replace_triggered_by must refer to a managed resource instance in this plan. Check that \
         the resource has instances and that the instance key exists.";

@@ -44,7 +44,9 @@ impl<'a> PlanWalk<'_, 'a> {
         let Some(config) = self.engine.tree.resource(resource) else {
             return Box::pin(self.visit_undeclared(resource, records)).await;
         };
-        let (engine, values) = (self.engine, &self.engine.values);
+
+        let engine = self.engine;
+        let values = &engine.values;
         let addresses = values.resource_addresses(resource);
         if self.uses_stored_value(resource) {
             return merge_results(addresses.iter().map(|(module, address)| {
@@ -53,6 +55,7 @@ impl<'a> PlanWalk<'_, 'a> {
                 Ok(Diags::new())
             }));
         }
+
         let imports = if self.evaluates_imports(resource) {
             imports::targets(
                 engine,
@@ -70,11 +73,14 @@ impl<'a> PlanWalk<'_, 'a> {
             upstream,
             self_references: OnceLock::new(),
         };
+
         let visits = addresses.iter().map(|(module, address)| async {
             let mut records = Vec::new();
             let visit = self.visit_in_module(module, address, &context, &mut records);
             Visit::new(visit.await, records)
         });
+
+        // The stored objects in module instances that do not exist, or whose keys are unknown.
         let stored = self.stored_addresses.get(resource).map_or(&[][..], Vec::as_slice);
         let orphans = stored.iter().filter(|address| !values.has_module_of(address));
         let removals = orphans.map(|address| {
@@ -85,9 +91,11 @@ impl<'a> PlanWalk<'_, 'a> {
             };
             self.visit_removals(address, configured)
         });
+
         let limit = engine.max_started();
         let (visited, removed) = futures::join!(join_limited(limit, visits), join_limited(limit, removals));
         let warnings = merge_visits(visited.into_iter().chain(removed), records)?;
+
         let lacks_module = |address: &&ResourceInstance| {
             !values.has_module_of(&address.resource) && !values.has_unknown_keys(&address.resource.module)
         };
@@ -116,23 +124,25 @@ impl<'a> PlanWalk<'_, 'a> {
         context: &ResourceContext<'_>,
         records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        let (config, selection) = (context.config, &self.options.selection);
+        let config = context.config;
+        let selection = &self.options.selection;
         let expansion = expand_resource(config, module, self.engine.may_defer)?;
         records.push(Record::Expansion(address.clone(), expansion.clone()));
         if let Expansion::Unknown = expansion {
             return Box::pin(self.visit_placeholder(module, address, context, records)).await;
         }
-        let targets = context.imports.known.range(address.instance(InstanceKey::None)..);
-        let targets = targets.map(|(target, _)| target);
-        let targets = targets.take_while(|target| target.resource == *address);
-        imports::reject_missing(targets.filter(|target| !expansion.contains(&target.key)))?;
+
+        context.imports.check_keys(address, &expansion)?;
+
         let mut keys = expansion.keys();
         let unmatched = self.unmatched_replace(address, &keys);
         let is_selected = |key: &InstanceKey| selection.includes(&address.instance(key.clone()));
         self.expect_resource_checks(address, config, &keys, records);
         keys.retain(is_selected);
+
         let visits = keys.iter().map(|key| async {
-            let (address, mut records) = (address.instance(key.clone()), Vec::new());
+            let address = address.instance(key.clone());
+            let mut records = Vec::new();
             let visit = self.visit_instance(module, address, context, &expansion, &mut records);
             Visit::new(visit.await, records)
         });
@@ -143,6 +153,7 @@ impl<'a> PlanWalk<'_, 'a> {
         let (values, planned) = merge_instances(keys, planned, records);
         let mut diags = merge_results([planned, removed.merge_into(records)])?;
         diags.extend(unmatched);
+
         let schemas = self.engine.schemas;
         let value = if self.options.mode == Mode::RefreshOnly {
             self.refreshed_value(address, config, records)?
@@ -178,11 +189,8 @@ impl<'a> PlanWalk<'_, 'a> {
                 .graph
                 .contains(&Node::Check(address.module.config(), name.clone()))
         {
-            records.push(Record::ExpectedCheck(check_address(
-                &address.module,
-                "check",
-                name,
-            )));
+            let check = check_address(&address.module, "check", name);
+            records.push(Record::ExpectedCheck(check));
         }
     }
 
@@ -197,6 +205,7 @@ impl<'a> PlanWalk<'_, 'a> {
         if let Some(stored) = self.state.resources.get(address) {
             state.resources.insert(address.clone(), stored.clone());
         }
+
         for record in records {
             if let Record::State(update) = record {
                 update.apply(&mut state);
@@ -211,6 +220,7 @@ impl<'a> PlanWalk<'_, 'a> {
         if !self.options.replace.contains(&whole) || keys == [InstanceKey::None] {
             return None;
         }
+
         let lines: Vec<String> = keys
             .iter()
             .map(|key| format!("\n  {}", address.instance(key.clone())))

@@ -29,6 +29,7 @@ pub(crate) struct WalkResults {
     /// The state after the refresh.
     pub(crate) refreshed: State,
     pub(crate) changes: Vec<Change>,
+    /// The differences that the refresh found, and the moves.
     pub(crate) drift: Vec<Change>,
     pub(crate) reads: Reads,
     /// The resources whose pending changes postpone the read of a data source.
@@ -46,7 +47,8 @@ pub(crate) struct WalkResults {
     pub(crate) diags: Diags,
 }
 
-/// One contribution of a visit to the [`WalkResults`]. Large variants are boxed, because there are records for every instance.
+/// One contribution of a visit to the [`WalkResults`]. Large variants are boxed, because there are records for every
+/// instance.
 pub(super) enum Record {
     Change(Box<Change>),
     Drift(Box<Change>),

@@ -1,6 +1,6 @@
-//! References with expressions in brackets, resolved to constant steps.
+//! Resolves a reference whose keys are `count.index` or `each.key` to a traversal with constant keys.
 //!
-//! The expression is read as a template of fixed steps and keys. The caller supplies the value of each key.
+//! The entries of `replace_triggered_by` and of an `action_trigger` block are such references.
 
 use ashlar_config::resolve_traversal;
 use ashlar_diag::{Diag, Diags};
@@ -10,45 +10,56 @@ use ashlar_value::Value;
 use crate::runtime::Repetition;
 
 /// A symbol that can appear in brackets.
-struct Placeholder {
-    symbol: (&'static str, &'static str),
+struct KeySymbol {
+    root: &'static str,
+    attribute: &'static str,
     /// The meta-argument that defines the symbol.
     argument: &'static str,
     undefined_summary: &'static str,
     value: fn(&Repetition) -> Option<&Value>,
 }
 
-static PLACEHOLDERS: [Placeholder; 2] = [
-    Placeholder {
-        symbol: ("count", "index"),
+static KEY_SYMBOLS: [KeySymbol; 2] = [
+    KeySymbol {
+        root: "count",
+        attribute: "index",
         argument: "count",
         undefined_summary: "Reference to \"count\" in non-counted context",
         value: |repetition| repetition.count_index.as_ref(),
     },
-    Placeholder {
-        symbol: ("each", "key"),
+    KeySymbol {
+        root: "each",
+        attribute: "key",
         argument: "for_each",
         undefined_summary: "Reference to \"each\" in context without for_each",
         value: |repetition| repetition.each.as_ref().map(|(key, _)| key),
     },
 ];
 
-impl Placeholder {
+impl KeySymbol {
     fn parse(expr: &Expr) -> Result<&'static Self, Diag> {
         if let ExprKind::Traversal(Traversal { root, steps }) = &expr.kind
             && let [Step::Attr { name, .. }] = steps.as_slice()
-            && let Some(placeholder) = PLACEHOLDERS.iter().find(|it| it.symbol == (&*root.name, &**name))
+            && let Some(symbol) = KEY_SYMBOLS
+                .iter()
+                .find(|symbol| symbol.root == &*root.name && symbol.attribute == &**name)
         {
-            return Ok(placeholder);
+            return Ok(symbol);
         }
+
         let detail = "This key cannot be resolved. Write a literal, or select the current instance with count.index or each.key.";
         Err(Diag::error("Invalid index expression", detail))
     }
 
-    fn fill(&self, repetition: &Repetition) -> Result<Value, Diag> {
+    fn resolve(&self, repetition: &Repetition) -> Result<Value, Diag> {
         (self.value)(repetition).cloned().ok_or_else(|| {
-            let ((root, name), argument) = (self.symbol, self.argument);
-            let detail = format!("{root}.{name} is only available in a block that sets {argument}.");
+            let Self {
+                root,
+                attribute,
+                argument,
+                ..
+            } = self;
+            let detail = format!("{root}.{attribute} is only available in a block that sets {argument}.");
             Diag::error(self.undefined_summary, detail)
         })
     }
@@ -61,7 +72,7 @@ pub(crate) fn static_traversal(
     syntax_error: fn(&Expr) -> Diags,
 ) -> Result<Traversal, Diags> {
     resolve_traversal(expr, syntax_error, |key| {
-        let value = Placeholder::parse(key).and_then(|placeholder| placeholder.fill(repetition));
+        let value = KeySymbol::parse(key).and_then(|symbol| symbol.resolve(repetition));
         value.map_err(|error| error.at(key.span).into())
     })
 }

@@ -31,18 +31,21 @@ impl PlanWalk<'_, '_> {
         if is_ignored {
             return Ok(Diags::new());
         }
+
         let tree = self.engine.tree;
         let mut blocks = tree.root().imports.iter();
         let import = blocks.find(|import| import_resource(import) == *resource);
         let Some((import, provider_config)) = import.zip(tree.provider_of_undeclared_import(resource)) else {
             return Ok(Diags::new());
         };
+
         // The target counts as declared, so it cannot also be the source of a move.
         let addresses = self.engine.values.resource_addresses(resource).into_iter();
         records.extend(addresses.map(|(_, address)| Record::Expansion(address, Expansion::Single)));
         if self.inputs.generate.is_none() || self.options.mode == Mode::Destroy {
             return Err(imports::undeclared_error(import).into());
         }
+
         let targets = imports::targets(
             self.engine,
             resource,
@@ -51,19 +54,16 @@ impl PlanWalk<'_, '_> {
             |_| false,
         )?;
         let mut diags = Diags::new();
-        for (address, importing) in targets
-            .known
-            .iter()
-            .filter(|(address, _)| self.options.selection.includes(address))
-        {
-            diags.extend(
-                self.generate_and_plan(address, importing, &provider_config, records)
-                    .await?,
-            );
+        for (address, importing) in &targets.known {
+            if self.options.selection.includes(address) {
+                let planned = self.generate_and_plan(address, importing, &provider_config, records);
+                diags.extend(planned.await?);
+            }
         }
         Ok(diags)
     }
 
+    /// Imports one object, generates its block, and plans the object with that block.
     async fn generate_and_plan(
         &self,
         address: &ResourceInstance,
@@ -75,6 +75,8 @@ impl PlanWalk<'_, '_> {
             .engine
             .resource_schema(&provider_config.provider, &address.resource.resource)?;
         let provider = self.engine.provider(provider_config)?;
+
+        // The import has no configuration yet, so it uses an empty block.
         let empty = parse_block(address, provider_config, "")?;
         let instance = Instance {
             engine: self.engine,
@@ -88,26 +90,29 @@ impl PlanWalk<'_, '_> {
             create_before_destroy: false,
         };
         let (imported, mut diags) = instance.import(&*provider, importing).await?;
-        let (value, is_state) = config_source(&instance, &*provider, &imported).await?;
-        let format_body = |provider: Option<&str>| hcl::body(&schema.block, &value, is_state, provider);
-        let body = format_body(None);
-        let text = block_text(
-            address,
-            &format_body(provider_argument(address, provider_config).as_deref()),
-        );
+
+        // The planned body needs no `provider` argument, because parsing it sets the provider directly.
+        let (value, kind) = config_source(&instance, &*provider, &imported).await?;
+        let body = hcl::body(&schema.block, &value, kind, None);
+        let provider_argument = provider_argument(address, provider_config);
+        let written_body = hcl::body(&schema.block, &value, kind, provider_argument.as_deref());
+        let text = block_text(address, &written_body);
         // The block is written even if it is invalid, so that the user can correct it.
         records.push(Record::Generated(address.clone(), text.as_str().into()));
+
         let config = &parse_block(address, provider_config, &body)?;
         let located = |diags| locate::in_block(diags, address, &block_text(address, &body), &text);
         let instance = Instance { config, ..instance };
+        let triggered = Ok(false);
+        let absent = false;
         let outcome = instance
             .plan_managed(
                 None,
                 Some(importing),
                 Some(imported),
                 self.options,
-                Ok(false),
-                false,
+                triggered,
+                absent,
             )
             .await
             .map_err(located)?;

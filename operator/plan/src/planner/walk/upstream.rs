@@ -32,12 +32,20 @@ pub(super) struct ResourceSummary {
     pub(super) triggering: Vec<Change>,
 }
 
+/// The planned changes of a resource in one module instance.
 #[derive(Default)]
 pub(super) struct InstanceChanges {
     /// Whether any object is updated or replaced.
     pub(super) is_altered: bool,
-    /// The action, the old value and the new value of each current object.
-    pub(super) current: BTreeMap<InstanceKey, (Action, Value, Value)>,
+    /// The change of each current object.
+    pub(super) current: BTreeMap<InstanceKey, ObjectChange>,
+}
+
+/// The parts of a change that triggers examine.
+pub(super) struct ObjectChange {
+    pub(super) action: Action,
+    pub(super) before: Value,
+    pub(super) after: Value,
 }
 
 impl Upstream {

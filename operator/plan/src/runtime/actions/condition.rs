@@ -29,20 +29,19 @@ pub fn condition_holds(
     if diags.has_errors() {
         return Err(diags);
     }
-    let error = match used
+    let unavailable = used
         .iter()
-        .find_map(|used| unavailable_error(&used.subject, events))
-    {
-        Some(error) => error,
-        None => {
-            let scope = module.instance_scope(repetition, None);
-            let argument = Argument::evaluate(condition, &scope, Some(&Type::Bool))?;
-            match argument.violation(RULES) {
-                None => return Ok(argument.is_true()),
-                Some((Defect::Inconvertible, detail)) => Diag::error("Incorrect value type", detail),
-                Some((_, detail)) => Diag::error("Condition must be known", detail),
-            }
-        }
+        .find_map(|used| unavailable_error(&used.subject, events));
+    if let Some(error) = unavailable {
+        return Err(error.at(condition.span).into());
+    }
+
+    let scope = module.instance_scope(repetition, None);
+    let argument = Argument::evaluate(condition, &scope, Some(&Type::Bool))?;
+    let error = match argument.violation(RULES) {
+        None => return Ok(argument.is_true()),
+        Some((Defect::Inconvertible, detail)) => Diag::error("Incorrect value type", detail),
+        Some((_, detail)) => Diag::error("Condition must be known", detail),
     };
     Err(error.at(condition.span).into())
 }

@@ -14,7 +14,9 @@ use ashlar_port::ProviderDiag;
 use ashlar_value::{Mark, Marks, Value, ops::OpError, schema::Block};
 
 use super::{
-    BlockRef, Engine, Expansion, ModuleValues, expand::expand_block, into_result,
+    BlockRef, Engine, Expansion, ModuleValues,
+    expand::{RepetitionArguments, expand_block},
+    into_result,
     module_nodes::for_each_instance,
 };
 use crate::{graph::Node, objchange::mark_sensitive};
@@ -36,13 +38,18 @@ pub(crate) fn evaluate_in(
         return Ok(Diags::new());
     };
     let schema = schema(engine, action, config)?;
+
     for_each_instance(modules, |module| {
         let name = std::fmt::from_fn(|f| write!(f, "action.{}.{}", action.kind, action.name));
         let block = BlockRef {
             name: &name,
             span: config.header,
         };
-        let arguments = [config.count.as_ref(), config.for_each.as_ref(), None];
+        let arguments = RepetitionArguments {
+            count: config.count.as_ref(),
+            for_each: config.for_each.as_ref(),
+            enabled: None,
+        };
         let expansion = match expand_block(block, arguments, module, engine.may_defer) {
             Ok(Expansion::Unknown) => {
                 // Nothing can trigger an action in a placeholder module.
@@ -54,6 +61,7 @@ pub(crate) fn evaluate_in(
             Ok(expansion) => expansion,
             Err(diags) => return diags,
         };
+
         let mut diags = Diags::new();
         let mut values = BTreeMap::new();
         for key in expansion.keys() {
@@ -72,6 +80,7 @@ pub(crate) fn evaluate_in(
             values.insert(address.key, value);
             diags.extend(config_diags);
         }
+
         if !diags.has_errors() {
             module.set_action(&action.kind, &action.name, expansion, values);
         }
@@ -96,6 +105,7 @@ pub fn config_for_caller(
     ) else {
         return Ok(None);
     };
+
     let schema = schema(engine, &action.config(), config)?;
     if !config.uses_caller(schema) {
         let instances = module.action(&action.kind, &action.name);
@@ -103,6 +113,7 @@ pub fn config_for_caller(
             .and_then(|instances| instances.get(&action.key))
             .cloned());
     }
+
     let object_schema =
         engine.resource_schema(&resource.provider_config.provider, &caller.resource.resource)?;
     let scope = module
@@ -111,6 +122,7 @@ pub fn config_for_caller(
     let (value, diags) = evaluate_config(config, schema, &scope, &action.to_string());
     engine.report_arguments(schema, &value);
     into_result(diags.map(|diag| diag.or_address(caller)))?;
+
     let name = format!("action.{}.{}", action.kind, action.name);
     let block = BlockRef {
         name: &name,
@@ -125,6 +137,7 @@ fn evaluate_config(config: &ActionConfig, schema: &Block, scope: &dyn Scope, nam
     if config.open.is_none() {
         return (Value::null(schema.ty()), Diags::new());
     }
+
     let (value, mut diags) = decode_block(&config.body, schema, scope);
     if !diags.has_errors() {
         diags.extend(ashlar_config::check_ephemeral_values(
@@ -144,8 +157,8 @@ pub fn schema<'a>(
     config: &ActionConfig,
 ) -> Result<&'a Block, Diags> {
     let provider = &config.provider_config.provider;
-    let schemas = engine.schemas.get(provider);
-    let schema = schemas.and_then(|schemas| schemas.actions.get(&action.kind));
+    let provider_schema = engine.schemas.get(provider);
+    let schema = provider_schema.and_then(|schemas| schemas.actions.get(&action.kind));
     schema.ok_or_else(|| {
         let detail = format!(
             "No action named {:?} appears in the schema of {}. Check the spelling and the provider version.",
@@ -161,6 +174,7 @@ pub fn without_ephemeral(value: &Value) -> Value {
     if !value.marks_deep().contains(Mark::Ephemeral) {
         return value.clone();
     }
+
     let stripped = value.transform::<OpError>(&mut |_, part| {
         let marks = part.marks();
         Ok(if marks.contains(Mark::Ephemeral) {
@@ -187,6 +201,7 @@ pub fn merge_diagnostics(
             detail => format!("{}: {detail}", diag.summary),
         })
         .collect();
+
     let has_errors = diags.iter().any(|diag| diag.severity == Severity::Error);
     match lines.as_slice() {
         [] => None,

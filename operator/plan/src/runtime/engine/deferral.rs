@@ -15,6 +15,7 @@ use ashlar_port::{Deferred, Provider};
 use super::Engine;
 use crate::{graph::Node, model::DeferredReason, runtime::instance::refresh::unexpected_deferral};
 
+/// The instances and nodes that a walk has deferred so far.
 #[derive(Default)]
 pub(crate) struct Deferrals {
     /// The directly deferred instances. A deferral also covers the instance's deposed objects.
@@ -44,12 +45,16 @@ impl Deferrals {
 
     /// Defers `node` if any instance of a dependency is deferred, even one that it does not refer to.
     pub(crate) fn propagate(&mut self, graph: &Graph<Node>, node: &Node) {
-        if !self.is_empty() && graph.dependencies(node).any(|needed| self.affects(needed)) {
-            self.defer_node(node);
-            let is_deferred_provider = |needed| matches!(needed, &Node::Provider(_)) && self.covers(needed);
-            if graph.dependencies(node).any(is_deferred_provider) {
-                self.unreadable_nodes.insert(node.clone());
-            }
+        let has_deferred_dependency =
+            !self.is_empty() && graph.dependencies(node).any(|needed| self.affects(needed));
+        if !has_deferred_dependency {
+            return;
+        }
+
+        self.defer_node(node);
+        let is_deferred_provider = |needed| matches!(needed, &Node::Provider(_)) && self.covers(needed);
+        if graph.dependencies(node).any(is_deferred_provider) {
+            self.unreadable_nodes.insert(node.clone());
         }
     }
 
@@ -77,9 +82,11 @@ impl Deferrals {
         if self.is_empty() {
             return None;
         }
-        let own = self.instances.get(address).copied();
-        let is_covered = || nodes_of(address).iter().any(|node| self.covers(node));
-        own.or_else(|| is_covered().then_some(DeferredReason::DeferredPrereq))
+        if let Some(reason) = self.instances.get(address) {
+            return Some(*reason);
+        }
+        let is_covered = nodes_of(address).iter().any(|node| self.covers(node));
+        is_covered.then_some(DeferredReason::DeferredPrereq)
     }
 }
 
@@ -100,6 +107,7 @@ impl Engine<'_> {
         response: Option<Deferred>,
     ) -> Result<bool, Diags> {
         let Some(reason) = response else { return Ok(false) };
+
         // The process may have cached the cause and would defer in later runs too, so it must not be reused.
         provider.keep_apart();
         if !self.may_defer {

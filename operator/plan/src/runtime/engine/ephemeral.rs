@@ -6,7 +6,7 @@
 //!
 //! Behavior reference: Terraform `internal/resources/ephemeral`, `transform_ephemeral_resource_close.go`.
 
-use std::{convert::Infallible, sync::Arc};
+use std::{collections::BTreeMap, convert::Infallible, sync::Arc};
 
 use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_diag::{Diags, Severity};
@@ -39,9 +39,15 @@ const MIN_RENEWAL_INTERVAL_MS: u64 = 100;
 pub(crate) struct Ephemerals<'a> {
     /// In the order they were opened.
     open: Mutex<Vec<Arc<OpenInstance<'a>>>>,
-    /// Sends each instance and its first renewal time to the renewal loop.
-    renewal_sender: UnboundedSender<(Arc<OpenInstance<'a>>, u64)>,
-    renewal_receiver: async_lock::Mutex<UnboundedReceiver<(Arc<OpenInstance<'a>>, u64)>>,
+    /// Sends each instance that needs renewal to the renewal loop.
+    renewal_sender: UnboundedSender<FirstRenewal<'a>>,
+    renewal_receiver: async_lock::Mutex<UnboundedReceiver<FirstRenewal<'a>>>,
+}
+
+struct FirstRenewal<'a> {
+    open: Arc<OpenInstance<'a>>,
+    /// A Unix time in milliseconds.
+    renew_at: u64,
 }
 
 struct OpenInstance<'a> {
@@ -82,9 +88,13 @@ impl<'a> Ephemerals<'a> {
             opened: opened.private.clone(),
             private: async_lock::Mutex::new(Some(opened.private.clone())),
         });
+
         if let Some(renew_at) = opened.renew_at {
             // Sending cannot fail, because `self` owns the receiver.
-            let _ = self.renewal_sender.unbounded_send((open.clone(), renew_at));
+            let _ = self.renewal_sender.unbounded_send(FirstRenewal {
+                open: open.clone(),
+                renew_at,
+            });
         }
         self.open.lock().push(open);
     }
@@ -111,12 +121,15 @@ impl<'a> Engine<'a> {
         }
     }
 
+    /// Renews each instance that is registered, concurrently and without ever returning.
     async fn renew(&self) -> Infallible {
         let mut renewal_receiver = self.ephemerals.renewal_receiver.lock().await;
         let mut renewals = FuturesUnordered::new();
         loop {
             select_biased! {
-                (open, renew_at) = renewal_receiver.select_next_some() => renewals.push(self.keep_renewed(open, renew_at)),
+                first = renewal_receiver.select_next_some() => {
+                    renewals.push(self.keep_renewed(first.open, first.renew_at));
+                }
                 () = renewals.select_next_some() => {}
             }
         }
@@ -127,6 +140,7 @@ impl<'a> Engine<'a> {
     async fn keep_renewed(&self, open: Arc<OpenInstance<'a>>, mut renew_at: u64) {
         loop {
             wait_until(self.outside, renew_at).await;
+
             // A renewal takes no permit, so that it never waits for the calls that rely on it.
             let mut private = open.private.lock().await;
             let Some(data) = &*private else { return };
@@ -135,9 +149,11 @@ impl<'a> Engine<'a> {
             if response.has_errors() {
                 return;
             }
+
             reporter.completed(None);
             *private = Some(response.value.private);
             drop(private);
+
             let Some(next) = response.value.renew_at else {
                 return;
             };
@@ -161,9 +177,11 @@ impl<'a> Engine<'a> {
         let mut diags = Diags::new();
         for open in all {
             let _permit = self.permit().await;
-            if open.private.lock().await.take().is_none() {
+            let was_open = open.private.lock().await.take().is_some();
+            if !was_open {
                 continue;
             }
+
             let reporter = self.start_progress(&open.address, None, Activity::Close, None);
             let new_diags = open.provider.close_ephemeral(open.kind(), &open.opened).await;
             let is_error = |diag: &ProviderDiag| diag.severity == Severity::Error;
@@ -182,14 +200,10 @@ impl<'a> Engine<'a> {
         on_check: &(impl Fn(&ResourceInstance, Check) + Sync),
     ) -> Result<Diags, Diags> {
         let modules = self.values.instances(&resource.module);
-        merge_results(
-            join_all(
-                modules
-                    .iter()
-                    .map(|module| self.open_in_module(module, resource, on_check)),
-            )
-            .await,
-        )
+        let visits = modules
+            .iter()
+            .map(|module| self.open_in_module(module, resource, on_check));
+        merge_results(join_all(visits).await)
     }
 
     async fn open_in_module(
@@ -204,15 +218,18 @@ impl<'a> Engine<'a> {
         let schema = self.block_schema(&resource.resource, config)?;
         let address = resource.resource.within(module.address.clone());
         let expansion = expand_resource(config, module, self.may_defer)?;
+
         let node = Node::Resource(resource.clone());
         if matches!(expansion, Expansion::Unknown) || self.deferrals.lock().covers(&node) {
             self.deferrals.lock().defer_node(&node);
             module.set_resource(&resource.resource, Value::dynamic().with_marks(Marks::EPHEMERAL));
             return Ok(Diags::new());
         }
+
         let keys = expansion.keys();
         let opened = join_all(keys.iter().map(|key| async {
-            let (address, repetition) = (address.instance(key.clone()), expansion.repetition(key));
+            let address = address.instance(key.clone());
+            let repetition = expansion.repetition(key);
             let provider = self.provider_of(config, module, &address, &repetition)?;
             let instance = Instance {
                 engine: self,
@@ -232,8 +249,9 @@ impl<'a> Engine<'a> {
             result
         }))
         .await;
+
         let mut diags = Diags::new();
-        let mut values = std::collections::BTreeMap::new();
+        let mut values = BTreeMap::new();
         for (key, result) in keys.into_iter().zip(opened) {
             if let Some((value, warnings)) = diags.take(result) {
                 values.insert(key, value);
@@ -241,6 +259,7 @@ impl<'a> Engine<'a> {
             }
         }
         fail_on_errors(&mut diags)?;
+
         let value = match expansion {
             Expansion::Switched(false) => Value::null(schema.block.ty()),
             expansion => combine(&expansion, values),

@@ -37,6 +37,11 @@ use crate::{
     objchange::mark_sensitive,
 };
 
+/// The futures that may be started for each permit. Most of them wait for a permit, or evaluate expressions.
+const STARTED_PER_PERMIT: usize = 4;
+/// The lowest value of [`Engine::max_started`].
+const MIN_STARTED: usize = 64;
+
 /// The context that all nodes of one walk share.
 pub struct Engine<'a> {
     /// The configuration.
@@ -67,6 +72,7 @@ pub struct Engine<'a> {
     metas: Mutex<HashMap<(ModuleAddr, ProviderAddr), Value>>,
     /// Caches object types by the memory address of their schema.
     object_types: Mutex<HashMap<usize, Type, RandomState>>,
+    /// Limits the number of concurrent provider calls to `parallelism`.
     permits: Arc<Semaphore>,
     parallelism: usize,
     /// See [`Engine::record_rejection`].
@@ -168,8 +174,13 @@ impl<'a> Engine<'a> {
     }
 
     /// How many nodes, instances or steps to run concurrently. This keeps every permit in use without a future for each.
+    ///
+    /// A planning walk applies the limit at three nested levels: to nodes, to a node's module instances, and to their
+    /// resource instances. The total can therefore be much larger.
     pub fn max_started(&self) -> usize {
-        self.parallelism.saturating_mul(4).max(64)
+        self.parallelism
+            .saturating_mul(STARTED_PER_PERMIT)
+            .max(MIN_STARTED)
     }
 
     /// The schema of a resource type or data source.
@@ -177,7 +188,7 @@ impl<'a> Engine<'a> {
         let schema = resource_schema(self.schemas, provider, resource)?;
         let mut types = self.object_types.lock();
         types
-            .entry(std::ptr::from_ref(schema).addr())
+            .entry(schema_id(schema))
             .or_insert_with(|| schema.block.ty());
         Ok(schema)
     }
@@ -190,11 +201,12 @@ impl<'a> Engine<'a> {
 
     /// The type of a resource's objects. It is built only once if `schema` is from [`Engine::resource_schema`].
     pub fn object_type(&self, schema: &Schema) -> Type {
-        let known = self
-            .object_types
-            .lock()
-            .get(&std::ptr::from_ref(schema).addr())
-            .cloned();
-        known.unwrap_or_else(|| schema.block.ty())
+        let cached = self.object_types.lock().get(&schema_id(schema)).cloned();
+        cached.unwrap_or_else(|| schema.block.ty())
     }
+}
+
+/// Identifies a schema by its address in memory.
+fn schema_id(schema: &Schema) -> usize {
+    std::ptr::from_ref(schema).addr()
 }

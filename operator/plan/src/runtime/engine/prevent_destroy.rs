@@ -46,10 +46,9 @@ impl Engine<'_> {
         config: &ResourceConfig,
         is_destroyed: bool,
     ) -> Diags {
-        let prevents = match (&config.lifecycle.prevent_destroy_when, is_destroyed) {
-            (None, false) => return Diags::new(),
-            (None, true) => config.lifecycle.prevent_destroy == Some(true),
-            (Some(expr), is_destroyed) => match self.evaluate_prevent_destroy(address, expr, is_destroyed) {
+        let prevents = match &config.lifecycle.prevent_destroy_when {
+            None => is_destroyed && config.lifecycle.prevent_destroy == Some(true),
+            Some(expr) => match self.evaluate_prevent_destroy(address, expr, is_destroyed) {
                 Ok(prevents) => prevents,
                 Err(diags) => return diags,
             },
@@ -57,6 +56,7 @@ impl Engine<'_> {
         if !prevents || self.hooks.ignores_prevent_destroy() {
             return Diags::new();
         }
+
         let summary = match self.tree.root().dialect {
             Dialect::Terraform => "Instance cannot be destroyed",
             Dialect::OpenTofu => "Resource instance cannot be destroyed",
@@ -88,6 +88,7 @@ impl Engine<'_> {
         if errors.has_errors() {
             return Err(errors);
         }
+
         let invalid = |what: &str| -> Diags {
             let detail = format!("The prevent_destroy value of {address} {what}.");
             Diag::error(INVALID_SUMMARY, detail).at(expr.span).into()
@@ -100,8 +101,11 @@ impl Engine<'_> {
         };
         let argument = Argument::evaluate(expr, &module.scope(), Some(&Type::Bool))?;
 
-        let destroy_violation = || argument.violation(DESTROY_RULES).filter(|_| is_destroyed);
-        match argument.violation(GENERAL_RULES).or_else(destroy_violation) {
+        let mut violation = argument.violation(GENERAL_RULES);
+        if violation.is_none() && is_destroyed {
+            violation = argument.violation(DESTROY_RULES);
+        }
+        match violation {
             Some((_, problem)) => Err(invalid(&problem)),
             None => Ok(is_destroyed && argument.is_true()),
         }

@@ -38,6 +38,7 @@ impl<'a> Engine<'a> {
             task: task.clone(),
             known_by,
         });
+
         ProgressReporter {
             progress: self.progress,
             outside: self.outside,
@@ -82,6 +83,7 @@ pub fn display_id(schema: &Block, object: &Value) -> Option<DisplayId> {
         matches!(attribute.ty, AttributeType::Plain(Type::String)).then_some((key, attribute))
     })?;
     let member = object.as_entries()?.get(key)?;
+
     let marks = object.marks().union(member.marks());
     if attribute.sensitive || marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral) {
         return None;
@@ -128,6 +130,7 @@ impl Importing {
         if marks != Marks::NONE {
             return None;
         }
+
         let value = match self {
             Self::Id(_) => plain.as_str()?.clone(),
             Self::Identity(_) => identity_text(&plain).into(),

@@ -25,11 +25,12 @@ impl Engine<'_> {
         let key = if let Some(expr) = &config.provider_key {
             evaluate_key(expr, &module.instance_scope(repetition.clone(), None), address)?
         } else if let Some((called, expr)) = &config.passed_key {
-            self.key_from_call(called.0.len(), expr, address)
-                .ok_or_else(|| fallback_error(config, None, address))??
+            let key = self.key_from_call(called.0.len(), expr, address);
+            key.unwrap_or_else(|| Err(fallback_error(config, None, address)))?
         } else {
             InstanceKey::None
         };
+
         let provider = config.provider_config.with_key(key);
         check_exists(self.tree, &provider, address, None)?;
         Ok(provider)
@@ -52,6 +53,7 @@ impl Engine<'_> {
             (None, Some((called, expr))) => self.key_from_call(called.0.len(), expr, address),
             (None, None) => Some(Ok(InstanceKey::None)),
         };
+
         let provider = match evaluated_key {
             Some(key) => config.provider_config.with_key(key?),
             None => return self.provider_from_state(Some(config), address, deposed, stored),
@@ -91,6 +93,7 @@ impl Engine<'_> {
     ) -> Option<Result<InstanceKey, Diags>> {
         let steps = address.resource.module.0.get(..depth)?;
         let (_, outer) = steps.split_last()?;
+
         let called = self.values.instance(&ModuleInstance(steps.into()))?;
         let caller = self.values.instance(&ModuleInstance(outer.into()))?;
         let scope = caller.instance_scope(called.repetition.clone(), None);
@@ -138,6 +141,7 @@ fn check_exists(
     let deposed_suffix = deposed
         .map(|key| format!(" (deposed object {key})"))
         .unwrap_or_default();
+
     let detail = match (&provider.key, instances) {
         (InstanceKey::None, None) => return Ok(()),
         (InstanceKey::String(key), Some(instances)) if instances.contains_key(key) => return Ok(()),

@@ -42,8 +42,11 @@ impl Engine<'_> {
     ) -> Result<Diags, Diags> {
         let block = self.tree.provider_block(config);
         let configure = |config: ProviderConfig| async move {
+            // An error is easier to understand with the hint that the provider has no block.
             let explain = |mut diags: Diags| {
-                diags.extend(block.is_none().then(|| missing_block_error(&config)));
+                if block.is_none() {
+                    diags.push(missing_block_error(&config));
+                }
                 diags
             };
             let (arguments, diags) = self.evaluate_provider(&config).await.map_err(explain)?;
@@ -54,7 +57,9 @@ impl Engine<'_> {
             self.configured.lock().insert(config, provider);
             Ok(diags)
         };
-        merge_results(join_all(self.provider_instances(config).into_iter().map(configure)).await)
+
+        let instances = self.provider_instances(config);
+        merge_results(join_all(instances.into_iter().map(configure)).await)
     }
 
     /// The instances of a provider configuration. There are several only if its block uses `for_each`.
@@ -72,7 +77,7 @@ impl Engine<'_> {
     /// Evaluates the arguments of one provider instance. Also returns any warnings.
     pub async fn evaluate_provider(&self, config: &ProviderConfig) -> Result<(Value, Diags), Diags> {
         let schema = self.providers.schema(&config.provider).await?;
-        let (block, empty) = (self.tree.provider_block(config), Body::default());
+        let block = self.tree.provider_block(config);
         let modules = self.values.instances(&config.module);
         // Validation ensures that a module with provider blocks has exactly one instance.
         let Some(module) = modules.first() else {
@@ -90,11 +95,10 @@ impl Engine<'_> {
             count_index: None,
             each,
         };
-        let (value, mut diags) = decode_block(
-            block.map_or(&empty, |block| &block.body),
-            &schema.provider.block,
-            &module.instance_scope(repetition, None).with_changing_files(),
-        );
+        let empty = Body::default();
+        let body = block.map_or(&empty, |block| &block.body);
+        let scope = module.instance_scope(repetition, None).with_changing_files();
+        let (value, mut diags) = decode_block(body, &schema.provider.block, &scope);
         fail_on_errors(&mut diags)?;
         Ok((value, diags))
     }
@@ -113,11 +117,13 @@ impl Engine<'_> {
         let body = block.map_or(&empty, |block| &block.body);
         self.hooks.provider_evaluated(config, &value);
         self.report_arguments(&schema.provider.block, &value);
+
         let (value, marks) = value.unmark_deep();
         // With deferral, the next plan must see the results of this apply, but a process may cache earlier ones. For
         // example, the Kubernetes provider caches the cluster's resource kinds.
         let precedes_next_plan = self.allow_deferral && !unknown_allowed;
         let is_single_use = marks.contains(Mark::Ephemeral) || precedes_next_plan;
+
         if !value.is_wholly_known() && self.awaits_variables() {
             let provider = self.with_permit(self.providers.start(&config.provider)).await?;
             self.started.lock().push(provider.clone());
@@ -137,12 +143,14 @@ impl Engine<'_> {
             diags.extend(locate_all(new_diags, body, config));
             return Ok((provider, diags));
         }
+
         let provider = self.providers.start_for(&config.provider, &value).await?;
         self.started.lock().push(provider.clone());
         provider.stands_for(&config.to_string());
         if is_single_use {
             provider.keep_apart();
         }
+
         let reported = provider.validate_provider(&value).await;
         extend_or_fail(&mut diags, locate_all(reported, body, config))
             .inspect_err(|_| self.record_rejection(body, &schema.provider.block))?;
@@ -166,22 +174,23 @@ impl Engine<'_> {
     ) -> Result<(), Diags> {
         // An unknown root variable never becomes known: its value is no longer available.
         let unknown_variables = self.values.unknown_variables();
-        if !(value.is_wholly_known() || unknown_allowed && unknown_variables.is_empty()) {
-            let detail = match &*unknown_variables {
-                [] => format!(
-                    "Cannot configure {config} because its arguments depend on values that are still unknown."
-                ),
-                names => format!(
-                    "Cannot configure {config} because it depends on variables that are not stored in the \
-                     plan and are no longer available: {}. Provide their values again.",
-                    names.join(", ")
-                ),
-            };
-            let mut diag = Diag::error("Invalid provider configuration", detail);
-            diag.subject = block.map(|block| block.header);
-            return Err(diag.into());
+        if value.is_wholly_known() || (unknown_allowed && unknown_variables.is_empty()) {
+            return Ok(());
         }
-        Ok(())
+
+        let detail = match &*unknown_variables {
+            [] => format!(
+                "Cannot configure {config} because its arguments depend on values that are still unknown."
+            ),
+            names => format!(
+                "Cannot configure {config} because it depends on variables that are not stored in the \
+                 plan and are no longer available: {}. Provide their values again.",
+                names.join(", ")
+            ),
+        };
+        let mut diag = Diag::error("Invalid provider configuration", detail);
+        diag.subject = block.map(|block| block.header);
+        Err(diag.into())
     }
 
     /// Evaluates the `provider_meta` block that applies to a resource. Returns `None` if the block or the resource is
@@ -199,6 +208,7 @@ impl Engine<'_> {
         let Some(meta) = member.module.provider_meta(provider) else {
             return Ok(None);
         };
+
         let schema = self
             .schemas
             .get(provider)
@@ -209,10 +219,12 @@ impl Engine<'_> {
                 format!("The provider of {resource} does not accept provider_meta. Remove the block.");
             return Err(Diag::error(summary, detail).at(meta.provider).into());
         };
+
         let cache_key = (declared.module.clone(), provider.clone());
         if let Some(known) = self.metas.lock().get(&cache_key) {
             return Ok(Some(known.clone()));
         }
+
         // The block has no references, and the module instance may no longer exist.
         let module = self.values.empty_module(member, resource.module.clone());
         let (value, diags) = decode_block(&meta.body, &schema.block, &module.scope());

@@ -1,7 +1,8 @@
 //! Defers all work of a provider whose arguments may depend on an unknown root variable.
 //!
-//! Many providers treat an unknown argument as unset. They would fail, or send their credentials to a default endpoint and
-//! report every object as deleted. The provider is therefore never configured, and receives only calls that need no configuration.
+//! Many providers treat an unknown argument as unset. They would fail, or send their credentials to a default endpoint
+//! and report every object as deleted. The provider is therefore never configured, and receives only calls that need no
+//! configuration.
 
 use std::sync::Arc;
 
@@ -17,6 +18,7 @@ use async_trait::async_trait;
 
 const DEFERRED: Option<Deferred> = Some(Deferred::ProviderConfigUnknown);
 
+/// Wraps a provider process that has been started but not configured.
 pub(super) struct Unconfigured {
     pub(super) provider: Arc<dyn Provider>,
     pub(super) schema: Arc<ProviderSchema>,
@@ -94,10 +96,11 @@ impl Provider for Unconfigured {
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         let schema = self.schema.resources.get(request.kind);
         let current = schema.filter(|schema| schema.version == request.version && !request.is_flat);
-        match current.and_then(|schema| json::decode(request.json, &schema.block.ty()).ok()) {
-            None => self.provider.upgrade_state(request).await,
-            decoded => ProviderResponse::ok(decoded),
+        let decoded = current.and_then(|schema| json::decode(request.json, &schema.block.ty()).ok());
+        if decoded.is_some() {
+            return ProviderResponse::ok(decoded);
         }
+        self.provider.upgrade_state(request).await
     }
 
     async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {

@@ -54,9 +54,11 @@ struct PriorObject<'a> {
 struct ProviderPlan {
     /// `config` with all of its marks.
     arguments: Value,
+    /// The object that the request started from.
     prior: Value,
     config: Value,
     marks: Vec<(Path, Marks)>,
+    /// The planned object, which has been taken out of `response`.
     state: Value,
     response: PlannedObject,
 }
@@ -73,6 +75,7 @@ impl Instance<'_, '_> {
         let (original, mut diags) = self.validated_config(provider).await?;
         let null = Value::null(self.engine.object_type(self.schema));
         let before = prior.map_or(&null, |prior| &prior.value).clone();
+
         // A tainted object cannot be updated, so the provider plans as if it did not exist.
         let updatable = prior.filter(|prior| prior.status != Status::Tainted);
         let base = PriorObject {
@@ -84,13 +87,20 @@ impl Instance<'_, '_> {
         let replace_paths = self
             .verify(&mut draft)
             .map_err(|problems| self.invalid_plan(&problems))?;
-        let reason = match (before.is_null(), updatable) {
-            (true, _) => None,
-            (false, None) => Some(Reason::ReplaceBecauseTainted),
-            (false, Some(_)) => overrides
-                .force_replace
-                .or((!replace_paths.is_empty()).then_some(Reason::ReplaceBecauseCannotUpdate)),
+
+        let reason = if before.is_null() {
+            None
+        } else if updatable.is_none() {
+            Some(Reason::ReplaceBecauseTainted)
+        } else if overrides.force_replace.is_some() {
+            overrides.force_replace
+        } else if !replace_paths.is_empty() {
+            Some(Reason::ReplaceBecauseCannotUpdate)
+        } else {
+            None
         };
+
+        // A replacement is planned a second time, as a new object. A tainted object was planned that way above.
         let needs_successor = reason.is_some() && updatable.is_some();
         // As in Terraform, an ignored attribute keeps its prior marks even if the object is replaced.
         let mut earlier_marks = Vec::new();
@@ -106,10 +116,10 @@ impl Instance<'_, '_> {
                 .request_plan(provider, base, &original, &mut Diags::new())
                 .await?;
         }
+
         if self.provider.provider.is_builtin() {
-            draft
-                .marks
-                .extend(data_store::input_mark(&before, &original, &draft.state));
+            let input_mark = data_store::input_mark(&before, &original, &draft.state);
+            draft.marks.extend(input_mark);
         }
         let configured = draft
             .state
@@ -118,27 +128,20 @@ impl Instance<'_, '_> {
             .mark_paths(&draft.marks);
         let watched = needs_successor.then(|| configured.clone());
         let after = mark_sensitive(&self.schema.block, configured);
-        let planned = draft.response;
-        let action = match reason {
-            Some(_) => self.replacement(),
-            None if before.is_null() => overrides
-                .planned
-                .filter(|action| action.is_replace())
-                .unwrap_or(Action::Create),
-            // Only a new object can have an unknown identity.
-            None if !planned.identity.iter().all(Value::is_wholly_known) => {
-                return Err(unknown_identity(&self.address).into());
-            }
-            None if ops::equal(&draft.state, &draft.prior).as_bool() == Some(true)
-                && !marks_differ(&before, &after) =>
-            {
-                Action::NoOp
-            }
-            None => Action::Update,
+
+        let action = if reason.is_some() {
+            self.replacement()
+        } else if before.is_null() {
+            let planned_replacement = overrides.planned.filter(|action| action.is_replace());
+            planned_replacement.unwrap_or(Action::Create)
+        } else {
+            self.in_place_action(&draft, &before, &after)?
         };
         if action != Action::NoOp {
             self.engine.hooks.change_planned(&self.address, &draft.arguments);
         }
+
+        let planned = draft.response;
         let change = Change {
             reason,
             replace_paths,
@@ -161,11 +164,27 @@ impl Instance<'_, '_> {
         })
     }
 
+    /// Chooses between an update and a no-op for an object that is not replaced.
+    fn in_place_action(&self, draft: &ProviderPlan, before: &Value, after: &Value) -> Result<Action, Diags> {
+        // Only a new object can have an unknown identity.
+        if !draft.response.identity.iter().all(Value::is_wholly_known) {
+            return Err(unknown_identity(&self.address).into());
+        }
+
+        let has_same_content = ops::equal(&draft.state, &draft.prior).as_bool() == Some(true);
+        if has_same_content && !marks_differ(before, after) {
+            Ok(Action::NoOp)
+        } else {
+            Ok(Action::Update)
+        }
+    }
+
     /// Evaluates the configuration and has the provider validate it. Returns the value and any warnings.
     async fn validated_config(&self, provider: &dyn Provider) -> Result<(Value, Diags), Diags> {
         let mut diags = Diags::new();
         let config = self.evaluate_arguments(&mut diags)?;
         self.reject_ephemeral(&config, &mut diags)?;
+
         let _permit = self.engine.permit().await;
         let response = provider.validate_resource(self.kind(), &unmarked(&config)).await;
         self.add_diags(&mut diags, response).inspect_err(|_| {
@@ -195,6 +214,7 @@ impl Instance<'_, '_> {
         if self.provider.provider.is_builtin() {
             config = data_store::with_ignored_input(&config, &prior, ignore).unwrap_or(config);
         }
+
         let meta = self.engine.provider_meta(&self.address.resource)?;
         let _permit = self.engine.permit().await;
         let proposed = proposed_new(&self.schema.block, &prior, &config);
@@ -210,6 +230,7 @@ impl Instance<'_, '_> {
         };
         let response = provider.plan(request).await;
         self.add_diags(diags, response.diags)?;
+
         let mut response = response.value;
         let mut state = response.state.take();
         let is_deferred = self
@@ -220,11 +241,13 @@ impl Instance<'_, '_> {
             state = Some(Value::unknown(self.schema.block.ty()));
         }
         let state = state.ok_or_else(|| self.invalid("the response contains no object"))?;
+
         let leaked = non_null_write_only(&self.schema.block, &state);
         if !leaked.is_empty() {
             let error = |path| self.invalid(&format!("the write-only attribute {path} is not null"));
             return Err(leaked.iter().flat_map(error).collect());
         }
+
         Ok(ProviderPlan {
             arguments,
             state,
@@ -248,6 +271,7 @@ impl Instance<'_, '_> {
                 return Err(problems);
             }
         }
+
         let write_only = write_only_paths(&self.schema.block, &draft.state);
         required_replaces(
             &draft.prior,
@@ -264,6 +288,7 @@ impl Instance<'_, '_> {
             IgnoreChanges::All => return None,
             IgnoreChanges::Paths(paths) => paths.iter().map(|(path, _)| path.clone()).collect(),
         };
+
         for dotted in self.engine.hooks.preserved_attributes(&self.address) {
             if dotted.is_empty() {
                 return None;
@@ -273,6 +298,7 @@ impl Instance<'_, '_> {
         Some(paths)
     }
 
+    /// The kind of replacement that the lifecycle settings select.
     fn replacement(&self) -> Action {
         if self.config.lifecycle.skips_destroy() {
             Action::ForgetThenCreate
@@ -283,15 +309,17 @@ impl Instance<'_, '_> {
         }
     }
 
+    /// Fails if an argument is ephemeral but not write-only.
     fn reject_ephemeral(&self, config: &Value, diags: &mut Diags) -> Result<(), Diags> {
         if !config.marks_deep().contains(Mark::Ephemeral) {
             return Ok(());
         }
+
         let write_only = write_only_paths(&self.schema.block, config);
         let (_, marks) = config.clone().unmark_deep_with_paths();
         for (path, marks) in marks {
-            if marks.contains(Mark::Ephemeral) && !write_only.iter().any(|allowed| path.starts_with(allowed))
-            {
+            let is_write_only = || write_only.iter().any(|allowed| path.starts_with(allowed));
+            if marks.contains(Mark::Ephemeral) && !is_write_only() {
                 let detail = format!(
                     "Argument {path} is stored in the plan and state, so it cannot be ephemeral. Use a \
                      non-ephemeral value or a write-only argument."
@@ -305,10 +333,11 @@ impl Instance<'_, '_> {
     }
 
     fn invalid_plan(&self, problems: &[Problem]) -> Diags {
-        problems
-            .iter()
-            .flat_map(|problem| self.invalid(problem.to_string().trim_start_matches(['.', ':', ' '])))
-            .collect()
+        let error = |problem: &Problem| {
+            // The text starts with a path, whose leading punctuation would be misplaced in the sentence.
+            self.invalid(problem.to_string().trim_start_matches(['.', ':', ' ']))
+        };
+        problems.iter().flat_map(error).collect()
     }
 
     fn invalid(&self, problem: &str) -> Diags {
@@ -345,6 +374,7 @@ fn marks_preserved(value: &Value, other: Option<&Value>) -> bool {
     let Some(other) = other.filter(|other| has_marks(other) && other.marks() == value.marks()) else {
         return !has_marks(value);
     };
+
     match (value.data(), other.data()) {
         (Data::List(_, items) | Data::Tuple(items), Data::List(_, others) | Data::Tuple(others)) => items
             .iter()
@@ -356,7 +386,10 @@ fn marks_preserved(value: &Value, other: Option<&Value>) -> bool {
                 .all(|(key, item)| marks_preserved(item, others.get(key)))
         }
         // The values have no nested path in common.
-        _ => !has_marks(&value.clone().unmark().0),
+        _ => {
+            let (content, _) = value.clone().unmark();
+            !has_marks(&content)
+        }
     }
 }
 

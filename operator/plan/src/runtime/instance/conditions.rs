@@ -99,9 +99,12 @@ pub fn check(
 
 /// Names the object whose condition did not pass, because its source position is the same for every instance.
 pub(crate) fn with_address(diags: Diags, address: &dyn Display) -> Diags {
-    diags.map(|diag| match is_condition_result(&diag) {
-        true => diag.or_address(address),
-        false => diag,
+    diags.map(|diag| {
+        if is_condition_result(&diag) {
+            diag.or_address(address)
+        } else {
+            diag
+        }
     })
 }
 
@@ -146,6 +149,7 @@ const MESSAGE_RULES: &[Rule] = &[
 fn evaluate_rule(rule: &CheckRule, scope: &dyn Scope) -> (Check, Diags) {
     let (result, mut diags) = evaluate(&rule.condition, scope);
     let message = diags.take(evaluate_message(&rule.error_message, scope));
+
     let holds = convert(&result, &Type::Bool)
         .ok()
         .and_then(|value| value.as_bool());
@@ -165,9 +169,15 @@ fn evaluate_rule(rule: &CheckRule, scope: &dyn Scope) -> (Check, Diags) {
         }
         None => CheckStatus::Unknown,
     };
-    let mut result = Check::of(status);
-    result.problems = Vec::from_iter(message.filter(|text| status == CheckStatus::Fail && !text.is_empty()));
-    (result, diags)
+
+    let mut check = Check::of(status);
+    if status == CheckStatus::Fail
+        && let Some(message) = message
+        && !message.is_empty()
+    {
+        check.problems = vec![message];
+    }
+    (check, diags)
 }
 
 /// Returns the text of an `error_message`, or the diagnostics (possibly none) that explain why there is no text.

@@ -75,21 +75,22 @@ impl Instance<'_, '_> {
             diags.push(Diag::error("Invalid use of ephemeral value", detail).at(self.config.header));
             return Ok(failure(diags));
         }
+
         self.engine.hooks.read_evaluated(&self.address, &config);
         let (plain, marks) = config.clone().unmark_deep_with_paths();
-        let known = plain.is_wholly_known();
-        let read_result = if !known || pending || self.engine.is_deferred(&self.address) {
+        let is_known = plain.is_wholly_known();
+        // This is `None` if the read is postponed, either here or by the provider.
+        let read_result = if !is_known || pending || self.engine.is_deferred(&self.address) {
             None
         } else {
             self.request_read(&*provider, &plain, &marks, &mut diags)
                 .await
                 .transpose()
         };
-        let mark = |value: Value| mark_sensitive(&self.schema.block, value.mark_paths(&marks));
-        let planned = || planned_data_resource(&self.schema.block, &plain);
+
         let is_in_check = self.config.check.is_some();
         let reason = match read_result {
-            None if known => Some(Reason::ReadBecauseDependencyPending),
+            None if is_known => Some(Reason::ReadBecauseDependencyPending),
             None => Some(Reason::ReadBecauseConfigUnknown),
             // The data source of a check is read again at the end of the apply.
             Some(_) => is_in_check.then_some(Reason::ReadBecauseCheckNested),
@@ -97,6 +98,9 @@ impl Instance<'_, '_> {
         if reason.is_some() {
             self.engine.hooks.change_planned(&self.address, &config);
         }
+
+        let mark = |value: Value| mark_sensitive(&self.schema.block, value.mark_paths(&marks));
+        let planned = || planned_data_resource(&self.schema.block, &plain);
         let mut outcome = DataOutcome::unread(check.clone(), diags);
         match read_result {
             None if self.engine.mode == Mode::RefreshOnly => {}
@@ -125,14 +129,17 @@ impl Instance<'_, '_> {
             let change = self.new_change(Action::Read, before, outcome.value.clone());
             outcome.change = Some(Change { reason, ..change });
         }
-        outcome.check = outcome.check.map(|preconditions| {
-            if self.engine.is_deferred(&self.address) {
-                return preconditions.and(self.skipped_postconditions());
-            }
-            let (postconditions, diags) = check_postconditions(self, &outcome.value);
-            outcome.diags.extend(diags);
-            preconditions.and(postconditions)
-        });
+
+        if let Some(preconditions) = outcome.check.take() {
+            let postconditions = if self.engine.is_deferred(&self.address) {
+                self.skipped_postconditions()
+            } else {
+                let (postconditions, diags) = check_postconditions(self, &outcome.value);
+                outcome.diags.extend(diags);
+                postconditions
+            };
+            outcome.check = Some(preconditions.and(postconditions));
+        }
         outcome
     }
 
@@ -154,6 +161,7 @@ impl Instance<'_, '_> {
             self.engine
                 .record_rejection(&self.config.body, &self.schema.block)
         })?;
+
         let meta = self.engine.provider_meta(&self.address.resource)?;
         let request = ReadDataRequest {
             kind,
@@ -168,17 +176,19 @@ impl Instance<'_, '_> {
                 .start_progress(&self.address, None, Activity::Read, None);
             let response = provider.read_data(request).await;
             if !response.has_errors() {
-                let value = response.value.0.clone();
-                let value = value.map(|value| value.mark_paths(marks));
+                let (value, _) = &response.value;
+                let value = value.clone().map(|value| value.mark_paths(marks));
                 reporter.completed(value.and_then(|value| display_id(&self.schema.block, &value)));
             }
             response
         };
+
         self.add_diags(diags, response.diags)?;
         let (value, deferred) = response.value;
         if self.engine.record_deferral(provider, &self.address, deferred)? {
             return Ok(None);
         }
+
         let invalid = |problem: &str| {
             let detail = format!(
                 "The provider returned {problem} when reading {}. Report this bug to the provider's developers.",
@@ -186,12 +196,7 @@ impl Instance<'_, '_> {
             );
             Diag::error("Provider produced invalid object", detail)
         };
-        accept_object(
-            value,
-            &self.schema.block,
-            &[ObjectDefect::Null, ObjectDefect::Unknown],
-            invalid,
-        )
-        .map(Some)
+        let defects = [ObjectDefect::Null, ObjectDefect::Unknown];
+        accept_object(value, &self.schema.block, &defects, invalid).map(Some)
     }
 }

@@ -12,15 +12,21 @@ fn input_path() -> Path {
 /// would cause an update in every plan. Neither value has marks.
 pub(super) fn with_ignored_input(config: &Value, prior: &Value, ignore: Ignore<'_>) -> Option<Value> {
     let stored = prior.attr("store")?;
-    if matches!(ignore, Ignore::Paths(paths) if !paths.iter().any(|path| input_path().starts_with(path))) {
+    let is_ignored = match ignore {
+        Ignore::All => true,
+        Ignore::Paths(paths) => paths.iter().any(|path| input_path().starts_with(path)),
+    };
+    if !is_ignored {
         return None;
     }
-    let mut outputs = ["output", "sensitive_output"]
+
+    let saved = ["output", "sensitive_output"]
         .into_iter()
-        .filter_map(|name| stored.attr(name));
+        .filter_map(|name| stored.attr(name))
+        .find(|value| !value.is_null())?;
     let mut attributes = config.as_entries()?.clone();
     let mut block = attributes.get("store")?.as_entries()?.clone();
-    block.insert("input".into(), outputs.find(|value| !value.is_null())?);
+    block.insert("input".into(), saved);
     attributes.insert("store".into(), Value::object_of(block));
     Some(Value::object_of(attributes))
 }
@@ -32,6 +38,7 @@ pub(super) fn input_mark(prior: &Value, config: &Value, planned: &Value) -> Opti
         .attr("store")?
         .attr("output")
         .filter(|output| !output.is_null())?;
+
     // A known output was saved by an earlier apply.
     let source = if output.is_known() { prior } else { config };
     let marks = source.attr("store")?.attr("input")?.marks_deep();

@@ -26,6 +26,7 @@ impl Instance<'_, '_> {
         let mut diags = Diags::new();
         let imported = self.request_import(provider, importing, &mut diags).await?;
         let imported = imported.ok_or_else(|| unexpected_deferral(&self.address))?;
+
         let (decoded, new_diags) = self.read_imported(provider, &imported).await?;
         diags.extend(new_diags);
         Ok((decoded.ok_or_else(|| self.not_found_error())?, diags))
@@ -48,6 +49,7 @@ impl Instance<'_, '_> {
         if self.engine.deferrals.lock().is_unreadable(&self.address) {
             return Ok(None);
         }
+
         let kind = self.kind();
         let request = ImportRequest {
             kind,
@@ -80,6 +82,7 @@ impl Instance<'_, '_> {
         if diags.has_errors() {
             return Err(diags);
         }
+
         let (objects, deferred) = response.value;
         warnings.extend(diags);
         if self.engine.record_deferral(provider, &self.address, deferred)? {
@@ -102,6 +105,7 @@ impl Instance<'_, '_> {
             );
             Diag::error(summary, detail).into()
         };
+
         let object = match objects {
             [] => return Err(fail("Import returned no resources", "no object")),
             [object] => object,
@@ -114,13 +118,12 @@ impl Instance<'_, '_> {
         let Some(state) = object.state.clone().filter(|state| !state.is_null()) else {
             return Err(fail("Import returned null resource", "a null object"));
         };
-        if matches!(importing, Importing::Identity(_)) && object.identity.as_ref().is_none_or(Value::is_null)
-        {
-            return Err(fail(
-                "Import returned no identity",
-                "an object without an identity",
-            ));
+        let lacks_identity = object.identity.as_ref().is_none_or(Value::is_null);
+        if matches!(importing, Importing::Identity(_)) && lacks_identity {
+            let problem = "an object without an identity";
+            return Err(fail("Import returned no identity", problem));
         }
+
         let leaked = non_null_write_only(&self.schema.block, &state);
         if !leaked.is_empty() {
             let error = |path| {
@@ -132,6 +135,7 @@ impl Instance<'_, '_> {
             };
             return Err(leaked.iter().flat_map(error).collect());
         }
+
         Ok(DecodedObject {
             private: object.private.clone().into(),
             identity: object.identity.clone().filter(|identity| !identity.is_null()),

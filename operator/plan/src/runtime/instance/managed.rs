@@ -39,6 +39,20 @@ pub struct Outcome {
 }
 
 impl Outcome {
+    /// An outcome without an object or a change.
+    fn empty() -> Self {
+        Self {
+            previous: None,
+            refreshed: None,
+            change: None,
+            value: Value::dynamic(),
+            watched: None,
+            check: None,
+            failed: false,
+            diags: Diags::new(),
+        }
+    }
+
     fn fail(mut self, errors: Diags) -> Self {
         self.diags.extend(errors);
         self.failed = true;
@@ -61,17 +75,11 @@ impl Instance<'_, '_> {
         absent: bool,
     ) -> Result<Outcome, Diags> {
         let provider = self.engine.provider(&self.provider)?;
-        let (provider, body) = (&*provider, Some(&self.config.body));
-        let mut outcome = Outcome {
-            previous: None,
-            refreshed: None,
-            change: None,
-            value: Value::dynamic(),
-            watched: None,
-            check: None,
-            failed: false,
-            diags: Diags::new(),
-        };
+        let provider = &*provider;
+        let body = Some(&self.config.body);
+        let mut outcome = Outcome::empty();
+
+        // Get the previous object from the state or from the import.
         if let Some(object) = stored {
             let (decoded, warnings) =
                 read_stored(self.engine, provider, &self.address, self.schema, object, body).await?;
@@ -88,6 +96,7 @@ impl Instance<'_, '_> {
             }
         }
 
+        // Refresh it, unless the import has just read it.
         let only_reads = self.engine.hooks.only_reads();
         let mut deleted = None;
         outcome.refreshed = match &outcome.previous {
@@ -101,8 +110,10 @@ impl Instance<'_, '_> {
             }
             previous => previous.clone(),
         };
-        let dependencies_changed = (outcome.refreshed.as_mut())
-            .is_some_and(|decoded| self.update_metadata(decoded, importing.is_some(), options.refresh));
+        let dependencies_changed = match &mut outcome.refreshed {
+            Some(decoded) => self.update_metadata(decoded, importing, options),
+            None => false,
+        };
         if only_reads || options.mode == Mode::RefreshOnly {
             return Ok(self.finish_read(outcome, importing, absent));
         }
@@ -117,6 +128,7 @@ impl Instance<'_, '_> {
             return Ok(outcome.fail(diags));
         }
         outcome.diags.extend(diags);
+
         let force_replace = if options.replace.contains(&self.address) {
             Some(Reason::ReplaceByRequest)
         } else {
@@ -134,6 +146,7 @@ impl Instance<'_, '_> {
                 return Ok(outcome.fail(errors));
             }
         };
+
         outcome.diags.extend(planned.diags);
         outcome.watched = planned.watched;
         if triggered {
@@ -141,6 +154,7 @@ impl Instance<'_, '_> {
             planned.change.reason = Some(Reason::ReplaceByTriggers);
         }
         planned.change.importing = importing.cloned();
+
         Ok(if self.engine.is_deferred(&self.address) {
             self.finish_deferred(outcome, planned.change)
         } else {
@@ -161,6 +175,7 @@ impl Instance<'_, '_> {
         else {
             return Ok(());
         };
+
         match self.read_imported(provider, &imported).await {
             Ok((decoded, warnings)) => {
                 outcome.diags.extend(warnings);
@@ -182,13 +197,19 @@ impl Instance<'_, '_> {
     }
 
     /// Adds the configured lifecycle flags and dependencies to an object. Returns whether its dependencies differed.
-    fn update_metadata(&self, decoded: &mut DecodedObject, is_import: bool, is_refresh: bool) -> bool {
+    fn update_metadata(
+        &self,
+        decoded: &mut DecodedObject,
+        importing: Option<&Importing>,
+        options: &Options,
+    ) -> bool {
         let dependencies_changed = decoded.dependencies != self.dependencies;
         decoded.skip_destroy = self.stores_skip_destroy();
+
         // As in Terraform, an import alone records neither the replacement order nor dependencies.
-        if !is_import {
+        if importing.is_none() {
             decoded.create_before_destroy = self.create_before_destroy;
-            if is_refresh && dependencies_changed && !self.dependencies.is_empty() {
+            if options.refresh && dependencies_changed && !self.dependencies.is_empty() {
                 let both = decoded.dependencies.iter().chain(&*self.dependencies);
                 decoded.dependencies = sorted_dependencies(both.cloned().collect());
             }
@@ -201,6 +222,7 @@ impl Instance<'_, '_> {
         let refreshed = outcome.refreshed.as_ref();
         // A missing object is unknown rather than null, so that references to it do not fail.
         outcome.value = refreshed.map_or_else(Value::dynamic, |decoded| decoded.value.clone());
+
         if self.engine.hooks.only_reads() {
             outcome.change = refreshed.zip(importing).map(|(decoded, importing)| Change {
                 importing: Some(importing.clone()),
@@ -223,7 +245,9 @@ impl Instance<'_, '_> {
     /// Completes the outcome of a deferred change. A deferred import must not add its object to the state.
     fn finish_deferred(&self, mut outcome: Outcome, change: Change) -> Outcome {
         self.skip_postconditions(&mut outcome);
-        outcome.previous.take_if(|_| change.importing.is_some());
+        if change.importing.is_some() {
+            outcome.previous = None;
+        }
         outcome.value = self.preview_value(&change.after);
         outcome.change = Some(change);
         outcome
@@ -232,15 +256,17 @@ impl Instance<'_, '_> {
     /// Completes the outcome of a change that the plan applies, enforcing `prevent_destroy` and the postconditions.
     fn finish_change(&self, mut outcome: Outcome, mut change: Change, dependencies_changed: bool) -> Outcome {
         // Terraform also prevents a replacement that only forgets the old object.
-        let is_preventable = change.action.destroys()
-            || change.action.is_replace() && self.engine.tree.root().dialect == Dialect::Terraform;
+        let is_terraform = self.engine.tree.root().dialect == Dialect::Terraform;
+        let is_preventable = change.action.destroys() || (change.action.is_replace() && is_terraform);
         let errors = self
             .engine
             .check_prevent_destroy(&self.address, self.config, is_preventable);
         outcome.diags.extend(errors);
+
         if change.action == Action::CreateThenDelete {
             change.depose_as = Some(self.engine.outside.deposed_key());
         }
+
         if change.action == Action::NoOp
             && let Some(decoded) = &mut outcome.refreshed
         {
@@ -256,17 +282,18 @@ impl Instance<'_, '_> {
                 ..no_op(self, decoded)
             };
         }
+
         // An import block may give a partial identity, which the provider completes.
         if let Some(Importing::Identity(identity)) = &mut change.importing
-            && let Some(complete) = outcome
-                .previous
-                .as_ref()
-                .and_then(|decoded| decoded.identity.clone())
+            && let Some(previous) = &outcome.previous
+            && let Some(complete) = &previous.identity
         {
-            *identity = complete;
+            *identity = complete.clone();
         }
+
         outcome.value = change.after.clone();
         outcome.change = Some(change);
+
         if outcome.diags.has_errors() {
             self.skip_postconditions(&mut outcome);
         } else if let Some(preconditions) = outcome.check.take() {

@@ -16,42 +16,52 @@ use crate::{
     runtime::{extend_or_fail, into_result},
 };
 
+/// The value of an ephemeral resource instance.
+struct EphemeralValue {
+    value: Value,
+    /// False if the configuration is unknown or the provider deferred the call. The value is then partly unknown.
+    is_opened: bool,
+}
+
 impl<'a> Instance<'_, 'a> {
     /// Opens the instance, and returns the result of its conditions and its value.
     pub(crate) async fn open(&self, body: &'a Body) -> (Check, Result<(Value, Diags), Diags>) {
-        let (before, mut diags) = self.preconditions(Severity::Error);
+        let (preconditions, mut diags) = self.preconditions(Severity::Error);
         if diags.has_errors() {
-            return (before, Err(diags));
+            return (preconditions, Err(diags));
         }
-        let unknown = || before.clone().and(self.skipped_postconditions());
-        let opened = self.request_open(body, &mut diags).await;
-        let (value, known) = match opened {
-            Ok(opened) => opened,
-            Err(errors) => return (unknown(), Err(errors)),
+
+        let without_postconditions = || preconditions.clone().and(self.skipped_postconditions());
+        let EphemeralValue { value, is_opened } = match self.request_open(body, &mut diags).await {
+            Ok(value) => value,
+            Err(errors) => return (without_postconditions(), Err(errors)),
         };
         let value = value.with_marks(Marks::EPHEMERAL);
-        if !known {
-            return (unknown(), Ok((value, diags)));
+        if !is_opened {
+            return (without_postconditions(), Ok((value, diags)));
         }
-        let (after, new_diags) = self.postconditions(&self.scope(Some(&value)), Severity::Error);
+
+        let (postconditions, new_diags) = self.postconditions(&self.scope(Some(&value)), Severity::Error);
         diags.extend(new_diags);
-        (before.and(after), into_result(diags).map(|diags| (value, diags)))
+        let result = into_result(diags).map(|diags| (value, diags));
+        (preconditions.and(postconditions), result)
     }
 
-    /// Returns the value and whether the instance was opened. It is not opened if its configuration is unknown or the
-    /// provider defers it.
-    async fn request_open(&self, body: &'a Body, diags: &mut Diags) -> Result<(Value, bool), Diags> {
+    /// Has the provider validate and open the instance, if its configuration is known.
+    async fn request_open(&self, body: &'a Body, diags: &mut Diags) -> Result<EphemeralValue, Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let config = self.evaluate_arguments(diags)?;
         self.engine.hooks.read_evaluated(&self.address, &config);
         let (plain, marks) = config.unmark_deep_with_paths();
-        let unopened = || {
-            let value = planned_data_resource(&self.schema.block, &plain);
-            (value.mark_paths(&marks), false)
+
+        let unopened = || EphemeralValue {
+            value: planned_data_resource(&self.schema.block, &plain).mark_paths(&marks),
+            is_opened: false,
         };
         if !plain.is_wholly_known() {
             return Ok(unopened());
         }
+
         let kind = self.kind();
         let response = {
             let _permit = self.engine.permit().await;
@@ -67,28 +77,28 @@ impl<'a> Instance<'_, 'a> {
             response
         };
         self.add_diags(diags, response.diags)?;
-        if self
-            .engine
-            .record_deferral(&*provider, &self.address, response.value.deferred)?
-        {
+
+        let deferred = response.value.deferred;
+        if self.engine.record_deferral(&*provider, &self.address, deferred)? {
             // Apply opens either all instances or none, so the whole resource is deferred.
-            self.engine
-                .deferrals
-                .lock()
-                .defer_node(&Node::Resource(self.address.resource.config()));
+            let node = Node::Resource(self.address.resource.config());
+            self.engine.deferrals.lock().defer_node(&node);
             return Ok(unopened());
         }
+
         // Register the instance before validating the result, so that it is always closed.
         let ephemerals = &self.engine.ephemerals;
         ephemerals.register(&self.address, provider, body, &response.value);
+
         let null = Value::null(self.schema.block.ty());
         let result = response.value.result.unwrap_or_else(|| null.clone());
         let problems = assert_plan_valid(&self.schema.block, &null, &plain, &result);
-        extend_or_fail(
-            diags,
-            problems.iter().map(|problem| self.inconsistency_error(problem)),
-        )?;
-        Ok((result.mark_paths(&marks), true))
+        let errors = problems.iter().map(|problem| self.inconsistency_error(problem));
+        extend_or_fail(diags, errors)?;
+        Ok(EphemeralValue {
+            value: result.mark_paths(&marks),
+            is_opened: true,
+        })
     }
 
     fn inconsistency_error(&self, Problem { path, message }: &Problem) -> Diag {

@@ -30,6 +30,7 @@ pub async fn refresh(
     if engine.deferrals.lock().is_unreadable(address) {
         return Ok((object.clone(), Diags::new()));
     }
+
     let (current, marks) = object.value.clone().unmark_deep_with_paths();
     let meta = engine.provider_meta(&address.resource)?;
     let request = ReadRequest {
@@ -51,34 +52,37 @@ pub async fn refresh(
         response
     };
     let diags = into_result(locate_optional(response.diags, body, address))?;
+    if engine.record_deferral(provider, address, response.value.deferred)? {
+        // A deferred response says nothing about the object.
+        return Ok((object.clone(), diags));
+    }
+
     let invalid = |problem: &str| {
         let detail = format!(
             "The provider returned {problem} when refreshing {address}. Report this bug to the provider's developers."
         );
         Diag::error("Provider produced invalid object", detail)
     };
-    if engine.record_deferral(provider, address, response.value.deferred)? {
-        // A deferred response says nothing about the object.
-        return Ok((object.clone(), diags));
-    }
     let state = response.value.state.ok_or_else(|| invalid("no object"))?;
     let identity = response.value.identity.filter(|identity| !identity.is_null());
-    let is_known = identity.as_ref().is_none_or(Value::is_wholly_known);
+    let is_identity_known = identity.as_ref().is_none_or(Value::is_wholly_known);
     let private = response.value.private.into();
     if state.is_null() {
         let deleted = DecodedObject {
             value: state,
             private,
-            identity: identity.filter(|_| is_known),
+            identity: identity.filter(|_| is_identity_known),
             ..object.clone()
         };
         return Ok((deleted, diags));
     }
+
     let defects = [ObjectDefect::Unknown, ObjectDefect::WriteOnly];
     let state = accept_object(Some(state), &schema.block, &defects, invalid)?;
-    if !is_known {
+    if !is_identity_known {
         return Err(unknown_identity(address).into());
     }
+
     let state = normalize_null_blocks(&schema.block, &state);
     let value = mark_sensitive(&schema.block, state.mark_paths(&marks));
     let refreshed = DecodedObject {

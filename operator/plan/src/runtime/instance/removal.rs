@@ -45,21 +45,24 @@ pub struct RemovalOutcome {
     pub diags: Diags,
 }
 
-/// Whether `destroy = false` applies to an object, and the reason that its change reports.
-///
-/// Terraform reports no such reason, and ignores the flag in the state.
-pub(crate) fn skips_destroy(
-    engine: &Engine<'_>,
-    config: Option<&ResourceConfig>,
-    object: &Object,
-) -> (bool, Option<Reason>) {
-    let is_configured = config.is_some_and(|config| config.lifecycle.skips_destroy());
-    match engine.tree.root().dialect {
-        Dialect::OpenTofu if is_configured => (true, Some(Reason::ForgotBecauseLifecycleDestroyInConfig)),
-        Dialect::OpenTofu if object.skip_destroy => {
-            (true, Some(Reason::ForgotBecauseLifecycleDestroyInState))
-        }
-        Dialect::OpenTofu | Dialect::Terraform => (is_configured, None),
+/// The finding that `destroy = false` applies to an object, so that it is forgotten.
+#[derive(Clone, Copy)]
+pub(crate) struct SkippedDestroy {
+    /// The reason that the change reports. Terraform reports none.
+    pub(crate) reason: Option<Reason>,
+}
+
+impl SkippedDestroy {
+    /// Returns `None` if the object is to be destroyed. Only OpenTofu honors the flag in the state.
+    pub(crate) fn of(engine: &Engine<'_>, config: Option<&ResourceConfig>, object: &Object) -> Option<Self> {
+        let is_configured = config.is_some_and(|config| config.lifecycle.skips_destroy());
+        let reason = match engine.tree.root().dialect {
+            Dialect::Terraform if is_configured => None,
+            Dialect::OpenTofu if is_configured => Some(Reason::ForgotBecauseLifecycleDestroyInConfig),
+            Dialect::OpenTofu if object.skip_destroy => Some(Reason::ForgotBecauseLifecycleDestroyInState),
+            Dialect::OpenTofu | Dialect::Terraform => return None,
+        };
+        Some(Self { reason })
     }
 }
 
@@ -80,23 +83,25 @@ impl Removal<'_, '_> {
         Ok(outcome)
     }
 
-    /// Upgrades and refreshes the object. `plan` says whether its removal will be planned. The outcome has no change.
+    /// Upgrades and refreshes the object. The outcome has no change.
     pub(crate) async fn read(
         &self,
         stored: &Object,
         options: &Options,
-        plan: bool,
+        plans_removal: bool,
     ) -> Result<RemovalOutcome, Diags> {
         let provider = &*self.engine.provider(&self.provider)?;
         let (previous, mut diags) =
             read_stored(self.engine, provider, &self.address, self.schema, stored, None).await?;
+
         let mut refreshed = Some(previous.clone());
-        if options.refresh && self.needs_refresh(plan) {
+        if options.refresh && self.needs_refresh(plans_removal) {
             let (decoded, new_diags) =
                 refresh(self.engine, provider, &self.address, self.schema, &previous, None).await?;
             diags.extend(new_diags);
             refreshed = decoded.present();
         }
+
         Ok(RemovalOutcome {
             previous,
             refreshed,
@@ -106,8 +111,9 @@ impl Removal<'_, '_> {
     }
 
     /// Terraform does not refresh an object that it plans to forget.
-    pub(crate) fn needs_refresh(&self, plan: bool) -> bool {
-        !(self.forgets && plan) || self.engine.tree.root().dialect == Dialect::OpenTofu
+    pub(crate) fn needs_refresh(&self, plans_removal: bool) -> bool {
+        let plans_to_forget = self.forgets && plans_removal;
+        !plans_to_forget || self.engine.tree.root().dialect == Dialect::OpenTofu
     }
 
     /// Plans to forget or destroy the refreshed object, if it still exists.
@@ -131,47 +137,49 @@ impl Removal<'_, '_> {
         object: &DecodedObject,
         diags: &mut Diags,
     ) -> Result<Change, Diags> {
-        let null = Value::null(self.engine.object_type(self.schema));
-        let mut private = object.private.clone();
-        let mut after_identity = None;
         let capabilities = self.engine.schemas.get(&self.provider.provider);
-        if capabilities.is_some_and(|capabilities| capabilities.plan_destroy) {
-            let prior = unmarked(&object.value);
-            let meta = self.engine.provider_meta(&self.address.resource)?;
-            let request = PlanRequest {
-                kind: &self.address.resource.resource.kind,
-                prior: &prior,
-                proposed: &null,
-                config: &null,
-                private: &object.private,
-                identity: object.identity.as_ref(),
-                deferral_allowed: self.engine.may_defer,
-                meta: meta.as_ref(),
-            };
-            let response = self.engine.with_permit(provider.plan(request)).await;
-            let config = self.engine.tree.resource(&self.address.resource.config());
-            let body = config.map(|config| &config.body);
-            extend_or_fail(diags, locate_optional(response.diags, body, &self.address))?;
-            if self
-                .engine
-                .record_deferral(provider, &self.address, response.value.deferred)?
-            {
-                return Ok(self.removal_change(Action::Delete, object));
-            }
-            if !response.value.state.as_ref().is_some_and(Value::is_null) {
-                let detail = format!(
-                    "The provider did not return null when planning to destroy {}. Report this bug to the \
-                     provider's developers.",
-                    self.address
-                );
-                return Err(Diag::error("Provider produced invalid plan", detail).into());
-            }
-            private = response.value.private.into();
-            after_identity = response.value.identity;
+        if !capabilities.is_some_and(|capabilities| capabilities.plan_destroy) {
+            return Ok(self.removal_change(Action::Delete, object));
         }
+
+        let null = Value::null(self.engine.object_type(self.schema));
+        let prior = unmarked(&object.value);
+        let meta = self.engine.provider_meta(&self.address.resource)?;
+        let request = PlanRequest {
+            kind: &self.address.resource.resource.kind,
+            prior: &prior,
+            proposed: &null,
+            config: &null,
+            private: &object.private,
+            identity: object.identity.as_ref(),
+            deferral_allowed: self.engine.may_defer,
+            meta: meta.as_ref(),
+        };
+        let response = self.engine.with_permit(provider.plan(request)).await;
+
+        let config = self.engine.tree.resource(&self.address.resource.config());
+        let body = config.map(|config| &config.body);
+        extend_or_fail(diags, locate_optional(response.diags, body, &self.address))?;
+
+        let planned = response.value;
+        if self
+            .engine
+            .record_deferral(provider, &self.address, planned.deferred)?
+        {
+            return Ok(self.removal_change(Action::Delete, object));
+        }
+        if !planned.state.as_ref().is_some_and(Value::is_null) {
+            let detail = format!(
+                "The provider did not return null when planning to destroy {}. Report this bug to the \
+                 provider's developers.",
+                self.address
+            );
+            return Err(Diag::error("Provider produced invalid plan", detail).into());
+        }
+
         Ok(Change {
-            private: Arc::clone(&private),
-            after_identity,
+            private: planned.private.into(),
+            after_identity: planned.identity,
             ..self.removal_change(Action::Delete, object)
         })
     }
@@ -185,7 +193,8 @@ impl Removal<'_, '_> {
     }
 
     fn removal_change(&self, action: Action, object: &DecodedObject) -> Change {
-        let (address, provider) = (self.address.clone(), self.provider.clone());
+        let address = self.address.clone();
+        let provider = self.provider.clone();
         let null = Value::null(self.engine.object_type(self.schema));
         Change {
             deposed: self.deposed,

@@ -1,4 +1,4 @@
-//! Rules for the object and identity that a provider returns when it upgrades or moves a stored object.
+//! Rules for the object and identity that a provider returns when it reads, upgrades or moves an object.
 //!
 //! Each call lists the defects that it rejects. The first matching defect is reported.
 

@@ -35,13 +35,28 @@ enum Document<'s> {
     Identity(&'s IdentitySchema),
 }
 
-/// Lists the documents of `object`, each with its stored version and its JSON.
-fn documents<'s>(object: &'s Object, schema: &'s Schema) -> Vec<(Document<'s>, i64, &'s [u8])> {
-    let mut documents = vec![(Document::Attributes, object.schema_version, &*object.attributes)];
+/// A document as the state has it.
+struct StoredDocument<'s> {
+    document: Document<'s>,
+    version: i64,
+    json: &'s [u8],
+}
+
+/// Lists the documents of `object`.
+fn documents<'s>(object: &'s Object, schema: &'s Schema) -> Vec<StoredDocument<'s>> {
+    let mut documents = vec![StoredDocument {
+        document: Document::Attributes,
+        version: object.schema_version,
+        json: &object.attributes,
+    }];
     if let (Some(stored), Some(schema)) = (&object.identity, &schema.identity)
         && !stored.json.is_empty()
     {
-        documents.push((Document::Identity(schema), stored.version, &*stored.json));
+        documents.push(StoredDocument {
+            document: Document::Identity(schema),
+            version: stored.version,
+            json: &stored.json,
+        });
     }
     documents
 }
@@ -57,7 +72,13 @@ pub async fn read_stored(
 ) -> Result<(DecodedObject, Diags), Diags> {
     let mut decoded = DecodedObject::from_stored(object, Value::null(Type::Dynamic), None);
     let mut warnings = Diags::new();
-    for (document, version, json) in documents(object, schema) {
+
+    for StoredDocument {
+        document,
+        version,
+        json,
+    } in documents(object, schema)
+    {
         let (name, current) = match document {
             Document::Attributes => ("schema", schema.version),
             Document::Identity(schema) => ("identity", schema.version),
@@ -74,6 +95,7 @@ pub async fn read_stored(
             }
             (Ordering::Greater, _) => return Err(too_new(address, name, version, current)),
         };
+
         let request = UpgradeRequest {
             kind: &address.resource.resource.kind,
             version,
@@ -89,6 +111,7 @@ pub async fn read_stored(
         };
         let diags = into_result(locate_optional(response.diags, body, address))?;
         warnings.extend(diags);
+
         match document {
             Document::Attributes => {
                 decoded.value = accept_object(response.value, &schema.block, REJECTED_DEFECTS, |problem| {
@@ -100,18 +123,20 @@ pub async fn read_stored(
             }
         }
     }
-    let marks = object
+
+    let marks: Vec<_> = object
         .sensitive
         .iter()
-        .map(|path| (path.clone(), Marks::SENSITIVE));
-    decoded.value = mark_sensitive(&schema.block, decoded.value.mark_paths(&Vec::from_iter(marks)));
+        .map(|path| (path.clone(), Marks::SENSITIVE))
+        .collect();
+    decoded.value = mark_sensitive(&schema.block, decoded.value.mark_paths(&marks));
     Ok((decoded, warnings))
 }
 
-fn too_new(address: &ResourceInstance, problem: &str, stored: i64, present: i64) -> Diags {
+fn too_new(address: &ResourceInstance, document: &str, stored: i64, supported: i64) -> Diags {
     let detail = format!(
-        "{address} was stored with {problem} version {stored}, but the installed provider only supports \
-         versions up to {present}. Upgrade the provider."
+        "{address} was stored with {document} version {stored}, but the installed provider only supports \
+         versions up to {supported}. Upgrade the provider."
     );
     Diag::error("Resource instance managed by newer provider version", detail).into()
 }
@@ -153,6 +178,7 @@ fn declared_only<'a>(bytes: &'a [u8], ty: &Type) -> Cow<'a, [u8]> {
     if is_declared(bytes, ty) {
         return Cow::Borrowed(bytes);
     }
+
     let rewritten = serde_json::from_slice::<Json>(bytes).ok().and_then(|stored| {
         let projected = project(&stored, ty);
         (projected != stored).then(|| projected.to_string().into_bytes())
@@ -160,10 +186,11 @@ fn declared_only<'a>(bytes: &'a [u8], ty: &Type) -> Cow<'a, [u8]> {
     rewritten.map_or(Cow::Borrowed(bytes), Cow::Owned)
 }
 
-/// Whether `ty` certainly declares all attributes in `json`. Values that cannot contain attributes are only skipped.
+/// Whether `ty` certainly declares all attributes in `json`. This is a fast check that does not parse primitive values.
 fn is_declared(json: &[u8], ty: &Type) -> bool {
     let members = || serde_json::from_slice::<BTreeMap<&str, &RawValue>>(json);
     let check = |json: &RawValue, ty: &Type| is_declared(json.get().as_bytes(), ty);
+
     match ty {
         _ if json == b"null" => true,
         Type::Object(object) => members().is_ok_and(|members| {
@@ -197,6 +224,7 @@ fn project(json: &Json, ty: &Type) -> Json {
         Type::List(element) | Type::Set(element) => &**element,
         _ => &Type::Dynamic,
     };
+
     match json {
         Json::Object(members) => members
             .iter()

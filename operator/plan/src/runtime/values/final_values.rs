@@ -45,14 +45,17 @@ impl FinalValues {
         self.0.lock().remove(resource);
     }
 
-    /// The resource's value for a reference to the instance `key`. Unfinished instances are unknown if a higher index
-    /// is final, and absent otherwise. Other instances can be out of date, which avoids rebuilding the value after
-    /// every change.
+    /// The resource's value for a reference to the instance `key`.
+    ///
+    /// An unfinished instance is unknown if a higher index is final, and absent otherwise. Instances other than `key`
+    /// can be out of date, which avoids rebuilding the value after every change.
     pub(super) fn combined(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
         let mut all = self.0.lock();
         let instances = all.get_mut(resource)?;
+
         let has_current_key = instances.values.contains_key(key) && !instances.newer.contains(key);
-        if instances.combined.is_none() || !(has_current_key || instances.newer.is_empty()) {
+        let is_cache_usable = instances.combined.is_some() && (has_current_key || instances.newer.is_empty());
+        if !is_cache_usable {
             instances.newer.clear();
             let (last, _) = instances.values.last_key_value()?;
             let values = &instances.values;

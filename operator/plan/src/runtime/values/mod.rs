@@ -48,7 +48,8 @@ struct SharedContext<'a> {
     tree: &'a Tree,
     schemas: &'a Schemas,
     workspace: &'a str,
-    console: bool,
+    /// Enables the functions that only the console has.
+    is_console: bool,
     caps: &'a dyn FunctionContext,
     /// Present only during apply.
     final_values: Option<&'a FinalValues>,
@@ -65,33 +66,46 @@ impl<'a> Values<'a> {
         final_values: Option<&'a FinalValues>,
         caps: &'a dyn FunctionContext,
     ) -> Self {
-        Self::with_console(tree, variables, schemas, workspace, final_values, false, caps)
+        let shared = SharedContext {
+            tree,
+            schemas,
+            workspace,
+            is_console: false,
+            caps,
+            final_values,
+            cache: ExprCache::default(),
+        };
+        Self::with_context(shared, variables)
     }
 
-    /// Like [`Self::new`]. `console` enables the console-only functions.
-    pub(crate) fn with_console(
+    /// Like [`Self::new`], with the functions that only the console has.
+    pub(crate) fn for_console(
         tree: &'a Tree,
         variables: &BTreeMap<Arc<str>, Value>,
         schemas: &'a Schemas,
         workspace: &'a str,
-        final_values: Option<&'a FinalValues>,
-        console: bool,
         caps: &'a dyn FunctionContext,
     ) -> Self {
-        if let Some(budget) = caps.budget() {
-            budget.start_walk();
-        }
-        let shared = Arc::new(SharedContext {
+        let shared = SharedContext {
             tree,
             schemas,
             workspace,
-            console,
+            is_console: true,
             caps,
-            final_values,
+            final_values: None,
             cache: ExprCache::default(),
-        });
+        };
+        Self::with_context(shared, variables)
+    }
+
+    fn with_context(shared: SharedContext<'a>, variables: &BTreeMap<Arc<str>, Value>) -> Self {
+        if let Some(budget) = shared.caps.budget() {
+            budget.start_walk();
+        }
+
+        let shared = Arc::new(shared);
         let root = ModuleValues::new(
-            tree.root_member(),
+            shared.tree.root_member(),
             ModuleInstance::root(),
             Repetition::default(),
             shared.clone(),
@@ -100,6 +114,7 @@ impl<'a> Values<'a> {
         for (name, value) in variables {
             root.set_variable(name, value.clone());
         }
+
         Self {
             shared,
             root: Arc::new(root),
@@ -170,6 +185,7 @@ impl<'a> Values<'a> {
         let Some((name, member)) = module.0.last().zip(self.shared.tree.members.get(module)) else {
             return;
         };
+
         let mut all = Vec::new();
         for (caller, expansion) in expansions {
             let outputs_set = Arc::<AtomicUsize>::default();
@@ -190,6 +206,7 @@ impl<'a> Values<'a> {
                 })
                 .collect();
             all.extend(instances.values().cloned());
+
             if let Some(cell) = caller.calls.get(name) {
                 let _ = cell.set(ExpandedCall {
                     expansion,
@@ -199,6 +216,7 @@ impl<'a> Values<'a> {
                 });
             }
         }
+
         let mut expanded = self.expanded.write();
         expanded.insert(module.clone(), all.into());
     }

@@ -47,8 +47,14 @@ pub(super) struct ExpandedCall<'a> {
     pub(super) instances: BTreeMap<InstanceKey, Arc<ModuleValues<'a>>>,
     /// The number of outputs that are set, in all instances together.
     pub(super) outputs_set: Arc<AtomicUsize>,
-    /// The cached value of the call, and the number of outputs that were set when it was built.
-    pub(super) combined: Mutex<Option<(usize, Value)>>,
+    pub(super) combined: Mutex<Option<CachedCallValue>>,
+}
+
+/// The value of a module call, which is valid until another output is set.
+pub(super) struct CachedCallValue {
+    /// The number of outputs that were set when the value was built.
+    outputs_set: usize,
+    value: Value,
 }
 
 impl ExpandedCall<'_> {
@@ -68,6 +74,7 @@ impl ExpandedCall<'_> {
             (key.clone(), Value::shared_object(outputs))
         });
         let value = combine(&self.expansion, instances.collect());
+
         let is_repeated = matches!(self.expansion, Expansion::Count(_) | Expansion::ForEach(_));
         if is_repeated && module.dialect == Dialect::Terraform {
             into_collection(value, Value::shared_object(unknowns).ty())
@@ -103,6 +110,7 @@ impl<'a> ModuleValues<'a> {
         ) -> C {
             keys.map(|key| (key.clone(), OnceLock::new())).collect()
         }
+
         let module = &member.module;
         Self {
             address,
@@ -187,13 +195,18 @@ impl<'a> ModuleValues<'a> {
     /// instance has none of the awaited instances.
     pub(super) fn partial_value(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
         let address = resource.within(self.address.clone());
-        self.shared.final_values?.combined(&address, key).or_else(|| {
-            let config = self.module().resources.get(resource)?;
-            if config.for_each.is_some() {
-                return Some(Value::object(Vec::<(Arc<str>, Value)>::new()));
-            }
-            config.count.as_ref().map(|_| Value::tuple(Vec::new()))
-        })
+        if let Some(value) = self.shared.final_values?.combined(&address, key) {
+            return Some(value);
+        }
+
+        let config = self.module().resources.get(resource)?;
+        if config.for_each.is_some() {
+            Some(Value::object(Vec::<(Arc<str>, Value)>::new()))
+        } else if config.count.is_some() {
+            Some(Value::tuple(Vec::new()))
+        } else {
+            None
+        }
     }
 
     /// The scope of expressions outside any instance.
@@ -220,13 +233,18 @@ impl<'a> ModuleValues<'a> {
     pub(super) fn call_value(&self, name: &str) -> Option<Value> {
         let call = self.calls.get(name)?.get()?;
         let mut cache = call.combined.lock();
+
         // Read the counter before the outputs, so that a concurrent `set_output` invalidates the new entry.
-        let version = call.outputs_set.load(Ordering::Acquire);
-        if cache.as_ref().is_none_or(|(cached, _)| *cached != version) {
+        let outputs_set = call.outputs_set.load(Ordering::Acquire);
+        if cache
+            .as_ref()
+            .is_none_or(|cached| cached.outputs_set != outputs_set)
+        {
             let child = self.shared.tree.members.get(&self.address.config().child(name))?;
-            *cache = Some((version, call.build_value(&child.module)));
+            let value = call.build_value(&child.module);
+            *cache = Some(CachedCallValue { outputs_set, value });
         }
-        cache.as_ref().map(|(_, value)| value.clone())
+        cache.as_ref().map(|cached| cached.value.clone())
     }
 }
 

@@ -14,9 +14,13 @@ use super::{ModuleValues, Repetition};
 pub struct InstanceScope<'v, 'a> {
     values: &'v ModuleValues<'a>,
     repetition: Repetition,
+    /// The value of `self`.
     this: Option<Value>,
+    /// The value of `caller` in an action's configuration.
     caller: Option<Value>,
+    /// Whether the instance has no object, which makes a reference to `self` an error.
     absent: bool,
+    /// Whether the apply must get the same results from filesystem functions as the plan.
     tracks_files: bool,
 }
 
@@ -117,6 +121,7 @@ impl Scope for InstanceScope<'_, '_> {
     }
 
     fn cache(&self) -> Option<&ExprCache> {
+        // Only an expression that is evaluated for several instances can benefit from the cache.
         let mut path = self.values.address.0.iter();
         let is_repeated = self.repetition.count_index.is_some()
             || self.repetition.each.is_some()
@@ -134,7 +139,7 @@ impl Scope for InstanceScope<'_, '_> {
     }
 
     fn is_console(&self) -> bool {
-        self.values.shared.console
+        self.values.shared.is_console
     }
 }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use ashlar_addr::{AbsResource, InstanceKey};
 use ashlar_config::ResourceConfig;
-use ashlar_diag::Diags;
+use ashlar_diag::{Diag, Diags};
 use ashlar_state::State;
 use ashlar_value::{Type, Value, ops, schema::Schema};
 
@@ -65,12 +65,12 @@ fn decode_instances(
         .filter(|(key, _)| include(key))
         .map(|(key, instance)| {
             let value = match &instance.current {
-                Some(object) => mark_sensitive(
-                    &schema.block,
-                    ashlar_state::decode_object(object, schema).map_err(|errors| {
-                        errors.map(|error| error.or_address(resource.instance(key.clone())))
-                    })?,
-                ),
+                Some(object) => {
+                    let with_address = |error: Diag| error.or_address(resource.instance(key.clone()));
+                    let value = ashlar_state::decode_object(object, schema)
+                        .map_err(|errors| errors.map(with_address))?;
+                    mark_sensitive(&schema.block, value)
+                }
                 None => Value::unknown(schema.block.ty()),
             };
             Ok((key.clone(), value))
@@ -84,19 +84,21 @@ const MAX_INDEX: i64 = 1_000_000;
 /// Builds a tuple for `count`, an object for `for_each`, or else the single instance. A missing single instance has an
 /// unknown type, so that its absence causes no error in a valid configuration.
 fn assemble(config: &ResourceConfig, mut instances: BTreeMap<InstanceKey, Value>, ty: &Type) -> Value {
-    match (&config.count, &config.for_each, &config.lifecycle.enabled) {
-        (Some(_), ..) => match instances.keys().rfind(|key| matches!(key, InstanceKey::Int(_))) {
+    if config.count.is_some() {
+        return match instances.keys().rfind(|key| matches!(key, InstanceKey::Int(_))) {
             Some(&InstanceKey::Int(last)) if last > MAX_INDEX => Value::dynamic(),
             Some(&InstanceKey::Int(last)) => by_index(instances, last + 1, &Value::unknown(ty.clone())),
             _ => Value::tuple(Vec::new()),
-        },
-        (_, Some(_), _) => by_name(&instances),
-        (.., enabled) => instances
-            .remove(&InstanceKey::None)
-            .unwrap_or_else(|| match enabled {
-                Some(_) => Value::null(ty.clone()),
-                None => Value::dynamic(),
-            }),
+        };
+    }
+    if config.for_each.is_some() {
+        return by_name(&instances);
+    }
+
+    match instances.remove(&InstanceKey::None) {
+        Some(value) => value,
+        None if config.lifecycle.enabled.is_some() => Value::null(ty.clone()),
+        None => Value::dynamic(),
     }
 }
 
@@ -105,14 +107,14 @@ pub fn unknown_as_null(value: Value) -> Value {
     if value.is_wholly_known() {
         return value;
     }
+
     let ty = value.ty();
-    value
-        .transform(&mut |_, part: Value| {
-            Ok::<_, ops::OpError>(if part.is_known() {
-                part
-            } else {
-                Value::null(part.ty())
-            })
+    let replaced = value.transform::<ops::OpError>(&mut |_, part| {
+        Ok(if part.is_known() {
+            part
+        } else {
+            Value::null(part.ty())
         })
-        .unwrap_or_else(|_| Value::null(ty))
+    });
+    replaced.unwrap_or_else(|_| Value::null(ty))
 }

@@ -51,7 +51,12 @@ fn nested(nesting: Nesting, attributes: &[(&str, Attribute)]) -> Attribute {
 fn check(block: &Block, json: &str, is_state: bool, want: &Expect) {
     let value = ashlar_value::json::decode(json.as_bytes(), &block.ty()).unwrap();
     // The expected text omits the body's indentation.
-    let text = body(block, &value, is_state, None);
+    let kind = if is_state {
+        ValueKind::State
+    } else {
+        ValueKind::Config
+    };
+    let text = body(block, &value, kind, None);
     let lines = text
         .lines()
         .map(|line| format!("{}\n", line.strip_prefix("  ").unwrap()));
