@@ -25,11 +25,12 @@ impl Plan {
     /// The drift that this plan acts on. A provider that turns null into an empty value, or the reverse, causes none.
     pub fn relevant_drift(&self, schemas: &Schemas) -> Vec<Drifted> {
         let current = self.changes.iter().filter(|change| change.deposed.is_none());
-        let planned = BTreeMap::from_iter(current.map(|change| (&change.address, change)));
+        let planned: BTreeMap<_, _> = current.map(|change| (&change.address, change)).collect();
         let managed = self
             .drift
             .iter()
             .filter(|drift| drift.address.resource.resource.mode == ResourceMode::Managed);
+
         let drifted = managed.filter_map(|drift| {
             let address = drift.address.clone();
             if drift.action == Action::Delete {
@@ -38,6 +39,8 @@ impl Plan {
                     attributes: BTreeSet::new(),
                 });
             }
+
+            // A refresh-only plan records all drift. Any other plan acts only on the attributes that it changes.
             let mut attributes = drift.drifted_paths(schemas);
             if self.options.mode != Mode::RefreshOnly {
                 let change = planned
@@ -55,38 +58,47 @@ impl Plan {
 
     /// Whether the plan only reverts this drift and updates values that are unknown as a result.
     pub fn is_explained_by(&self, drift: &[Drifted], schemas: &Schemas) -> bool {
-        let instances = BTreeMap::from_iter(
-            drift
-                .iter()
-                .map(|drifted| (&drifted.address, &drifted.attributes)),
-        );
-        let resources = BTreeSet::from_iter(instances.keys().map(|address| address.resource.config()));
+        if self.options.mode == Mode::RefreshOnly {
+            return true;
+        }
+
+        let instances: BTreeMap<_, _> = drift
+            .iter()
+            .map(|drifted| (&drifted.address, &drifted.attributes))
+            .collect();
+        let resources: BTreeSet<_> = instances
+            .keys()
+            .map(|address| address.resource.config())
+            .collect();
         let is_explained = |change: &Change| {
             let drifted = instances.get(&change.address);
             if change.action == Action::Create || change.action == Action::Delete {
                 return drifted.is_some();
             }
-            let is_reverted = |path: &str| drifted.is_some_and(|drifted| overlaps_any(path, drifted));
+
             let is_affected = drifted.is_some()
                 || change
                     .dependencies
                     .iter()
                     .any(|resource| resources.contains(resource));
-            let paths = schema_of(change, schemas).map(|_| change.changed_paths(schemas));
-            is_affected
-                && paths.is_some_and(|paths| {
-                    paths
-                        .iter()
-                        .all(|path| is_reverted(path) || is_unknown_at(&change.after, path))
-                })
+            if !is_affected || schema_of(change, schemas).is_none() {
+                return false;
+            }
+            let is_reverted = |path: &str| drifted.is_some_and(|drifted| overlaps_any(path, drifted));
+            let paths = change.changed_paths(schemas);
+            paths
+                .iter()
+                .all(|path| is_reverted(path) || is_unknown_at(&change.after, path))
         };
+
         let mut changes = self
             .changes
             .iter()
             .filter(|change| change.is_effective() && change.action != Action::Read);
-        let mut outputs = self.changed_outputs();
-        self.options.mode == Mode::RefreshOnly
-            || (changes.all(is_explained) && outputs.all(|output| !output.after.is_wholly_known()))
+        changes.all(is_explained)
+            && self
+                .changed_outputs()
+                .all(|output| !output.after.is_wholly_known())
     }
 }
 
@@ -113,7 +125,8 @@ impl Change {
     /// The dotted paths of empty blocks that replace each other, as when `action { allow {} }` becomes
     /// `action { block {} }`. Sensitive blocks are left out, because the paths would reveal their content.
     ///
-    /// An empty block that only appears or only disappears is not a swap. The legacy SDK causes both without a remote change.
+    /// An empty block that only appears or only disappears is not a swap. The legacy SDK causes both without a remote
+    /// change.
     pub fn swapped_blocks(&self, schemas: &Schemas) -> BTreeSet<String> {
         let mut paths = BTreeSet::new();
         if let Some(schema) = schema_of(self, schemas) {
@@ -123,9 +136,10 @@ impl Change {
     }
 }
 
-/// Pairs the changed elements of a set by position.
+/// Adds the paths of the swapped blocks within one block, whose own path is `prefix`.
 fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, paths: &mut BTreeSet<String>) {
-    let (mut added, mut removed) = (Vec::new(), Vec::new());
+    let mut added = Vec::new();
+    let mut removed = Vec::new();
     for (name, nested) in &schema.blocks {
         let (Some(old), Some(new)) = (before.attr(name), after.attr(name)) else {
             continue;
@@ -133,38 +147,42 @@ fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, pa
         if old == new || !old.marks().is_empty() || !new.marks().is_empty() {
             continue;
         }
+
         let path = format!("{prefix}{name}");
-        let [old_blocks, new_blocks] = [&old, &new].map(|value| blocks_in(value, nested.nesting.is_one()));
-        let is_set = nested.nesting == Nesting::Set;
-        let old_changed = old_blocks
-            .iter()
-            .filter(|block| !is_set || !new_blocks.contains(block));
-        let new_changed = new_blocks
-            .iter()
-            .filter(|block| !is_set || !old_blocks.contains(block));
-        for (old, new) in old_changed
-            .zip(new_changed)
-            .take_while(|_| !nested.block.blocks.is_empty())
-        {
-            collect_swaps(&nested.block, old, new, &format!("{path}."), paths);
+        let old_blocks = blocks_in(&old, nested.nesting);
+        let new_blocks = blocks_in(&new, nested.nesting);
+        if !nested.block.blocks.is_empty() {
+            // The changed elements of a set are paired by position.
+            let is_set = nested.nesting == Nesting::Set;
+            let old_changed = old_blocks
+                .iter()
+                .filter(|block| !is_set || !new_blocks.contains(block));
+            let new_changed = new_blocks
+                .iter()
+                .filter(|block| !is_set || !old_blocks.contains(block));
+            for (old, new) in old_changed.zip(new_changed) {
+                collect_swaps(&nested.block, old, new, &format!("{path}."), paths);
+            }
         }
+
         match (old_blocks.is_empty(), new_blocks.is_empty()) {
             (true, false) if values_at(&new, "").is_empty() => added.push(path),
             (false, true) if values_at(&old, "").is_empty() => removed.push(path),
             _ => {}
         }
     }
+
     if !added.is_empty() && !removed.is_empty() {
         paths.extend(added.into_iter().chain(removed));
     }
 }
 
 /// The blocks in the value of a block type. An unknown collection counts as one block.
-fn blocks_in(value: &Value, is_single: bool) -> Vec<&Value> {
+fn blocks_in(value: &Value, nesting: Nesting) -> Vec<&Value> {
     match (value.as_items(), value.as_entries()) {
         _ if value.is_null() => Vec::new(),
         (Some(items), _) => items.iter().collect(),
-        (_, Some(entries)) if !is_single => entries.values().collect(),
+        (_, Some(entries)) if !nesting.is_one() => entries.values().collect(),
         _ => vec![value],
     }
 }
@@ -172,7 +190,7 @@ fn blocks_in(value: &Value, is_single: bool) -> Vec<&Value> {
 /// The unmarked primitive and unknown values below a dotted path, with their positions. The empty path selects the whole
 /// object. Null, empty and zero attributes are left out, because providers use them interchangeably.
 pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
-    let names = Vec::from_iter(path.split('.').filter(|name| !name.is_empty()));
+    let names: Vec<&str> = path.split('.').filter(|name| !name.is_empty()).collect();
     let mut leaves = Vec::new();
     collect_leaves(&unmarked(object), &names, String::new(), &mut leaves);
     leaves
@@ -195,30 +213,24 @@ fn is_unknown_at(value: &Value, path: &str) -> bool {
 
 /// Collects the primitive values below `path` with their keys. Null, empty and zero attributes all contribute nothing.
 fn collect_leaves(value: &Value, path: &[&str], key: String, leaves: &mut Vec<(String, Value)>) {
-    match value.data() {
-        Data::Object(members) => {
-            let selected = members
-                .iter()
-                .filter(|(name, _)| path.first().is_none_or(|first| *first == &***name));
-            for (name, member) in selected.filter(|(_, member)| !is_zero(member)) {
-                collect_leaves(
-                    member,
-                    path.get(1..).unwrap_or_default(),
-                    format!("{key}.{name}"),
-                    leaves,
-                );
+    if let Data::Object(members) = value.data() {
+        let rest = path.get(1..).unwrap_or_default();
+        for (name, member) in members.iter() {
+            let is_selected = path.first().is_none_or(|first| *first == &**name);
+            if is_selected && !is_zero(member) {
+                collect_leaves(member, rest, format!("{key}.{name}"), leaves);
             }
         }
-        _ => match (value.as_entries(), value.as_items()) {
-            (Some(entries), _) => entries
-                .iter()
-                .for_each(|(name, entry)| collect_leaves(entry, path, format!("{key}[{name:?}]"), leaves)),
-            (_, Some(items)) => items
-                .iter()
-                .zip(0..)
-                .for_each(|(item, index)| collect_leaves(item, path, format!("{key}[{index}]"), leaves)),
-            _ => leaves.push((key, value.clone())),
-        },
+    } else if let Some(entries) = value.as_entries() {
+        for (name, entry) in entries {
+            collect_leaves(entry, path, format!("{key}[{name:?}]"), leaves);
+        }
+    } else if let Some(items) = value.as_items() {
+        for (index, item) in items.iter().enumerate() {
+            collect_leaves(item, path, format!("{key}[{index}]"), leaves);
+        }
+    } else {
+        leaves.push((key, value.clone()));
     }
 }
 

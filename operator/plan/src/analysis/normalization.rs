@@ -20,6 +20,12 @@ impl Plan {
     /// In a managed object that neither plan changes or uses, null equals an empty or zero value: a plan with a
     /// minimal refresh may not have read that object.
     pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
+        let has_mode = |address: &ResourceInstance| address.resource.resource.mode == mode;
+        let count = |state: &State| state.objects().filter(|(address, ..)| has_mode(address)).count();
+        if count(&self.prior_state) != count(&other.prior_state) {
+            return false;
+        }
+
         let changes = self.changes.iter().chain(&other.changes);
         let changed: HashSet<&ResourceInstance> = changes
             .filter(|change| change.is_effective())
@@ -33,29 +39,30 @@ impl Plan {
             !changed.contains(address) && !used.contains(&address.resource.config())
         };
         let may_be_unread = mode == ResourceMode::Managed && self.options.mode == Mode::Normal;
-        let has_mode = |address: &ResourceInstance| address.resource.resource.mode == mode;
-        let count = |state: &State| state.objects().filter(|(address, ..)| has_mode(address)).count();
+
         let mut objects = self
             .prior_state
             .objects()
             .filter(|(address, ..)| has_mode(address));
-        count(&self.prior_state) == count(&other.prior_state)
-            && objects.all(
-                |(address, deposed, object)| match other.prior_state.object(&address, deposed) {
-                    Some(found) if may_be_unread && is_unused(&address) => is_equivalent(object, found),
-                    Some(found) => attributes(object) == attributes(found),
-                    None => false,
-                },
-            )
+        objects.all(
+            |(address, deposed, object)| match other.prior_state.object(&address, deposed) {
+                Some(found) if may_be_unread && is_unused(&address) => is_equivalent(object, found),
+                Some(found) => attributes(object) == attributes(found),
+                None => false,
+            },
+        )
     }
 }
 
 /// Whether the attributes differ only in that some are null in one object, and empty or zero in the other.
 pub(crate) fn is_equivalent(one: &Object, other: &Object) -> bool {
-    one.attributes == other.attributes
-        || attributes(one)
-            .zip(attributes(other))
-            .is_some_and(|(one, other)| is_equivalent_json(&one, &other))
+    if one.attributes == other.attributes {
+        return true;
+    }
+    match (attributes(one), attributes(other)) {
+        (Some(one), Some(other)) => is_equivalent_json(&one, &other),
+        _ => false,
+    }
 }
 
 fn attributes(object: &Object) -> Option<Json> {

@@ -14,6 +14,7 @@ impl Plan {
     /// The managed objects that are in the stored state but not in the refreshed one, sorted by address. In a destroy
     /// plan, a non-empty result may also include moved objects.
     pub fn vanished(&self) -> Vec<(ResourceInstance, Option<DeposedKey>)> {
+        // A refresh adds objects only by importing them, so the counts show whether any is missing.
         let imported = self
             .changes
             .iter()
@@ -22,6 +23,7 @@ impl Plan {
         if managed(&self.previous_state).count() + imported <= managed(&self.prior_state).count() {
             return Vec::new();
         }
+
         let changes = self.changes.iter().chain(&self.drift);
         let moved: HashMap<&ResourceInstance, &ResourceInstance> = changes
             .filter_map(|change| Some((change.previous_address.as_ref()?, &change.address)))

@@ -50,20 +50,22 @@ impl Caller {
 
     /// The event, unless the invocation needs a feature that Terraform 1.15 lacks.
     pub(crate) fn basic_event(&self) -> Option<TriggerEvent> {
-        self.event?
-            .as_trigger_event()
-            .filter(|_| self.on_failure.is_none() && self.deposed.is_none())
+        if self.on_failure.is_some() || self.deposed.is_some() {
+            return None;
+        }
+        self.event?.as_trigger_event()
     }
 
     /// Describes the cause in a step. The text is part of the plan digest.
     pub(crate) fn describe(&self) -> String {
         let event = self.event.map_or("for", LifecycleEvent::keyword);
         let mut text = format!("{event} {}", self.resource);
-        text.extend(self.deposed.map(|key| format!(" deposed {key}")));
-        text.extend(
-            self.on_failure
-                .map(|setting| format!(" on_failure {}", setting.keyword())),
-        );
+        if let Some(key) = self.deposed {
+            text += &format!(" deposed {key}");
+        }
+        if let Some(setting) = self.on_failure {
+            text += &format!(" on_failure {}", setting.keyword());
+        }
         text
     }
 }
@@ -83,25 +85,40 @@ pub struct Trigger {
     pub event: TriggerEvent,
 }
 
-// The fourth byte of `Trigger::at` has these flags. The following four bytes are the deposed key.
-/// The one-based position in [`OnFailure::ALL`].
+// In little-endian order, `Trigger::at` has three bytes for the entry, one for the flags below, and four for the
+// deposed key.
+const ENTRY_MASK: usize = 0x00ff_ffff;
+
+/// The bits that hold the one-based position in [`OnFailure::ALL`], or zero without a setting.
 const ON_FAILURE: u8 = 0x0f;
 const DESTROYED: u8 = 0x10;
 const DEPOSED: u8 = 0x20;
 const REQUESTED: u8 = 0x40;
 
+fn encode_flags(caller: &Caller) -> u8 {
+    let mut settings = (1..).zip(OnFailure::ALL);
+    let on_failure = settings.find(|(_, setting)| Some(**setting) == caller.on_failure);
+
+    let mut flags = on_failure.map_or(0, |(position, _)| position);
+    if caller.is_destroyed() {
+        flags |= DESTROYED;
+    }
+    if caller.deposed.is_some() {
+        flags |= DEPOSED;
+    }
+    if caller.event.is_none() {
+        flags |= REQUESTED;
+    }
+    flags
+}
+
 impl From<Caller> for Trigger {
     fn from(caller: Caller) -> Self {
-        let on_failure = (1..)
-            .zip(OnFailure::ALL)
-            .find(|(_, setting)| Some(**setting) == caller.on_failure);
-        let flag = |is_set: bool, flag: u8| if is_set { flag } else { 0 };
         let mut bytes = caller.entry.to_le_bytes();
-        bytes[3] = on_failure.map_or(0u8, |(position, _)| position)
-            | flag(caller.is_destroyed(), DESTROYED)
-            | flag(caller.deposed.is_some(), DEPOSED)
-            | flag(caller.event.is_none(), REQUESTED);
-        bytes[4..].copy_from_slice(&caller.deposed.map_or(0, |key| key.0).to_le_bytes());
+        let [_, _, _, flags, key @ ..] = &mut bytes;
+        *flags = encode_flags(&caller);
+        *key = caller.deposed.map_or(0, |key| key.0).to_le_bytes();
+
         let event = match caller.event.and_then(LifecycleEvent::as_trigger_event) {
             Some(event) => event,
             None if caller.is_before() => TriggerEvent::BeforeUpdate,
@@ -119,17 +136,20 @@ impl From<Caller> for Trigger {
 impl From<&Trigger> for Caller {
     fn from(trigger: &Trigger) -> Self {
         let [_, _, _, flags, key @ ..] = trigger.at.to_le_bytes();
-        let event = match (flags & DESTROYED != 0, trigger.event.is_before()) {
-            (false, _) => trigger.event.into(),
-            (true, true) => LifecycleEvent::BeforeDestroy,
-            (true, false) => LifecycleEvent::AfterDestroy,
+        let event = if flags & DESTROYED == 0 {
+            trigger.event.into()
+        } else if trigger.event.is_before() {
+            LifecycleEvent::BeforeDestroy
+        } else {
+            LifecycleEvent::AfterDestroy
         };
         let on_failure = usize::from(flags & ON_FAILURE).checked_sub(1);
+
         Self {
             resource: trigger.resource.clone(),
             deposed: (flags & DEPOSED != 0).then_some(DeposedKey(u32::from_le_bytes(key))),
             block: trigger.block,
-            entry: trigger.at & 0x00ff_ffff,
+            entry: trigger.at & ENTRY_MASK,
             event: (flags & REQUESTED == 0).then_some(event),
             on_failure: on_failure.and_then(|index| OnFailure::ALL.get(index)).copied(),
         }

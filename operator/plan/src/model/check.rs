@@ -78,8 +78,8 @@ pub fn parse_check_address(text: &str) -> Option<(ModuleInstance, &str, &str)> {
         Some((module, keyword)) => (module.parse().ok()?, keyword),
         None => (ModuleInstance::root(), rest),
     };
-    (matches!(keyword, "output" | "check" | "var") && ashlar_syntax::is_identifier(name))
-        .then_some((module, keyword, name))
+    let is_check = matches!(keyword, "output" | "check" | "var") && ashlar_syntax::is_identifier(name);
+    is_check.then_some((module, keyword, name))
 }
 
 /// Formats the address of a checked output, variable or `check` block: `[MODULE.]KEYWORD.NAME`.

@@ -1,16 +1,27 @@
 //! Serializes paths, and values with their types and marks. Stored plans and hashes depend on the exact encoding.
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_value::{Marks, Path, PathStep, Type, Value, json, msgpack};
+use ashlar_value::{Mark, Marks, Path, PathStep, Type, Value, json, msgpack};
 use serde::{Deserialize, Serialize};
 
+/// A value with its type and marks.
 #[derive(PartialEq, Serialize, Deserialize)]
 pub(crate) struct ValueWire {
+    /// The type, as JSON.
     #[serde(with = "serde_bytes")]
     pub(crate) ty: Vec<u8>,
+    /// The unmarked value, as MessagePack.
     #[serde(with = "serde_bytes")]
     pub(crate) data: Vec<u8>,
-    pub(crate) marks: Vec<(PathWire, bool, bool)>,
+    pub(crate) marks: Vec<MarksWire>,
+}
+
+/// The marks at one path of a value.
+#[derive(PartialEq, Serialize, Deserialize)]
+pub(crate) struct MarksWire {
+    path: PathWire,
+    sensitive: bool,
+    ephemeral: bool,
 }
 
 pub(crate) type PathWire = Vec<PathStepWire>;
@@ -19,27 +30,30 @@ pub(crate) type PathWire = Vec<PathStepWire>;
 pub(crate) enum PathStepWire {
     Attr(String),
     Key(String),
+    /// An index of a list or tuple.
     At(i64),
+    /// An element of a set.
     Member(Box<ValueWire>),
 }
 
 pub(crate) fn encode_value(value: &Value) -> Result<ValueWire, Diags> {
     let ty = value.ty();
     let (plain, marks) = value.clone().unmark_deep_with_paths();
+
     let mut ty_json = Vec::new();
     json::write_type(&ty, &mut ty_json);
     let data = msgpack::encode(&plain, &ty).map_err(|error| corrupt_plan_error(&error.message))?;
     let marks = marks
         .into_iter()
         .map(|(path, marks)| {
-            use ashlar_value::Mark::{Ephemeral, Sensitive};
-            Ok((
-                encode_path(&path)?,
-                marks.contains(Sensitive),
-                marks.contains(Ephemeral),
-            ))
+            Ok(MarksWire {
+                path: encode_path(&path)?,
+                sensitive: marks.contains(Mark::Sensitive),
+                ephemeral: marks.contains(Mark::Ephemeral),
+            })
         })
         .collect::<Result<_, Diags>>()?;
+
     Ok(ValueWire {
         ty: ty_json,
         data,
@@ -58,8 +72,14 @@ pub(crate) fn decode_type(wire: &ValueWire) -> Result<Type, Diags> {
 /// `ty` must equal the result of [`decode_type`].
 pub(crate) fn decode_value_as(wire: &ValueWire, ty: &Type) -> Result<Value, Diags> {
     let value = msgpack::decode(&wire.data, ty).map_err(|error| corrupt_plan_error(&error.message))?;
+
     let mut marks = Vec::with_capacity(wire.marks.len());
-    for (path, sensitive, ephemeral) in &wire.marks {
+    for MarksWire {
+        path,
+        sensitive,
+        ephemeral,
+    } in &wire.marks
+    {
         let sensitive = if *sensitive { Marks::SENSITIVE } else { Marks::NONE };
         let ephemeral = if *ephemeral { Marks::EPHEMERAL } else { Marks::NONE };
         marks.push((decode_path(path)?, sensitive.union(ephemeral)));

@@ -50,10 +50,12 @@ impl FunctionResults {
         if !result.is_known() {
             return true;
         }
+
         let function = [provider.to_string().into_bytes(), name.as_bytes().to_vec()];
         let call = hash_parts(function.into_iter().chain(args.iter().map(fingerprint_bytes)));
         let result: Hash = Sha256::digest(fingerprint_bytes(result)).into();
-        *self.hashes.entry(call).or_insert(result) == result
+        let recorded = self.hashes.entry(call).or_insert(result);
+        *recorded == result
     }
 
     /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.

@@ -98,6 +98,7 @@ impl Plan {
         if self.errored || self.wants_apply() {
             return None;
         }
+
         let mut state = self.prior_state.clone();
         let dropped = self.steps.iter().filter_map(|step| match step.op {
             Op::Drop(index) => self.changes.get(index),
@@ -106,6 +107,7 @@ impl Plan {
         for change in dropped {
             state.set(&change.address, change.deposed, &change.provider, None);
         }
+
         state.serial = self.previous_state.serial + 1;
         (!same_content(&state, &self.previous_state)).then_some(state)
     }
@@ -118,11 +120,13 @@ impl Plan {
             "" => self.prior_state.lineage.as_str(),
             lineage => lineage,
         };
+
         let is_unwritten = current.lineage.is_empty() && previous.is_empty();
         if current.lineage != lineage && !is_unwritten {
             let detail = "Plan again for this state: its lineage is not the one that the saved plan records.";
             return Some(Diag::error("Saved plan does not match the given state", detail));
         }
+
         let detail = "Plan again: the saved plan is based on a state serial that is no longer current.";
         (current.serial != previous.serial).then(|| Diag::error("Saved plan is stale", detail))
     }
@@ -133,30 +137,35 @@ impl Plan {
             return false;
         }
         match self.options.mode {
-            // Terraform does not count a move, or an output that is unknown or removed.
-            Mode::RefreshOnly => {
-                let is_recorded = |output: &&OutputChange| {
-                    output.action != Action::Delete && output.after.is_wholly_known()
-                };
-                self.drift.iter().any(|change| change.action != Action::NoOp)
-                    || self.deposed_have_changed()
-                    || self.data_have_changed()
-                    || self.changed_outputs().filter(is_recorded).count() > 0
-                    || !self.invocations.is_empty()
-                    || self.metadata_changed()
-            }
+            Mode::RefreshOnly => self.has_refresh_results(),
             Mode::Normal | Mode::Destroy => self.has_changes(),
         }
+    }
+
+    /// Whether a refresh-only plan has anything to record or invoke. Terraform does not count a move, or an output that is
+    /// unknown or removed.
+    fn has_refresh_results(&self) -> bool {
+        let is_recorded =
+            |output: &OutputChange| output.action != Action::Delete && output.after.is_wholly_known();
+        self.drift.iter().any(|change| change.action != Action::NoOp)
+            || self.deposed_have_changed()
+            || self.data_have_changed()
+            || self.changed_outputs().any(is_recorded)
+            || !self.invocations.is_empty()
+            || self.metadata_changed()
     }
 
     /// Whether the refresh changed or dropped a deposed object, which `drift` does not cover. Objects are matched by
     /// deposed key, because a move preserves it.
     fn deposed_have_changed(&self) -> bool {
-        let deposed = |state: &State| {
+        let deposed = |state: &State| -> Vec<_> {
             let objects = state.objects();
-            Vec::from_iter(objects.filter_map(|(_, key, object)| Some((key?, attributes_json(object)))))
+            objects
+                .filter_map(|(_, key, object)| Some((key?, attributes_json(object))))
+                .collect()
         };
-        let (before, after) = (deposed(&self.previous_state), deposed(&self.prior_state));
+        let before = deposed(&self.previous_state);
+        let after = deposed(&self.prior_state);
         before.len() != after.len() || before.iter().any(|object| !after.contains(object))
     }
 
@@ -173,12 +182,14 @@ impl Plan {
             .iter()
             .filter_map(|change| Some((&change.address, change.previous_address.as_ref()?)))
             .collect();
+
         self.prior_state.objects().any(|(address, deposed, current)| {
             let address = moved.get(&address).copied().unwrap_or(&address);
             let before = self.previous_state.object(address, deposed);
             before.is_some_and(|before| {
                 before.create_before_destroy != current.create_before_destroy
-                    || (&before.private, &before.identity) != (&current.private, &current.identity)
+                    || before.private != current.private
+                    || before.identity != current.identity
             })
         })
     }

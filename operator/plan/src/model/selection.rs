@@ -77,6 +77,7 @@ impl Selection {
         if omitted.is_empty() {
             return Diags::new();
         }
+
         let lines: Vec<String> = omitted.iter().map(|resource| format!("\n  {resource}")).collect();
         let advice = if self.targets.is_empty() {
             "stop excluding these addresses"

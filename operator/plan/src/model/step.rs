@@ -84,14 +84,14 @@ impl fmt::Display for StepLine<'_> {
             self.id.0,
             describe(&self.step.op, self.changes, self.invocations)
         )?;
-        if let Some(reason) = match &self.step.op {
-            Op::Write(index) | Op::Read(index) | Op::Delete(index) | Op::Forget(index) => {
-                self.changes.get(*index).and_then(|change| change.reason)
-            }
-            _ => None,
-        } {
+
+        if let Op::Write(index) | Op::Read(index) | Op::Delete(index) | Op::Forget(index) = &self.step.op
+            && let Some(change) = self.changes.get(*index)
+            && let Some(reason) = change.reason
+        {
             write!(f, " because {}", reason.as_str())?;
         }
+
         if !self.step.after.is_empty() {
             f.write_str(" after")?;
             for id in &self.step.after {
@@ -112,6 +112,7 @@ pub(crate) fn describe(op: &Op, changes: &[Change], invocations: &[Invocation]) 
             None => format!("{verb} {address}"),
         }
     };
+
     match op {
         Op::Configure(provider) => format!("configure {provider}"),
         Op::Call(module) => format!("expand {module}"),

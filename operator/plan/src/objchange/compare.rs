@@ -4,14 +4,14 @@ use ashlar_value::{Path, Type, Value};
 
 use super::{
     Problem,
-    node::Node,
+    node::SchemaNode,
     values::{element_at, elements},
 };
 
 /// The values at one node. Each carries the marks of its ancestors.
 #[derive(Clone)]
-pub(super) struct Pair<'s> {
-    pub(super) node: Node<'s>,
+pub(super) struct ValuePair<'s> {
+    pub(super) node: SchemaNode<'s>,
     pub(super) expected: Value,
     pub(super) returned: Value,
     /// The value before the change; null if there is none or the rule does not use it.
@@ -19,7 +19,7 @@ pub(super) struct Pair<'s> {
 }
 
 /// A rule's decision about one pair.
-pub(super) enum Verdict {
+pub(super) enum PairDecision {
     /// The pair and everything in it is valid.
     Accept,
     /// The pair is invalid for these reasons. Its children are not examined.
@@ -28,14 +28,14 @@ pub(super) enum Verdict {
     Descend,
 }
 
-impl Verdict {
+impl PairDecision {
     pub(super) fn reject(reason: impl Into<String>) -> Self {
         Self::Reject(vec![reason.into()])
     }
 }
 
-impl<'s> Pair<'s> {
-    pub(super) fn new(node: Node<'s>, expected: &Value, returned: &Value) -> Self {
+impl<'s> ValuePair<'s> {
+    pub(super) fn new(node: SchemaNode<'s>, expected: &Value, returned: &Value) -> Self {
         Self {
             node,
             expected: expected.clone(),
@@ -45,20 +45,21 @@ impl<'s> Pair<'s> {
     }
 
     /// Returns every violation of `rule`, in schema order.
-    pub(super) fn problems(&self, rule: fn(&Self) -> Verdict) -> Vec<Problem> {
+    pub(super) fn problems(&self, rule: fn(&Self) -> PairDecision) -> Vec<Problem> {
         let mut problems = Vec::new();
         self.visit(rule, &mut Path::root(), &mut problems);
         problems
     }
 
-    fn visit(&self, rule: fn(&Self) -> Verdict, path: &mut Path, problems: &mut Vec<Problem>) {
+    fn visit(&self, rule: fn(&Self) -> PairDecision, path: &mut Path, problems: &mut Vec<Problem>) {
         match rule(self) {
-            Verdict::Accept => return,
-            Verdict::Reject(reasons) => {
+            PairDecision::Accept => return,
+            PairDecision::Reject(reasons) => {
                 return problems.extend(reasons.into_iter().map(|reason| Problem::new(path, reason)));
             }
-            Verdict::Descend => {}
+            PairDecision::Descend => {}
         }
+
         for (step, node, expected) in self.node.children(&self.expected) {
             let Some(returned) = self.node.lookup(&self.returned, &step, node) else {
                 problems.push(Problem::new(&path.step(step), "the element is missing"));
@@ -75,6 +76,7 @@ impl<'s> Pair<'s> {
             child.visit(rule, path, problems);
             path.0.pop();
         }
+
         if !self.node.is_object() {
             let extra = elements(&self.returned)
                 .into_iter()

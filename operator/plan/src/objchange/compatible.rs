@@ -7,8 +7,8 @@ use ashlar_value::{Data, Type, Value, ops, schema::Block};
 
 use super::{
     Problem,
-    compare::{Pair, Verdict},
-    node::Node,
+    compare::{PairDecision, ValuePair},
+    node::SchemaNode,
     values::count,
 };
 
@@ -18,14 +18,14 @@ const MAX_VALUE_CHARS: usize = 200;
 /// Returns the places where `actual` contradicts `planned`. Both must conform to the schema. Marks only affect
 /// which values the messages show.
 pub fn assert_object_compatible(schema: &Block, planned: &Value, actual: &Value) -> Vec<Problem> {
-    Pair::new(Node::Block(schema), planned, actual).problems(redacting_rule)
+    ValuePair::new(SchemaNode::Block(schema), planned, actual).problems(redacting_rule)
 }
 
 /// Applies [`rule`], but reports a confidential value as a whole, without its keys or content.
-fn redacting_rule(pair: &Pair<'_>) -> Verdict {
+fn redacting_rule(pair: &ValuePair<'_>) -> PairDecision {
     let values = [&pair.expected, &pair.returned];
     let confidential = match pair.node {
-        Node::Attribute(attribute) => {
+        SchemaNode::Attribute(attribute) => {
             attribute.sensitive || values.iter().any(|value| !value.marks_deep().is_empty())
         }
         _ => values.iter().any(|value| !value.marks().is_empty()),
@@ -33,88 +33,95 @@ fn redacting_rule(pair: &Pair<'_>) -> Verdict {
     if !confidential {
         return rule(pair);
     }
+
     let [planned, actual] = values.map(crate::unmarked);
     if agrees(pair.node, &planned, &actual) {
-        Verdict::Accept
+        PairDecision::Accept
     } else {
-        Verdict::reject("the sensitive value differs from the plan")
+        PairDecision::reject("the sensitive value differs from the plan")
     }
 }
 
-fn agrees(node: Node<'_>, planned: &Value, actual: &Value) -> bool {
-    Pair::new(node, planned, actual).problems(rule).is_empty()
+fn agrees(node: SchemaNode<'_>, planned: &Value, actual: &Value) -> bool {
+    ValuePair::new(node, planned, actual).problems(rule).is_empty()
 }
 
-fn rule(pair: &Pair<'_>) -> Verdict {
-    let (node, planned, actual) = (pair.node, &pair.expected, &pair.returned);
+fn rule(pair: &ValuePair<'_>) -> PairDecision {
+    let node = pair.node;
+    let planned = &pair.expected;
+    let actual = &pair.returned;
     let require = |holds: bool| {
         if holds {
-            Verdict::Accept
+            PairDecision::Accept
         } else {
-            Verdict::reject(format!("planned {}, got {}", describe(planned), describe(actual)))
+            PairDecision::reject(format!("planned {}, got {}", describe(planned), describe(actual)))
         }
     };
     let is_container = |value: &Value| value.as_items().is_some() || value.as_entries().is_some();
-    let containers = is_container(planned) && is_container(actual);
+    let are_containers = is_container(planned) && is_container(actual);
+
     match (planned.data(), actual.data()) {
-        _ if planned == actual => Verdict::Accept,
-        (Data::Null(_), Data::Null(_)) => Verdict::Accept,
+        _ if planned == actual => PairDecision::Accept,
+        (Data::Null(_), Data::Null(_)) => PairDecision::Accept,
         _ if !node.is_block() && !ops::conforms(&actual.ty(), &planned.ty()) => {
-            Verdict::reject(format!("planned type {}, got type {}", planned.ty(), actual.ty()))
+            PairDecision::reject(format!("planned type {}, got type {}", planned.ty(), actual.ty()))
         }
         (Data::Set(..), Data::Set(..)) => set_rule(pair),
-        _ if containers && node.is_block() && count(planned) != count(actual) => require(false),
-        _ if containers => Verdict::Descend,
+        _ if are_containers && node.is_block() && count(planned) != count(actual) => require(false),
+        _ if are_containers => PairDecision::Descend,
+
+        // In the remaining cases, a value is null, unknown or primitive.
         // A dynamic block with an unknown `for_each` can expand to any number of blocks, including none.
-        _ if node.is_block() && !node.is_object() => Verdict::Accept,
-        (Data::Unknown(..), Data::Null(_)) if matches!(node, Node::Blocks(_)) => Verdict::Accept,
+        _ if node.is_block() && !node.is_object() => PairDecision::Accept,
+        (Data::Unknown(..), Data::Null(_)) if matches!(node, SchemaNode::Blocks(_)) => PairDecision::Accept,
         (Data::Null(_), _) | (_, Data::Null(_)) if node.is_block() => require(false),
-        _ if node.is_block() => Verdict::Descend,
-        (Data::Null(Type::Dynamic), _) => Verdict::Accept,
+        _ if node.is_block() => PairDecision::Descend,
+        (Data::Null(Type::Dynamic), _) => PairDecision::Accept,
         // Equality with an unknown value is undecided unless a refinement rules the other value out.
-        _ => require(
-            ops::equal(planned, actual)
-                .as_bool()
-                .unwrap_or(!planned.is_known()),
-        ),
+        _ => {
+            let is_equal = ops::equal(planned, actual).as_bool();
+            require(is_equal.unwrap_or(!planned.is_known()))
+        }
     }
 }
 
 /// Every element needs a counterpart in the other set. Planned elements may merge, but may not split.
-fn set_rule(pair: &Pair<'_>) -> Verdict {
+fn set_rule(pair: &ValuePair<'_>) -> PairDecision {
     let planned = pair.node.children(&pair.expected);
     let actual = pair.returned.as_items().unwrap_or_default();
-    let mut reasons: Vec<String> = planned
-        .iter()
-        .zip(1..)
-        .filter(|((_, node, item), _)| !actual.iter().any(|other| agrees(*node, item, other)))
-        .map(|(_, number)| {
-            format!(
+
+    let mut reasons = Vec::new();
+    for ((_, node, item), number) in planned.iter().zip(1..) {
+        if !actual.iter().any(|other| agrees(*node, item, other)) {
+            reasons.push(format!(
                 "planned set element {number} of {} is missing or changed",
                 planned.len()
-            )
-        })
-        .collect();
-    if reasons.is_empty() {
-        let unplanned = actual
-            .iter()
-            .zip(1..)
-            .filter(|(other, _)| !planned.iter().any(|(_, node, item)| agrees(*node, item, other)));
-        reasons.extend(unplanned.map(|(_, number)| {
-            format!(
-                "returned set element {number} of {} was not planned",
-                actual.len()
-            )
-        }));
+            ));
+        }
     }
-    reasons.extend(
-        (actual.len() > planned.len())
-            .then(|| format!("the set grew from {} to {} elements", planned.len(), actual.len())),
-    );
     if reasons.is_empty() {
-        Verdict::Accept
+        for (other, number) in actual.iter().zip(1..) {
+            if !planned.iter().any(|(_, node, item)| agrees(*node, item, other)) {
+                reasons.push(format!(
+                    "returned set element {number} of {} was not planned",
+                    actual.len()
+                ));
+            }
+        }
+    }
+
+    if actual.len() > planned.len() {
+        reasons.push(format!(
+            "the set grew from {} to {} elements",
+            planned.len(),
+            actual.len()
+        ));
+    }
+
+    if reasons.is_empty() {
+        PairDecision::Accept
     } else {
-        Verdict::Reject(reasons)
+        PairDecision::Reject(reasons)
     }
 }
 

@@ -11,7 +11,7 @@ use ashlar_value::{
 };
 
 use super::{
-    node::Node,
+    node::SchemaNode,
     values::{element_at, entries_like, items_like},
 };
 
@@ -35,7 +35,7 @@ pub fn ignore_in_config<'v>(
         _ if prior.is_null() => Cow::Borrowed(config),
         Ignore::Paths(paths) => restore(prior, config, paths),
         // Computed-only attributes must not appear to be configured.
-        Ignore::All => Cow::Owned(arguments_only(Node::Block(schema), prior)),
+        Ignore::All => Cow::Owned(arguments_only(SchemaNode::Block(schema), prior)),
     }
 }
 
@@ -48,29 +48,37 @@ pub fn ignore_in_planned<'v>(prior: &Value, planned: &'v Value, ignore: Ignore<'
     }
 }
 
-fn arguments_only(node: Node<'_>, value: &Value) -> Value {
+fn arguments_only(node: SchemaNode<'_>, value: &Value) -> Value {
     node.map(value, |_, child, item| match child {
-        Node::Attribute(attribute) if attribute.computed && !attribute.optional => Value::null(item.ty()),
+        SchemaNode::Attribute(attribute) if attribute.computed && !attribute.optional => {
+            Value::null(item.ty())
+        }
         // Computed attributes remain in a map of blocks with dynamic types. Clearing them could change existing plans.
-        Node::Blocks(nested) if nested.nesting == Nesting::Map && nested.ty() == Type::Dynamic => {
+        SchemaNode::Blocks(nested) if nested.nesting == Nesting::Map && nested.ty() == Type::Dynamic => {
             item.clone()
         }
         _ => arguments_only(child, item),
     })
 }
 
+/// Copies the values at `paths` from `prior` into `value`.
 fn restore<'v>(prior: &Value, value: &'v Value, paths: &[Path]) -> Cow<'v, Value> {
-    paths
-        .iter()
-        .filter(|path| !path.is_root() && !value.is_null())
-        .fold(Cow::Borrowed(value), |result, path| {
-            restore_path(prior, value, &result, &path.0).map_or(result, Cow::Owned)
-        })
+    let mut result = Cow::Borrowed(value);
+    if value.is_null() {
+        return result;
+    }
+    for path in paths.iter().filter(|path| !path.is_root()) {
+        if let Some(restored) = restore_path(prior, value, &result, &path.0) {
+            result = Cow::Owned(restored);
+        }
+    }
+    result
 }
 
 /// Descends the values along `steps` and copies the prior subtree into `value`. Returns `None` if nothing changes.
 /// `original` is `value` before any path was restored.
 fn restore_path(prior: &Value, original: &Value, value: &Value, steps: &[PathStep]) -> Option<Value> {
+    // Descend to the end of the path. A final string index is the key of one map entry.
     let key = match steps {
         [] => None,
         [PathStep::Index(key)] if key.as_str().is_some() => key.as_str(),
@@ -85,6 +93,7 @@ fn restore_path(prior: &Value, original: &Value, value: &Value, steps: &[PathSte
             return with_child(value, step, child);
         }
     };
+
     match (value.ty(), key) {
         _ if prior == original => None,
         (Type::Map(_), _) if !value.is_known() => None,
@@ -104,6 +113,7 @@ fn restore_entry(prior: &Value, map: &Value, key: &Arc<str>) -> Option<Value> {
     let entries = others
         .chain(restored)
         .map(|(name, item)| (name.clone(), item.clone()));
+
     if entries.clone().next().is_none() {
         return (!map.is_null()).then(|| Value::empty(&map.ty()));
     }
@@ -112,15 +122,18 @@ fn restore_entry(prior: &Value, map: &Value, key: &Arc<str>) -> Option<Value> {
     Some(merged.with_marks(map.marks()))
 }
 
+/// Replaces the child at `step`. Returns `None` if the step does not apply to `parent`.
 fn with_child(parent: &Value, step: &PathStep, child: Value) -> Option<Value> {
-    let name = match (step, parent.as_items()) {
-        (PathStep::Index(index), Some(items)) => {
-            let mut items = items.to_vec();
-            *items.get_mut(usize::try_from(index.as_number()?.to_i64()?).ok()?)? = child;
-            return Some(items_like(parent, items));
-        }
-        (PathStep::Index(key), None) => key.as_str()?,
-        (PathStep::Attr(name), _) => name,
+    if let (PathStep::Index(index), Some(items)) = (step, parent.as_items()) {
+        let index = usize::try_from(index.as_number()?.to_i64()?).ok()?;
+        let mut items = items.to_vec();
+        *items.get_mut(index)? = child;
+        return Some(items_like(parent, items));
+    }
+
+    let name = match step {
+        PathStep::Index(key) => key.as_str()?,
+        PathStep::Attr(name) => name,
     };
     let mut entries = parent.as_entries()?.clone();
     entries.insert(name.clone(), child);

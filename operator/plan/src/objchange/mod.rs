@@ -1,7 +1,7 @@
 //! The provider contract: which object is proposed to a provider, what it may plan, and what it may return from apply.
 //!
 //! `node` presents blocks, nested attributes and plain values as one kind of tree. Each rule decides about a single
-//! node and leaves the traversal to `Node::map` or `compare`. Messages omit sensitive values.
+//! node and leaves the traversal to `SchemaNode::map` or `compare`. Messages omit sensitive values.
 //!
 //! Behavior reference: Terraform `internal/plans/objchange`, as recorded in `tests/oracle/scenarios`.
 

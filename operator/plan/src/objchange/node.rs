@@ -11,7 +11,7 @@ use super::values::{attribute_of, element_at, elements, entries_like, items_like
 
 /// The part of a schema that describes one value.
 #[derive(Clone, Copy)]
-pub(super) enum Node<'s> {
+pub(super) enum SchemaNode<'s> {
     /// The root object, or one element of a collection of blocks.
     Block(&'s Block),
     /// All nested blocks of one type.
@@ -24,7 +24,7 @@ pub(super) enum Node<'s> {
     Plain,
 }
 
-impl<'s> Node<'s> {
+impl<'s> SchemaNode<'s> {
     pub(super) fn ty(self) -> Type {
         match self {
             Self::Blocks(nested) => nested.ty(),
@@ -36,28 +36,36 @@ impl<'s> Node<'s> {
         }
     }
 
-    /// Returns how the node's objects are arranged, and the node of each object.
-    fn layout(self) -> (Nesting, Self) {
+    /// How the node's objects are arranged.
+    pub(super) fn nesting(self) -> Nesting {
         match self {
-            Self::Blocks(nested) => (nested.nesting, Self::Block(&nested.block)),
-            Self::Attribute(attribute) => match &attribute.ty {
-                AttributeType::Nested { nesting, attributes } => (*nesting, Self::Record(attributes)),
-                AttributeType::Plain(_) => (Nesting::Single, Self::Plain),
-            },
-            _ => (Nesting::Single, self),
+            Self::Blocks(nested) => nested.nesting,
+            Self::Attribute(Attribute {
+                ty: AttributeType::Nested { nesting, .. },
+                ..
+            }) => *nesting,
+            _ => Nesting::Single,
         }
     }
 
-    pub(super) fn nesting(self) -> Nesting {
-        self.layout().0
+    /// The node that describes each of this node's objects.
+    fn element(self) -> Self {
+        match self {
+            Self::Blocks(nested) => Self::Block(&nested.block),
+            Self::Attribute(attribute) => match &attribute.ty {
+                AttributeType::Nested { attributes, .. } => Self::Record(attributes),
+                AttributeType::Plain(_) => Self::Plain,
+            },
+            _ => self,
+        }
     }
 
     pub(super) fn is_leaf(self) -> bool {
-        matches!(self.layout().1, Self::Plain)
+        matches!(self.element(), Self::Plain)
     }
 
     pub(super) fn is_block(self) -> bool {
-        matches!(self.layout().1, Self::Block(_))
+        matches!(self.element(), Self::Block(_))
     }
 
     /// Returns whether the node is a single object whose fields the schema defines.
@@ -73,7 +81,7 @@ impl<'s> Node<'s> {
 
     /// Lists the fields of the node's objects: attributes, then block types.
     fn fields(self) -> impl Iterator<Item = (&'s Arc<str>, Self)> {
-        let (attributes, blocks) = match self.layout().1 {
+        let (attributes, blocks) = match self.element() {
             Self::Block(block) => (Some(&block.attributes), Some(&block.blocks)),
             Self::Record(attributes) => (Some(attributes), None),
             _ => (None, None),
@@ -82,12 +90,11 @@ impl<'s> Node<'s> {
             .into_iter()
             .flatten()
             .map(|(name, field)| (name, Self::Attribute(field)));
-        attributes.chain(
-            blocks
-                .into_iter()
-                .flatten()
-                .map(|(name, field)| (name, Self::Blocks(field))),
-        )
+        let blocks = blocks
+            .into_iter()
+            .flatten()
+            .map(|(name, field)| (name, Self::Blocks(field)));
+        attributes.chain(blocks)
     }
 
     /// Builds one object of this node from a value for each field.
@@ -121,23 +128,21 @@ impl<'s> Node<'s> {
         }
     }
 
-    /// Lists the fields or elements of `value`. The fields of a null or unknown object are null or unknown.
+    /// Lists the fields or elements of `value`, each with its step, its node and its value. The fields of a null or unknown
+    /// object are null or unknown.
     pub(super) fn children(self, value: &Value) -> Vec<(PathStep, Self, Value)> {
         if self.is_object() {
             let (value, _) = value.clone().unmark();
             self.fields()
                 .map(|(name, field)| {
-                    (
-                        PathStep::Attr(name.clone()),
-                        field,
-                        attribute_of(&value, name, || field.ty()),
-                    )
+                    let child = attribute_of(&value, name, || field.ty());
+                    (PathStep::Attr(name.clone()), field, child)
                 })
                 .collect()
         } else {
             elements(value)
                 .into_iter()
-                .map(|(step, item)| (step, self.layout().1, item))
+                .map(|(step, item)| (step, self.element(), item))
                 .collect()
         }
     }
@@ -159,19 +164,17 @@ impl<'s> Node<'s> {
         if self.is_leaf() || value.is_null() || !value.is_known() {
             return value.clone();
         }
+
         let children = self.children(value);
         let replaced = children
             .iter()
             .map(|(step, node, child)| replace(step, *node, child));
         match value.as_entries() {
             None => items_like(value, replaced.collect()),
-            Some(_) if self.is_object() => entries_like(
-                value,
-                self.fields()
-                    .map(|(name, _)| name.clone())
-                    .zip(replaced)
-                    .collect(),
-            ),
+            Some(_) if self.is_object() => {
+                let names = self.fields().map(|(name, _)| name.clone());
+                entries_like(value, names.zip(replaced).collect())
+            }
             Some(entries) => entries_like(value, entries.keys().cloned().zip(replaced).collect()),
         }
     }

@@ -8,25 +8,27 @@ use ashlar_value::{
     schema::{Block, Nesting},
 };
 
-use super::{node::Node, values::items_like};
+use super::{node::SchemaNode, values::items_like};
 
 /// Replaces null nested blocks with empty ones, and unknown nested blocks with one block of unknown attributes.
 #[must_use]
 pub fn normalize_null_blocks(schema: &Block, value: &Value) -> Value {
-    repair(Node::Block(schema), value)
+    repair(SchemaNode::Block(schema), value)
 }
 
-fn repair(node: Node<'_>, value: &Value) -> Value {
-    if let (Node::Block(block), Some(entries)) = (node, value.as_entries())
+fn repair(node: SchemaNode<'_>, value: &Value) -> Value {
+    // An object that has exactly the attributes of a schema without nested blocks needs no repair.
+    if let (SchemaNode::Block(block), Some(entries)) = (node, value.as_entries())
         && block.blocks.is_empty()
         && entries.keys().eq(block.attributes.keys())
     {
         return value.clone();
     }
+
     // The legacy SDK supports neither maps of blocks nor dynamic types.
     node.map(value, |_, child, item| match child {
-        Node::Block(_) => repair(child, item),
-        Node::Blocks(nested) if nested.nesting != Nesting::Map && !nested.block.ty().has_dynamic() => {
+        SchemaNode::Block(_) => repair(child, item),
+        SchemaNode::Blocks(nested) if nested.nesting != Nesting::Map && !nested.block.ty().has_dynamic() => {
             let repaired = if item.is_null() {
                 child.omitted()
             } else if item.is_known() {
@@ -40,7 +42,8 @@ fn repair(node: Node<'_>, value: &Value) -> Value {
     })
 }
 
-fn placeholder(node: Node<'_>) -> Value {
+/// The value that replaces an unknown part of an object: blocks are known, and only their attributes are unknown.
+fn placeholder(node: SchemaNode<'_>) -> Value {
     match node.nesting() {
         _ if !node.is_block() => Value::unknown(node.ty()),
         Nesting::Map => node.omitted(),

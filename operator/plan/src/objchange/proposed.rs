@@ -7,11 +7,11 @@ use ashlar_value::{
     schema::{Block, Nesting},
 };
 
-use super::{node::Node, values::equivalent};
+use super::{node::SchemaNode, values::equivalent};
 
 /// Returns the object to propose for `config`. Both values conform to the schema; `prior` may be null.
 pub fn proposed_new(schema: &Block, prior: &Value, config: &Value) -> Value {
-    fill(Node::Block(schema), config, prior)
+    fill(SchemaNode::Block(schema), config, prior)
 }
 
 /// Returns the value of a data source before it is read: unset computed attributes are unknown.
@@ -19,12 +19,12 @@ pub fn planned_data_resource(schema: &Block, config: &Value) -> Value {
     if config.is_null() || !config.is_known() {
         return Value::unknown(schema.ty());
     }
-    Scope::Root.plan(Node::Block(schema), config)
+    Enclosure::Root.plan(SchemaNode::Block(schema), config)
 }
 
 /// The collections that enclose a part of an unread data source.
 #[derive(Clone, Copy, PartialEq)]
-enum Scope {
+enum Enclosure {
     /// Outside all collections.
     Root,
     /// Inside lists or maps only.
@@ -33,12 +33,13 @@ enum Scope {
     Set,
 }
 
-impl Scope {
+impl Enclosure {
     /// Replaces the parts of `value` that the read will supply with placeholders.
-    fn plan(self, node: Node<'_>, value: &Value) -> Value {
+    fn plan(self, node: SchemaNode<'_>, value: &Value) -> Value {
         if value.is_null() || !value.is_known() {
             return self.placeholder(node, value);
         }
+
         let inner = match (self, node.nesting()) {
             (Self::Set, Nesting::List) => return value.clone(),
             (_, Nesting::Set) => Self::Set,
@@ -49,15 +50,16 @@ impl Scope {
     }
 
     /// Returns the planned form of a null or unknown value.
-    fn placeholder(self, node: Node<'_>, value: &Value) -> Value {
+    fn placeholder(self, node: SchemaNode<'_>, value: &Value) -> Value {
         let computed = match node {
-            Node::Attribute(attribute) => attribute.computed && value.is_null(),
-            Node::Blocks(nested) => nested.nesting == Nesting::Group && value.is_null(),
-            Node::Block(_) if self != Self::Set => true,
-            Node::Block(_) if !value.is_known() => return node.omitted(),
-            Node::Record(_) if !value.is_known() => return node.expand(value),
+            SchemaNode::Attribute(attribute) => attribute.computed && value.is_null(),
+            SchemaNode::Blocks(nested) => nested.nesting == Nesting::Group && value.is_null(),
+            SchemaNode::Block(_) if self != Self::Set => true,
+            SchemaNode::Block(_) if !value.is_known() => return node.omitted(),
+            SchemaNode::Record(_) if !value.is_known() => return node.expand(value),
             _ => false,
         };
+
         match self {
             _ if !computed => value.clone(),
             Self::Root => Value::unknown(node.ty()),
@@ -70,13 +72,15 @@ impl Scope {
 
 /// Returns the value of a block without arguments or nested blocks.
 pub fn empty_value(schema: &Block) -> Value {
-    Node::Block(schema).omitted()
+    SchemaNode::Block(schema).omitted()
 }
 
-fn fill(node: Node<'_>, config: &Value, prior: &Value) -> Value {
+/// Returns `config` with its unset computed attributes taken from `prior`.
+fn fill(node: SchemaNode<'_>, config: &Value, prior: &Value) -> Value {
     if config.is_null() || !config.is_known() {
         return fill_unset(node, config, prior);
     }
+
     if node.nesting() == Nesting::Set {
         // Set elements are paired by content, and each prior element is used at most once.
         let mut unused: Vec<&Value> = prior.as_items().into_iter().flatten().collect();
@@ -87,6 +91,7 @@ fn fill(node: Node<'_>, config: &Value, prior: &Value) -> Value {
             }
         });
     }
+
     node.map(config, |step, child, item| {
         match node.lookup(prior, step, child) {
             Some(old) => fill(child, item, &old),
@@ -98,42 +103,39 @@ fn fill(node: Node<'_>, config: &Value, prior: &Value) -> Value {
 }
 
 /// Chooses the proposed value where the configuration is null or unknown.
-fn fill_unset(node: Node<'_>, config: &Value, prior: &Value) -> Value {
+fn fill_unset(node: SchemaNode<'_>, config: &Value, prior: &Value) -> Value {
     let inherits = match (node, config.is_null()) {
         // A prior value with configured parts means that the user has since removed the attribute.
-        (Node::Attribute(attribute), true) => {
+        (SchemaNode::Attribute(attribute), true) => {
             attribute.computed && !(attribute.optional && has_argument(node, prior))
         }
-        (Node::Blocks(nested), true) => nested.nesting == Nesting::Group,
-        (Node::Record(_), false) => return node.expand(config),
-        (Node::Block(_), false) if prior.is_null() => return node.omitted(),
-        (Node::Block(_), _) => true,
+        (SchemaNode::Blocks(nested), true) => nested.nesting == Nesting::Group,
+        (SchemaNode::Record(_), false) => return node.expand(config),
+        (SchemaNode::Block(_), false) if prior.is_null() => return node.omitted(),
+        (SchemaNode::Block(_), _) => true,
         _ => false,
     };
     if inherits { prior.clone() } else { config.clone() }
 }
 
 /// Returns whether `value` sets an attribute that the provider cannot compute.
-fn has_argument(node: Node<'_>, value: &Value) -> bool {
+fn has_argument(node: SchemaNode<'_>, value: &Value) -> bool {
     match node {
         _ if value.is_null() => false,
-        Node::Attribute(attribute) if !attribute.computed => true,
-        _ => {
-            !node.is_leaf()
-                && value.is_known()
-                && node
-                    .children(value)
-                    .iter()
-                    .any(|(_, child, item)| has_argument(*child, item))
-        }
+        SchemaNode::Attribute(attribute) if !attribute.computed => true,
+        _ if node.is_leaf() || !value.is_known() => false,
+        _ => node
+            .children(value)
+            .iter()
+            .any(|(_, child, item)| has_argument(*child, item)),
     }
 }
 
 /// Returns whether `prior` could be `config` with computed attributes filled in. Sets must match exactly.
-fn extends(node: Node<'_>, prior: &Value, config: &Value) -> bool {
+fn extends(node: SchemaNode<'_>, prior: &Value, config: &Value) -> bool {
     match node {
         _ if equivalent(prior, config) => true,
-        Node::Attribute(attribute) if node.is_leaf() => {
+        SchemaNode::Attribute(attribute) if node.is_leaf() => {
             attribute.computed && config.is_null() && !matches!(config.ty(), Type::Set(_))
         }
         _ if node.nesting() == Nesting::Set => false,

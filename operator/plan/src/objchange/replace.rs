@@ -19,6 +19,7 @@ pub fn required_replaces(
     if prior.is_null() {
         return Ok(Vec::new());
     }
+
     let values_at = |path: &Path| -> Vec<Value> {
         [prior, planned]
             .into_iter()
@@ -38,6 +39,7 @@ pub fn required_replaces(
     if !dangling.is_empty() {
         return Err(dangling);
     }
+
     let is_stable = |path: &Path| match &*values_at(path) {
         _ if write_only.contains(path) => false,
         [old, new] => ops::equal(old, new).as_bool() == Some(true),

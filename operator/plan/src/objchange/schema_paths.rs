@@ -7,7 +7,7 @@ use ashlar_value::{
     schema::{Attribute, Block},
 };
 
-use super::node::Node;
+use super::node::SchemaNode;
 
 /// The paths in `value` that the schema declares sensitive.
 pub fn sensitive_paths(schema: &Block, value: &Value) -> Vec<Path> {
@@ -45,12 +45,12 @@ pub fn non_null_write_only(schema: &Block, value: &Value) -> Vec<Path> {
 /// Sets all write-only attributes to null, so that the value may be stored.
 #[must_use]
 pub fn null_write_only(schema: &Block, value: Value) -> Value {
-    clear_write_only(Node::Block(schema), &value)
+    clear_write_only(SchemaNode::Block(schema), &value)
 }
 
-fn clear_write_only(node: Node<'_>, value: &Value) -> Value {
+fn clear_write_only(node: SchemaNode<'_>, value: &Value) -> Value {
     match node {
-        Node::Attribute(attribute) if attribute.write_only => {
+        SchemaNode::Attribute(attribute) if attribute.write_only => {
             Value::null(value.ty()).with_marks(value.marks())
         }
         _ if node.contains(|attribute| attribute.write_only) => {
@@ -72,11 +72,15 @@ fn find_except(
     test: fn(&Attribute) -> bool,
     skip: impl Fn(&Value, &PathStep) -> bool,
 ) -> Vec<Path> {
-    let root = Node::Block(schema);
-    let mut pending = Vec::from_iter(root.contains(test).then(|| (Path::root(), root, value.clone())));
+    let root = SchemaNode::Block(schema);
+    if !root.contains(test) {
+        return Vec::new();
+    }
+
+    let mut pending = vec![(Path::root(), root, value.clone())];
     let mut paths = Vec::new();
     while let Some((path, node, value)) = pending.pop() {
-        if matches!(node, Node::Attribute(attribute) if test(attribute)) {
+        if matches!(node, SchemaNode::Attribute(attribute) if test(attribute)) {
             paths.push(path);
         } else if value.is_known() && !value.is_null() {
             let children = node

@@ -11,45 +11,46 @@ use ashlar_value::{
 
 use super::{
     Problem,
-    compare::{Pair, Verdict},
-    node::Node,
+    compare::{PairDecision, ValuePair},
+    node::SchemaNode,
     values::{count, equivalent},
 };
 
 /// Returns the contract violations in `planned`. `config` is the value sent to the provider, after `ignore_changes`.
 pub fn assert_plan_valid(schema: &Block, prior: &Value, config: &Value, planned: &Value) -> Vec<Problem> {
     // Only nested blocks must be known. An unknown root is checked field by field.
-    let root = Node::Block(schema);
+    let root = SchemaNode::Block(schema);
     let planned = if planned.is_known() {
         planned.clone()
     } else {
         root.expand(planned)
     };
-    Pair {
+
+    let pair = ValuePair {
         prior: prior.clone(),
-        ..Pair::new(root, config, &planned)
-    }
-    .problems(rule)
+        ..ValuePair::new(root, config, &planned)
+    };
+    pair.problems(rule)
 }
 
-fn rule(pair: &Pair<'_>) -> Verdict {
+fn rule(pair: &ValuePair<'_>) -> PairDecision {
     match pair.node {
-        Node::Attribute(attribute) if is_permitted(attribute, pair) => Verdict::Accept,
-        Node::Attribute(attribute) if attribute.write_only => {
-            Verdict::reject("a write-only attribute must be null")
+        SchemaNode::Attribute(attribute) if is_permitted(attribute, pair) => PairDecision::Accept,
+        SchemaNode::Attribute(attribute) if attribute.write_only => {
+            PairDecision::reject("a write-only attribute must be null")
         }
-        Node::Blocks(_) if pair.expected == pair.returned => Verdict::Accept,
-        Node::Record(_) => Verdict::Descend,
+        SchemaNode::Blocks(_) if pair.expected == pair.returned => PairDecision::Accept,
+        SchemaNode::Record(_) => PairDecision::Descend,
         node if node.is_leaf() && pair.expected.is_null() => {
-            Verdict::reject("the attribute is not computed, so it must stay null")
+            PairDecision::reject("the attribute is not computed, so it must stay null")
         }
-        node if node.is_leaf() => Verdict::reject("the value differs from the configuration"),
+        node if node.is_leaf() => PairDecision::reject("the value differs from the configuration"),
         _ => structure(pair),
     }
 }
 
 /// Returns whether the attribute's value has a legitimate origin: the configuration, the state or the provider.
-fn is_permitted(attribute: &Attribute, pair: &Pair<'_>) -> bool {
+fn is_permitted(attribute: &Attribute, pair: &ValuePair<'_>) -> bool {
     let configured = !pair.expected.is_null();
     let provider_decides = if attribute.write_only {
         pair.returned.is_null()
@@ -70,7 +71,7 @@ enum Form {
 }
 
 impl Form {
-    fn of(node: Node<'_>, value: &Value) -> Self {
+    fn of(node: SchemaNode<'_>, value: &Value) -> Self {
         match value.data() {
             Data::Null(_) => Self::Null,
             Data::Unknown(..) => Self::Unknown,
@@ -89,41 +90,46 @@ impl Form {
     }
 }
 
-fn structure(
-    Pair {
+/// The rule for nested blocks and nested attributes, whose planned form must match the configured one.
+fn structure(pair: &ValuePair<'_>) -> PairDecision {
+    use Form::{Elements, Null, Object, Unknown};
+
+    let ValuePair {
         node,
         expected,
         returned,
         ..
-    }: &Pair<'_>,
-) -> Verdict {
-    use Form::{Elements, Null, Object, Unknown};
-    let (blocks, set) = (matches!(node, Node::Blocks(_)), node.nesting() == Nesting::Set);
+    } = pair;
+    let is_blocks = matches!(node, SchemaNode::Blocks(_));
+    let is_set = node.nesting() == Nesting::Set;
     let configured = match Form::of(*node, expected) {
         // `ignore_changes` can copy a null collection of blocks from a legacy state.
-        Null if blocks && !node.is_object() => Elements(0),
+        Null if is_blocks && !node.is_object() => Elements(0),
         form => form,
     };
+
     match (configured, Form::of(*node, returned)) {
-        (Null, Null) => Verdict::Accept,
-        (Object, Object) => Verdict::Descend,
-        (Unknown, Object) if !blocks => Verdict::Descend,
+        (Null, Null) => PairDecision::Accept,
+        (Object, Object) => PairDecision::Descend,
+        (Unknown, Object) if !is_blocks => PairDecision::Descend,
         // Set elements have no keys to pair them by, and partly unknown elements may turn out to be equal.
-        (Unknown, Elements(_)) if set && !blocks => Verdict::Accept,
-        (Elements(_), Elements(_)) if set && blocks => {
+        (Unknown, Elements(_)) if is_set && !is_blocks => PairDecision::Accept,
+        (Elements(_), Elements(_)) if is_set && is_blocks => {
             if returned.as_items().into_iter().flatten().all(Value::is_known) {
-                Verdict::Accept
+                PairDecision::Accept
             } else {
-                Verdict::reject("the set contains an unknown block")
+                PairDecision::reject("the set contains an unknown block")
             }
         }
         (Elements(a), Elements(b))
-            if set && (a == b || !expected.is_wholly_known() || !returned.is_wholly_known()) =>
+            if is_set && (a == b || !expected.is_wholly_known() || !returned.is_wholly_known()) =>
         {
-            Verdict::Accept
+            PairDecision::Accept
         }
-        (Elements(a), Elements(b)) if a == b => Verdict::Descend,
-        (Unknown, Unknown) => Verdict::reject("the unknown value does not match the configured structure"),
-        (a, b) => Verdict::reject(format!("configured {}, got {}", a.describe(), b.describe())),
+        (Elements(a), Elements(b)) if a == b => PairDecision::Descend,
+        (Unknown, Unknown) => {
+            PairDecision::reject("the unknown value does not match the configured structure")
+        }
+        (a, b) => PairDecision::reject(format!("configured {}, got {}", a.describe(), b.describe())),
     }
 }

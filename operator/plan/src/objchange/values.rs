@@ -53,11 +53,10 @@ pub(super) fn elements(collection: &Value) -> Vec<(PathStep, Value)> {
 
 /// How many elements a known collection has.
 pub(super) fn count(collection: &Value) -> usize {
-    collection
-        .as_items()
-        .map(<[Value]>::len)
-        .or(collection.as_entries().map(BTreeMap::len))
-        .unwrap_or(0)
+    match collection.as_items() {
+        Some(items) => items.len(),
+        None => collection.as_entries().map_or(0, BTreeMap::len),
+    }
 }
 
 /// Looks up an element by name, key or index. Set elements cannot be looked up.
@@ -76,21 +75,21 @@ pub(super) fn element_at(collection: &Value, step: &PathStep) -> Option<Value> {
 
 /// Builds a list, set or tuple with the kind and marks of `template`.
 pub(super) fn items_like(template: &Value, items: Vec<Value>) -> Value {
-    match template.data() {
+    let value = match template.data() {
         Data::List(element, _) => Value::list(element.clone(), items),
         Data::Set(element, _) => Value::set(element.clone(), items),
         _ => Value::tuple(items),
-    }
-    .with_marks(template.marks())
+    };
+    value.with_marks(template.marks())
 }
 
 /// Builds a map or object with the kind and marks of `template`.
 pub(super) fn entries_like(template: &Value, entries: BTreeMap<Arc<str>, Value>) -> Value {
-    match template.data() {
+    let value = match template.data() {
         Data::Map(element, _) => Value::map_of(element.clone(), entries),
         _ => Value::object_of(entries),
-    }
-    .with_marks(template.marks())
+    };
+    value.with_marks(template.marks())
 }
 
 /// Compares two unmarked values. Unknown values of the same type are equal, regardless of their refinements.

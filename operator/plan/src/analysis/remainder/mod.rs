@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
-use ashlar_value::Value;
 
 use crate::{
     Action, Change, Mode, Options, Plan, Schemas, model::schema_of, objchange::assert_object_compatible,
@@ -15,26 +14,33 @@ type ObjectKey<'a> = (&'a ResourceInstance, Option<DeposedKey>);
 impl Plan {
     /// Whether applying this plan does nothing that applying `approved` would not have done.
     ///
-    /// Each change must start from the object that was reviewed, and agree with every value that was known then. An action is
-    /// never covered, because no state shows whether it has already run.
+    /// Each change must start from the object that was reviewed, and agree with every value that was known then. An
+    /// action is never covered, because no state shows whether it has already run.
     pub fn is_remainder_of(&self, approved: &Self, schemas: &Schemas) -> bool {
         let mut by_object: BTreeMap<ObjectKey<'_>, &Change> = BTreeMap::new();
         for change in approved.changes.iter().filter(|change| change.is_effective()) {
             by_object.insert((&change.address, change.deposed), change);
-            by_object.extend(change.depose_as.map(|key| ((&change.address, Some(key)), change)));
+            // The object that a replacement has deposed belongs to the same change.
+            if change.depose_as.is_some() {
+                by_object.insert((&change.address, change.depose_as), change);
+            }
         }
+
         let mut changes = self.changes.iter().filter(|change| change.is_effective());
         let is_covered = |change: &Change| {
             let reviewed = by_object.get(&(&change.address, change.deposed));
             reviewed.is_some_and(|reviewed| covers(reviewed, change, schemas))
                 && !self.recreates(change, approved)
         };
-        let missing = BTreeSet::from_iter(approved.vanished());
+
+        let missing: BTreeSet<_> = approved.vanished().into_iter().collect();
         // An interrupted deletion may have succeeded.
         let may_be_missing = |object: &(ResourceInstance, Option<DeposedKey>)| {
-            let change = by_object.get(&(&object.0, object.1));
+            let (address, deposed) = object;
+            let change = by_object.get(&(address, *deposed));
             missing.contains(object) || change.is_some_and(|change| change.action.destroys())
         };
+
         self.has_same_inputs(approved)
             && !self.functions.contradicts(&approved.functions)
             && self.invocations.is_empty()
@@ -52,25 +58,26 @@ impl Plan {
         };
         self.options.mode != Mode::RefreshOnly
             && comparable(&self.options) == comparable(&approved.options)
-            && (&self.config, &self.packages, &self.variables, &self.providers)
-                == (
-                    &approved.config,
-                    &approved.packages,
-                    &approved.variables,
-                    &approved.providers,
-                )
+            && self.config == approved.config
+            && self.packages == approved.packages
+            && self.variables == approved.variables
+            && self.providers == approved.providers
     }
 
+    /// Whether each changed output has the approved sensitivity, and the approved value if that was known.
     fn has_only_outputs_of(&self, approved: &Self) -> bool {
         let mut changed = self
             .outputs
             .iter()
             .filter(|(_, output)| output.action != Action::NoOp);
         changed.all(|(name, output)| {
-            approved.outputs.get(name).is_some_and(|reviewed| {
-                reviewed.sensitive.1 == output.sensitive.1
-                    && (reviewed.after == output.after || !reviewed.after.is_wholly_known())
-            })
+            let Some(reviewed) = approved.outputs.get(name) else {
+                return false;
+            };
+            let (_, reviewed_sensitive) = reviewed.sensitive;
+            let (_, sensitive) = output.sensitive;
+            sensitive == reviewed_sensitive
+                && (reviewed.after == output.after || !reviewed.after.is_wholly_known())
         })
     }
 
@@ -85,14 +92,17 @@ impl Plan {
     }
 }
 
+/// Whether `change` is the `reviewed` change, or the remaining half of it.
 fn covers(reviewed: &Change, change: &Change, schemas: &Schemas) -> bool {
     let is_same_object = unmarked(&reviewed.before) == unmarked(&change.before);
     let has_same_result = || {
-        let [planned, current]: [Value; 2] = [&reviewed.after, &change.after].map(unmarked);
+        let planned = unmarked(&reviewed.after);
+        let current = unmarked(&change.after);
         planned == current
             || schema_of(change, schemas)
                 .is_some_and(|schema| assert_object_compatible(&schema.block, &planned, &current).is_empty())
     };
+
     let is_covered = match change.action {
         // These are the two halves of a replacement.
         Action::Delete if change.deposed != reviewed.deposed => is_same_object,

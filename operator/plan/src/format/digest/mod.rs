@@ -93,31 +93,29 @@ pub fn keyed_bytes(key: &[u8], bytes: &[u8]) -> String {
     }
 }
 
-/// The part of the hashed document that all versions share, without the `changes` and `steps` that [`stream`] adds. Object keys are sorted by
-/// `serde_json::Map`, which is a B-tree here, so the text is canonical.
+/// The part of the hashed document that all versions share, without the `changes` and `steps` that [`stream`] adds.
+///
+/// Object keys are sorted by `serde_json::Map`, which is a B-tree here, so the text is canonical.
 fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
-    let hash = |value: &Value| keyed_hash(seed.key, value);
     let outputs: Vec<Json> = plan
         .outputs
         .iter()
         .filter(|(_, output)| output.action != Action::NoOp)
-        .map(|(name, output)| {
-            json!({
-                "name": &**name,
-                "action": output.action.words(),
-                "before": hash(&output.before),
-                "after": hash(&output.after),
-                "sensitive": [output.sensitive.0, output.sensitive.1],
-            })
-        })
+        .map(|(name, output)| output_json(name, output, seed.key))
         .collect();
     let variables: Vec<Json> = plan
         .variables
         .iter()
-        .map(|(name, value)| json!([&**name, hash(value)]))
+        .map(|(name, value)| json!([&**name, keyed_hash(seed.key, value)]))
         // Ephemeral variables are supplied again for apply, so only their names are covered.
         .chain(plan.given_again.iter().map(|name| json!([&**name])))
         .collect();
+    let invocations: Vec<Json> = plan
+        .invocations
+        .iter()
+        .map(|invocation| invocation_json(invocation, seed.key))
+        .collect();
+
     let modules: Vec<Json> = plan
         .modules
         .iter()
@@ -141,38 +139,17 @@ fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
         .iter()
         .map(|pin| json!([pin.provider.to_string(), pin.version, pin.digest]))
         .collect();
-    let invocations: Vec<Json> = plan
-        .invocations
-        .iter()
-        .map(|invocation| invocation_json(invocation, seed.key))
-        .collect();
-    // A refresh-only apply saves the refreshed objects, so the digest must cover them.
-    let drift = if plan.options.mode == Mode::RefreshOnly {
-        let managed = plan
-            .prior_state
-            .objects()
-            .filter(|(address, ..)| address.resource.resource.mode == ResourceMode::Managed);
-        let objects = managed.map(|(address, deposed, object)| {
-            let identity = object.identity.as_ref().map(|identity| &identity.json);
-            json!([
-                object_json(&address, deposed, object, seed.key),
-                keyed_bytes(seed.key, &object.private),
-                identity.map(|identity| keyed_bytes(seed.key, identity)),
-                object.create_before_destroy,
-            ])
-        });
-        let mut encoder = stream::ChangeEncoder::new(seed.key);
-        let changes = plan.drift.iter().filter(|change| change.is_effective());
-        let changes = changes.map(|change: &Change| json!(encoder.encode(change)));
-        changes.chain(objects).collect()
-    } else {
-        Vec::new()
+
+    let drift = match plan.options.mode {
+        Mode::RefreshOnly => refresh_results(plan, seed.key),
+        Mode::Normal | Mode::Destroy => Vec::new(),
     };
     let vanished: Vec<Json> = plan
         .vanished()
         .iter()
         .map(|(address, deposed)| json!([stable_text(address), deposed.map(|key| key.to_string())]))
         .collect();
+
     let mut document = json!({
         "semantics": SEMANTICS_VERSION,
         "workspace": seed.workspace_uid,
@@ -211,22 +188,62 @@ fn canonical_document(plan: &Plan, seed: Seed<'_>) -> Json {
     document
 }
 
+fn output_json(name: &str, output: &OutputChange, key: &[u8]) -> Json {
+    let (sensitive_before, sensitive_after) = output.sensitive;
+    json!({
+        "name": name,
+        "action": output.action.words(),
+        "before": keyed_hash(key, &output.before),
+        "after": keyed_hash(key, &output.after),
+        "sensitive": [sensitive_before, sensitive_after],
+    })
+}
+
+/// The drift and the managed objects of a refresh-only plan. Its apply saves them, so the digest must cover them.
+fn refresh_results(plan: &Plan, key: &[u8]) -> Vec<Json> {
+    let mut encoder = stream::ChangeEncoder::new(key);
+    let changes = plan.drift.iter().filter(|change| change.is_effective());
+    let changes = changes.map(|change: &Change| json!(encoder.encode(change)));
+
+    let managed = plan
+        .prior_state
+        .objects()
+        .filter(|(address, ..)| address.resource.resource.mode == ResourceMode::Managed);
+    let objects = managed.map(|(address, deposed, object)| {
+        let identity = object.identity.as_ref().map(|identity| &identity.json);
+        json!([
+            object_json(&address, deposed, object, key),
+            keyed_bytes(key, &object.private),
+            identity.map(|identity| keyed_bytes(key, identity)),
+            object.create_before_destroy,
+        ])
+    });
+
+    changes.chain(objects).collect()
+}
+
 /// Formats text that contains addresses, and undoes the Unicode escapes of all but control characters.
 ///
-/// Which characters an instance key escapes depends on the Unicode version, but the digest of a stored plan must not change.
+/// Which characters an instance key escapes depends on the Unicode version, but the digest of a stored plan must not
+/// change.
 fn stable_text(addresses: &impl fmt::Display) -> String {
-    let mut text = String::with_capacity(96);
+    /// Enough for most addresses and steps.
+    const INITIAL_CAPACITY: usize = 96;
+
+    let mut text = String::with_capacity(INITIAL_CAPACITY);
     // Writing to a string cannot fail.
     let _ = fmt::write(&mut text, format_args!("{addresses}"));
     if !text.contains('\\') {
         return text;
     }
-    let (mut stable, mut rest) = (String::new(), text.as_str());
+
+    let mut stable = String::new();
+    let mut rest = text.as_str();
     while let Some((before, escape)) = rest.split_once('\\') {
         stable.push_str(before);
         let length = match escape.as_bytes().first() {
-            Some(b'u') => 5,
-            Some(b'U') => 9,
+            Some(b'u') => "uXXXX".len(),
+            Some(b'U') => "UXXXXXXXX".len(),
             _ => 1,
         };
         let (sequence, after) = escape.split_at_checked(length).unwrap_or(("", escape));
@@ -251,7 +268,7 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
     if plan.prior_state.resources.is_empty() {
         return Vec::new();
     }
-    let resources = effect_dependencies(&plan.steps, &plan.changes, &plan.outputs, false);
+    let resources = effect_dependencies(&plan.steps, &plan.changes, &plan.outputs, WholeModules::Skip);
     let objects = plan.prior_state.objects();
     let referenced_objects = objects.filter(|(address, ..)| resources.contains(&address.resource.config()));
     referenced_objects
@@ -266,7 +283,14 @@ pub(crate) fn used_resources(
     changes: &[Change],
     outputs: &BTreeMap<Arc<str>, OutputChange>,
 ) -> HashSet<ConfigResource> {
-    effect_dependencies(steps, changes, outputs, true)
+    effect_dependencies(steps, changes, outputs, WholeModules::Follow)
+}
+
+/// Whether a search follows a reference to a whole module into that module.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum WholeModules {
+    Follow,
+    Skip,
 }
 
 /// The transitive dependencies of provider configurations, resource changes, reads, ephemeral resources, actions and
@@ -275,7 +299,7 @@ fn effect_dependencies(
     steps: &[Step],
     changes: &[Change],
     outputs: &BTreeMap<Arc<str>, OutputChange>,
-    follows_whole_modules: bool,
+    whole_modules: WholeModules,
 ) -> HashSet<ConfigResource> {
     let has_effect = |op: &Op| match op {
         Op::Configure(_)
@@ -294,9 +318,10 @@ fn effect_dependencies(
     // These steps produce no value, so the search stops at them.
     let is_ordering_only = |op: &Op| match op {
         Op::Delete(_) | Op::Drop(_) | Op::Forget(_) | Op::Join(_) | Op::Release(_) => true,
-        Op::Close(_) => !follows_whole_modules,
+        Op::Close(_) => whole_modules == WholeModules::Skip,
         _ => false,
     };
+
     let numbered = (0..).map(StepId).zip(steps);
     let mut stack: Vec<(StepId, &Step)> = numbered.filter(|(_, step)| has_effect(&step.op)).collect();
     let mut seen: HashSet<StepId> = stack.iter().map(|(id, _)| *id).collect();
@@ -306,15 +331,20 @@ fn effect_dependencies(
             resources.insert(resource.clone());
         }
         for id in &step.after {
-            let dependency = steps
-                .get(id.0 as usize)
-                .filter(|step| !is_ordering_only(&step.op));
-            // A dependency on one instance is a reference by key, which can match in several module instances.
-            if let Some(Op::Write(at) | Op::Read(at) | Op::Assert(at)) = dependency.map(|step| &step.op) {
-                let change = changes.get(*at);
-                resources.extend(change.map(|change| change.address.resource.config()));
+            let Some(dependency) = steps.get(id.0 as usize) else {
+                continue;
+            };
+            if is_ordering_only(&dependency.op) {
+                continue;
             }
-            if let Some(dependency) = dependency.filter(|_| seen.insert(*id)) {
+
+            // A dependency on one instance is a reference by key, which can match in several module instances.
+            if let Op::Write(index) | Op::Read(index) | Op::Assert(index) = dependency.op
+                && let Some(change) = changes.get(index)
+            {
+                resources.insert(change.address.resource.config());
+            }
+            if seen.insert(*id) {
                 stack.push((*id, dependency));
             }
         }

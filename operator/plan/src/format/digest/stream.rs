@@ -22,8 +22,9 @@ use crate::{
 /// A member of the hashed document.
 enum Member<'a> {
     Json(Json),
+    /// The plan's changes, and the key for the hashes of their values.
     Changes(&'a Plan, &'a [u8]),
-    /// Their order depends on the dependencies in the state, which the changes do not show.
+    /// The plan's steps. Their order depends on the dependencies in the state, which the changes do not show.
     Steps(&'a Plan),
 }
 
@@ -57,6 +58,7 @@ pub(super) fn hash(plan: &Plan, key: &[u8], document: Json) -> [u8; 32] {
     if let Json::Object(others) = document {
         members.extend(others.into_iter().map(|(name, json)| (name, Member::Json(json))));
     }
+
     let mut hasher = Sha256::new();
     // Neither a hasher nor these types can fail. The buffer is flushed when it is dropped.
     let _ = serde_json::to_writer(BufWriter::new(&mut hasher), &members);
@@ -86,8 +88,11 @@ pub(super) struct ChangeJson {
 /// Converts changes, and reuses the parts that they repeat. The changes must outlive it.
 pub(super) struct ChangeEncoder<'a> {
     key: &'a [u8],
+    /// The JSON of each list of dependencies, by its pointer.
     dependencies: HashMap<*const [ConfigResource], Option<Rc<RawValue>>>,
+    /// The most recent null value, and its hash.
     last_null: Option<(&'a Value, String)>,
+    /// The most recent private data, and its hash.
     last_private: Option<(&'a [u8], String)>,
 }
 
@@ -108,6 +113,7 @@ impl<'a> ChangeEncoder<'a> {
             let list = DependenciesWire::Parsed(change.dependencies.clone());
             serde_json::value::to_raw_value(&list).ok().map(Rc::from)
         });
+
         ChangeJson {
             dependencies: dependencies.clone(),
             action: change.action.words(),
@@ -132,9 +138,10 @@ impl<'a> ChangeEncoder<'a> {
 
     fn hash(&mut self, value: &'a Value) -> String {
         let hash = |value: &Value| keyed_hash(self.key, value);
-        match value.is_null() {
-            true => hash_cached(&mut self.last_null, value, hash),
-            false => hash(value),
+        if value.is_null() {
+            hash_cached(&mut self.last_null, value, hash)
+        } else {
+            hash(value)
         }
     }
 }
@@ -146,5 +153,6 @@ fn hash_cached<'a, T: PartialEq + ?Sized>(
     hash: impl FnOnce(&T) -> String,
 ) -> String {
     last.take_if(|(earlier, _)| *earlier != input);
-    last.get_or_insert_with(|| (input, hash(input))).1.clone()
+    let (_, hashed) = last.get_or_insert_with(|| (input, hash(input)));
+    hashed.clone()
 }

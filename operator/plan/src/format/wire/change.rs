@@ -60,13 +60,23 @@ pub(super) struct OutputWire {
 #[derive(Serialize, Deserialize)]
 pub(super) struct InvocationWire {
     action: String,
-    /// The triggering instance, the index of its `action_trigger` block, the index in `actions`, and the event code.
-    trigger: Option<(String, usize, usize, u8)>,
+    trigger: Option<TriggerWire>,
     provider: String,
     config: ValueWire,
     /// Replaces `trigger` if that cannot describe the caller. Earlier releases reject a plan with this extra element.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     caller: Option<CallerWire>,
+}
+
+/// A caller that needs no feature beyond Terraform 1.15.
+#[derive(Serialize, Deserialize)]
+struct TriggerWire {
+    resource: String,
+    /// The index of the `action_trigger` block.
+    block: usize,
+    /// The index in its `actions` list.
+    entry: usize,
+    event: u8,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -79,6 +89,7 @@ struct CallerWire {
     on_failure: Option<u8>,
 }
 
+// A variant is stored as its index in one of these tables, so they may only be appended to.
 const ACTIONS: [Action; 9] = [
     Action::NoOp,
     Action::Create,
@@ -190,16 +201,20 @@ impl ChangeDecoder {
 
     fn decode_at(&mut self, address: ResourceInstance, wire: &ChangeWire) -> Result<Change, Diags> {
         let before = self.value(&wire.before)?;
-        let after = match wire.after == wire.before {
-            true => before.clone(),
-            false => self.value(&wire.after)?,
+        let after = if wire.after == wire.before {
+            before.clone()
+        } else {
+            self.value(&wire.after)?
         };
+
         let mut identity = |wire: &Option<ValueWire>| wire.as_ref().map(|wire| self.value(wire)).transpose();
         let before_identity = identity(&wire.before_identity)?;
-        let after_identity = match wire.after_identity == wire.before_identity {
-            true => before_identity.clone(),
-            false => identity(&wire.after_identity)?,
+        let after_identity = if wire.after_identity == wire.before_identity {
+            before_identity.clone()
+        } else {
+            identity(&wire.after_identity)?
         };
+
         Ok(Change {
             address,
             deposed: wire.deposed.map(ashlar_addr::DeposedKey),
@@ -235,13 +250,12 @@ impl ChangeDecoder {
         if let Some(ty) = self.types.get(&wire.ty) {
             return decode_value_as(wire, ty);
         }
+
         if self.types.len() == Self::MAX_TYPES {
             self.types.clear();
         }
-        decode_value_as(
-            wire,
-            self.types.entry(wire.ty.clone()).or_insert(decode_type(wire)?),
-        )
+        let ty = self.types.entry(wire.ty.clone()).or_insert(decode_type(wire)?);
+        decode_value_as(wire, ty)
     }
 }
 
@@ -252,11 +266,18 @@ pub(super) fn encode_invocation(invocation: &Invocation) -> Result<InvocationWir
         provider,
         config,
     } = invocation;
+
     let caller = trigger.as_ref().map(Caller::from);
     let trigger = caller.as_ref().and_then(|caller| {
         let event = encode_variant(&TriggerEvent::ALL, &caller.basic_event()?);
-        Some((caller.resource.to_string(), caller.block, caller.entry, event))
+        Some(TriggerWire {
+            resource: caller.resource.to_string(),
+            block: caller.block,
+            entry: caller.entry,
+            event,
+        })
     });
+
     Ok(InvocationWire {
         action: action.to_string(),
         caller: caller.filter(|_| trigger.is_none()).map(encode_caller),
@@ -295,16 +316,17 @@ fn decode_caller(wire: &CallerWire) -> Result<Trigger, Diags> {
 }
 
 pub(super) fn decode_invocation(wire: &InvocationWire) -> Result<Invocation, Diags> {
-    let trigger = wire.trigger.as_ref().map(|(resource, block, at, event)| {
+    let trigger = wire.trigger.as_ref().map(|trigger| {
         decode_caller(&CallerWire {
-            resource: resource.clone(),
+            resource: trigger.resource.clone(),
             deposed: None,
-            block: *block,
-            entry: *at,
-            event: Some(*event),
+            block: trigger.block,
+            entry: trigger.entry,
+            event: Some(trigger.event),
             on_failure: None,
         })
     });
+
     Ok(Invocation {
         action: parse(&wire.action)?,
         trigger: wire.caller.as_ref().map(decode_caller).or(trigger).transpose()?,

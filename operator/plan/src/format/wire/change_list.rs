@@ -32,7 +32,8 @@ impl Serialize for ChangeListEncoder<'_> {
     }
 }
 
-/// The changes, or the first error in them. That error does not end parsing, because a wrong format version takes precedence.
+/// The changes, or the first error in them. That error does not end parsing, because a wrong format version takes
+/// precedence.
 pub(super) struct DecodedChanges(pub(super) Result<Vec<Change>, Diags>);
 
 impl<'de> Deserialize<'de> for DecodedChanges {
@@ -51,10 +52,12 @@ impl<'de> Visitor<'de> for DecodedChanges {
     fn visit_seq<A: SeqAccess<'de>>(mut self, mut list: A) -> Result<Self, A::Error> {
         let mut decoder = ChangeDecoder::default();
         while let Some(wire) = list.next_element::<ChangeWire>()? {
-            self.0 = self.0.and_then(|mut changes| {
-                changes.push(decoder.decode(&wire)?);
-                Ok(changes)
-            });
+            if let Ok(changes) = &mut self.0 {
+                match decoder.decode(&wire) {
+                    Ok(change) => changes.push(change),
+                    Err(errors) => self.0 = Err(errors),
+                }
+            }
         }
         Ok(self)
     }

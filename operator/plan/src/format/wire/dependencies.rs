@@ -13,6 +13,7 @@ use serde::{
 
 use super::convert::parse_cached;
 
+/// A list of dependencies. It is written from the parsed form, and read as text, so that equal lists are parsed only once.
 pub(crate) enum DependenciesWire {
     Parsed(Arc<[ConfigResource]>),
     /// One address per line.
@@ -23,9 +24,11 @@ impl Serialize for DependenciesWire {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         let addresses = match self {
             Self::Parsed(addresses) => addresses,
-            Self::Unparsed(lines) => return Vec::from_iter(lines.lines()).serialize(to),
+            Self::Unparsed(lines) => return lines.lines().collect::<Vec<_>>().serialize(to),
         };
-        let (mut list, mut text) = (to.serialize_seq(Some(addresses.len()))?, String::new());
+
+        let mut list = to.serialize_seq(Some(addresses.len()))?;
+        let mut text = String::new();
         for address in addresses.iter() {
             text.clear();
             address.print_to(&mut text);
@@ -41,6 +44,7 @@ impl<'de> Deserialize<'de> for DependenciesWire {
     }
 }
 
+/// Reads a list of addresses into one string, with a line for each.
 struct Lines;
 
 impl<'de> Visitor<'de> for Lines {
@@ -76,6 +80,7 @@ impl DependencyCache {
         if let Some(list) = self.lists.get(lines) {
             return Ok(list.clone());
         }
+
         let list: Arc<[_]> = lines
             .lines()
             .map(|line| parse_cached(&mut self.addresses, line))

@@ -1,7 +1,9 @@
 //! The stored form of a plan: MessagePack, versioned.
 //!
-//! The model's types do not implement serde traits, so changing them does not change the format. The bytes contain
-//! secrets in plain text, which the caller must protect. A plan with another format version is rejected.
+//! The model's types do not implement serde traits, so changing them does not change the format. The `…Wire` types
+//! define it. A struct is stored as an array of its fields, so their order matters and their names do not.
+//!
+//! The bytes contain secrets in plain text, which the caller must protect. A plan with another format version is rejected.
 
 use std::{cell::Cell, collections::BTreeMap, mem::take, sync::Arc};
 
@@ -63,9 +65,10 @@ struct PlanWire<'a, C> {
     changes: C,
     drift: C,
     outputs: Vec<(String, OutputWire)>,
-    checks: Vec<(String, u8, Vec<String>, bool)>,
+    checks: Vec<CheckWire>,
+    /// Each operation, with the steps that it waits for.
     steps: Vec<(OpWire, Vec<u32>)>,
-    providers: Vec<(String, String, String)>,
+    providers: Vec<ProviderWire>,
     /// The concatenated hashes of function calls and their results.
     #[serde(with = "serde_bytes")]
     functions: Vec<u8>,
@@ -87,6 +90,21 @@ struct PlanWire<'a, C> {
     deferred: Vec<(u8, ChangeWire)>,
     #[serde(default)]
     local_files: Option<LocalFilesWire>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct CheckWire {
+    address: String,
+    status: u8,
+    problems: Vec<String>,
+    vacant: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+struct ProviderWire {
+    provider: String,
+    version: String,
+    digest: String,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -131,6 +149,7 @@ pub fn encode(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
 pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
     /// Well within the nesting limits of all formats.
     const SAFE_DEPTH: u32 = 16;
+
     let changes = plan.changes.iter().chain(&plan.drift);
     let objects = changes.flat_map(|change| [&change.before, &change.after]);
     let outputs = plan.outputs.values().map(|output| &output.after);
@@ -138,6 +157,7 @@ pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
     if values.any(|value| value.depth() > SAFE_DEPTH) {
         return encode(plan, terraform_version).map(drop);
     }
+
     let outputs = State {
         outputs: plan.prior_state.outputs.clone(),
         ..State::default()
@@ -149,26 +169,30 @@ pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
 
 /// Returns the result of encoding and decoding a plan, without ever holding its stored form.
 ///
-/// The stored form omits details of values, such as the precision of numbers. An apply must not depend on whether its plan was saved.
+/// The stored form omits details of values, such as the precision of numbers. An apply must not depend on whether its
+/// plan was saved.
 pub fn round_trip(mut plan: Plan, terraform_version: &str) -> Result<Plan, Diags> {
     // Objects and steps are stored without loss, so it is enough to check that new objects can be stored.
     if plan.prior_state.resources != plan.previous_state.resources {
         ashlar_state::write_streamed(&plan.prior_state, terraform_version, &mut |_| {})
             .map_err(write_error)?;
     }
-    let resources = [&mut plan.previous_state, &mut plan.prior_state].map(|state| take(&mut state.resources));
-    let (changes, drift, steps) = (
-        take(&mut plan.changes),
-        take(&mut plan.drift),
-        take(&mut plan.steps),
-    );
+
+    // Only the small remainder of the plan is encoded as a whole.
+    let previous_resources = take(&mut plan.previous_state.resources);
+    let prior_resources = take(&mut plan.prior_state.resources);
+    let changes = take(&mut plan.changes);
+    let drift = take(&mut plan.drift);
+    let steps = take(&mut plan.steps);
+
     let mut decoded = Plan {
         changes: round_trip_changes(changes)?,
         drift: round_trip_changes(drift)?,
         steps,
         ..decode(&encode(&plan, terraform_version)?)?
     };
-    [decoded.previous_state.resources, decoded.prior_state.resources] = resources;
+    decoded.previous_state.resources = previous_resources;
+    decoded.prior_state.resources = prior_resources;
     Ok(decoded)
 }
 
@@ -189,9 +213,13 @@ fn write_error(errors: Diags) -> Diags {
 
 fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
     let previous_state = ashlar_state::write(&plan.previous_state, terraform_version)?;
-    let refreshed_state = (plan.prior_state != plan.previous_state)
-        .then(|| ashlar_state::write(&plan.prior_state, terraform_version))
-        .transpose()?;
+    let refreshed_state = if plan.prior_state == plan.previous_state {
+        None
+    } else {
+        Some(ashlar_state::write(&plan.prior_state, terraform_version)?)
+    };
+
+    // Changes are converted during serialization, whose own error type cannot carry diagnostics.
     let error = &Cell::new(None);
     let wire = PlanWire {
         format: FORMAT_VERSION,
@@ -237,25 +265,14 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         checks: plan
             .checks
             .iter()
-            .map(|(address, check)| {
-                (
-                    address.clone(),
-                    encode_variant(&STATUSES, &check.status),
-                    check.problems.clone(),
-                    check.vacant,
-                )
-            })
+            .map(|(address, check)| encode_check(address, check))
             .collect(),
         steps: plan
             .steps
             .iter()
             .map(|step| (encode_op(&step.op), step.after.iter().map(|id| id.0).collect()))
             .collect(),
-        providers: plan
-            .providers
-            .iter()
-            .map(|pin| (pin.provider.to_string(), pin.version.clone(), pin.digest.clone()))
-            .collect(),
+        providers: plan.providers.iter().map(encode_provider).collect(),
         functions: plan.functions.to_bytes(),
         local_files: plan.functions.local_files.clone().map(encode_local_files),
         timestamp: plan.timestamp.clone(),
@@ -281,6 +298,7 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .map(|(module, names)| (module.to_string(), to_strings(names)))
             .collect(),
     };
+
     rmp_serde::to_vec(&wire).map_err(|cause| {
         error
             .take()
@@ -300,42 +318,35 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
             wire.format
         )));
     }
+
     let variables = decode_map(wire.variables, decode_value)?;
     let given = decode_map(wire.given, decode_value)?;
     let outputs = decode_map(wire.outputs, decode_output)?;
     let mut checks = BTreeMap::new();
-    for (address, status, problems, vacant) in wire.checks {
-        checks.insert(
-            address,
-            Check {
-                status: decode_variant(&STATUSES, status)?,
-                problems,
-                vacant,
-            },
-        );
+    for check in wire.checks {
+        let (address, check) = decode_check(check)?;
+        checks.insert(address, check);
     }
-    let providers = wire.providers.into_iter().map(|(provider, version, digest)| {
-        Ok(ProviderPin {
-            provider: parse(&provider)?,
-            version,
-            digest,
-        })
-    });
+    let providers = wire.providers.into_iter().map(decode_provider);
     let steps = wire.steps.into_iter().map(|(op, after)| {
         Ok(Step {
             op: decode_op(op)?,
             after: after.into_iter().map(StepId).collect(),
         })
     });
+
     let mut functions = FunctionResults::from_bytes(&wire.functions)
         .ok_or_else(|| corrupt_plan_error("the recorded function results are truncated"))?;
     functions.local_files = wire.local_files.map(decode_local_files);
+
     let previous_state = ashlar_state::read(wire.previous_state)?;
-    let mut prior_state = match wire.prior_state == wire.previous_state {
-        true => previous_state.clone(),
-        false => ashlar_state::read(wire.prior_state)?,
+    let mut prior_state = if wire.prior_state == wire.previous_state {
+        previous_state.clone()
+    } else {
+        ashlar_state::read(wire.prior_state)?
     };
     prior_state.share_objects(&previous_state);
+
     Ok(Plan {
         options: Options {
             mode: decode_variant(&MODES, wire.mode)?,
@@ -400,6 +411,40 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
             .into_iter()
             .map(|(module, names)| Ok((parse(&module)?, names.into_iter().map(Arc::from).collect())))
             .collect::<Result<_, Diags>>()?,
+    })
+}
+
+fn encode_check(address: &str, check: &Check) -> CheckWire {
+    CheckWire {
+        address: address.to_owned(),
+        status: encode_variant(&STATUSES, &check.status),
+        problems: check.problems.clone(),
+        vacant: check.vacant,
+    }
+}
+
+fn decode_check(wire: CheckWire) -> Result<(String, Check), Diags> {
+    let check = Check {
+        status: decode_variant(&STATUSES, wire.status)?,
+        problems: wire.problems,
+        vacant: wire.vacant,
+    };
+    Ok((wire.address, check))
+}
+
+fn encode_provider(pin: &ProviderPin) -> ProviderWire {
+    ProviderWire {
+        provider: pin.provider.to_string(),
+        version: pin.version.clone(),
+        digest: pin.digest.clone(),
+    }
+}
+
+fn decode_provider(wire: ProviderWire) -> Result<ProviderPin, Diags> {
+    Ok(ProviderPin {
+        provider: parse(&wire.provider)?,
+        version: wire.version,
+        digest: wire.digest,
     })
 }
 

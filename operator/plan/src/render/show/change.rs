@@ -27,37 +27,41 @@ pub(super) fn resource_change(change: &Change, schemas: &Schemas) -> Json {
     if let Some(reason) = change.reason {
         out["action_reason"] = reason.as_str().into();
     }
-    let mut inner = change_fields(change.action, &change.before, &change.after, json!({}));
-    inner["before_sensitive"] = sensitive(schema, &change.before);
-    inner["after_sensitive"] = sensitive(schema, &change.after);
-    if !change.replace_paths.is_empty() {
-        let paths = change.replace_paths.iter().map(tree::path).collect();
-        inner["replace_paths"] = paths;
-    }
-    let importing = change.importing.as_ref().map(|importing| match importing {
-        _ if !importing.is_known() => json!({ "unknown": true }),
-        Importing::Id(id) => json!({ "id": tree::known(id) }),
-        Importing::Identity(identity) => json!({ "identity": tree::known(identity) }),
-    });
-    if let Some(importing) = importing {
-        inner["importing"] = importing;
-    }
-    // Terraform plans a tainted object as if it did not exist, so it has no prior identity.
-    let tainted = change.reason == Some(Reason::ReplaceBecauseTainted);
-    let before = if tainted { &None } else { &change.before_identity };
-    let identities = [
-        ("before_identity", before),
-        ("after_identity", &change.after_identity),
-    ];
-    for (name, identity) in identities {
-        // An unknown or null identity is omitted.
-        let identity = identity.as_ref().and_then(tree::known);
-        if let Some(identity) = identity.filter(|identity| !identity.is_null()) {
-            inner[name] = identity;
-        }
-    }
-    out["change"] = inner;
+
+    out["change"] = change_object(change, schema);
     out
+}
+
+/// The `change` member of a resource change, which has the action and the values.
+fn change_object(change: &Change, schema: Option<&Schema>) -> Json {
+    let mut out = change_fields(change.action, &change.before, &change.after, json!({}));
+    out["before_sensitive"] = sensitive(schema, &change.before);
+    out["after_sensitive"] = sensitive(schema, &change.after);
+    if !change.replace_paths.is_empty() {
+        out["replace_paths"] = change.replace_paths.iter().map(tree::path).collect();
+    }
+    if let Some(importing) = &change.importing {
+        out["importing"] = match importing {
+            _ if !importing.is_known() => json!({ "unknown": true }),
+            Importing::Id(id) => json!({ "id": tree::known(id) }),
+            Importing::Identity(identity) => json!({ "identity": tree::known(identity) }),
+        };
+    }
+
+    // Terraform plans a tainted object as if it did not exist, so it has no prior identity.
+    let is_tainted = change.reason == Some(Reason::ReplaceBecauseTainted);
+    if !is_tainted && let Some(identity) = identity(change.before_identity.as_ref()) {
+        out["before_identity"] = identity;
+    }
+    if let Some(identity) = identity(change.after_identity.as_ref()) {
+        out["after_identity"] = identity;
+    }
+    out
+}
+
+/// Returns `None` for an unknown or null identity, which the JSON omits.
+fn identity(identity: Option<&Value>) -> Option<Json> {
+    tree::known(identity?).filter(|identity| !identity.is_null())
 }
 
 /// An object with the fields that identify an instance and its provider.
@@ -103,9 +107,15 @@ fn change_fields(action: Action, before: &Value, after: &Value, if_known: Json) 
     out
 }
 
-/// A member of `output_changes`. Terraform reports both sides as sensitive if either is.
+/// Terraform reports both sides of an output as sensitive if either is.
+pub(super) fn is_output_sensitive(change: &OutputChange) -> bool {
+    let (before, after) = change.sensitive;
+    before || after
+}
+
+/// A member of `output_changes`.
 pub(super) fn output_change(change: &OutputChange) -> Json {
-    let sensitive = change.sensitive.0 || change.sensitive.1;
+    let sensitive = is_output_sensitive(change);
     let mut out = change_fields(change.action, &change.before, &change.after, false.into());
     out["before_sensitive"] = sensitive.into();
     out["after_sensitive"] = sensitive.into();

@@ -17,8 +17,12 @@ struct CheckAddresses {
     object: Json,
 }
 
-/// A declaration's address, its worst status, and the result of each of its objects.
-type Declaration = (Json, CheckStatus, Vec<Json>);
+/// The results of one declaration.
+struct Declaration {
+    address: Json,
+    worst_status: CheckStatus,
+    instances: Vec<Json>,
+}
 
 /// The `checks` of a plan.
 pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
@@ -26,32 +30,40 @@ pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
     for (address, check) in checks {
         let CheckAddresses { declared, object } = addresses(address);
         let display = declared["to_display"].as_str().unwrap_or_default().to_owned();
-        let status = check.status;
-        let mut instance = json!({ "address": object, "status": status.as_str() });
-        if !check.problems.is_empty() {
-            let mut problems: Vec<&String> = check.problems.iter().collect();
-            problems.sort_unstable();
-            instance["problems"] = problems
-                .into_iter()
-                .map(|message| json!({ "message": message }))
-                .collect();
-        }
-        let (_, worst, instances) = by_declaration
-            .entry(display)
-            .or_insert_with(|| (declared, status, Vec::new()));
-        *worst = worst.worse(status);
+        let declaration = by_declaration.entry(display).or_insert_with(|| Declaration {
+            address: declared,
+            worst_status: check.status,
+            instances: Vec::new(),
+        });
+        declaration.worst_status = declaration.worst_status.worse(check.status);
         if !check.vacant {
-            instances.push(instance);
+            declaration.instances.push(instance(object, check));
         }
     }
-    let results = by_declaration.into_values().map(|(declared, status, instances)| {
-        let mut result = json!({ "address": declared, "status": status.as_str() });
-        if !instances.is_empty() {
-            result["instances"] = instances.into();
+
+    let results = by_declaration.into_values().map(|declaration| {
+        let mut result =
+            json!({ "address": declaration.address, "status": declaration.worst_status.as_str() });
+        if !declaration.instances.is_empty() {
+            result["instances"] = declaration.instances.into();
         }
         result
     });
     results.collect()
+}
+
+/// The result of one object.
+fn instance(address: Json, check: &Check) -> Json {
+    let mut instance = json!({ "address": address, "status": check.status.as_str() });
+    if !check.problems.is_empty() {
+        let mut problems: Vec<&String> = check.problems.iter().collect();
+        problems.sort_unstable();
+        instance["problems"] = problems
+            .into_iter()
+            .map(|message| json!({ "message": message }))
+            .collect();
+    }
+    instance
 }
 
 /// The `checks` of a state, from the `check_results` of its file.
@@ -63,6 +75,7 @@ pub(super) fn of_state(results: &Json) -> Json {
         _ => CheckStatus::Unknown,
     };
     let text = |text: &Json| text.as_str().unwrap_or_default().to_owned();
+
     let mut checks = BTreeMap::new();
     for result in results.as_array().into_iter().flatten() {
         let objects = result["objects"].as_array().map_or(&[][..], Vec::as_slice);
@@ -110,6 +123,7 @@ fn addresses(text: &str) -> CheckAddresses {
     } else {
         (ModuleInstance::root(), object.clone())
     };
+
     if !module.is_root() {
         declared["module"] = module.config().to_string().into();
         object["module"] = module.to_string().into();

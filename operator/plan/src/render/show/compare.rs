@@ -1,4 +1,6 @@
 //! Compares the changes of two plans in the format of `terraform show -json`, without revealing sensitive values.
+//!
+//! An array of two items holds Terraform's item, and then Ashlar's.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -37,18 +39,25 @@ impl fmt::Display for Difference {
     }
 }
 
-/// Compares the actions, values, moves, imports and action invocations of two plans. Objects that do not change are ignored.
+/// Compares the actions, values, moves, imports and action invocations of two plans. Objects that do not change are
+/// ignored.
 pub fn compare_plans(terraform: &Json, ashlar: &Json) -> Vec<Difference> {
-    let secrets = &BTreeSet::from_iter([terraform, ashlar].into_iter().flat_map(sensitive_strings));
-    let (terraform, ashlar) = (changes(terraform), changes(ashlar));
+    let secrets: BTreeSet<_> = [terraform, ashlar]
+        .into_iter()
+        .flat_map(sensitive_strings)
+        .collect();
+    let terraform = changes(terraform);
+    let ashlar = changes(ashlar);
+    let subjects: BTreeSet<_> = terraform.keys().chain(ashlar.keys()).collect();
+
     let mut differences = Vec::new();
-    for subject in BTreeSet::from_iter(terraform.keys().chain(ashlar.keys())) {
+    for subject in subjects {
         let mut comparison = Comparison {
             subject,
-            secrets,
+            secrets: &secrets,
             differences: &mut differences,
         };
-        comparison.changes([&terraform, &ashlar].map(|changes| changes.get(subject)));
+        comparison.changes([terraform.get(subject), ashlar.get(subject)]);
     }
     differences
 }
@@ -56,18 +65,20 @@ pub fn compare_plans(terraform: &Json, ashlar: &Json) -> Vec<Difference> {
 /// Compares two values that contain nothing sensitive.
 pub fn compare_values(subject: &str, terraform: &Json, ashlar: &Json) -> Vec<Difference> {
     let mut differences = Vec::new();
-    let nodes = [terraform, ashlar].map(|value| ValueNode::new(Some(value), &Json::Null, [&Json::Null; 2]));
-    Comparison {
+    let mut comparison = Comparison {
         subject,
         secrets: &BTreeSet::new(),
         differences: &mut differences,
-    }
-    .values("", nodes);
+    };
+    comparison.values(
+        "",
+        [ValueNode::plain(Some(terraform)), ValueNode::plain(Some(ashlar))],
+    );
     differences
 }
 
 /// What a plan does to one subject.
-struct Change<'a> {
+struct SubjectChange<'a> {
     /// The actions, and any move or import. It contains nothing sensitive.
     summary: String,
     replace_attributes: BTreeSet<&'a str>,
@@ -83,72 +94,94 @@ fn sensitive_strings(plan: &Json) -> Vec<&str> {
     let mut nodes = Vec::new();
     for change in elements(&plan["resource_changes"]).map(|resource| &resource["change"]) {
         for (value, marks) in [("before", "before_sensitive"), ("after", "after_sensitive")] {
-            nodes.push(ValueNode::new(
-                change.get(value),
-                &Json::Null,
-                [&change[marks]; 2],
-            ));
+            nodes.push(ValueNode {
+                sensitive: &change[marks],
+                ..ValueNode::plain(change.get(value))
+            });
         }
     }
+
     let mut results = Vec::new();
     while let Some(node) = nodes.pop() {
-        let text = node.value.and_then(Json::as_str);
-        results.extend(text.filter(|text| node.sensitive[0] == true && text.len() >= MIN_SECRET_BYTES));
+        if let Some(Json::String(text)) = node.value
+            && node.is_sensitive()
+            && text.len() >= MIN_SECRET_BYTES
+        {
+            results.push(text.as_str());
+        }
         nodes.extend(node.steps().into_iter().map(|step| node.child(step)));
     }
     results
 }
 
-fn changes(plan: &Json) -> BTreeMap<String, Change<'_>> {
-    let text = |value: &Json| value.as_str().unwrap_or_default().to_owned();
+fn text(value: &Json) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// The changes of objects and outputs, and the invocations of actions, by subject.
+fn changes(plan: &Json) -> BTreeMap<String, SubjectChange<'_>> {
     let mut results = BTreeMap::new();
     for resource in elements(&plan["resource_changes"]) {
-        let mut subject = text(&resource["address"]);
+        let mut subject = text(&resource["address"]).to_owned();
         if let Some(key) = resource["deposed"].as_str() {
             subject += &format!(" (deposed {key})");
         }
-        let change = change(&resource["change"], resource["previous_address"].as_str());
-        results.extend(change.map(|change| (subject, change)));
-    }
-    for (name, output) in plan["output_changes"].as_object().into_iter().flatten() {
-        results.extend(change(output, None).map(|change| (format!("output.{name}"), change)));
-    }
-    for invocation in elements(&plan["action_invocations"]) {
-        let mut subject = text(&invocation["address"]);
-        let trigger = &invocation["lifecycle_action_trigger"];
-        if trigger.is_object() {
-            let (event, resource) = (
-                text(&trigger["action_trigger_event"]),
-                text(&trigger["triggering_resource_address"]),
-            );
-            let (block, index) = (
-                &trigger["action_trigger_block_index"],
-                &trigger["actions_list_index"],
-            );
-            subject += &format!(" ({event} of {resource}, trigger {block}, action {index})");
+        if let Some(change) = change(&resource["change"], resource["previous_address"].as_str()) {
+            results.insert(subject, change);
         }
-        subject.extend(trigger["deposed"].as_str().map(|key| format!(" (deposed {key})")));
-        let caller = invocation["invoke_action_trigger"]["calling_resource_address"].as_str();
-        subject.extend(caller.map(|caller| format!(" (for {caller})")));
-        let sensitive = &invocation["config_sensitive"];
-        let config = ValueNode::new(
-            invocation.get("config_values"),
-            &invocation["config_unknown"],
-            [sensitive; 2],
-        );
-        let change = Change {
+    }
+
+    for (name, output) in plan["output_changes"].as_object().into_iter().flatten() {
+        if let Some(change) = change(output, None) {
+            results.insert(format!("output.{name}"), change);
+        }
+    }
+
+    for invocation in elements(&plan["action_invocations"]) {
+        let config = ValueNode {
+            unknown: &invocation["config_unknown"],
+            sensitive: &invocation["config_sensitive"],
+            ..ValueNode::plain(invocation.get("config_values"))
+        };
+        let change = SubjectChange {
             summary: "invoke".to_owned(),
             replace_attributes: BTreeSet::new(),
             values: vec![("config", config)],
         };
-        results.insert(subject, change);
+        results.insert(invocation_subject(invocation), change);
     }
     results
 }
 
-fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<Change<'a>> {
-    let actions = Vec::from_iter(elements(&change["actions"]).filter_map(Json::as_str));
+/// The address of an action, with the trigger or the caller that distinguishes this invocation from others.
+fn invocation_subject(invocation: &Json) -> String {
+    let mut subject = text(&invocation["address"]).to_owned();
+
+    let trigger = &invocation["lifecycle_action_trigger"];
+    if trigger.is_object() {
+        let event = text(&trigger["action_trigger_event"]);
+        let resource = text(&trigger["triggering_resource_address"]);
+        let block = &trigger["action_trigger_block_index"];
+        let index = &trigger["actions_list_index"];
+        subject += &format!(" ({event} of {resource}, trigger {block}, action {index})");
+    }
+    if let Some(key) = trigger["deposed"].as_str() {
+        subject += &format!(" (deposed {key})");
+    }
+    if let Some(caller) = invocation["invoke_action_trigger"]["calling_resource_address"].as_str() {
+        subject += &format!(" (for {caller})");
+    }
+    subject
+}
+
+/// Reads the change of an object or output. Returns `None` if it has no effect.
+fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<SubjectChange<'a>> {
+    let actions: Vec<&str> = elements(&change["actions"]).filter_map(Json::as_str).collect();
     let is_import = change["importing"].is_object();
+    if actions == ["no-op"] && moved_from.is_none() && !is_import {
+        return None;
+    }
+
     let mut summary = actions.join(" and ");
     if let Some(address) = moved_from {
         summary += &format!(" after a move from {address}");
@@ -156,27 +189,28 @@ fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<Change<'a>> 
     if is_import {
         summary += " after an import";
     }
-    let (before, after) = (&change["before_sensitive"], &change["after_sensitive"]);
-    (actions != ["no-op"] || moved_from.is_some() || is_import).then(|| Change {
+
+    let before = ValueNode {
+        value: change.get("before"),
+        unknown: &Json::Null,
+        sensitive: &change["before_sensitive"],
+        opposite_sensitive: &change["after_sensitive"],
+    };
+    let after = ValueNode {
+        value: change.get("after"),
+        unknown: &change["after_unknown"],
+        sensitive: &change["after_sensitive"],
+        opposite_sensitive: &change["before_sensitive"],
+    };
+    let importing = ValueNode::plain(change.get("importing"));
+
+    Some(SubjectChange {
         summary,
         // The later steps of a path can contain values.
         replace_attributes: elements(&change["replace_paths"])
             .filter_map(|path| path[0].as_str())
             .collect(),
-        values: vec![
-            (
-                "before",
-                ValueNode::new(change.get("before"), &Json::Null, [before, after]),
-            ),
-            (
-                "after",
-                ValueNode::new(change.get("after"), &change["after_unknown"], [after, before]),
-            ),
-            (
-                "importing",
-                ValueNode::new(change.get("importing"), &Json::Null, [&Json::Null; 2]),
-            ),
-        ],
+        values: vec![("before", before), ("after", after), ("importing", importing)],
     })
 }
 
@@ -185,8 +219,9 @@ fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<Change<'a>> 
 struct ValueNode<'a> {
     value: Option<&'a Json>,
     unknown: &'a Json,
-    /// The marks of this value, and those of the value on the other side of the change.
-    sensitive: [&'a Json; 2],
+    sensitive: &'a Json,
+    /// The marks of the value on the other side of the change, which often has the same content.
+    opposite_sensitive: &'a Json,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -205,12 +240,27 @@ impl Step<'_> {
 }
 
 impl<'a> ValueNode<'a> {
-    fn new(value: Option<&'a Json>, unknown: &'a Json, sensitive: [&'a Json; 2]) -> Self {
+    /// A value that has no unknown or sensitive parts.
+    fn plain(value: Option<&'a Json>) -> Self {
         Self {
             value,
-            unknown,
-            sensitive,
+            unknown: &Json::Null,
+            sensitive: &Json::Null,
+            opposite_sensitive: &Json::Null,
         }
+    }
+
+    fn is_sensitive(self) -> bool {
+        self.sensitive == true
+    }
+
+    /// Whether a description must hide the value.
+    fn is_masked(self) -> bool {
+        self.is_sensitive() || self.opposite_sensitive == true
+    }
+
+    fn has_content(self) -> bool {
+        self.unknown == true || self.value.is_some_and(|value| !value.is_null())
     }
 
     fn child(self, step: Step<'_>) -> Self {
@@ -222,11 +272,12 @@ impl<'a> ValueNode<'a> {
                 step.of(tree).unwrap_or(&Json::Null)
             }
         };
-        Self::new(
-            self.value.and_then(|value| step.of(value)),
-            descend(self.unknown),
-            self.sensitive.map(descend),
-        )
+        Self {
+            value: self.value.and_then(|value| step.of(value)),
+            unknown: descend(self.unknown),
+            sensitive: descend(self.sensitive),
+            opposite_sensitive: descend(self.opposite_sensitive),
+        }
     }
 
     /// An object omits its unknown attributes, so those are taken from the other tree.
@@ -260,19 +311,24 @@ struct Comparison<'a> {
 }
 
 impl Comparison<'_> {
-    fn changes(&mut self, changes: [Option<&Change<'_>>; 2]) {
+    fn changes(&mut self, changes: [Option<&SubjectChange<'_>>; 2]) {
         let [terraform, ashlar] = match changes {
             [Some(terraform), Some(ashlar)] if terraform.summary == ashlar.summary => [terraform, ashlar],
             _ => {
                 let summaries =
                     changes.map(|change| change.map_or("no change", |change| &change.summary).to_owned());
-                return self.report("actions", summaries, false);
+                return self.report("actions", summaries);
             }
         };
+
         if terraform.replace_attributes != ashlar.replace_attributes {
-            let names =
-                [terraform, ashlar].map(|change| format!("{:?}", Vec::from_iter(&change.replace_attributes)));
-            self.report("attributes that force replacement", names, false);
+            let list = |change: &SubjectChange<'_>| {
+                format!("{:?}", change.replace_attributes.iter().collect::<Vec<_>>())
+            };
+            self.report(
+                "attributes that force replacement",
+                [list(terraform), list(ashlar)],
+            );
         }
         for ((name, terraform), (_, ashlar)) in terraform.values.iter().zip(&ashlar.values) {
             self.values(name, [*terraform, *ashlar]);
@@ -280,32 +336,33 @@ impl Comparison<'_> {
     }
 
     fn values(&mut self, path: &str, nodes: [ValueNode<'_>; 2]) {
-        let is_masked = nodes
-            .iter()
-            .flat_map(|node| node.sensitive)
-            .any(|marks| marks == true);
+        let [terraform, ashlar] = nodes;
+        let is_masked = terraform.is_masked() || ashlar.is_masked();
+
         let descriptions = nodes.map(ValueNode::describe);
         if descriptions[0] != descriptions[1] {
-            let mut texts = nodes.iter().filter_map(|node| node.value?.as_str());
-            let is_masked =
-                is_masked || texts.any(|text| self.secrets.iter().any(|secret| text.contains(secret)));
-            let masked = [SENSITIVE, "a different value"].map(str::to_owned);
-            let descriptions = if is_masked { masked } else { shorten(descriptions) };
-            return self.report(path, descriptions, false);
+            if is_masked || self.contains_secret(terraform) || self.contains_secret(ashlar) {
+                return self.report(path, [SENSITIVE, "a different value"].map(str::to_owned));
+            }
+            return self.report(path, shorten(descriptions));
         }
-        let steps = BTreeSet::from_iter(nodes.into_iter().flat_map(ValueNode::steps));
-        let marks = nodes.map(|node| node.sensitive[0] == true);
-        let has_content = nodes[0].unknown == true || nodes[0].value.is_some_and(|value| !value.is_null());
-        if steps.is_empty() && has_content && marks[0] != marks[1] {
-            let descriptions = marks.map(|is_marked| {
-                if is_marked {
+
+        let steps: BTreeSet<_> = nodes.into_iter().flat_map(ValueNode::steps).collect();
+        if steps.is_empty() && terraform.has_content() && terraform.is_sensitive() != ashlar.is_sensitive() {
+            let describe = |node: ValueNode<'_>| {
+                let text = if node.is_sensitive() {
                     SENSITIVE
                 } else {
                     "the same value, not sensitive"
-                }
+                };
+                text.to_owned()
+            };
+            self.add(Difference {
+                is_extra_masking: ashlar.is_sensitive(),
+                ..self.difference(path, nodes.map(describe))
             });
-            self.report(path, descriptions.map(str::to_owned), marks[1]);
         }
+
         for step in steps {
             let path = match step {
                 // The keys of a sensitive map are sensitive too.
@@ -318,14 +375,27 @@ impl Comparison<'_> {
         }
     }
 
-    fn report(&mut self, path: &str, [terraform, ashlar]: [String; 2], is_extra_masking: bool) {
-        let difference = Difference {
+    fn contains_secret(&self, node: ValueNode<'_>) -> bool {
+        let text = node.value.and_then(Json::as_str);
+        text.is_some_and(|text| self.secrets.iter().any(|secret| text.contains(secret)))
+    }
+
+    fn report(&mut self, path: &str, descriptions: [String; 2]) {
+        self.add(self.difference(path, descriptions));
+    }
+
+    fn difference(&self, path: &str, [terraform, ashlar]: [String; 2]) -> Difference {
+        Difference {
             subject: self.subject.to_owned(),
             path: path.to_owned(),
             terraform,
             ashlar,
-            is_extra_masking,
-        };
+            is_extra_masking: false,
+        }
+    }
+
+    /// Skips a repetition, which occurs because all parts of a masked value have the same path.
+    fn add(&mut self, difference: Difference) {
         if self.differences.last() != Some(&difference) {
             self.differences.push(difference);
         }
@@ -340,6 +410,7 @@ fn shorten(texts: [String; 2]) -> [String; 2] {
         .take_while(|(a, b)| a == b)
         .count();
     let skipped = common.saturating_sub(MAX_VALUE_CHARS / 2);
+
     texts.map(|text| {
         let mut rest = text.chars().skip(skipped);
         let shown: String = rest.by_ref().take(MAX_VALUE_CHARS).collect();

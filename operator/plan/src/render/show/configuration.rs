@@ -55,6 +55,7 @@ impl Document<'_> {
         let Some(module) = self.tree.members.get(path).map(|member| &member.module) else {
             return json!({});
         };
+
         let actions = module.actions.iter().map(|((kind, name), action)| {
             let provider = providers::key_of(&action.local_provider.to_string(), path);
             let members = [
@@ -67,6 +68,7 @@ impl Document<'_> {
             ];
             object([], members)
         });
+
         let calls = by_name(&module.calls, |name, call| self.call(&path.child(name), call));
         let outputs = by_name(&module.outputs, |_, output| {
             let members = [
@@ -76,21 +78,33 @@ impl Document<'_> {
             ];
             object([("expression", expression(&output.value))], members)
         });
+
         let variables = by_name(&module.variables, |_, variable| {
             let default = variable
                 .default
-                .iter()
+                .as_ref()
                 .map(|value| ("default", known(value).into()));
-            let description = ("description", json!(variable.description));
-            object(default, [description, ("sensitive", variable.sensitive.into())])
+            let members = [
+                ("description", json!(variable.description)),
+                ("sensitive", variable.sensitive.into()),
+            ];
+            object(default, members)
         });
-        let mut resources = Vec::from_iter(module.resources.iter().filter(|(resource, _)| {
-            resource.mode != Mode::Ephemeral && !(path.is_root() && self.excluded.contains(resource))
-        }));
+
+        let is_listed = |resource: &Resource| {
+            let is_excluded = path.is_root() && self.excluded.contains(resource);
+            resource.mode != Mode::Ephemeral && !is_excluded
+        };
+        let mut resources: Vec<_> = module
+            .resources
+            .iter()
+            .filter(|(resource, _)| is_listed(resource))
+            .collect();
         resources.sort_by_cached_key(|(resource, _)| (resource.mode == Mode::Data, resource.to_string()));
         let resources = resources
             .iter()
             .map(|(resource, config)| self.resource(path, resource, config));
+
         let members = [
             ("actions", actions.collect()),
             ("module_calls", calls),
@@ -102,9 +116,13 @@ impl Document<'_> {
     }
 
     fn call(&self, callee: &ModuleAddr, call: &ModuleCall) -> Json {
-        let constant = |expr: &Option<Expr>| evaluate_constant(expr.as_ref()?).0.as_str().cloned();
+        let constant = |expr: &Option<Expr>| {
+            let (value, _) = evaluate_constant(expr.as_ref()?);
+            value.as_str().cloned()
+        };
         let source = constant(&call.source).or_else(|| Some(self.tree.members.get(callee)?.source.clone()));
         let expressions = by_name(&self.tree.arguments(callee), |_, expr| expression(expr));
+
         let members = [
             ("count_expression", optional(call.count.as_ref())),
             ("depends_on", call.depends_on.as_deref().map(dependencies).into()),
@@ -127,6 +145,7 @@ impl Document<'_> {
                 [("expressions", expressions.into()), ("type", json!(*block.kind))],
             )
         });
+
         let members = [
             ("address", resource.to_string().into()),
             ("count_expression", optional(config.count.as_ref())),
@@ -167,7 +186,10 @@ fn optional(expr: Option<&Expr>) -> Json {
 }
 
 fn dependencies(entries: &[DependsOn]) -> Json {
-    let address = |entry: &DependsOn| Some(subject(&Reference::parse(&entry.traversal).ok()??));
+    let address = |entry: &DependsOn| {
+        let reference = Reference::parse(&entry.traversal).ok().flatten()?;
+        Some(subject(&reference))
+    };
     entries.iter().filter_map(address).collect()
 }
 

@@ -74,12 +74,13 @@ impl fmt::Display for Counts {
 
 /// Summarizes a plan in one line for a status or an event. It contains counts but no values.
 pub fn summary(plan: &Plan) -> String {
-    let mut notes = Vec::new();
     let counts = plan.summary();
-    for (count, description) in [(counts.moves, "moved"), (counts.drift, "changed outside Ashlar")] {
-        if count > 0 {
-            notes.push(format!(" Objects {description}: {count}."));
-        }
+    let mut notes = Vec::new();
+    if counts.moves > 0 {
+        notes.push(format!(" Objects moved: {}.", counts.moves));
+    }
+    if counts.drift > 0 {
+        notes.push(format!(" Objects changed outside Ashlar: {}.", counts.drift));
     }
     if counts.outputs > 0 {
         notes.push(format!(" Outputs changed: {}.", counts.outputs));
@@ -87,5 +88,6 @@ pub fn summary(plan: &Plan) -> String {
     if plan.errored {
         notes.push(" Planning did not complete.".to_owned());
     }
+
     format!("Plan: {}{}", Counts::of(plan), notes.concat())
 }

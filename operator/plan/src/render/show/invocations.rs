@@ -16,24 +16,29 @@ pub(super) fn of_plan(plan: &Plan, schemas: &Schemas) -> Json {
 
 fn of_invocation(invocation: &Invocation, schemas: &Schemas) -> Json {
     let Invocation { action, config, .. } = invocation;
-    let sensitive = action_schema_of(invocation, schemas).map_or(Json::Bool(!config.is_null()), |schema| {
-        tree::sensitive(&mark_sensitive(schema, config.clone()))
-    });
+    // Without a schema, the whole configuration is sensitive.
+    let sensitive = match action_schema_of(invocation, schemas) {
+        Some(schema) => tree::sensitive(&mark_sensitive(schema, config.clone())),
+        None => Json::Bool(!config.is_null()),
+    };
+    let trigger = match invocation.caller() {
+        Some(caller) => of_caller(&caller),
+        None => ("invoke_action_trigger", json!({})),
+    };
+
     Json::from_iter([
         ("address", json!(action.to_string())),
         ("config_sensitive", sensitive),
         ("config_unknown", tree::unknown(config)),
         ("config_values", tree::known(config).unwrap_or_default()),
-        match invocation.caller() {
-            None => ("invoke_action_trigger", json!({})),
-            Some(caller) => of_caller(&caller),
-        },
+        trigger,
         ("name", Json::from(&*action.name)),
         ("provider_name", json!(invocation.provider.provider.to_string())),
         ("type", Json::from(&*action.kind)),
     ])
 }
 
+/// The name and the value of the member that describes the cause of an invocation.
 fn of_caller(caller: &Caller) -> (&'static str, Json) {
     let address = caller.resource.to_string();
     let Some(event) = caller.event else {
@@ -42,6 +47,7 @@ fn of_caller(caller: &Caller) -> (&'static str, Json) {
             json!({ "calling_resource_address": address }),
         );
     };
+
     let mut trigger = json!({
         "action_trigger_block_index": caller.block,
         "action_trigger_event": event.json_name(),

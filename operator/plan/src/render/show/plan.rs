@@ -16,26 +16,13 @@ use super::{
     state::state_json,
     tree::{self, set_nonempty},
 };
-use crate::{Action, Change, Mode, Plan, Schemas};
+use crate::{Action, Change, Mode, OutputChange, Plan, Schemas};
 
 /// Converts a plan to format 1.2, without `configuration`, `prior_state` and `relevant_attributes`. **The result
 /// contains sensitive values in plain text**, and must never reach a status, an event or a log.
 pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
     let changes: Vec<Json> = listed_changes(&plan.changes)
-        .map(|change| {
-            let mut out = change::resource_change(change, schemas);
-            // Both orders are applied alike: the new object takes the place of the old one in the state.
-            if change.action == Action::ForgetThenCreate
-                && change.create_before_destroy
-                && plan.options.dialect == ashlar_value::Dialect::Terraform
-            {
-                out["change"]["actions"] = json!(["create", "forget"]);
-            }
-            if let (Some(block), None) = (plan.generated.get(&change.address), change.deposed) {
-                out["change"]["generated_config"] = (**block).into();
-            }
-            out
-        })
+        .map(|change| planned_change(plan, change, schemas))
         .collect();
     // Only a refresh-only plan lists a pure move as drift. Other plans list it as a change.
     let is_listed =
@@ -57,6 +44,7 @@ pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
         let change = change::resource_change(&deferred.change, schemas);
         json!({ "reason": deferred.reason.as_str(), "resource_change": change })
     });
+
     let mut out = json!({
         "format_version": "1.2",
         "terraform_version": TERRAFORM_VERSION,
@@ -81,16 +69,34 @@ pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
     out
 }
 
+/// An element of `resource_changes`.
+fn planned_change(plan: &Plan, change: &Change, schemas: &Schemas) -> Json {
+    let mut out = change::resource_change(change, schemas);
+    // Both orders are applied alike: the new object takes the place of the old one in the state.
+    if change.action == Action::ForgetThenCreate
+        && change.create_before_destroy
+        && plan.options.dialect == ashlar_value::Dialect::Terraform
+    {
+        out["change"]["actions"] = json!(["create", "forget"]);
+    }
+    if change.deposed.is_none()
+        && let Some(block) = plan.generated.get(&change.address)
+    {
+        out["change"]["generated_config"] = (**block).into();
+    }
+    out
+}
+
 /// Terraform compares the encoded states before and after a refresh, and rewrites a data source whenever it reads it.
 /// It therefore reports every refresh-only plan with a data source as applyable.
 fn is_applyable(plan: &Plan) -> bool {
-    let rewritten = plan.options.mode == Mode::RefreshOnly && plan.options.selection.is_whole();
+    let rewrites_data =
+        plan.options.mode == Mode::RefreshOnly && plan.options.selection.is_whole() && !plan.errored;
     let has_data = |state: &State| {
         let mut objects = state.objects();
         objects.any(|(address, ..)| address.resource.resource.mode == ResourceMode::Data)
     };
-    plan.is_applyable()
-        || rewritten && !plan.errored && (has_data(&plan.previous_state) || has_data(&plan.prior_state))
+    plan.is_applyable() || (rewrites_data && (has_data(&plan.previous_state) || has_data(&plan.prior_state)))
 }
 
 /// Terraform lists the changes of shallower modules first, and omits the removals of data sources.
@@ -106,6 +112,7 @@ fn listed_changes(changes: &[Change]) -> impl Iterator<Item = &Change> {
 /// text.**
 pub fn whole_plan_json(plan: &Plan, config: &Tree, schemas: &Schemas) -> Result<Json, Diags> {
     let mut json = plan_json(plan, schemas);
+
     // A variable without a stored value shows its default, even if it is ephemeral.
     for (name, variable) in &config.root().variables {
         if let Some(default) = &variable.default
@@ -114,14 +121,13 @@ pub fn whole_plan_json(plan: &Plan, config: &Tree, schemas: &Schemas) -> Result<
             json["variables"][&**name] = json!({ "value": tree::known(default) });
         }
     }
+
     // Generated resource blocks are not part of the configuration yet.
     let generated = plan.generated.keys().map(|address| &address.resource.resource);
     json["configuration"] = configuration(config, schemas, generated.collect());
-    set_nonempty(
-        &mut json,
-        "relevant_attributes",
-        relevant::of_plan(plan, config, schemas),
-    );
+    let relevant = relevant::of_plan(plan, config, schemas);
+    set_nonempty(&mut json, "relevant_attributes", relevant);
+
     if !plan.prior_state.is_empty() {
         let mut state = state_json(&plan.prior_state, schemas)?;
         // `prior_state` omits the check results of the previous run.
@@ -141,48 +147,57 @@ fn planned_values(plan: &Plan, schemas: &Schemas) -> Json {
     let mut changes: Vec<_> = plan.changes.iter().filter(remains).collect();
     changes.sort_by_cached_key(|change| change.address.to_string());
     for change in changes {
-        let schema = schema_of(change, schemas);
-        let mut out = change::instance_fields(&change.address, &change.provider.provider);
-        out["schema_version"] = schema.map_or(0, |schema| schema.version).into();
-        if let Some(values) = tree::attributes(&change.after) {
-            out["values"] = values;
-        }
-        // Planning has already applied the schema's marks. Without a schema, the whole object is sensitive.
-        out["sensitive_values"] = match schema {
-            Some(_) => tree::sensitive(&change.after),
-            None => change::sensitive(None, &change.after),
-        };
-        if let (Some(identity), Some(value)) = (
-            schema.and_then(|schema| schema.identity.as_ref()),
-            change.after_identity.as_ref().filter(|value| !value.is_null()),
-        ) {
-            out["identity_schema_version"] = identity.version.into();
-            if let Some(identity) = tree::known(value) {
-                out["identity"] = identity;
-            }
-        }
-        modules.add(&change.address.resource.module, out);
+        modules.add(&change.address.resource.module, planned_object(change, schemas));
     }
+
     let outputs = plan
         .outputs
         .iter()
-        .filter(|(_, output)| output.action != Action::Delete);
-    let outputs = outputs.map(|(name, output)| {
-        let mut out = json!({});
-        out["sensitive"] = (output.sensitive.0 || output.sensitive.1).into();
-        // An unchanged output shows its value from the state, where a null is absent and so has no type.
-        let value = match output.action {
-            Action::NoOp => &output.before,
-            _ => &output.after,
-        };
-        if value.is_wholly_known() {
-            let ty = ashlar_value::json::type_to_json(&value.ty());
-            out["type"] = ty;
-            out["value"] = tree::known(value).unwrap_or(Json::Null);
-        }
-        (name.to_string(), out)
-    });
+        .filter(|(_, output)| output.action != Action::Delete)
+        .map(|(name, output)| (name.to_string(), planned_output(output)));
+
     let mut out = json!({ "root_module": modules.into_json() });
     set_nonempty(&mut out, "outputs", outputs.collect());
+    out
+}
+
+fn planned_object(change: &Change, schemas: &Schemas) -> Json {
+    let schema = schema_of(change, schemas);
+    let mut out = change::instance_fields(&change.address, &change.provider.provider);
+    out["schema_version"] = schema.map_or(0, |schema| schema.version).into();
+    if let Some(values) = tree::attributes(&change.after) {
+        out["values"] = values;
+    }
+    // Planning has already applied the schema's marks. Without a schema, the whole object is sensitive.
+    out["sensitive_values"] = match schema {
+        Some(_) => tree::sensitive(&change.after),
+        None => change::sensitive(None, &change.after),
+    };
+
+    if let Some(identity_schema) = schema.and_then(|schema| schema.identity.as_ref())
+        && let Some(identity) = &change.after_identity
+        && !identity.is_null()
+    {
+        out["identity_schema_version"] = identity_schema.version.into();
+        if let Some(identity) = tree::known(identity) {
+            out["identity"] = identity;
+        }
+    }
+    out
+}
+
+fn planned_output(output: &OutputChange) -> Json {
+    let mut out = json!({});
+    out["sensitive"] = change::is_output_sensitive(output).into();
+
+    // An unchanged output shows its value from the state, where a null is absent and so has no type.
+    let value = match output.action {
+        Action::NoOp => &output.before,
+        _ => &output.after,
+    };
+    if value.is_wholly_known() {
+        out["type"] = ashlar_value::json::type_to_json(&value.ty());
+        out["value"] = tree::known(value).unwrap_or(Json::Null);
+    }
     out
 }

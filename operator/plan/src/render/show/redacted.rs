@@ -37,10 +37,12 @@ pub fn redacted_changes(plan: &Plan, schemas: &Schemas) -> Vec<RedactedChange> {
 
 fn redact(change: &Change, schemas: &Schemas) -> RedactedChange {
     let differs = change.action == Action::Update || change.action.is_replace();
-    let schema = schema_of(change, schemas).filter(|_| differs);
-    let paths: BTreeSet<String> = schema
-        .map(|schema| changed_attributes(change, schema))
-        .unwrap_or_default();
+    let paths = if differs && let Some(schema) = schema_of(change, schemas) {
+        changed_attributes(change, schema)
+    } else {
+        BTreeSet::new()
+    };
+
     RedactedChange {
         address: change.subject(),
         action: change.action,

@@ -43,6 +43,7 @@ pub(crate) fn attributes(
         seen: BTreeSet::new(),
         results: BTreeMap::new(),
     };
+
     for change in plan.changes.iter().filter(|change| change.action != Action::NoOp) {
         let ResourceInstance { resource, .. } = &change.address;
         search.visit_resource(&resource.module, &resource.resource, &[]);
@@ -56,6 +57,7 @@ pub(crate) fn attributes(
             search.visit_symbol(module, Symbol::Output(name.clone()));
         }
     }
+
     search.run();
     search.results.into_values()
 }
@@ -150,6 +152,7 @@ impl<'a> Search<'a> {
         let Some((_, schema)) = self.find_resource(module, resource) else {
             return;
         };
+
         let prefix = if module.is_root() {
             String::new()
         } else {
@@ -173,8 +176,12 @@ impl<'a> Search<'a> {
 
     /// Queues the references in the definition of the referenced value.
     fn follow(&mut self, scoped: ScopedReference<'a>) {
-        let (module, reference) = (scoped.module, scoped.reference);
-        match (reference.subject, scoped.enclosing) {
+        let ScopedReference {
+            module,
+            enclosing,
+            reference,
+        } = scoped;
+        match (reference.subject, enclosing) {
             (_, Some(resource)) => self.visit_symbol(&module, Symbol::Repetition(resource)),
             (Subject::Resource(resource), _) => self.visit_resource(&module, &resource, reference.remaining),
             (Subject::Module { call, output }, _) => {
@@ -194,7 +201,8 @@ impl<'a> Search<'a> {
         };
         let exprs = self.definitions.get(&(module.config(), symbol));
         for expr in exprs.into_iter().flatten() {
-            self.add(&scope, None, references(expr).0);
+            let (references, _) = references(expr);
+            self.add(&scope, None, references);
         }
     }
 
@@ -212,22 +220,27 @@ fn references_at<'a>(bodies: &[&'a Body], schema: &'a Block, steps: &[Step]) -> 
     if bodies.is_empty() {
         return steps.is_empty().then(Vec::new);
     }
+
     // The name of a repeatable block does not narrow the selection.
     let narrows = |name: &str| {
         let nested = schema.blocks.get(name);
         nested.is_none_or(|nested| nested.nesting.is_one())
     };
     let mut names = steps.iter().map_while(trim::name).zip(1..);
+    // If no step narrows the selection, all references count.
     let Some((name, consumed)) = names.find(|(name, _)| narrows(name)) else {
         let all = bodies.iter().flat_map(|body| block_references(body, schema).0);
         return Some(all.collect());
     };
+
+    // The name selects an argument, unless it is that of a nested block.
     let Some(nested) = schema.blocks.get(&*name) else {
         let arguments = bodies.iter().flat_map(|body| static_items(body, schema).0);
         let selected = arguments.filter(|argument| *argument.name.name == *name);
         let results = selected.flat_map(|argument| references(&argument.expr).0);
         return Some(results.collect());
     };
+
     let (inner, generators): (Vec<_>, Vec<_>) = bodies
         .iter()
         .map(|body| nested_bodies(body, schema, &name))

@@ -19,11 +19,13 @@ pub fn state_json(state: &State, schemas: &Schemas) -> Result<Json, Diags> {
     if state.is_empty() {
         return Ok(json!({ "format_version": "1.0" }));
     }
+
     let mut modules = ModuleTree::default();
     for (address, deposed, object) in state.objects() {
         let resource = resource(state, schemas, &address, deposed, object)?;
         modules.add(&address.resource.module, resource);
     }
+
     let mut values = json!({});
     let outputs: Json = state
         .outputs
@@ -39,6 +41,7 @@ pub fn state_json(state: &State, schemas: &Schemas) -> Result<Json, Diags> {
         .collect();
     set_nonempty(&mut values, "outputs", outputs);
     values["root_module"] = modules.into_json();
+
     let mut out =
         json!({ "format_version": "1.0", "terraform_version": TERRAFORM_VERSION, "values": values });
     if let Some(results) = &state.check_results {
@@ -51,6 +54,7 @@ pub(crate) fn unreadable_object(address: &ResourceInstance, detail: String) -> D
     Diags::from(Diag::error("Failed to read state", detail).or_address(address))
 }
 
+/// An element of a module's `resources`.
 fn resource(
     state: &State,
     schemas: &Schemas,
@@ -75,6 +79,7 @@ fn resource(
         );
         return Err(unreadable_object(address, detail));
     }
+
     let value =
         decode_object(object, schema).map_err(|errors| errors.map(|error| error.or_address(address)))?;
     let mut out = change::instance_fields(address, provider);
@@ -89,6 +94,7 @@ fn resource(
         out["values"] = values;
     }
     out["sensitive_values"] = change::sensitive(Some(schema), &value);
+
     if !object.dependencies.is_empty() {
         let dependencies = object.dependencies.iter().map(ToString::to_string);
         out["depends_on"] = dependencies.collect();

@@ -10,7 +10,35 @@ use super::{
     painter::Painter,
     writer::Writer,
 };
-use crate::{Action, Change, Invocation, Plan, Schemas, render::show::action_schema_of};
+use crate::{Action, Caller, Change, Invocation, Plan, Schemas, render::show::action_schema_of};
+
+/// Identifies a group of triggered actions. Groups sort in the order in which they run.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct GroupKey {
+    /// Whether the group belongs to the half of a replacement that runs last.
+    is_second_part: bool,
+    is_after: bool,
+    /// The name of the part of the change, for the title.
+    part: &'static str,
+}
+
+impl GroupKey {
+    fn of(caller: &Caller, change: &Change) -> Self {
+        let part = if caller.is_destroyed() {
+            "destruction"
+        } else if caller.on_failure.is_some() && change.action.is_replace() {
+            "creation"
+        } else {
+            "change"
+        };
+        let destroys_last = change.action == Action::CreateThenDelete;
+        Self {
+            is_second_part: caller.is_destroyed() == destroys_last,
+            is_after: !caller.is_before(),
+            part,
+        }
+    }
+}
 
 /// Writes the actions that a change triggers, in groups before and after each part of the change.
 pub(super) fn write_triggered(
@@ -26,22 +54,20 @@ pub(super) fn write_triggered(
             .as_ref()
             .is_some_and(|trigger| trigger.resource == change.address)
     });
-    let mut groups: BTreeMap<_, Vec<&Invocation>> = BTreeMap::new();
-    for (invocation, caller) in triggered.filter_map(|invocation| Some((invocation, invocation.caller()?))) {
-        if caller.event.is_some() && caller.deposed == change.deposed {
-            let is_second_part = caller.is_destroyed() == (change.action == Action::CreateThenDelete);
-            let part = match caller.is_destroyed() {
-                true => "destruction",
-                false if caller.on_failure.is_some() && change.action.is_replace() => "creation",
-                false => "change",
-            };
+    let mut groups: BTreeMap<GroupKey, Vec<&Invocation>> = BTreeMap::new();
+    for invocation in triggered {
+        if let Some(caller) = invocation.caller()
+            && caller.event.is_some()
+            && caller.deposed == change.deposed
+        {
             groups
-                .entry((is_second_part, !caller.is_before(), part))
+                .entry(GroupKey::of(&caller, change))
                 .or_default()
                 .push(invocation);
         }
     }
-    for ((_, is_after, part), group) in groups {
+
+    for (GroupKey { is_after, part, .. }, group) in groups {
         let timing = if is_after { "after" } else { "before" };
         let title = format!("# These actions run one by one {timing} the {part}:");
         out.paragraph(&format!("    {}", painter.bold(&title)));
@@ -70,10 +96,12 @@ fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out
         "    action \"{}\" \"{}\" {{\n",
         action.kind, action.name
     ));
+
     let on_failure = invocation.caller().and_then(|caller| caller.on_failure);
     if let Some(setting) = on_failure.filter(|setting| *setting != OnFailure::Halt) {
         out.lines(&format!("        # (on_failure = {})\n", setting.keyword()));
     }
+
     match action_schema_of(invocation, schemas) {
         None => out.lines("        # (configuration hidden because the provider schema is not available)\n"),
         Some(_) if config.is_null() => {}

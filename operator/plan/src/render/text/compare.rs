@@ -1,4 +1,6 @@
 //! Compares an old and a new value, and chooses the form in which each position is shown.
+//!
+//! The two values are the *sides* of a comparison. A *replace path* leads to an attribute that forces a replacement.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -35,16 +37,20 @@ pub(super) fn change(change: &Change, schema: &Block) -> Node {
 
 /// Compares objects of a schema, and hides the attributes that it declares sensitive.
 pub(super) fn objects(sides: Sides<'_>, schema: &Block, replace_paths: &[Path]) -> Node {
-    // Any mark hides a value. From here on, `Sensitive` means that it is sensitive in the state.
-    let mut separate = |marks: Marks| {
+    // Any mark hides a value. Reducing the display mask to `Ephemeral` makes `Sensitive` mean that the value is sensitive
+    // in the state.
+    let mut reduce_display_mask = |marks: Marks| {
         if marks == display_mask() {
             Marks::EPHEMERAL
         } else {
             marks
         }
     };
-    let marked =
-        non_null(sides).map(|side| Some(mark_sensitive(schema, side?.clone().map_marks(&mut separate))));
+    let marked = non_null(sides).map(|side| {
+        let value = side?.clone().map_marks(&mut reduce_display_mask);
+        Some(mark_sensitive(schema, value))
+    });
+
     let root = Position {
         paths: replace_paths.iter().map(|path| &*path.0).collect(),
         depth: 0,
@@ -60,29 +66,33 @@ pub(super) fn values(sides: Sides<'_>) -> Node {
 
 /// Whether the schema could be from the legacy SDK, which does not distinguish `""` from null.
 fn is_legacy(schema: &Block) -> bool {
-    let fits = |attribute: &Attribute| {
-        let AttributeType::Plain(ty) = &attribute.ty else {
-            return false;
-        };
-        match std::iter::successors(Some(ty), |ty| ty.element())
-            .enumerate()
-            .last()
-        {
-            Some((0 | 2, innermost)) => innermost.is_primitive(),
-            Some((1, innermost)) => !innermost.has_dynamic(),
-            _ => false,
-        }
+    let has_new_nesting = |block: &NestedBlock| matches!(block.nesting, Nesting::Group | Nesting::Map);
+    schema.attributes.values().all(is_legacy_attribute) && !schema.blocks.values().any(has_new_nesting)
+}
+
+/// Whether the legacy SDK could have declared an attribute of this type.
+fn is_legacy_attribute(attribute: &Attribute) -> bool {
+    let AttributeType::Plain(ty) = &attribute.ty else {
+        return false;
     };
-    schema.attributes.values().all(fits)
-        && !schema
-            .blocks
-            .values()
-            .any(|block| matches!(block.nesting, Nesting::Group | Nesting::Map))
+
+    let mut innermost = ty;
+    let mut enclosing_collections = 0;
+    while let Some(element) = innermost.element() {
+        innermost = element;
+        enclosing_collections += 1;
+    }
+    match enclosing_collections {
+        0 | 2 => innermost.is_primitive(),
+        1 => !innermost.has_dynamic(),
+        _ => false,
+    }
 }
 
 /// What the schema declares about a position.
 #[derive(Clone, Copy)]
 enum Shape<'a> {
+    /// A plain attribute with a fixed type, or a part of one.
     Typed,
     /// The type is not fixed, so maps are shown as objects and null members are significant.
     Loose,
@@ -146,11 +156,13 @@ impl<'a> Shape<'a> {
     }
 }
 
+/// A place within the compared values.
 #[derive(Default)]
 struct Position<'a> {
     /// The remaining steps of the replace paths that lead here.
     paths: Vec<&'a [PathStep]>,
     depth: usize,
+    /// Whether an empty string counts as unset. See [`is_legacy`].
     legacy: bool,
 }
 
@@ -168,7 +180,7 @@ impl Position<'_> {
         }
     }
 
-    fn is_named(&self) -> bool {
+    fn ends_replace_path(&self) -> bool {
         self.paths.iter().any(|path| path.is_empty())
     }
 
@@ -176,17 +188,20 @@ impl Position<'_> {
         Node {
             key: Key::None,
             sign,
-            named: self.is_named(),
+            ends_replace_path: self.ends_replace_path(),
             form,
         }
     }
 
+    /// Compares the values at this position. The first form that suits them is used.
     fn compare(&self, sides: Sides<'_>, shape: Shape<'_>) -> Node {
         let [old, new] = sides;
+        // If only one side is present, it is both `first` and `last`.
         let null = Value::null(Type::Dynamic);
         let first = old.or(new).unwrap_or(&null);
         let last = new.unwrap_or(first);
         let sign = || Sign::of(sides, |old, new| old == new || (old.is_null() && new.is_null()));
+
         if is_marked(first) || is_marked(last) {
             return self.sensitive(sides, shape);
         }
@@ -194,21 +209,15 @@ impl Position<'_> {
             return self.node(sign(), Form::TooDeep);
         }
         if new.is_some_and(|new| !new.is_known()) {
-            let placeholder = match shape {
-                Shape::Declared(nesting, members) if nesting.is_one() && members.blocks.is_none() => {
-                    let names = members.attributes.keys();
-                    Some(Value::shared_object(names.map(|name| (name, Value::dynamic()))))
-                }
-                _ => None,
-            };
-            let replaced = old.map(|_| Box::new(self.compare([old, placeholder.as_ref()], shape)));
-            return self.node(Sign::of(sides, |_, _| false), Form::Unknown(replaced));
+            return self.unknown(old, shape);
         }
         if let (Some(kind), Some(other)) = (shape.kind(first), shape.kind(last))
             && (kind == other || (kind.has_keys() && other.has_keys()))
         {
             return self.container(sides, kind, self.children(sides, shape, kind));
         }
+
+        // The values are scalars, or have different kinds.
         let sign = sign();
         let form = if let Some(decoded) = convert(sides, decode_json) {
             let decoded = decoded.each_ref().map(Option::as_ref);
@@ -218,17 +227,36 @@ impl Position<'_> {
         } else if sign != Sign::Change {
             Form::Scalar(first.clone())
         } else if shape.kind(first) == shape.kind(last) {
-            Form::Swap(Box::new(
-                [first, last].map(|side| self.node(sign, Form::Scalar(side.clone()))),
-            ))
+            let removed = self.node(sign, Form::Scalar(first.clone()));
+            let added = self.node(sign, Form::Scalar(last.clone()));
+            Form::Swap(Box::new([removed, added]))
         } else {
-            Form::Swap(Box::new(
-                [[old, None], [None, new]].map(|half| self.compare(half, shape)),
-            ))
+            let removed = self.compare([old, None], shape);
+            let added = self.compare([None, new], shape);
+            Form::Swap(Box::new([removed, added]))
         };
         self.node(sign, form)
     }
 
+    /// The node of an unknown new value.
+    fn unknown(&self, old: Option<&Value>, shape: Shape<'_>) -> Node {
+        if old.is_none() {
+            return self.node(Sign::Add, Form::Unknown(None));
+        }
+
+        // The attributes of a nested object are shown as becoming unknown. Any other old value is shown as removed.
+        let placeholder = match shape {
+            Shape::Declared(nesting, members) if nesting.is_one() && members.blocks.is_none() => {
+                let names = members.attributes.keys();
+                Some(Value::shared_object(names.map(|name| (name, Value::dynamic()))))
+            }
+            _ => None,
+        };
+        let replaced = self.compare([old, placeholder.as_ref()], shape);
+        self.node(Sign::Change, Form::Unknown(Some(Box::new(replaced))))
+    }
+
+    /// The node of a value that is hidden on either side.
     fn sensitive(&self, sides: Sides<'_>, shape: Shape<'_>) -> Node {
         let sign = Sign::of(sides, |old, new| unmarked(old) == unmarked(new));
         let is_sensitive = |value: &Value| value.marks().contains(Mark::Sensitive);
@@ -239,13 +267,13 @@ impl Position<'_> {
             }),
             _ => None,
         };
+
+        let sign = if warning.is_some() { Sign::Change } else { sign };
         let block = shape.is_block();
-        self.node(
-            warning.map_or(sign, |_| Sign::Change),
-            Form::Sensitive { block, warning },
-        )
+        self.node(sign, Form::Sensitive { block, warning })
     }
 
+    /// The node of a container. It is shown as added, removed or unchanged unless a child changes in another way.
     fn container(&self, sides: Sides<'_>, kind: Kind, mut children: Vec<Node>) -> Node {
         let presence = Sign::of(sides, |_, _| true);
         if children
@@ -254,6 +282,8 @@ impl Position<'_> {
         {
             return self.node(Sign::Change, Form::Container(kind, children));
         }
+
+        // A write-only attribute has no value to compare, so it is added or removed with its container.
         for child in &mut children {
             if matches!(child.form, Form::WriteOnly { .. }) {
                 child.sign = presence;
@@ -268,7 +298,8 @@ impl Position<'_> {
             Shape::Declared(_, members) => Shape::Declared(Nesting::Single, members),
             plain => plain,
         };
-        let child = |(key, step, sides)| {
+
+        let child = |ElementPair { key, step, sides }| {
             let sides = match (shape, kind) {
                 (Shape::Declared(..), _) => non_null(sides),
                 (Shape::Typed, Kind::Object) => present(non_null(sides))?,
@@ -282,9 +313,11 @@ impl Position<'_> {
         elements(sides, kind).into_iter().filter_map(child).collect()
     }
 
+    /// Compares the attributes and the nested blocks of an object that has a schema.
     fn members(&self, sides: Sides<'_>, members: Members<'_>) -> Vec<Node> {
         let at = |name: &Arc<str>| self.below(Some(PathStep::Attr(name.clone())));
         let is_unset = |value: &Value| self.legacy && value.as_str().is_some_and(|text| text.is_empty());
+
         let attributes = members.attributes.iter().filter_map(|(name, attribute)| {
             let node = if attribute.write_only {
                 let sensitive = attribute.sensitive;
@@ -298,18 +331,20 @@ impl Position<'_> {
                 ..node
             })
         });
+
         let blocks = members.blocks.into_iter().flatten().flat_map(|(name, schema)| {
             let position = at(name);
             let blocks = position.blocks(non_null(entry(sides, name)), schema);
             blocks.into_iter().flatten().map(move |node| Node {
                 key: Key::Block {
                     name: name.clone(),
-                    label: node.key.words().next().map(Arc::from),
-                    collection_named: position.is_named(),
+                    label: node.key.name().map(Arc::from),
+                    collection_ends_replace_path: position.ends_replace_path(),
                 },
                 ..node
             })
         });
+
         attributes.chain(blocks).collect()
     }
 
@@ -321,14 +356,17 @@ impl Position<'_> {
         if kind == Kind::Block {
             return Some(vec![self.compare(sides, shape)]);
         }
+
         let populated = without(sides, |side| {
             side.is_known() && ops::elements(side).next().is_none()
         });
         if populated.into_iter().flatten().any(is_marked) {
             return Some(self.sensitive_blocks(populated, shape, kind));
         }
-        let unknown = new.filter(|new| !new.is_known());
-        let unknown = unknown.map(|_| self.node(Sign::of(sides, |_, _| false), Form::Unknown(None)));
+
+        // An unknown collection is shown as one unknown block, followed by the old blocks.
+        let is_unknown = new.is_some_and(|new| !new.is_known());
+        let unknown = is_unknown.then(|| self.node(Sign::of(sides, |_, _| false), Form::Unknown(None)));
         let children = self.children(sides, shape, kind);
         Some(unknown.into_iter().chain(children).collect())
     }
@@ -336,15 +374,22 @@ impl Position<'_> {
     /// One hidden block for each element of a marked collection. Labels are hidden too, and so is a side without
     /// marks, because it often has the same secret.
     fn sensitive_blocks(&self, sides: Sides<'_>, shape: Shape<'_>, kind: Kind) -> Vec<Node> {
-        let hide = |(_, step, pair): (Key, Option<PathStep>, Sides<'_>)| {
-            let marked = [0, 1].map(|side| Some(pair[side]?.clone().with_marks(sides[side]?.marks())));
-            self.below(step)
-                .sensitive(marked.each_ref().map(Option::as_ref), shape)
+        let [old, new] = sides;
+        let inherit_marks = |block: Option<&Value>, collection: Option<&Value>| {
+            Some(block?.clone().with_marks(collection?.marks()))
         };
-        let mut nodes = Vec::from_iter(elements(sides, kind).into_iter().map(hide));
+        let hide = |pair: ElementPair<'_>| {
+            let [old_block, new_block] = pair.sides;
+            let old_block = inherit_marks(old_block, old);
+            let new_block = inherit_marks(new_block, new);
+            self.below(pair.step)
+                .sensitive([old_block.as_ref(), new_block.as_ref()], shape)
+        };
+        let mut nodes: Vec<Node> = elements(sides, kind).into_iter().map(hide).collect();
+
         let whole = self.sensitive(sides, shape);
         let warns = |node: &Node| matches!(node.form, Form::Sensitive { warning: Some(_), .. });
-        if sides[1].is_some_and(|new| !new.is_known()) {
+        if new.is_some_and(|new| !new.is_known()) {
             nodes.insert(0, whole);
         } else if !nodes.iter().any(warns)
             && let Some(last) = nodes.last_mut()
@@ -356,37 +401,66 @@ impl Position<'_> {
     }
 }
 
-/// Pairs the elements of two containers, and gives the key and the path step of each pair.
-fn elements(sides: Sides<'_>, kind: Kind) -> Vec<(Key, Option<PathStep>, Sides<'_>)> {
+/// An old and a new element of a container that are compared with each other.
+struct ElementPair<'a> {
+    key: Key,
+    /// The step with which a replace path would select the element.
+    step: Option<PathStep>,
+    sides: Sides<'a>,
+}
+
+/// Pairs the elements of two containers.
+fn elements(sides: Sides<'_>, kind: Kind) -> Vec<ElementPair<'_>> {
     if kind.has_keys() {
-        let maps = sides.into_iter().flatten().filter_map(Value::as_entries);
-        let keys: BTreeSet<_> = maps.flat_map(BTreeMap::keys).collect();
-        let is_object =
-            kind == Kind::Object && matches!(sides[0].or(sides[1]).map(Value::data), Some(Data::Object(_)));
-        let element = |key: &Arc<str>| {
-            let step = match is_object {
-                true => PathStep::Attr(key.clone()),
-                false => PathStep::Index(Value::shared_string(key)),
-            };
-            (Key::Name(key.clone()), Some(step), entry(sides, key))
-        };
-        return keys.into_iter().map(element).collect();
+        keyed_elements(sides, kind)
+    } else {
+        unkeyed_elements(sides, kind)
     }
-    let [old, new] = sides.map(|side| side.and_then(Value::as_items).unwrap_or_default());
-    let pair = match kind {
-        Kind::List => pairing::by_content,
-        Kind::NestedList => pairing::by_index,
-        _ => pairing::by_equality,
-    };
-    let element = |[i, j]: pairing::Pair| {
-        let sides = [i.map(|i| &old[i]), j.map(|j| &new[j])];
-        let index = match kind {
-            Kind::Set | Kind::NestedSet => sides[1].or(sides[0]).cloned(),
-            _ => j.or(i).map(|index| Value::number(index as i64)),
+}
+
+fn keyed_elements(sides: Sides<'_>, kind: Kind) -> Vec<ElementPair<'_>> {
+    let maps = sides.into_iter().flatten().filter_map(Value::as_entries);
+    let keys: BTreeSet<_> = maps.flat_map(BTreeMap::keys).collect();
+    let [old, new] = sides;
+    let is_object = kind == Kind::Object && matches!(old.or(new).map(Value::data), Some(Data::Object(_)));
+
+    let element = |key: &Arc<str>| {
+        let step = if is_object {
+            PathStep::Attr(key.clone())
+        } else {
+            PathStep::Index(Value::shared_string(key))
         };
-        (Key::None, index.map(PathStep::Index), sides)
+        ElementPair {
+            key: Key::Name(key.clone()),
+            step: Some(step),
+            sides: entry(sides, key),
+        }
     };
-    pair(old, new).into_iter().map(element).collect()
+    keys.into_iter().map(element).collect()
+}
+
+fn unkeyed_elements(sides: Sides<'_>, kind: Kind) -> Vec<ElementPair<'_>> {
+    let [old, new] = sides.map(|side| side.and_then(Value::as_items).unwrap_or_default());
+    let pairs = match kind {
+        Kind::List => pairing::by_content(old, new),
+        Kind::NestedList => pairing::by_index(old, new),
+        _ => pairing::by_equality(old, new),
+    };
+
+    let element = |[old_index, new_index]: pairing::Pair| {
+        let old_item = old_index.map(|index| &old[index]);
+        let new_item = new_index.map(|index| &new[index]);
+        let index = match kind {
+            Kind::Set | Kind::NestedSet => new_item.or(old_item).cloned(),
+            _ => new_index.or(old_index).map(|index| Value::number(index as i64)),
+        };
+        ElementPair {
+            key: Key::None,
+            step: index.map(PathStep::Index),
+            sides: [old_item, new_item],
+        }
+    };
+    pairs.into_iter().map(element).collect()
 }
 
 fn entry<'a>(sides: Sides<'a>, key: &str) -> Sides<'a> {
@@ -401,6 +475,7 @@ fn non_null(sides: Sides<'_>) -> Sides<'_> {
     without(sides, Value::is_null)
 }
 
+/// Returns `None` if both sides are absent.
 fn present(sides: Sides<'_>) -> Option<Sides<'_>> {
     sides.iter().any(Option::is_some).then_some(sides)
 }
@@ -424,10 +499,16 @@ fn decode_json(value: &Value) -> Option<Value> {
 /// Whether the texts have several lines that are safe and unambiguous without quoting.
 fn suits_heredoc(texts: &[Option<Arc<str>>; 2]) -> bool {
     let contain = |part| texts.iter().flatten().any(|text| text.contains(part));
-    let needs_escape = |c: char| match c {
+    // A heredoc shows a carriage return as `\r`, which must not also occur literally.
+    let is_ambiguous = || contain("\r\n") && contain("\\r\n");
+    let mut lines = texts.iter().flatten().flat_map(|text| text.lines());
+    contain("\n") && !is_ambiguous() && lines.all(|line| !line.contains(needs_escape))
+}
+
+fn needs_escape(c: char) -> bool {
+    match c {
+        // These characters separate lines or change the direction of the text.
         '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
         _ => c.is_control() && c != '\t',
-    };
-    let mut lines = texts.iter().flatten().flat_map(|text| text.lines());
-    contain("\n") && !(contain("\r\n") && contain("\\r\n")) && lines.all(|line| !line.contains(needs_escape))
+    }
 }

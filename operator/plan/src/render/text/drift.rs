@@ -35,6 +35,7 @@ pub(super) fn write(
     if plan.drift.is_empty() {
         return false;
     }
+
     let title = note("Objects have changed outside of Ashlar", painter);
     let objects = select(plan, config, schemas, plan_is_empty)
         .map(|(change, diff)| resource::render(change, diff.as_ref(), Origin::Drift, painter));
@@ -68,16 +69,17 @@ fn select<'p>(
     schemas: &Schemas,
     plan_is_empty: bool,
 ) -> impl Iterator<Item = (&'p Change, Option<Node>)> {
+    // The attribute paths that planned changes refer to, by resource address.
     let mut paths: HashMap<String, Vec<Json>> = HashMap::new();
-    for (address, path) in config
-        .into_iter()
-        .flat_map(|tree| relevant::attributes(plan, tree, schemas))
-    {
-        paths.entry(address).or_default().push(path);
+    if let Some(tree) = config {
+        for (address, path) in relevant::attributes(plan, tree, schemas) {
+            paths.entry(address).or_default().push(path);
+        }
     }
     let planned: HashSet<_> = visible_changes(plan)
         .map(|change| (&change.address, change.deposed))
         .collect();
+
     let shown = move |change: &'p Change| {
         let mut diff = content(change, schemas);
         let is_shown = match change.action {
@@ -85,6 +87,7 @@ fn select<'p>(
                 action != Action::NoOp || change.previous_address.is_some()
             }
             Action::NoOp => false,
+            // No planned change mentions that the object leaves the state.
             Action::Delete if !plan.errored && !planned.contains(&(&change.address, change.deposed)) => true,
             _ if plan_is_empty => false,
             _ if config.is_none() => true,

@@ -4,15 +4,18 @@ use std::{borrow::Cow, collections::BTreeSet, fmt::Write as _, iter, sync::Arc};
 
 use ashlar_eval::quote;
 use ashlar_syntax::is_identifier;
-use ashlar_value::Data;
+use ashlar_value::{Data, Value};
 
 use super::{
-    node::{Form, Key, Kind, Node},
+    node::{Form, Key, Kind, Node, Warning},
     painter::{Painter, Sign},
     pairing,
 };
 
 const UNKNOWN: &str = "(known after apply)";
+
+/// The attributes that are shown even if they are unchanged, because they help to recognize an object.
+const IDENTIFYING_ATTRIBUTES: [&str; 3] = ["id", "name", "tags"];
 
 /// What the root of a comparison is shown as.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -39,6 +42,7 @@ pub(super) fn print(node: &Node, view: View, painter: Painter) -> String {
         parent: None,
         expanded,
     };
+
     page.value(&root, level);
     page.out
 }
@@ -69,11 +73,11 @@ struct Place<'a> {
 }
 
 impl<'a> Place<'a> {
-    fn child(&'a self, node: &'a Node, expanded: bool) -> Self {
+    fn child(&'a self, node: &'a Node) -> Self {
         Self {
             node,
             parent: Some(self),
-            expanded,
+            expanded: false,
         }
     }
 
@@ -82,10 +86,15 @@ impl<'a> Place<'a> {
         iter::successors(Some(self), |place| place.parent)
     }
 
+    fn is_block(&self) -> bool {
+        matches!(self.node.key, Key::Block { .. })
+    }
+
     fn is_shown(&self) -> bool {
         self.node.is_changed() || self.outward().any(|place| place.expanded)
     }
 
+    /// Whether `-> null` follows the value.
     fn ends_in_null(&self, view: View) -> bool {
         let Node { key, sign, form, .. } = self.node;
         if *sign != Sign::Remove
@@ -94,32 +103,47 @@ impl<'a> Place<'a> {
         {
             return false;
         }
-        self.parent
-            .map_or(view == View::Output, |parent| match parent.node.form {
-                Form::Container(Kind::Block, _) => !parent
-                    .outward()
-                    .any(|place| matches!(place.node.form, Form::Unknown(_))),
-                Form::Container(Kind::NestedObject, _) => true,
-                Form::Container(Kind::Map, _) => parent.node.sign != Sign::Remove,
-                _ => false,
-            })
+
+        let Some(parent) = self.parent else {
+            return view == View::Output;
+        };
+        let is_unknown = |place: &Self| matches!(place.node.form, Form::Unknown(_));
+        match parent.node.form {
+            Form::Container(Kind::Block, _) => !parent.outward().any(is_unknown),
+            Form::Container(Kind::NestedObject, _) => true,
+            Form::Container(Kind::Map, _) => parent.node.sign != Sign::Remove,
+            _ => false,
+        }
     }
 
+    /// Whether the value gets the comment `# forces replacement`. The nearest enclosing node that has a rule decides.
     fn forces_replacement(&self) -> bool {
+        // These containers pass the comment on to their elements.
         let delegates =
             |node: &Node| matches!(node.form, Form::Container(Kind::NestedMap | Kind::NestedSet, _));
-        let own = self.node.named && !delegates(self.node);
-        let decision = self.outward().find_map(|place| {
-            let parent = place.parent?.node;
+        let own = self.node.ends_replace_path && !delegates(self.node);
+
+        for place in self.outward() {
+            let Some(Place { node: parent, .. }) = place.parent else {
+                break;
+            };
             match (&parent.form, &place.node.key) {
-                (Form::Swap(_) | Form::Json(_), _) => Some(false),
-                (Form::Unknown(_), _) if parent.named => Some(false),
-                (_, Key::Block { collection_named, .. }) => Some(*collection_named || own),
-                (Form::Container(Kind::Block, _), _) => Some(own),
-                _ => (parent.named && delegates(parent)).then_some(true),
+                // The parent has the comment itself.
+                (Form::Swap(_) | Form::Json(_), _) => return false,
+                (Form::Unknown(_), _) if parent.ends_replace_path => return false,
+                (
+                    _,
+                    Key::Block {
+                        collection_ends_replace_path,
+                        ..
+                    },
+                ) => return *collection_ends_replace_path || own,
+                (Form::Container(Kind::Block, _), _) => return own,
+                _ if parent.ends_replace_path && delegates(parent) => return true,
+                _ => {}
             }
-        });
-        decision.unwrap_or(own)
+        }
+        own
     }
 }
 
@@ -131,6 +155,7 @@ fn has_children(node: &Node) -> bool {
     }
 }
 
+/// The text that is being printed.
 struct Page {
     out: String,
     view: View,
@@ -152,13 +177,16 @@ impl Page {
         self.put(text);
     }
 
+    /// Prints a value, starting in the current line.
     fn value(&mut self, place: &Place<'_>, level: usize) {
-        let (node, painter) = (place.node, self.painter);
+        let node = place.node;
+        let painter = self.painter;
         // The comment follows the whole value, unless an opening delimiter takes it.
         let mut comment = place
             .forces_replacement()
             .then(|| painter.red(" # forces replacement"));
         let mut opening = |delimiter: &str| delimiter.to_owned() + &comment.take().unwrap_or_default();
+
         match &node.form {
             Form::WriteOnly { sensitive: true } => self.put("(sensitive, write-only attribute)"),
             Form::WriteOnly { sensitive: false } => self.put("(write-only attribute)"),
@@ -171,13 +199,14 @@ impl Page {
             Form::TooDeep => self.put("(nested too deeply to display)"),
             Form::Unknown(None) => self.put(UNKNOWN),
             Form::Unknown(Some(old)) => {
-                self.value(&place.child(old, false), level);
+                self.value(&place.child(old), level);
                 self.out.extend([" -> ", UNKNOWN]);
             }
             Form::Swap(halves) => {
-                self.value(&place.child(&halves[0], false), level);
+                let [removed, added] = &**halves;
+                self.value(&place.child(removed), level);
                 self.out.extend([" ", &painter.yellow("->"), " "]);
-                self.value(&place.child(&halves[1], false), level);
+                self.value(&place.child(added), level);
             }
             Form::Json(decoded) => self.json(place, decoded, level),
             Form::Heredoc(texts) => {
@@ -193,13 +222,7 @@ impl Page {
                 }
                 self.line(level, Sign::Same, &marker);
             }
-            Form::Scalar(value) => self.put(&match value.data() {
-                Data::String(text) => quote(text),
-                Data::Number(number) => number.to_string(),
-                Data::Bool(value) => value.to_string(),
-                Data::Null(_) => painter.dim("null"),
-                _ => UNKNOWN.to_owned(),
-            }),
+            Form::Scalar(value) => self.put(&scalar(value, painter)),
             Form::Container(kind, children) => {
                 let [open, close] = if kind.has_keys() { ["{", "}"] } else { ["[", "]"] };
                 match (kind, children.is_empty()) {
@@ -213,18 +236,26 @@ impl Page {
                 }
             }
         }
-        self.out
-            .extend(place.ends_in_null(self.view).then(|| painter.dim(" -> null")));
+
+        if place.ends_in_null(self.view) {
+            self.put(&painter.dim(" -> null"));
+        }
         self.out.extend(comment);
     }
 
+    /// Prints a string that contains JSON as a call of `jsonencode`.
     fn json(&mut self, place: &Place<'_>, decoded: &Node, level: usize) {
         let (sign, note) = match (place.node.sign, decoded.sign) {
             (Sign::Change, Sign::Same) => (Sign::Same, " # whitespace changes"),
             (Sign::Change, _) => (Sign::Change, ""),
             _ => (Sign::Same, ""),
         };
-        let argument = place.child(decoded, !note.is_empty());
+        // A change of whitespace has no changed part, so the whole value is shown.
+        let argument = Place {
+            expanded: !note.is_empty(),
+            ..place.child(decoded)
+        };
+
         self.put("jsonencode(");
         if has_children(decoded) {
             self.put(note);
@@ -237,110 +268,157 @@ impl Page {
         }
     }
 
+    /// Prints the contents of a container.
     fn children(&mut self, parent: &Place<'_>, kind: Kind, children: &[Node], level: usize) {
-        let format_key = |key| {
-            if kind.has_attributes() {
-                name(key)
-            } else {
-                quote(key).into()
-            }
-        };
-        let width = width(children.iter().filter_map(|child| match &child.key {
-            Key::Name(key) if kind != Kind::NestedMap => Some(format_key(key)),
+        let key_width = width(children.iter().filter_map(|child| match &child.key {
+            Key::Name(key) if kind != Kind::NestedMap => Some(format_key(kind, key)),
             _ => None,
         }));
-        let gives_context = |index: usize, child: &Node| match &child.key {
-            Key::Name(key) => kind.has_attributes() && matches!(&**key, "id" | "name" | "tags"),
-            _ => {
-                let mut neighbors = children.iter().take(index + 2).skip(index.saturating_sub(1));
-                kind == Kind::List && !child.is_changed() && neighbors.any(Node::is_changed)
-            }
-        };
-        let places = children.iter().enumerate();
-        let places: Vec<_> = places
-            .map(|(index, child)| parent.child(child, gives_context(index, child)))
+        let places: Vec<_> = children
+            .iter()
+            .enumerate()
+            .map(|(index, child)| Place {
+                expanded: gives_context(kind, children, index),
+                ..parent.child(child)
+            })
             .collect();
-        let is_block = |place: &Place<'_>| matches!(place.node.key, Key::Block { .. });
+
         // Each group ends with the count of its hidden children.
         let groups = places.chunk_by(|a, b| match kind {
             Kind::List => a.is_shown() == b.is_shown(),
-            _ => is_block(a) == is_block(b),
+            _ => a.is_block() == b.is_block(),
         });
         for (group_index, group) in groups.enumerate() {
             let shown: Vec<_> = group.iter().filter(|place| place.is_shown()).collect();
-            let blocks = group.iter().all(is_block);
-            let paragraphs = shown.chunk_by(|a, b| a.node.key.words().next() == b.node.key.words().next());
+            let has_blocks = group.iter().all(Place::is_block);
+
+            // A blank line precedes each type of block, except at the start of the container.
+            let paragraphs = shown.chunk_by(|a, b| a.node.key.name() == b.node.key.name());
             for (index, paragraph) in paragraphs.enumerate() {
-                self.out
-                    .extend((blocks && (group_index, index) != (0, 0)).then_some('\n'));
+                let is_first = group_index == 0 && index == 0;
+                if has_blocks && !is_first {
+                    self.put("\n");
+                }
                 for place in paragraph {
-                    self.warning(place.node, level);
-                    self.line(level, place.node.sign, "");
-                    let _ = match &place.node.key {
-                        Key::None => Ok(()),
-                        Key::Name(key) => write!(self.out, "{:width$} = ", format_key(key)),
-                        Key::Block { name, label, .. } => match label {
-                            Some(label) => write!(self.out, "{} {} ", format_key(name), quote(label)),
-                            None => write!(self.out, "{} ", format_key(name)),
-                        },
-                    };
-                    self.value(place, level);
-                    self.out.extend((!kind.has_keys()).then_some(','));
+                    self.child(place, kind, key_width, level);
                 }
             }
-            let (gap, noun) = match (blocks, kind.has_attributes()) {
-                (true, _) => ("\n", "block"),
-                (_, true) => ("", "attribute"),
-                _ => ("", "element"),
-            };
-            if let count @ 1.. = group.len() - shown.len() {
-                let plural = if count == 1 { "" } else { "s" };
-                let text = self
-                    .painter
-                    .dim(&format!("# ({count} unchanged {noun}{plural} hidden)"));
-                self.put(gap);
-                self.line(level, Sign::Same, &text);
+
+            let hidden = group.len() - shown.len();
+            if hidden == 0 {
+                continue;
+            }
+            if has_blocks {
+                self.put("\n");
+                self.hidden_count(hidden, "block", level);
+            } else if kind.has_attributes() {
+                self.hidden_count(hidden, "attribute", level);
+            } else {
+                self.hidden_count(hidden, "element", level);
             }
         }
     }
 
-    fn warning(&mut self, node: &Node, level: usize) {
+    /// Prints one child of a container of this `kind`, with its key, on a new line.
+    fn child(&mut self, place: &Place<'_>, kind: Kind, key_width: usize, level: usize) {
         if let Form::Sensitive {
             warning: Some(warning),
             ..
-        } = node.form
+        } = place.node.form
         {
-            let effect = match warning.becomes_sensitive {
-                true => "becomes sensitive, and later plans hide it",
-                false => "stops being sensitive, and later plans show it",
-            };
-            let title = self.painter.yellow("Warning");
-            let text = format!("# {title}: on apply, this value {effect}");
-            self.line(level, Sign::Same, &text);
-            self.out
-                .extend(warning.same_value.then_some(" (its content is unchanged)"));
+            self.warning(warning, level);
+        }
+
+        self.line(level, place.node.sign, "");
+        let _ = match &place.node.key {
+            Key::None => Ok(()),
+            Key::Name(key) => write!(self.out, "{:key_width$} = ", format_key(kind, key)),
+            Key::Block { name, label, .. } => match label {
+                Some(label) => write!(self.out, "{} {} ", format_key(kind, name), quote(label)),
+                None => write!(self.out, "{} ", format_key(kind, name)),
+            },
+        };
+        self.value(place, level);
+        if !kind.has_keys() {
+            self.put(",");
+        }
+    }
+
+    fn hidden_count(&mut self, count: usize, noun: &str, level: usize) {
+        let plural = if count == 1 { "" } else { "s" };
+        let text = format!("# ({count} unchanged {noun}{plural} hidden)");
+        self.line(level, Sign::Same, &self.painter.dim(&text));
+    }
+
+    fn warning(&mut self, warning: Warning, level: usize) {
+        let effect = if warning.becomes_sensitive {
+            "becomes sensitive, and later plans hide it"
+        } else {
+            "stops being sensitive, and later plans show it"
+        };
+        let title = self.painter.yellow("Warning");
+        let text = format!("# {title}: on apply, this value {effect}");
+
+        self.line(level, Sign::Same, &text);
+        if warning.same_value {
+            self.put(" (its content is unchanged)");
         }
     }
 }
 
+fn scalar(value: &Value, painter: Painter) -> String {
+    match value.data() {
+        Data::String(text) => quote(text),
+        Data::Number(number) => number.to_string(),
+        Data::Bool(value) => value.to_string(),
+        Data::Null(_) => painter.dim("null"),
+        _ => UNKNOWN.to_owned(),
+    }
+}
+
+/// Formats the key of a child in a container of this `kind`. The keys of a map are always quoted.
+fn format_key(kind: Kind, key: &str) -> Cow<'_, str> {
+    if kind.has_attributes() {
+        name(key)
+    } else {
+        quote(key).into()
+    }
+}
+
+/// Whether the child at `index` is shown even if it is unchanged: an identifying attribute, or a list element next to a
+/// changed one.
+fn gives_context(kind: Kind, children: &[Node], index: usize) -> bool {
+    let child = &children[index];
+    if let Key::Name(key) = &child.key {
+        return kind.has_attributes() && IDENTIFYING_ATTRIBUTES.contains(&&**key);
+    }
+    let mut neighbors = children.iter().take(index + 2).skip(index.saturating_sub(1));
+    kind == Kind::List && !child.is_changed() && neighbors.any(Node::is_changed)
+}
+
 /// The marker and the paired lines of a heredoc.
 fn heredoc(texts: &[Option<Arc<str>>; 2]) -> (String, Vec<(Sign, &str)>) {
-    let terminator = usize::from(texts.iter().flatten().all(|text| text.ends_with('\n')));
-    let [old, new] = texts.each_ref().map(|side| {
-        Vec::from_iter(
-            side.iter()
-                .flat_map(|text| text[..text.len() - terminator].split('\n')),
-        )
+    // A final newline is implied if all texts have one.
+    let all_end_in_newline = texts.iter().flatten().all(|text| text.ends_with('\n'));
+    let trimmed_bytes = usize::from(all_end_in_newline);
+    let [old, new] = texts.each_ref().map(|side| match side {
+        Some(text) => text[..text.len() - trimmed_bytes].split('\n').collect(),
+        None => Vec::new(),
     });
+
+    // The marker must differ from every line.
     let lines = old.iter().chain(&new).map(|line| line.trim());
     let taken: BTreeSet<_> = lines.filter(|line| line.starts_with("EOT")).collect();
     let mut marker = "EOT".to_owned();
     while taken.contains(&*marker) {
         marker.push('_');
     }
-    let line = |[i, j]: pairing::Pair| {
-        let text = i.map(|i| old[i]).or(j.map(|j| new[j]))?;
-        Some((Sign::of([i, j], |_, _| true), text))
+
+    let line = |pair: pairing::Pair| match pair {
+        [Some(index), Some(_)] => Some((Sign::Same, old[index])),
+        [Some(index), None] => Some((Sign::Remove, old[index])),
+        [None, Some(index)] => Some((Sign::Add, new[index])),
+        [None, None] => None,
     };
     let pairs = pairing::align(&old, &new, |_| false);
     (marker, pairs.into_iter().filter_map(line).collect())

@@ -88,6 +88,7 @@ pub fn render_streamed(
     if shows_outputs && !has_actions && !plan.errored && plan.vanished().is_empty() {
         out.paragraph("Only outputs change. No resource is affected.");
     }
+
     // A diff would suggest that approving this plan also approves the deferred changes.
     let deferred = plan.deferred.iter().map(|change| format!("  # {change}\n"));
     let title = note("This is a partial plan. Deferred until a later plan:", painter);
@@ -102,9 +103,11 @@ fn note(text: &str, painter: Painter) -> String {
 /// Explains why a plan is empty. `None` if the drift section is the whole result.
 fn empty_status(plan: &Plan, shows_drift: bool, painter: Painter) -> Option<String> {
     let no_changes = |headline: &str, detail: &str| {
-        let (title, headline) = (painter.bold_green("No changes."), painter.bold(headline));
+        let title = painter.bold_green("No changes.");
+        let headline = painter.bold(headline);
         format!("{title} {headline}\n\n{detail}")
     };
+
     Some(match plan.options.mode {
         _ if plan.errored => painter.markup("!Planning failed.! *See the errors for the cause.*"),
         Mode::RefreshOnly if shows_drift => return None,
@@ -144,6 +147,7 @@ fn write_actions(plan: &Plan, schemas: &Schemas, painter: Painter, out: &mut Wri
     } else {
         "Ashlar will perform the following actions:"
     });
+
     for change in visible_changes(plan) {
         let content = content(change, schemas);
         out.lines(&resource::render(change, content.as_ref(), Origin::Plan, painter));
@@ -162,21 +166,22 @@ fn content(change: &Change, schemas: &Schemas) -> Option<Node> {
 fn output_changes(plan: &Plan, painter: Painter) -> impl Iterator<Item = String> {
     let width = layout::width(plan.outputs.keys().map(|name| layout::name(name)));
     let line = move |name: &str, change: &OutputChange| {
-        let old = output_value(&change.before, change.sensitive.0);
-        let new = output_value(&change.after, change.sensitive.1);
+        let (was_sensitive, is_sensitive) = change.sensitive;
+        let old = output_value(&change.before, was_sensitive);
+        let new = output_value(&change.after, is_sensitive);
         let node = compare::values(match change.action {
             Action::NoOp => return None,
             Action::Create => [None, Some(&new)],
             Action::Delete => [Some(&old), None],
             _ => [Some(&old), Some(&new)],
         });
-        node.is_changed().then(|| {
-            let (sign, value) = (
-                painter.sign(node.sign),
-                layout::print(&node, View::Output, painter),
-            );
-            format!("{sign} {:width$} = {value}\n", layout::name(name))
-        })
+        if !node.is_changed() {
+            return None;
+        }
+
+        let sign = painter.sign(node.sign);
+        let value = layout::print(&node, View::Output, painter);
+        Some(format!("{sign} {:width$} = {value}\n", layout::name(name)))
     };
     plan.outputs
         .iter()
@@ -194,6 +199,7 @@ pub fn outputs(state: &State, style: Style) -> String {
     if state.outputs.is_empty() {
         return String::new();
     }
+
     let mut out = format!("{}\n\n", Painter(style).bold("Outputs:"));
     for (name, output) in &state.outputs {
         let value = if output.sensitive {

@@ -11,8 +11,8 @@ use super::painter::Sign;
 pub(super) struct Node {
     pub(super) key: Key,
     pub(super) sign: Sign,
-    /// Whether a replace path ends here.
-    pub(super) named: bool,
+    /// Whether one of the paths that force a replacement ends here.
+    pub(super) ends_replace_path: bool,
     pub(super) form: Form,
 }
 
@@ -24,10 +24,11 @@ pub(super) enum Key {
         name: Arc<str>,
         label: Option<Arc<str>>,
         /// Whether a replace path ends at the collection that holds the block.
-        collection_named: bool,
+        collection_ends_replace_path: bool,
     },
 }
 
+/// How the old and the new value are shown.
 pub(super) enum Form {
     WriteOnly {
         sensitive: bool,
@@ -36,11 +37,13 @@ pub(super) enum Form {
         block: bool,
         warning: Option<Warning>,
     },
+    /// A value whose nesting exceeds the limit for display.
     TooDeep,
     /// An unknown value, with the value that it replaces.
     Unknown(Option<Box<Node>>),
     /// A removed and an added value that have no parts in common.
     Swap(Box<[Node; 2]>),
+    /// A string that contains JSON, compared by its decoded value.
     Json(Box<Node>),
     /// The old and the new text.
     Heredoc([Option<Arc<str>>; 2]),
@@ -80,8 +83,16 @@ impl Kind {
 }
 
 impl Key {
+    /// The name of an attribute or block, or the key of a map entry.
+    pub(super) fn name(&self) -> Option<&str> {
+        match self {
+            Self::None => None,
+            Self::Name(name) | Self::Block { name, .. } => Some(name),
+        }
+    }
+
     /// The name, followed by the label of a block.
-    pub(super) fn words(&self) -> impl Iterator<Item = &str> {
+    fn words(&self) -> impl Iterator<Item = &str> {
         let words = match self {
             Self::None => [None, None],
             Self::Name(name) => [Some(&**name), None],
@@ -107,9 +118,13 @@ impl Node {
     /// The dotted names of the changed attributes.
     pub(super) fn changed_names(&self) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
-        let mut pending = Vec::from_iter(self.is_changed().then_some((self, Vec::new())));
+        if !self.is_changed() {
+            return names;
+        }
+
+        let mut pending = vec![(self, Vec::new())];
         while let Some((node, mut path)) = pending.pop() {
-            path.extend(node.key.words().next());
+            path.extend(node.key.name());
             if let Form::Container(Kind::Block | Kind::NestedObject, children) = &node.form {
                 let changed = children.iter().filter(|child| child.is_changed());
                 pending.extend(changed.map(|child| (child, path.clone())));

@@ -6,6 +6,17 @@ use ashlar_diag::Style;
 
 use crate::Action;
 
+// The parameters of the ANSI escape sequence that selects a color or a weight.
+const BOLD: &str = "1";
+const RED: &str = "31";
+const GREEN: &str = "32";
+const YELLOW: &str = "33";
+const CYAN: &str = "36";
+const GRAY: &str = "90";
+const BOLD_RED: &str = "1;31";
+const BOLD_GREEN: &str = "1;32";
+const BOLD_CYAN: &str = "1;36";
+
 /// The kind of change to a value, printed as a blank, `+`, `~` or `-`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sign {
@@ -42,65 +53,74 @@ impl Painter {
 
     /// Makes `*text*` bold and `!text!` bold red.
     pub(super) fn markup(self, text: &'static str) -> String {
-        let paint = |(index, span): (usize, &str)| match (index % 2, span.trim_end_matches(['*', '!'])) {
-            (0, text) => text.to_owned(),
-            (_, text) if span.ends_with('!') => self.bold_red(text),
-            (_, text) => self.bold(text),
+        const DELIMITERS: [char; 2] = ['*', '!'];
+
+        // Each span ends with a delimiter, so every second one lies between a pair of them.
+        let paint = |(index, span): (usize, &str)| {
+            let text = span.trim_end_matches(DELIMITERS);
+            if index % 2 == 0 {
+                text.to_owned()
+            } else if span.ends_with('!') {
+                self.bold_red(text)
+            } else {
+                self.bold(text)
+            }
         };
-        text.split_inclusive(['*', '!']).enumerate().map(paint).collect()
+        text.split_inclusive(DELIMITERS).enumerate().map(paint).collect()
     }
 
     pub(super) fn bold(self, text: &str) -> String {
-        self.paint("1", text)
+        self.paint(BOLD, text)
     }
 
     pub(super) fn red(self, text: &str) -> String {
-        self.paint("31", text)
+        self.paint(RED, text)
     }
 
     pub(super) fn bold_red(self, text: &str) -> String {
-        self.paint("1;31", text)
+        self.paint(BOLD_RED, text)
     }
 
     pub(super) fn bold_green(self, text: &str) -> String {
-        self.paint("1;32", text)
+        self.paint(BOLD_GREEN, text)
     }
 
     pub(super) fn bold_cyan(self, text: &str) -> String {
-        self.paint("1;36", text)
+        self.paint(BOLD_CYAN, text)
     }
 
     pub(super) fn yellow(self, text: &str) -> String {
-        self.paint("33", text)
+        self.paint(YELLOW, text)
     }
 
     pub(super) fn dim(self, text: &str) -> String {
-        self.paint("90", text)
+        self.paint(GRAY, text)
     }
 
     /// The symbol for a sign, three columns wide.
     pub(super) fn sign(self, sign: Sign) -> String {
         match sign {
             Sign::Same => "   ".to_owned(),
-            Sign::Add => ["  ", &self.paint("32", "+")].concat(),
-            Sign::Change => ["  ", &self.paint("33", "~")].concat(),
-            Sign::Remove => ["  ", &self.paint("31", "-")].concat(),
+            Sign::Add => ["  ", &self.paint(GREEN, "+")].concat(),
+            Sign::Change => ["  ", &self.paint(YELLOW, "~")].concat(),
+            Sign::Remove => ["  ", &self.paint(RED, "-")].concat(),
         }
     }
 
     /// The symbol for an action, three columns wide.
     pub(super) fn action(self, action: Action) -> String {
-        let (add, remove) = (self.paint("32", "+"), self.paint("31", "-"));
+        let add = self.paint(GREEN, "+");
+        let remove = self.paint(RED, "-");
         match action {
             Action::NoOp => self.sign(Sign::Same),
             Action::Create => self.sign(Sign::Add),
             Action::Update => self.sign(Sign::Change),
             Action::Delete => self.sign(Sign::Remove),
-            Action::Forget => ["  ", &self.paint("31", ".")].concat(),
-            Action::Read => format!(" {}", self.paint("36", "<=")),
+            Action::Forget => ["  ", &self.paint(RED, ".")].concat(),
+            Action::Read => format!(" {}", self.paint(CYAN, "<=")),
             Action::DeleteThenCreate => format!("{remove}/{add}"),
             Action::CreateThenDelete => format!("{add}/{remove}"),
-            Action::ForgetThenCreate => format!("{}/{add}", self.paint("31", ".")),
+            Action::ForgetThenCreate => format!("{}/{add}", self.paint(RED, ".")),
         }
     }
 }

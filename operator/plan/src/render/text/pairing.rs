@@ -7,12 +7,13 @@ use std::{
 
 use ashlar_value::{Data, Value};
 
-/// The indexes of an element in the old and the new collection.
+/// The indexes of an element in the old and the new collection. One is missing if the element is added or removed.
 pub(super) type Pair = [Option<usize>; 2];
 
 /// Limits the searches that take quadratic time.
 const MAX_COMPARISONS: usize = 1 << 20;
 
+/// Pairs the elements that have the same index.
 pub(super) fn by_index(old: &[Value], new: &[Value]) -> Vec<Pair> {
     (0..old.len().max(new.len()))
         .map(|index| [old, new].map(|side| (index < side.len()).then_some(index)))
@@ -24,17 +25,21 @@ pub(super) fn by_equality(old: &[Value], new: &[Value]) -> Vec<Pair> {
     if old.is_empty() || new.is_empty() || old == new {
         return by_index(old, new);
     }
+
+    // Start with every old member as removed, and index them by their hashes.
     let mut pairs = by_index(old, &[]);
     let mut unpaired: HashMap<u64, VecDeque<usize>> = HashMap::new();
     for (index, member) in old.iter().enumerate() {
         unpaired.entry(fingerprint(member)).or_default().push_back(index);
     }
+
     for (index, member) in new.iter().enumerate() {
-        let partner = unpaired
-            .get_mut(&fingerprint(member))
-            .and_then(|bucket| bucket.remove(bucket.iter().position(|&other| old[other] == *member)?));
+        let partner = unpaired.get_mut(&fingerprint(member)).and_then(|bucket| {
+            let position = bucket.iter().position(|&other| old[other] == *member)?;
+            bucket.remove(position)
+        });
         match partner {
-            Some(partner) => pairs[partner][1] = Some(index),
+            Some(partner) => pairs[partner] = [Some(partner), Some(index)],
             None => pairs.push([None, Some(index)]),
         }
     }
@@ -54,12 +59,14 @@ fn fingerprint(value: &Value) -> u64 {
         Data::Number(number) => number.to_string().hash(&mut hasher),
         Data::String(text) => text.hash(&mut hasher),
         Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
-            items.iter().for_each(|item| fingerprint(item).hash(&mut hasher));
+            for item in items.iter() {
+                fingerprint(item).hash(&mut hasher);
+            }
         }
         Data::Map(_, entries) | Data::Object(entries) => {
-            entries
-                .iter()
-                .for_each(|(key, item)| (key, fingerprint(item)).hash(&mut hasher));
+            for (key, item) in entries.iter() {
+                (key, fingerprint(item)).hash(&mut hasher);
+            }
         }
     }
     hasher.finish()
@@ -78,60 +85,81 @@ pub(super) fn by_content(old: &[Value], new: &[Value]) -> Vec<Pair> {
 /// Pairs a common subsequence. In its gaps, leading additions pair with removals if both are `editable`.
 pub(super) fn align<T: PartialEq>(old: &[T], new: &[T], editable: fn(&T) -> bool) -> Vec<Pair> {
     let matches = common_subsequence(old, new);
-    let starts = [(0, 0)]
-        .into_iter()
-        .chain(matches.iter().map(|(i, j)| (i + 1, j + 1)));
-    let ends = matches.iter().copied().chain([(old.len(), new.len())]);
     let mut pairs = Vec::new();
-    for (start, end) in starts.zip(ends) {
-        let mut added = (start.1..end.1).peekable();
-        pairs.extend((start.0..end.0).map(|i| {
-            [
-                Some(i),
-                added.next_if(|&j| editable(&old[i]) && editable(&new[j])),
-            ]
+
+    // Each gap ends at a match, except for the last one, which ends with the lists.
+    let gap_ends = matches.into_iter().chain([(old.len(), new.len())]);
+    let mut old_start = 0;
+    let mut new_start = 0;
+    for (old_end, new_end) in gap_ends {
+        let mut added = (new_start..new_end).peekable();
+        pairs.extend((old_start..old_end).map(|removed| {
+            let partner = added.next_if(|&added| editable(&old[removed]) && editable(&new[added]));
+            [Some(removed), partner]
         }));
-        pairs.extend(added.map(|j| [None, Some(j)]));
-        pairs.extend((end.0 < old.len()).then_some([Some(end.0), Some(end.1)]));
+        pairs.extend(added.map(|added| [None, Some(added)]));
+
+        if old_end < old.len() {
+            pairs.push([Some(old_end), Some(new_end)]);
+        }
+        old_start = old_end + 1;
+        new_start = new_end + 1;
     }
     pairs
 }
 
 /// The indexes of a longest common subsequence, or only of the common ends if the rest is too long to search.
 fn common_subsequence<T: PartialEq>(old: &[T], new: &[T]) -> Vec<(usize, usize)> {
-    let equal = |&(i, j): &(usize, usize)| old[i] == new[j];
-    let mut matches: Vec<_> = (0..old.len()).zip(0..new.len()).take_while(equal).collect();
-    let start = matches.len();
-    let suffix = (start..old.len())
-        .rev()
-        .zip((start..new.len()).rev())
-        .take_while(equal)
-        .count();
-    let (rows, columns) = (start..old.len() - suffix, start..new.len() - suffix);
-    let cells = (rows.len() + 1).saturating_mul(columns.len() + 1);
-    if cells <= MAX_COMPARISONS {
-        let cell = |i: usize, j: usize| (i - start) * (columns.len() + 1) + j - start;
-        let mut remaining = vec![0_u16; cells];
-        for (i, j) in rows
-            .clone()
-            .flat_map(|i| columns.clone().map(move |j| (i, j)))
-            .rev()
-        {
-            remaining[cell(i, j)] = match equal(&(i, j)) {
-                true => remaining[cell(i + 1, j + 1)] + 1,
-                false => remaining[cell(i + 1, j)].max(remaining[cell(i, j + 1)]),
+    let is_equal = |(a, b): &(&T, &T)| a == b;
+    let prefix = old.iter().zip(new).take_while(is_equal).count();
+    let from_end = old[prefix..].iter().rev().zip(new[prefix..].iter().rev());
+    let suffix = from_end.take_while(is_equal).count();
+    let old_end = old.len() - suffix;
+    let new_end = new.len() - suffix;
+
+    let mut matches: Vec<_> = (0..prefix).map(|index| (index, index)).collect();
+    search_subsequence(&old[prefix..old_end], &new[prefix..new_end], |i, j| {
+        matches.push((prefix + i, prefix + j))
+    });
+    matches.extend((old_end..old.len()).zip(new_end..));
+    matches
+}
+
+/// Passes the indexes of a longest common subsequence to `on_match`, in order. Finds nothing if the lists are too long.
+fn search_subsequence<T: PartialEq>(old: &[T], new: &[T], mut on_match: impl FnMut(usize, usize)) {
+    let columns = new.len() + 1;
+    let cells = (old.len() + 1).saturating_mul(columns);
+    if cells > MAX_COMPARISONS {
+        return;
+    }
+
+    // The cell `(i, j)` holds the length of the longest common subsequence of `old[i..]` and `new[j..]`.
+    let cell = |i: usize, j: usize| i * columns + j;
+    let mut lengths = vec![0_u16; cells];
+    for i in (0..old.len()).rev() {
+        for j in (0..new.len()).rev() {
+            lengths[cell(i, j)] = if old[i] == new[j] {
+                lengths[cell(i + 1, j + 1)] + 1
+            } else {
+                lengths[cell(i + 1, j)].max(lengths[cell(i, j + 1)])
             };
         }
-        let route = std::iter::successors(Some((start, start)), |&(i, j)| match remaining[cell(i, j)] {
-            0 => None,
-            _ if equal(&(i, j)) => Some((i + 1, j + 1)),
-            count if count == remaining[cell(i + 1, j)] => Some((i + 1, j)),
-            _ => Some((i, j + 1)),
-        });
-        matches.extend(route.filter(|&(i, j)| remaining[cell(i, j)] > 0).filter(equal));
     }
-    matches.extend((rows.end..old.len()).zip(columns.end..));
-    matches
+
+    // Follow the table from the start, and prefer to skip an old element.
+    let mut i = 0;
+    let mut j = 0;
+    while lengths[cell(i, j)] > 0 {
+        if old[i] == new[j] {
+            on_match(i, j);
+            i += 1;
+            j += 1;
+        } else if lengths[cell(i, j)] == lengths[cell(i + 1, j)] {
+            i += 1;
+        } else {
+            j += 1;
+        }
+    }
 }
 
 #[cfg(test)]

@@ -30,6 +30,7 @@ pub(super) fn render(change: &Change, content: Option<&Node>, origin: Origin, pa
             "{\n    # (the provider's schema is unavailable, so the content is not shown)\n    }".to_owned()
         }
     };
+
     let headings = headings(change, origin, painter).join("\n  # ");
     let symbol = painter.action(change.action);
     let header = header(&change.address);
@@ -50,44 +51,60 @@ pub(super) fn header(address: &ResourceInstance) -> String {
     [keyword, &quote(kind), &quote(name)].join(" ")
 }
 
+/// The comment lines above a change.
 fn headings(change: &Change, origin: Origin, painter: Painter) -> Vec<String> {
-    let (action, moved_from) = (change.action, change.previous_address.as_ref());
+    let action = change.action;
     let address = painter.bold(&match change.deposed {
         Some(key) => format!("{} (deposed object {key})", change.address),
         None => change.address.to_string(),
     });
-    if let (Action::NoOp, Some(from)) = (action, moved_from) {
-        return vec![format!(
-            "{} has moved to {address}",
-            painter.bold(&from.to_string())
-        )];
+    if action == Action::NoOp
+        && let Some(from) = &change.previous_address
+    {
+        let from = painter.bold(&from.to_string());
+        return vec![format!("{from} has moved to {address}")];
     }
-    let forgetting = match change.reason {
-        Some(Reason::ForgotBecauseLifecycleDestroyInState) => {
-            "(the last applied configuration set destroy = false)"
-        }
-        _ => "(the configuration sets destroy = false)",
-    };
-    let lines = [
-        Some(format!("{address} {}", painter.markup(outcome(change, origin)))),
-        matches!(action, Action::Forget | Action::ForgetThenCreate).then(|| forgetting.to_owned()),
-    ];
-    let details = [
-        cause(change).map(|cause| format!("({cause})")),
-        (action == Action::Delete && change.deposed.is_some())
-            .then(|| "(deposed by an earlier replacement that did not complete)".to_owned()),
-        change.importing.as_ref().map(|importing| match importing {
-            Importing::Id(id) if id.marks().is_empty() => {
-                format!("(imported from {:?})", id.as_str().map_or("", |id| id))
+
+    let mut lines = vec![format!("{address} {}", painter.markup(outcome(change, origin)))];
+    if matches!(action, Action::Forget | Action::ForgetThenCreate) {
+        let setting = match change.reason {
+            Some(Reason::ForgotBecauseLifecycleDestroyInState) => {
+                "(the last applied configuration set destroy = false)"
             }
-            _ => "(imported)".to_owned(),
-        }),
-        (action.is_replace() && change.importing.is_some())
-            .then(|| painter.bold_red("Warning: the imported object will be destroyed")),
-        moved_from.map(|from| format!("(moved from {from})")),
-    ];
-    let details = details.into_iter().filter(|_| action != Action::Forget);
-    lines.into_iter().chain(details).flatten().collect()
+            _ => "(the configuration sets destroy = false)",
+        };
+        lines.push(setting.to_owned());
+    }
+    if action == Action::Forget {
+        return lines;
+    }
+
+    if let Some(cause) = cause(change) {
+        lines.push(format!("({cause})"));
+    }
+    if action == Action::Delete && change.deposed.is_some() {
+        lines.push("(deposed by an earlier replacement that did not complete)".to_owned());
+    }
+    if let Some(importing) = &change.importing {
+        lines.push(import_note(importing));
+        if action.is_replace() {
+            lines.push(painter.bold_red("Warning: the imported object will be destroyed"));
+        }
+    }
+    if let Some(from) = &change.previous_address {
+        lines.push(format!("(moved from {from})"));
+    }
+    lines
+}
+
+/// Names the import ID, unless it is sensitive.
+fn import_note(importing: &Importing) -> String {
+    match importing {
+        Importing::Id(id) if id.marks().is_empty() => {
+            format!("(imported from {:?})", id.as_str().map_or("", |id| id))
+        }
+        _ => "(imported)".to_owned(),
+    }
 }
 
 /// What happens to the object, in the notation of [`Painter::markup`].
@@ -114,6 +131,7 @@ fn outcome(change: &Change, origin: Origin) -> &'static str {
     }
 }
 
+/// Explains why an object is deleted, or read during apply.
 fn cause(change: &Change) -> Option<String> {
     let address @ ResourceInstance { resource, key } = &change.address;
     Some(match change.reason? {

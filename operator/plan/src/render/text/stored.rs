@@ -27,6 +27,7 @@ pub fn stored_object(
         let detail = format!("{address} is not in the state.");
         return Err(unreadable_object(address, detail));
     };
+
     let body = body(state, address, object, schemas, style)?;
     Ok(format!(
         "{}\n{} {body}\n",
@@ -41,6 +42,7 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
     if state.is_empty() {
         return "The state has no resources or outputs.\n".to_owned();
     }
+
     let mut out = String::new();
     for (address, deposed, object) in state.objects() {
         if !out.is_empty() {
@@ -56,16 +58,14 @@ pub fn stored_state(state: &State, schemas: &Schemas, style: Style) -> String {
             }
         };
     }
+
     if !state.outputs.is_empty() {
         out.push_str("\n\nOutputs:\n\n");
     }
     for (name, output) in &state.outputs {
         let value = output_value(&output.value, output.sensitive);
-        let text = layout::print(
-            &compare::values([Some(&value); 2]),
-            View::Plain(0),
-            Painter(style),
-        );
+        let node = compare::values([Some(&value); 2]);
+        let text = layout::print(&node, View::Plain(0), Painter(style));
         let _ = writeln!(out, "{name} = {text}");
     }
     out
@@ -80,6 +80,7 @@ fn heading(address: &ResourceInstance, deposed: Option<DeposedKey>, object: &Obj
     }
 }
 
+/// Renders the attributes of an object, with the braces around them.
 fn body(
     state: &State,
     address: &ResourceInstance,
@@ -99,6 +100,7 @@ fn body(
         );
         return Err(unreadable_object(address, detail));
     };
+
     let value =
         decode_object(object, schema).map_err(|errors| errors.map(|error| error.or_address(address)))?;
     let node = compare::objects([Some(&value); 2], &schema.block, &[]);

@@ -15,7 +15,8 @@ use super::super::tree;
 pub(super) fn expression(expr: &Expr) -> Json {
     // Errors are ignored. A failing subexpression is unknown, and the result can be known without it.
     let (value, _) = evaluate_constant(expr);
-    expression_json(&value, &references(expr).0)
+    let (references, _) = references(expr);
+    expression_json(&value, &references)
 }
 
 fn expression_json(value: &Value, references: &[Reference<'_>]) -> Json {
@@ -37,13 +38,12 @@ pub(super) fn arguments(body: &Body, schema: &Block) -> Json {
         .iter()
         .map(|attribute| (attribute.name.name.to_string(), expression(&attribute.expr)));
     let in_block_syntax = block_attributes(body, schema).into_iter().map(|attribute| {
-        (
-            attribute.name.to_string(),
-            expression_json(&attribute.value, &attribute.references),
-        )
+        let json = expression_json(&attribute.value, &attribute.references);
+        (attribute.name.to_string(), json)
     });
+
     let nested = schema.blocks.iter().filter_map(|(name, nested)| {
-        let group = Vec::from_iter(blocks.iter().filter(|block| block.kind.name == *name));
+        let group: Vec<_> = blocks.iter().filter(|block| block.kind.name == *name).collect();
         let last = group.last()?;
         let content = |body| arguments(body, &nested.block);
         let json = match nested.nesting {
@@ -56,6 +56,7 @@ pub(super) fn arguments(body: &Body, schema: &Block) -> Json {
         };
         Some((name.to_string(), json))
     });
+
     plain.chain(in_block_syntax).chain(nested).collect()
 }
 

@@ -43,31 +43,31 @@ fn bindings<'t>(
     module: &'t Module,
     call: Option<&'t ModuleCall>,
 ) -> BTreeMap<String, (Provider, Binding<'t>)> {
-    let bind = |local: &LocalProvider, binding| (local.to_string(), (module.source_of(&local.name), binding));
-    let implied = module
-        .requirements()
-        .into_keys()
-        .rev()
-        .map(|source| (source.name.to_string(), (source, Binding::Implied)));
-    let required = module.required_providers.iter().flat_map(|(name, entry)| {
-        let aliases = entry
-            .aliases
-            .iter()
-            .flatten()
-            .map(move |alias| (format!("{name}.{alias}"), Binding::Alias(name)));
-        aliases
-            .chain([(name.to_string(), Binding::Required)])
-            .map(|(local, binding)| (local, (entry.source.clone(), binding)))
-    });
-    let passed = call
-        .into_iter()
-        .flat_map(|call| &call.providers)
-        .map(|passed| bind(&passed.child.local, Binding::Passed(&passed.parent.local)));
-    let blocks = module
-        .providers
-        .iter()
-        .map(|(local, block)| bind(local, Binding::Block(local, block)));
-    implied.chain(required).chain(passed).chain(blocks).collect()
+    let mut bindings = BTreeMap::new();
+    for source in module.requirements().into_keys().rev() {
+        bindings.insert(source.name.to_string(), (source, Binding::Implied));
+    }
+
+    for (name, entry) in &module.required_providers {
+        for alias in entry.aliases.iter().flatten() {
+            bindings.insert(
+                format!("{name}.{alias}"),
+                (entry.source.clone(), Binding::Alias(name)),
+            );
+        }
+        bindings.insert(name.to_string(), (entry.source.clone(), Binding::Required));
+    }
+
+    let mut bind = |local: &LocalProvider, binding| {
+        bindings.insert(local.to_string(), (module.source_of(&local.name), binding));
+    };
+    for passed in call.into_iter().flat_map(|call| &call.providers) {
+        bind(&passed.child.local, Binding::Passed(&passed.parent.local));
+    }
+    for (local, block) in &module.providers {
+        bind(local, Binding::Block(local, block));
+    }
+    bindings
 }
 
 impl Providers {
@@ -76,6 +76,7 @@ impl Providers {
         let mut members: Vec<_> = tree.members.iter().collect();
         // Parents are resolved first, so one lookup finds the final entry.
         members.sort_by_key(|(path, _)| path.0.len());
+
         for (path, member) in members {
             let versions = member.module.requirements();
             let call = tree.call(path).map(|(_, call)| call);
@@ -93,6 +94,7 @@ impl Providers {
         result
     }
 
+    /// The key of the parent module's entry that a binding refers to, or `None` if it needs an entry of its own.
     fn inherited(
         &self,
         path: &ModuleAddr,
@@ -139,6 +141,7 @@ impl Binding<'_> {
             (Self::Block(_, block), Some(schema)) => arguments(&block.body, &schema.provider.block),
             _ => Json::Null,
         };
+
         let members = [
             ("name", name.into()),
             ("full_name", provider.to_string().into()),

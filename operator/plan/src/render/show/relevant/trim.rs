@@ -14,12 +14,17 @@ use serde_json::Value as Json;
 /// Returns the longest valid prefix of `steps`, as JSON keys.
 pub(super) fn valid_prefix(schema: &Block, steps: &[Step]) -> Vec<Json> {
     let root = outline(schema, steps);
-    let keys = steps.iter().scan(&root, |ty, step| {
-        let (key, inner) = enter(ty, step)?;
-        *ty = inner;
-        Some(key)
-    });
-    keys.collect()
+
+    let mut ty = &root;
+    let mut keys = Vec::new();
+    for step in steps {
+        let Some((key, inner)) = enter(ty, step) else {
+            break;
+        };
+        keys.push(key);
+        ty = inner;
+    }
+    keys
 }
 
 /// Interprets a step as an attribute name or map key.
