@@ -9,6 +9,7 @@ use serde_json::{Value as Json, json};
 /// Builds the `check_results` field of the state file from results keyed by address. Returns `None` if there are none.
 /// Behavior reference: Terraform `internal/states/statefile/version4.go`.
 pub fn check_results(checks: &BTreeMap<String, Check>) -> Option<Json> {
+    // The results, grouped by the kind and the address of their declaration.
     let mut groups: BTreeMap<(&str, String), Vec<(&String, &Check)>> = BTreeMap::new();
     for (address, check) in checks {
         let key = match (parse_check_address(address), address.parse::<ResourceInstance>()) {
@@ -22,6 +23,7 @@ pub fn check_results(checks: &BTreeMap<String, Check>) -> Option<Json> {
     if groups.is_empty() {
         return None;
     }
+
     let results = groups.into_iter().map(|((kind, config), objects)| {
         let worst = objects
             .iter()

@@ -1,5 +1,8 @@
 //! Writes journal records in order, and batches those of concurrent steps (group commit).
 //!
+//! The *journal* is a write-ahead log of the changes since the last save of the state. An *intent* is the record that is
+//! written before a provider is called, and an *outcome* the one that is written afterwards.
+//!
 //! Each step queues its record, and the step that acquires the write lock writes the whole queue. After a failed write,
 //! all intents are rejected, so no new change starts. Records of completed changes stay queued and are retried.
 //!
@@ -60,8 +63,14 @@ struct Queue {
     /// Every record up to this sequence number is durable or was discarded.
     processed: usize,
     durable_count: usize,
-    /// The first write error, and the value of `processed` when it occurred.
-    failure: Option<(Diags, usize)>,
+    failure: Option<WriteFailure>,
+}
+
+/// The first write that failed.
+struct WriteFailure {
+    errors: Diags,
+    /// The value of [`Queue::processed`] when it failed.
+    processed: usize,
 }
 
 impl<'a> JournalWriter<'a> {
@@ -80,12 +89,14 @@ impl<'a> JournalWriter<'a> {
         if let Some(failure) = self.failure() {
             return Err(failure);
         }
+
         let sequence = self.enqueue(Record::Intent(intent));
         self.write_batch(sequence).await;
+
         let queue = self.queue.lock();
         match &queue.failure {
             // An intent that became durable before the failure remains valid.
-            Some((diags, processed)) if sequence > *processed => Err(diags.clone()),
+            Some(failure) if sequence > failure.processed => Err(failure.errors.clone()),
             _ => Ok(()),
         }
     }
@@ -126,7 +137,8 @@ impl<'a> JournalWriter<'a> {
     pub(crate) fn replaceable_by_save(&self) -> Option<usize> {
         let queue = self.queue.lock();
         let has_no_effects = |record: &QueuedRecord| matches!(record, QueuedRecord::WithoutEffects(_));
-        (queue.is_idle() && queue.records.iter().all(has_no_effects)).then_some(queue.last_sequence)
+        let is_replaceable = queue.is_idle() && queue.records.iter().all(has_no_effects);
+        is_replaceable.then_some(queue.last_sequence)
     }
 
     /// Discards the records up to a result of [`Self::replaceable_by_save`], unless a write has taken them since.
@@ -152,23 +164,27 @@ impl<'a> JournalWriter<'a> {
             }
             (std::mem::take(&mut queue.records), queue.last_sequence)
         };
+
         let encoded: Result<Vec<Record>, Diags> = records.iter().map(QueuedRecord::encode).collect();
         let result = match encoded {
             Ok(encoded) => self.store.journal(encoded).await,
             Err(diags) => Err(diags),
         };
+
         let mut queue = self.queue.lock();
         match result {
             Ok(()) => {
                 queue.durable_count += records.len();
                 queue.processed = batch_end;
             }
-            Err(diags) => {
+            Err(errors) => {
+                // Put the batch back, in front of the records that were queued during the write.
                 let later = std::mem::replace(&mut queue.records, records);
                 queue.records.extend(later);
                 queue.discard_intents();
+
                 let processed = queue.processed;
-                queue.failure.get_or_insert((diags, processed));
+                queue.failure.get_or_insert(WriteFailure { errors, processed });
             }
         }
     }
@@ -185,7 +201,7 @@ impl<'a> JournalWriter<'a> {
     /// The error of the first failed write.
     pub(crate) fn failure(&self) -> Option<Diags> {
         let queue = self.queue.lock();
-        queue.failure.as_ref().map(|(diags, _)| diags.clone())
+        queue.failure.as_ref().map(|failure| failure.errors.clone())
     }
 }
 

@@ -44,14 +44,16 @@ pub struct Inputs<'a> {
 
 /// Supervises the apply of a plan that may have waited for longer than its credentials last.
 ///
-/// Unlike Terraform, such an apply first reads the data sources again on which providers depend. The results reach only provider
-/// configurations. It also opens the ephemeral resources and configures the providers that depend on no change.
+/// Unlike Terraform, such an apply first reads the data sources again on which providers depend. The results reach only
+/// provider configurations. It also opens the ephemeral resources and configures the providers that depend on no
+/// change.
 #[async_trait]
 pub trait Preflight: Sync {
     /// Returns the arguments with which to configure a provider, or an error if the provider must not be used.
     ///
-    /// `renewed` is evaluated with the data sources that were read again, and `planned` with those of the plan. A provider that
-    /// depends on a change can also be passed before that change, without `planned` and with unknown values.
+    /// `renewed` is evaluated with the data sources that were read again, and `planned` with those of the plan. A
+    /// provider that depends on a change can also be passed before that change, without `planned` and with unknown
+    /// values.
     fn select_arguments(
         &self,
         config: &ProviderConfig,
@@ -108,6 +110,7 @@ pub enum Persistence {
     Nowhere,
 }
 
+/// The error for a walk that ended although some of its nodes never became ready.
 pub(crate) fn cycle_error() -> Diag {
     let detail = "Some steps were skipped because their dependencies form a cycle. This is a bug in \
         Ashlar. Create a new plan to see the remaining changes.";

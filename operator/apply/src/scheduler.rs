@@ -17,6 +17,7 @@ use crate::{
     preflight::{Supervisor, configured_providers},
     renewal::{ProviderInputs, Renewal},
     steps::{ApplyContext, StepResult},
+    stop_deadlines::StopDeadlines,
 };
 
 /// The interval at which the scheduler checks for a stop request.
@@ -52,6 +53,17 @@ fn boxed_apply<'a>(
     Box::pin(apply_and_save(inputs, hooks, preflight))
 }
 
+/// How the steps of an apply ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Completion {
+    /// The preflight failed or was stopped, so nothing was changed or saved.
+    NotBegun,
+    /// The apply was halted before all steps had run.
+    Interrupted,
+    /// Every step ran, or was skipped because a dependency failed.
+    Finished,
+}
+
 async fn apply_and_save(
     inputs: Inputs<'_>,
     hooks: &dyn Hooks,
@@ -66,41 +78,32 @@ async fn apply_and_save(
         );
     }
 
-    // The second table is empty. Its presence makes `terraform.applying` true in the renewal.
-    let (instances, no_instances) = (FinalValues::default(), FinalValues::default());
+    let instances = FinalValues::default();
+    // This table stays empty. Its presence makes `terraform.applying` true in the renewal.
+    let no_instances = FinalValues::default();
     let context = ApplyContext::new(&inputs, &instances, hooks);
+
     let mut diags = Diags::new();
     let steps = async {
         match preflight {
             Some(preflight) => {
-                let values = [&no_instances, &instances].map(|instances| {
-                    let (variables, workspace) = (inputs.variables, &plan.options.workspace);
-                    Values::new(
-                        inputs.tree,
-                        variables,
-                        inputs.schemas,
-                        workspace,
-                        Some(instances),
-                        inputs.caps,
-                    )
-                });
                 Box::pin(run_supervised(
+                    &inputs,
                     &context,
                     preflight,
-                    values,
-                    inputs.patience,
+                    &no_instances,
                     &mut diags,
                 ))
                 .await
             }
-            None => Some(run_steps(&context, None, inputs.patience, &mut diags).await),
+            None => run_steps(&context, None, inputs.patience, &mut diags).await,
         }
     };
-    let interrupted = context.engine.with_renewals(steps).await;
+    let completion = context.engine.with_renewals(steps).await;
     context.engine.close().await;
-    let Some(interrupted) = interrupted else {
+    if completion == Completion::NotBegun {
         return not_started(&plan.previous_state, diags);
-    };
+    }
 
     let checks = match plan.options.mode {
         // The refresh took place during planning, so the planned results describe the state that is stored.
@@ -110,20 +113,22 @@ async fn apply_and_save(
     if context.state_writer.read(|state| state.check_results != checks) {
         context.state_writer.update(|state| state.check_results = checks);
     }
+
     let counts = *context.counts.lock();
     let (state, persistence, errors) = context.state_writer.finish().await;
     diags.extend(errors);
     diags.extend(plan.options.selection.apply_warning());
+
     ApplyResult {
         state,
         kept: persistence,
         diags,
-        interrupted,
+        interrupted: completion == Completion::Interrupted,
         counts,
     }
 }
 
-/// Without an error, the apply was stopped.
+/// The result of an apply that changed nothing. If `diags` has no error, the apply was stopped.
 fn not_started(state: &State, diags: Diags) -> ApplyResult {
     ApplyResult {
         state: state.clone(),
@@ -134,18 +139,32 @@ fn not_started(state: &State, diags: Diags) -> ApplyResult {
     }
 }
 
-/// Like [`run_steps`], but returns `None` if the apply did not begin.
+/// Like [`run_steps`], after a preflight.
 async fn run_supervised<'a>(
+    inputs: &Inputs<'a>,
     context: &ApplyContext<'a>,
     preflight: &dyn Preflight,
-    values: [Values<'a>; 2],
-    grace: GracePeriods,
+    no_instances: &'a FinalValues,
     diags: &mut Diags,
-) -> Option<bool> {
-    let (engine, plan) = (&context.engine, context.plan);
-    let [first, late] = values.map(|values| engine.with_values(values));
-    let inputs = ProviderInputs::of_renewed(engine.tree, engine.schemas, plan, configured_providers(plan));
-    let renewal = Renewal::new(&first, plan, &inputs);
+) -> Completion {
+    let ApplyContext { engine, plan, .. } = context;
+    let engine_with = |instances| {
+        let values = Values::new(
+            inputs.tree,
+            inputs.variables,
+            inputs.schemas,
+            &plan.options.workspace,
+            Some(instances),
+            inputs.caps,
+        );
+        engine.with_values(values)
+    };
+    let first = engine_with(no_instances);
+    let late = engine_with(context.instances);
+
+    let provider_inputs =
+        ProviderInputs::of_renewed(engine.tree, engine.schemas, plan, configured_providers(plan));
+    let renewal = Renewal::new(&first, plan, &provider_inputs);
     let supervisor = Supervisor::new(context, preflight, &renewal, &late);
 
     let prepared = supervisor.prepare().await;
@@ -153,12 +172,13 @@ async fn run_supervised<'a>(
     let (Ok(new) | Err(new)) = prepared;
     diags.extend(new);
 
-    let interrupted = match has_begun {
-        true => Some(run_steps(context, Some(&supervisor), grace, diags).await),
-        false => None,
+    let completion = if has_begun {
+        run_steps(context, Some(&supervisor), inputs.patience, diags).await
+    } else {
+        Completion::NotBegun
     };
     diags.extend(engine.release_all().await);
-    interrupted
+    completion
 }
 
 /// Returns a step's diagnostics. Adds an error if the step failed without one, so that the apply cannot appear
@@ -174,14 +194,14 @@ pub(crate) fn step_diagnostics(result: StepResult) -> Diags {
     diags
 }
 
-/// Runs all steps. Returns `true` if the apply was interrupted.
+/// Runs all steps, and saves the state whenever a save is due.
 async fn run_steps(
     context: &ApplyContext<'_>,
     supervisor: Option<&Supervisor<'_, '_>>,
     grace: GracePeriods,
     diags: &mut Diags,
-) -> bool {
-    let (engine, stop) = (&context.engine, context.stop);
+) -> Completion {
+    let engine = &context.engine;
     report_imports(context);
     if context.needs_initial_save {
         // Crash safety: the journal is replayed over the stored state, so save the planner's changes first.
@@ -189,34 +209,27 @@ async fn run_steps(
         // change starts.
         context.state_writer.save().await;
     }
+
     let mut walk = step_graph(context.plan).walk();
+    let mut deadlines = StopDeadlines::new(context.stop, engine.outside, grace);
+    let mut completion = Completion::Finished;
     let mut running = FuturesUnordered::new();
     let mut saving = Fuse::terminated();
     // Canceling or killing providers runs concurrently with the steps, so that late results are still recorded.
     let mut shutdown = Fuse::terminated();
-    let mut stopping = false;
-    let mut cancel_at = None;
-    let mut kill_at = None;
-    let mut has_killed = false;
-    let mut interrupted = false;
+
     loop {
-        if stop.is_set() && !stopping {
-            stopping = true;
-            let now = engine.outside.monotonic_ms();
-            let grace = stop.grace().map_or(grace, |[ask_after_ms, end]| GracePeriods {
-                ask_after_ms,
-                end_after_ms: Some(end),
-            });
-            cancel_at = Some(now.saturating_add(grace.ask_after_ms));
-            kill_at = grace.end_after_ms.map(|after| now.saturating_add(after));
-        }
+        deadlines.notice_request();
+
+        // Start the steps that are ready.
         while running.len() < engine.max_started()
             && let Some(ready) = walk.next_ready()
         {
             let halted = context.is_halted();
             let (ReadyNode::Run(id) | ReadyNode::Skip(id)) = ready;
+            let is_runnable = matches!(ready, ReadyNode::Run(_));
             // Ephemeral resources are closed even after a failure or a stop request.
-            if is_release(context.plan, id) || (matches!(ready, ReadyNode::Run(_)) && !halted) {
+            if is_release(context.plan, id) || (is_runnable && !halted) {
                 running.push(async move {
                     match supervisor {
                         Some(supervisor) => (id, Box::pin(supervisor.run_step(id)).await),
@@ -225,9 +238,12 @@ async fn run_steps(
                 });
                 continue;
             }
-            interrupted |= matches!(ready, ReadyNode::Run(_));
+            if is_runnable {
+                completion = Completion::Interrupted;
+            }
             walk.done(&id, false);
         }
+
         if saving.is_terminated() && context.state_writer.due_in() == Some(0) {
             saving = context.state_writer.save().boxed().fuse();
         }
@@ -236,23 +252,25 @@ async fn run_steps(
             if !walk.is_finished() {
                 diags.push(cycle_error());
             }
-            return interrupted;
+            return completion;
         }
-        let wait = if is_saving {
-            POLL_INTERVAL_MS
+
+        // Wait for a step, the save or the shutdown to finish, or for the next check.
+        let save_due_in = if is_saving {
+            None
         } else {
-            let due_in = context.state_writer.due_in();
-            due_in.map_or(POLL_INTERVAL_MS, |ms| ms.min(POLL_INTERVAL_MS))
+            context.state_writer.due_in()
         };
-        let mut timer = engine.outside.pause(wait.max(1)).fuse();
+        let wait = save_due_in.unwrap_or(POLL_INTERVAL_MS).clamp(1, POLL_INTERVAL_MS);
+        let mut timer = engine.outside.pause(wait).fuse();
         let mut next = running.select_next_some();
         select_biased! {
             (id, result) = next => {
                 let succeeded = result.is_ok();
                 match result {
-                    Err(warnings) if !warnings.has_errors() && context.has_abandoned_change.load(Ordering::Relaxed) => {
+                    Err(warnings) if is_abandoned(context, &warnings) => {
                         diags.extend(warnings);
-                        interrupted = true;
+                        completion = Completion::Interrupted;
                     }
                     result => diags.extend(step_diagnostics(result)),
                 }
@@ -262,26 +280,25 @@ async fn run_steps(
             _ = shutdown => {}
             () = timer => {}
         }
-        if cancel_at.is_some_and(|deadline| deadline <= engine.outside.monotonic_ms()) {
-            cancel_at = None;
+
+        if deadlines.take_cancel() {
             // Provisioners cannot be canceled gracefully, so they are killed now.
             shutdown = join(engine.stop_providers(), context.provisioners.stop())
                 .boxed()
                 .fuse();
         }
-        // A second stop request skips the grace period.
-        if stop.is_kill_requested() && !has_killed {
-            kill_at = Some(0);
-        }
-        let now = engine.outside.monotonic_ms();
-        if kill_at.is_some_and(|deadline| deadline <= now) && (!has_killed || shutdown.is_terminated()) {
-            // Repeat after an interval, to kill providers that were still starting.
-            (cancel_at, kill_at, has_killed) = (None, Some(now.saturating_add(POLL_INTERVAL_MS)), true);
+        let is_shutdown_running = !shutdown.is_terminated();
+        if deadlines.take_kill(is_shutdown_running) {
             shutdown = join(engine.end_providers(), context.provisioners.stop())
                 .boxed()
                 .fuse();
         }
     }
+}
+
+/// Whether a step that failed with these diagnostics only gave up its change because the apply was halted.
+fn is_abandoned(context: &ApplyContext<'_>, diags: &Diags) -> bool {
+    !diags.has_errors() && context.has_abandoned_change.load(Ordering::Relaxed)
 }
 
 /// Reports and counts imports. They have no steps, because the planner already added their objects to the state.

@@ -1,4 +1,5 @@
-//! Reads the inputs of a plan again, without changing anything. A caller uses this to find values that differ at every read.
+//! Reads the inputs of a plan again, without changing anything. A caller uses this to find values that differ at every
+//! read.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,8 @@ pub async fn read_again(engine: &Engine<'_>, plan: &Plan, also: &[ConfigResource
     let mut roots = configured_providers(plan);
     roots.extend(also.iter().cloned().map(Node::Resource));
     let inputs = ProviderInputs::new(engine.tree, engine.schemas, plan, roots);
-    let (renewal, providers) = (Renewal::new(engine, plan, &inputs), Mutex::new(BTreeMap::new()));
+    let renewal = Renewal::new(engine, plan, &inputs);
+    let providers = Mutex::new(BTreeMap::new());
 
     let visit = async |node: Node| {
         let Node::Provider(config) = &node else {
@@ -39,10 +41,13 @@ pub async fn read_again(engine: &Engine<'_>, plan: &Plan, also: &[ConfigResource
         let arguments = renewal.arguments(config).await?;
         let is_known = arguments.values().all(Value::is_wholly_known);
         providers.lock().extend(arguments);
-        match is_known && inputs.users(&node).next().is_some() {
-            true => engine.configure(config, true).await,
-            false => Ok(Diags::new()),
+
+        let is_used = inputs.users(&node).next().is_some();
+        if !is_known || !is_used {
+            return Ok(Diags::new());
         }
+        let unknown_allowed = true;
+        engine.configure(config, unknown_allowed).await
     };
     let work = async {
         let result = walk(&inputs.graph, engine.max_started(), &visit).await;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ashlar_addr::{DeposedKey, ProviderConfig, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{DeposedKeyChange, HostServices, Record, RunStore, StateEncoder};
+use ashlar_port::{DeposedKeyChange, HostServices, Provider, Record, RunStore, StateEncoder};
 use ashlar_state::{Object, State};
 use parking_lot::Mutex;
 
@@ -19,6 +19,28 @@ use crate::{
 
 /// The longest pause between two saves, and the delay before a retry.
 const MAX_SAVE_DELAY_MS: u64 = 5_000;
+
+/// The ratio between the pause after a save and the duration of that save.
+const PAUSE_FACTOR: u64 = 4;
+
+/// Whether a change affects anything other than the state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Effects {
+    /// The change cannot safely be repeated, so its step waits until its record is durable.
+    External,
+    /// A crash can lose the change without harm.
+    StateOnly,
+}
+
+impl Effects {
+    pub(crate) fn of(provider: &dyn Provider) -> Self {
+        if provider.has_effects() {
+            Self::External
+        } else {
+            Self::StateOnly
+        }
+    }
+}
 
 /// Applies each change to the in-memory state and the journal, in an order that is safe against crashes.
 pub(crate) struct StateWriter<'a> {
@@ -33,6 +55,7 @@ pub(crate) struct StateWriter<'a> {
 struct Inner {
     /// Shared with a save while it is encoded.
     state: Arc<State>,
+    /// Whether the state has changes that no save includes.
     dirty: bool,
     /// The earliest start of the next save, in monotonic milliseconds.
     not_before: u64,
@@ -94,7 +117,7 @@ impl<'a> StateWriter<'a> {
         deposed: Option<DeposedKey>,
         provider: &ProviderConfig,
         object: Option<Arc<Object>>,
-        has_effects: bool,
+        effects: Effects,
     ) -> Result<(), Diags> {
         let outcome = ObjectOutcome {
             address: address.clone(),
@@ -102,7 +125,11 @@ impl<'a> StateWriter<'a> {
             provider: provider.clone(),
             object: object.clone(),
         };
-        let record = has_effects.then(|| outcome.encode()).transpose()?;
+        let record = match effects {
+            Effects::External => Some(outcome.encode()?),
+            Effects::StateOnly => None,
+        };
+
         // Crash safety: update the state first. A save lets the store drop every durable record, so the state must
         // contain a change before its record can become durable.
         self.update(|state| state.set(address, deposed, provider, object));
@@ -121,20 +148,21 @@ impl<'a> StateWriter<'a> {
         from: Option<DeposedKey>,
         to: Option<DeposedKey>,
         provider: &ProviderConfig,
-        has_effects: bool,
+        effects: Effects,
     ) -> Result<(), Diags> {
         let Some(object) = self.object(address, from) else {
             return Ok(());
         };
         let object = ashlar_state::encode_journal_object(address, from, provider, &object)?;
         self.update(|state| state.relocate(address, from, to));
+
         let moved = DeposedKeyChange {
             address: address.clone(),
             from,
             to,
             object,
         };
-        if has_effects {
+        if effects == Effects::External {
             self.journal.write_record(Record::Moved(moved)).await;
         } else {
             self.journal.enqueue(Record::Moved(moved));
@@ -161,6 +189,7 @@ impl<'a> StateWriter<'a> {
         if replaced.is_none() {
             self.journal.flush().await;
         }
+
         let started = self.host.monotonic_ms();
         // Crash safety: count the durable records before taking the state, so that it contains all that it covers.
         let covered = self.journal.durable_count();
@@ -168,9 +197,11 @@ impl<'a> StateWriter<'a> {
         let result = self.store.save_streamed(encoder, covered).await;
         let is_saved = result.is_ok();
         self.finish_save(result, started);
-        if let Some(sequence) = replaced.filter(|_| is_saved) {
+
+        if is_saved && let Some(sequence) = replaced {
             self.journal.discard_saved(sequence);
         }
+
         // After a successful save, retry unwritten outcomes, or recovery would report their intents as uncertain.
         // After a failed save, write the records that were held back for it.
         if is_saved || replaced.is_some() {
@@ -183,7 +214,9 @@ impl<'a> StateWriter<'a> {
         let mut inner = self.inner.lock();
         inner.dirty = false;
         Arc::make_mut(&mut inner.state).serial += 1;
-        let (state, version) = (inner.state.clone(), self.version.to_owned());
+
+        let state = inner.state.clone();
+        let version = self.version.to_owned();
         Box::new(move |sink| ashlar_state::write_streamed(&state, &version, sink))
     }
 
@@ -191,9 +224,10 @@ impl<'a> StateWriter<'a> {
     fn finish_save(&self, result: Result<(), Diags>, started: u64) {
         let ended = self.host.monotonic_ms();
         let pause = match &result {
-            Ok(()) => ended.saturating_sub(started) * 4,
+            Ok(()) => ended.saturating_sub(started) * PAUSE_FACTOR,
             Err(_) => MAX_SAVE_DELAY_MS,
         };
+
         let mut inner = self.inner.lock();
         inner.not_before = ended + pause.min(MAX_SAVE_DELAY_MS);
         inner.dirty |= result.is_err();
@@ -208,8 +242,9 @@ impl<'a> StateWriter<'a> {
         } else {
             self.journal.flush().await;
         }
-        let (journal_error, is_journal_incomplete) =
-            (self.journal.failure(), self.journal.has_queued_records());
+
+        let journal_error = self.journal.failure();
+        let is_journal_incomplete = self.journal.has_queued_records();
         let inner = self.inner.into_inner();
         let persistence = match (&inner.last_error, is_journal_incomplete) {
             (None, _) => Persistence::State,
@@ -276,7 +311,7 @@ mod tests {
                 None,
                 &provider,
                 Some(object(address)),
-                true,
+                Effects::External,
             )
             .await
             .unwrap();
@@ -289,7 +324,13 @@ mod tests {
         let provider = "provider[\"terraform.io/builtin/terraform\"]".parse().unwrap();
         block_on(async {
             state_writer
-                .record_outcome(&"t.a".parse().unwrap(), None, &provider, Some(object("a")), false)
+                .record_outcome(
+                    &"t.a".parse().unwrap(),
+                    None,
+                    &provider,
+                    Some(object("a")),
+                    Effects::StateOnly,
+                )
                 .await
                 .unwrap();
             assert_eq!(store.journal_summary(), "", "the record is only queued");
@@ -309,7 +350,13 @@ mod tests {
             let provider = "provider[\"terraform.io/builtin/terraform\"]".parse().unwrap();
             block_on(async {
                 state_writer
-                    .record_outcome(&"t.a".parse().unwrap(), None, &provider, Some(object("a")), false)
+                    .record_outcome(
+                        &"t.a".parse().unwrap(),
+                        None,
+                        &provider,
+                        Some(object("a")),
+                        Effects::StateOnly,
+                    )
                     .await
                     .unwrap();
                 store.fail(usize::from(fails));
@@ -392,14 +439,14 @@ mod tests {
         block_on(async {
             record_create(&state_writer, "t.a").await;
             state_writer
-                .relocate(&address, None, key, &provider, true)
+                .relocate(&address, None, key, &provider, Effects::External)
                 .await
                 .unwrap();
             assert!(state_writer.read(
                 |state| state.object(&address, key).is_some() && state.object(&address, None).is_none()
             ));
             state_writer
-                .relocate(&address, key, None, &provider, true)
+                .relocate(&address, key, None, &provider, Effects::External)
                 .await
                 .unwrap();
             assert!(state_writer.read(|state| state.object(&address, None).is_some()));

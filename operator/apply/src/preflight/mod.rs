@@ -1,6 +1,7 @@
 //! Reads, opens and configures as much as possible before an apply changes or saves anything.
 //!
 //! A failure in this phase leaves no trace, so the caller can try the same plan again.
+//! Steps that run in this phase are *early*. The others, which change something or wait for a change, are *late*.
 
 mod schedule;
 
@@ -54,10 +55,9 @@ impl<'r, 'a> Supervisor<'r, 'a> {
 
     /// Runs the early steps, and then lets the caller begin. An error without diagnostics means that the apply was stopped.
     pub(crate) async fn prepare(&self) -> StepResult {
-        let (engine, stop) = (&self.context.engine, self.context.stop);
-        let work = Box::pin(walk(&self.schedule.tasks, engine.max_started(), |task| {
-            self.run_early(task)
-        }));
+        let ApplyContext { engine, stop, .. } = self.context;
+        let run = |task| self.run_early(task);
+        let work = Box::pin(walk(&self.schedule.tasks, engine.max_started(), run));
         let stopped = Box::pin(async {
             while !stop.is_set() {
                 engine.outside.pause(STOP_POLL_MS).await;
@@ -74,8 +74,11 @@ impl<'r, 'a> Supervisor<'r, 'a> {
 
     /// Executes one step after [`Self::prepare`].
     pub(crate) async fn run_step(&self, id: StepId) -> StepResult {
+        if self.schedule.is_early(id) {
+            return Ok(Diags::new());
+        }
+
         match self.op(id) {
-            _ if self.schedule.is_early(id) => Ok(Diags::new()),
             Some(Op::Release(resource)) if self.schedule.stays_open(resource) => Ok(Diags::new()),
             Some(Op::Configure(config)) if self.is_renewed(config) => {
                 self.prepare_late(&Node::Provider(config.clone()))?;
@@ -95,6 +98,7 @@ impl<'r, 'a> Supervisor<'r, 'a> {
             Task::Step(id) => id,
             Task::Renew(node) => return self.renew(&node).await,
         };
+
         match self.op(id) {
             Some(Op::Configure(config)) if self.is_renewed(config) => {
                 self.configure(config, self.renewal.arguments(config).await?)
@@ -108,12 +112,13 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         }
     }
 
+    /// Gives a node its value in the first table of the renewal.
     async fn renew(&self, node: &Node) -> StepResult {
         match (node, self.schedule.timing(node)) {
             (Node::Provider(_), Timing::Early(_)) => {}
             (Node::Provider(config), _) => self.configure_for_reads(config).await?,
             (Node::Resource(resource), Timing::Early(_)) => {
-                copy(resource, &self.context.engine, self.renewal.engine)
+                copy_value(resource, &self.context.engine, self.renewal.engine)
             }
             (Node::Resource(resource), Timing::Late) => self.renewal.leave_unopened(resource),
             _ => return self.renewal.evaluate(node).await,
@@ -121,7 +126,8 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         Ok(Diags::new())
     }
 
-    /// `renewed` has the arguments of the instances that depend on a data source.
+    /// Configures a provider with the arguments that the caller selects. `renewed` has the arguments of the instances that
+    /// depend on a data source.
     async fn configure(
         &self,
         config: &ProviderConfig,
@@ -131,10 +137,15 @@ impl<'r, 'a> Supervisor<'r, 'a> {
             let renewed = renewed.get(instance).unwrap_or(&planned).clone();
             self.preflight.select_arguments(instance, Some(&planned), renewed)
         };
-        self.context.engine.configure_with(config, false, &select).await
+        let unknown_allowed = false;
+        self.context
+            .engine
+            .configure_with(config, unknown_allowed, &select)
+            .await
     }
 
-    /// Compares what is already known about a provider without an early step. Configures it if a read needs it.
+    /// Has the caller check the arguments of a provider without an early step, as far as they are known. Configures the
+    /// provider if a read needs it.
     async fn configure_for_reads(&self, config: &ProviderConfig) -> Result<(), Diags> {
         let mut is_known = true;
         for (instance, arguments) in self.renewal.arguments(config).await? {
@@ -142,16 +153,15 @@ impl<'r, 'a> Supervisor<'r, 'a> {
             self.preflight.select_arguments(&instance, None, arguments)?;
         }
 
-        let is_needed = self
-            .renewal
-            .inputs
-            .users(&Node::Provider(config.clone()))
-            .any(|user| {
-                user.resource.mode == Mode::Data
-                    || self.schedule.timing(&Node::Resource(user.clone())) == Timing::Never
-            });
+        let is_read_early = |user: &ConfigResource| {
+            user.resource.mode == Mode::Data
+                || self.schedule.timing(&Node::Resource(user.clone())) == Timing::Never
+        };
+        let node = Node::Provider(config.clone());
+        let is_needed = self.renewal.inputs.users(&node).any(is_read_early);
         if is_known && is_needed {
-            self.renewal.engine.configure(config, false).await?;
+            let unknown_allowed = false;
+            self.renewal.engine.configure(config, unknown_allowed).await?;
         }
         Ok(())
     }
@@ -160,7 +170,7 @@ impl<'r, 'a> Supervisor<'r, 'a> {
     async fn open(&self, engine: &Engine<'a>, resource: &ConfigResource) -> StepResult {
         let record = |address: &ResourceInstance, check| self.context.record_check(address, check);
         let warnings = engine.open(resource, &record).await?;
-        copy(resource, engine, &self.context.engine);
+        copy_value(resource, engine, &self.context.engine);
         Ok(warnings)
     }
 
@@ -179,12 +189,11 @@ impl<'r, 'a> Supervisor<'r, 'a> {
     }
 }
 
-fn copy(resource: &ConfigResource, from: &Engine<'_>, to: &Engine<'_>) {
+/// Copies the value of a resource between engines, in each module instance that has one.
+fn copy_value(resource: &ConfigResource, from: &Engine<'_>, to: &Engine<'_>) {
     for (module, address) in to.values.resource_addresses(resource) {
-        let source = from.values.instance(&address.module);
-        if let Some(value) = source
-            .as_ref()
-            .and_then(|source| source.resource(&address.resource))
+        if let Some(source) = from.values.instance(&address.module)
+            && let Some(value) = source.resource(&address.resource)
         {
             module.set_resource(&address.resource, value.clone());
         }

@@ -1,4 +1,4 @@
-//! Decides which steps run before the first change, and orders them with the renewed reads. Pure.
+//! Decides which steps run before the first change, and orders them with the renewed reads. It performs no I/O.
 
 use std::collections::{HashMap, HashSet};
 
@@ -8,6 +8,7 @@ use ashlar_plan::{Op, Plan, StepId, graph::Node};
 
 use crate::renewal::ProviderInputs;
 
+/// A unit of work before the first change.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Task {
     Step(StepId),
@@ -26,6 +27,7 @@ pub(super) enum Timing {
     Never,
 }
 
+/// The tasks of the preflight, and the decisions that the later steps need.
 pub(super) struct Schedule {
     pub(super) tasks: Graph<Task>,
     timings: HashMap<Node, Timing>,
@@ -39,24 +41,23 @@ impl Schedule {
     pub(super) fn new(plan: &Plan, inputs: &ProviderInputs) -> Self {
         let is_late = late_steps(plan);
         let reaches_change = steps_reaching_changes(plan);
-        let (mut timings, mut renewed_opens) = (HashMap::new(), HashSet::new());
-        for ((step, id), (is_late, reaches_change)) in
-            plan.steps.iter().zip(0..).zip(is_late.iter().zip(reaches_change))
-        {
+
+        let mut timings = HashMap::new();
+        let mut renewed_opens = HashSet::new();
+        for (step, id) in plan.steps.iter().zip(0..) {
             let Some(node) = node_of(&step.op) else {
                 continue;
             };
-            if matches!(step.op, Op::Open(_)) && !reaches_change && inputs.is_renewed(&node) {
+            let index = id as usize;
+            if matches!(step.op, Op::Open(_)) && !reaches_change[index] && inputs.is_renewed(&node) {
                 renewed_opens.insert(node.clone());
             }
-            timings.insert(
-                node,
-                if *is_late {
-                    Timing::Late
-                } else {
-                    Timing::Early(StepId(id))
-                },
-            );
+            let timing = if is_late[index] {
+                Timing::Late
+            } else {
+                Timing::Early(StepId(id))
+            };
+            timings.insert(node, timing);
         }
 
         let is_data =
@@ -64,6 +65,7 @@ impl Schedule {
         let lasting = inputs
             .graph
             .transitive_dependencies(inputs.graph.nodes().filter(is_data));
+
         let mut schedule = Self {
             tasks: Graph::new(),
             timings,
@@ -97,25 +99,27 @@ impl Schedule {
             Timing::Early(id) => Some(*id),
             Timing::Late | Timing::Never => None,
         });
-        let mut pending = Vec::from_iter(early);
+        let mut pending: Vec<StepId> = early.collect();
         pending.sort_unstable();
 
-        let mut seen = HashSet::<StepId>::from_iter(pending.iter().copied());
+        let mut seen: HashSet<StepId> = pending.iter().copied().collect();
         while let Some(id) = pending.pop() {
             self.tasks.add(Task::Step(id));
-            for &after in plan
-                .steps
-                .get(id.0 as usize)
-                .into_iter()
-                .flat_map(|step| &step.after)
-            {
+            let Some(step) = plan.steps.get(id.0 as usize) else {
+                continue;
+            };
+            for &after in &step.after {
                 self.tasks.depend(Task::Step(id), Task::Step(after));
-                pending.extend(seen.insert(after).then_some(after));
+                if seen.insert(after) {
+                    pending.push(after);
+                }
             }
         }
     }
 
-    /// The node of an early step takes that step's result. The step in turn waits for the renewed values that it uses.
+    /// Adds a task for each input of the providers.
+    ///
+    /// A node that has an early step takes that step's result. The step in turn waits for the renewed values that it uses.
     fn add_renewals(&mut self, inputs: &ProviderInputs) {
         for node in inputs.graph.nodes() {
             let task = Task::Renew(node.clone());
@@ -172,7 +176,10 @@ fn steps_reaching_changes(plan: &Plan) -> Vec<bool> {
             Op::Configure(_) => false,
             _ => reaches[index],
         };
-        for id in step.after.iter().filter(|_| passes_on) {
+        if !passes_on {
+            continue;
+        }
+        for id in &step.after {
             if let Some(dependency) = reaches.get_mut(id.0 as usize) {
                 *dependency = true;
             }

@@ -1,4 +1,4 @@
-//! The part of the configuration graph that supplies the arguments of some providers. Pure.
+//! Finds the part of the configuration graph that supplies the arguments of some providers. It performs no I/O.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -10,6 +10,7 @@ use ashlar_plan::{
     graph::{GraphInputs, Node, build_untargeted},
 };
 
+/// The nodes that must be evaluated to compute the arguments of some providers.
 #[derive(Default)]
 pub(crate) struct ProviderInputs {
     pub(crate) graph: Graph<Node>,
@@ -31,7 +32,9 @@ impl ProviderInputs {
         });
         let readable = readable(plan);
 
-        let (mut graph, mut seen, mut pending) = (Graph::new(), BTreeSet::new(), roots);
+        let mut graph = Graph::new();
+        let mut seen = BTreeSet::new();
+        let mut pending = roots;
         while let Some(node) = pending.pop() {
             if !seen.insert(node.clone()) {
                 continue;
@@ -45,12 +48,11 @@ impl ProviderInputs {
             }
         }
 
-        let reads = Vec::from_iter(
-            readable
-                .into_iter()
-                .map(Node::Resource)
-                .filter(|node| graph.contains(node)),
-        );
+        let reads: Vec<Node> = readable
+            .into_iter()
+            .map(Node::Resource)
+            .filter(|node| graph.contains(node))
+            .collect();
         let renewed = graph
             .transitive_dependents(&reads)
             .into_iter()
@@ -82,7 +84,7 @@ impl ProviderInputs {
         self.renewed.contains(node) && self.graph.contains(node)
     }
 
-    /// The resources whose provider this is, or that otherwise depend on the node directly.
+    /// The resources that depend on the node directly. For a provider, these are the resources that use it.
     pub(crate) fn users(&self, node: &Node) -> impl Iterator<Item = &ConfigResource> {
         self.graph.dependents(node).filter_map(|user| match user {
             Node::Resource(resource) => Some(resource),
@@ -93,16 +95,19 @@ impl ProviderInputs {
 
 /// The data sources that the plan has read. A destroy without a refresh reads none, and their objects may be gone.
 fn readable(plan: &Plan) -> BTreeSet<ConfigResource> {
-    let has_read = plan.options.mode != Mode::Destroy || plan.options.refresh;
+    if plan.options.mode == Mode::Destroy && !plan.options.refresh {
+        return BTreeSet::new();
+    }
     let stored = plan.prior_state.resources.keys();
-    let data = stored.filter(|address| has_read && address.resource.mode == ResourceMode::Data);
+    let data = stored.filter(|address| address.resource.mode == ResourceMode::Data);
     data.map(|address| address.config()).collect()
 }
 
+/// Whether the renewal must evaluate `dependency` to compute the value of `node`.
 fn is_input(node: &Node, dependency: &Node, readable: &BTreeSet<ConfigResource>) -> bool {
     match (node, dependency) {
         (_, Node::Call(_)) => true,
-        // It keeps its planned value, which needs only the instances of its module.
+        // A resource that is neither opened nor read keeps its planned value, which needs only the instances of its module.
         (Node::Resource(resource), _)
             if resource.resource.mode != ResourceMode::Ephemeral && !readable.contains(resource) =>
         {

@@ -1,4 +1,5 @@
-//! The table for providers that depend on this apply's changes: the renewed data sources, and the applied values of all else.
+//! The values for providers that depend on this apply's changes: the renewed data sources, and the applied values of all
+//! other resources.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -11,6 +12,15 @@ use parking_lot::Mutex;
 
 use super::{Renewal, nodes};
 
+/// An entry in the stack of a depth-first search.
+enum Visit<'g> {
+    /// The dependencies of the node have not been visited yet.
+    Enter(&'g Node),
+    /// Its dependencies are complete, so the node can be evaluated.
+    Leave(&'g Node),
+}
+
+/// The late table, which is filled on demand.
 pub(crate) struct LateValues<'r, 'a> {
     pub(crate) engine: &'r Engine<'a>,
     renewal: &'r Renewal<'r, 'a>,
@@ -35,27 +45,27 @@ impl<'r, 'a> LateValues<'r, 'a> {
         let mut evaluated = self.evaluated.lock();
         let mut visited = HashSet::new();
 
-        // The flag says whether the node's dependencies are complete.
-        let mut pending = Vec::from_iter(graph.dependencies(node).map(|dependency| (dependency, false)));
-        while let Some((node, is_ready)) = pending.pop() {
-            if !is_ready {
-                if !matches!(node, Node::Provider(_)) && visited.insert(node) {
+        let mut pending: Vec<_> = graph.dependencies(node).map(Visit::Enter).collect();
+        while let Some(visit) = pending.pop() {
+            match visit {
+                Visit::Enter(node) => {
+                    if matches!(node, Node::Provider(_)) || !visited.insert(node) {
+                        continue;
+                    }
+                    // A resource already has its value, so it needs only the instances of its module.
                     let is_needed = |dependency: &&Node| {
                         !matches!(node, Node::Resource(_)) || matches!(dependency, Node::Call(_))
                     };
-                    pending.push((node, true));
-                    pending.extend(
-                        graph
-                            .dependencies(node)
-                            .filter(is_needed)
-                            .map(|next| (next, false)),
-                    );
+                    pending.push(Visit::Leave(node));
+                    pending.extend(graph.dependencies(node).filter(is_needed).map(Visit::Enter));
                 }
-            } else if let Node::Resource(resource) = node {
-                self.set_resource(resource, state)?;
-            } else if !evaluated.contains(node) {
-                nodes::evaluate_expression(self.engine, node)?;
-                evaluated.insert(node.clone());
+                Visit::Leave(Node::Resource(resource)) => self.set_resource(resource, state)?,
+                Visit::Leave(node) => {
+                    if !evaluated.contains(node) {
+                        nodes::evaluate_expression(self.engine, node)?;
+                        evaluated.insert(node.clone());
+                    }
+                }
             }
         }
         Ok(())
@@ -84,9 +94,10 @@ impl<'r, 'a> LateValues<'r, 'a> {
             };
 
             let renewed = self.renewal.renewed(&address);
-            let value = match renewed.is_empty() {
-                true => applied.clone(),
-                false => merge_with_state(self.engine.schemas, state, &address, config, renewed, |_| false)?,
+            let value = if renewed.is_empty() {
+                applied.clone()
+            } else {
+                merge_with_state(self.engine.schemas, state, &address, config, renewed, |_| false)?
             };
             module.set_resource(&address.resource, value);
         }

@@ -1,8 +1,11 @@
 //! Evaluates provider configurations with data sources that are read again.
 //!
-//! The renewed values are in tables of their own, so they reach neither a resource nor the state. The first table is filled
-//! before any change, with the planned values of managed resources. The `late` table combines the same reads with the applied
-//! values, for the providers that depend on this apply's changes.
+//! A *renewal* is such a second read, which gives providers current credentials. The renewed values are in tables of their
+//! own, each an [`Engine`] with separate values, so they reach neither a resource nor the state:
+//!
+//! - The *first table* is filled before any change, with the planned values of managed resources.
+//! - The *late table* combines the same reads with the applied values, for the providers that depend on this apply's
+//!   changes.
 
 mod inputs;
 mod late;
@@ -29,7 +32,14 @@ pub(crate) struct Renewal<'r, 'a> {
     pub(crate) inputs: &'r ProviderInputs,
     /// The changes of the current objects of each resource among the inputs.
     changes: HashMap<&'r AbsResource, Vec<&'r Change>>,
-    reads: Mutex<BTreeMap<ResourceInstance, (Value, Arc<Object>)>>,
+    reads: Mutex<BTreeMap<ResourceInstance, RenewedRead>>,
+}
+
+/// The result of reading a data source instance again.
+struct RenewedRead {
+    value: Value,
+    /// The value in its stored form.
+    object: Arc<Object>,
 }
 
 impl<'r, 'a> Renewal<'r, 'a> {
@@ -56,14 +66,14 @@ impl<'r, 'a> Renewal<'r, 'a> {
         let instances = reads.range(resource.instance(InstanceKey::None)..);
         instances
             .take_while(|(address, _)| address.resource == *resource)
-            .map(|(address, (value, _))| (address.key.clone(), value.clone()))
+            .map(|(address, read)| (address.key.clone(), read.value.clone()))
             .collect()
     }
 
     /// The plan's refreshed state, with the objects that were read again.
     pub(crate) fn into_state(self) -> State {
         let mut state = self.plan.prior_state.clone();
-        for (address, (_, object)) in self.reads.into_inner() {
+        for (address, RenewedRead { object, .. }) in self.reads.into_inner() {
             if let Some(stored) = self.plan.prior_state.resources.get(&address.resource) {
                 state.set(&address, None, &stored.provider_of(&address.key), Some(object));
             }
@@ -78,8 +88,11 @@ where
     N: Clone + Eq + std::hash::Hash + Ord,
     F: Future<Output = Result<Diags, Diags>>,
 {
-    let (mut walk, mut running) = (graph.walk(), FuturesUnordered::new());
-    let (mut diags, mut has_failed) = (Diags::new(), false);
+    let mut walk = graph.walk();
+    let mut running = FuturesUnordered::new();
+    let mut diags = Diags::new();
+    let mut has_failed = false;
+
     loop {
         while !has_failed
             && running.len() < limit

@@ -1,4 +1,5 @@
-//! Fills the first table: reads data sources again, and evaluates what lies between them and the providers.
+//! Fills the first table of a [`Renewal`]: reads data sources again, and evaluates the nodes between them and the
+//! providers.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -14,7 +15,7 @@ use ashlar_plan::{
 use ashlar_value::{Marks, Value};
 use futures::future::join_all;
 
-use super::Renewal;
+use super::{Renewal, RenewedRead};
 
 impl<'a> Renewal<'_, 'a> {
     /// Sets the value of any node except a provider. Warnings are dropped, because the plan has reported them.
@@ -43,6 +44,7 @@ impl<'a> Renewal<'_, 'a> {
         }
     }
 
+    /// Opens an ephemeral resource if its provider is configured.
     async fn open(&self, resource: &ConfigResource) -> Result<Diags, Diags> {
         let engine = self.engine;
         let is_configured = engine.tree.resource(resource).is_some_and(|config| {
@@ -76,11 +78,10 @@ impl<'a> Renewal<'_, 'a> {
 
     /// The planned value of a resource, with the instances that were read again.
     fn value(&self, address: &AbsResource, config: &ResourceConfig) -> Result<Value, Diags> {
-        let (schemas, state, mode) = (
-            self.engine.schemas,
-            &self.plan.prior_state,
-            self.plan.options.mode,
-        );
+        let schemas = self.engine.schemas;
+        let state = &self.plan.prior_state;
+        let mode = self.plan.options.mode;
+
         let mut known = self.renewed(address);
         // As in the apply itself, only a normal plan uses the values of its changes.
         let changes = self.changes.get(address).filter(|_| mode == Mode::Normal);
@@ -92,7 +93,9 @@ impl<'a> Renewal<'_, 'a> {
         for change in changes.into_iter().flatten() {
             match change.action {
                 Action::Delete | Action::Forget => removed.push(&change.address.key),
-                _ => drop(known.insert(change.address.key.clone(), change.after.clone())),
+                _ => {
+                    known.insert(change.address.key.clone(), change.after.clone());
+                }
             }
         }
         removed.sort_unstable();
@@ -109,7 +112,8 @@ impl<'a> Renewal<'_, 'a> {
         config: &ResourceConfig,
     ) -> Result<(), Diags> {
         // In a destroy, the repetition can refer to objects that an earlier attempt has deleted.
-        let Ok(expansion) = expand_resource(config, module, false) else {
+        let may_defer = false;
+        let Ok(expansion) = expand_resource(config, module, may_defer) else {
             return Ok(());
         };
         let is_deferred = |key: &InstanceKey| {
@@ -130,16 +134,19 @@ impl<'a> Renewal<'_, 'a> {
         repetition: Repetition,
         key: InstanceKey,
     ) -> Result<(), Diags> {
-        let (engine, state, address) = (self.engine, &self.plan.prior_state, resource.instance(key));
-        let stored = state
-            .resources
-            .get(resource)
-            .filter(|_| state.current(&address).is_some());
-        let provider = stored.map(|stored| stored.provider_of(&address.key));
-        // A provider whose arguments are still unknown has not been configured.
-        let Some(provider) = provider.filter(|provider| engine.provider(provider).is_ok()) else {
+        let engine = self.engine;
+        let state = &self.plan.prior_state;
+        let address = resource.instance(key);
+        let Some(stored) = state.resources.get(resource) else {
             return Ok(());
         };
+        let provider = stored.provider_of(&address.key);
+
+        // A provider whose arguments are still unknown has not been configured.
+        let was_read = state.current(&address).is_some();
+        if !was_read || engine.provider(&provider).is_err() {
+            return Ok(());
+        }
 
         let instance = Instance {
             engine,
@@ -152,21 +159,25 @@ impl<'a> Renewal<'_, 'a> {
             dependencies: Arc::default(),
             create_before_destroy: false,
         };
-        let outcome = instance.read_data(false).await?;
+        let has_pending_dependency = false;
+        let outcome = instance.read_data(has_pending_dependency).await?;
         if outcome.diags.has_errors() {
             return Err(outcome.diags);
         }
 
         if let Some(decoded) = outcome.read {
             let object = to_object(&decoded, instance.schema)?;
-            self.reads
-                .lock()
-                .insert(instance.address, (outcome.value, object));
+            let read = RenewedRead {
+                value: outcome.value,
+                object,
+            };
+            self.reads.lock().insert(instance.address, read);
         }
         Ok(())
     }
 }
 
+/// Evaluates the arguments of each instance of a provider configuration.
 pub(super) async fn arguments(
     engine: &Engine<'_>,
     config: &ProviderConfig,
@@ -181,9 +192,10 @@ pub(super) async fn arguments(
 
 /// Evaluates a module call, variable, local value or output.
 pub(super) fn evaluate_expression(engine: &Engine<'_>, node: &Node) -> Result<(), Diags> {
-    let (tree, values) = (engine.tree, &engine.values);
+    let Engine { tree, values, .. } = engine;
+    let may_defer = false;
     match node {
-        Node::Call(module) => module_nodes::expand_module(tree, values, module, false).map(drop),
+        Node::Call(module) => module_nodes::expand_module(tree, values, module, may_defer).map(drop),
         Node::Variable(module, name) => module_nodes::evaluate_variable(tree, values, module, name).map(drop),
         Node::Local(module, name) => module_nodes::evaluate_local(values, module, name).map(drop),
         Node::Output(module, name) => values.instances(module).iter().try_for_each(|instance| {

@@ -4,14 +4,15 @@ use std::sync::Arc;
 
 use ashlar_addr::{ActionInstance, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
-use ashlar_plan::{
-    Action, Caller, Change, ModuleValues, actions,
-    instance::{DecodedObject, change::ChangeOverrides, conditions::check_preconditions},
-};
+use ashlar_plan::{Caller, Change, ModuleValues, actions, instance::conditions::check_preconditions};
 use ashlar_state::Status;
 use ashlar_value::Value;
 
-use super::context::{ApplyContext, corrupt_plan_error};
+use super::{
+    context::{ApplyContext, corrupt_plan_error},
+    write::replan,
+};
+use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
     /// Evaluates an action's configuration. `caller` is the planned object before a change, and otherwise the stored one.
@@ -27,38 +28,30 @@ impl ApplyContext<'_> {
         if !caller.is_before() {
             return evaluate(&self.stored_object(address)?);
         }
-        let (instance, change) = (self.instance(address)?, self.change_of(address)?);
+
+        let instance = self.instance(address)?;
+        let change = self.change_of(address)?;
         // A change that its preconditions forbid has no actions either.
         let (check, diags) = check_preconditions(&instance);
         if diags.has_errors() {
             self.record_check(address, check);
             return Err(diags);
         }
+
         let config = evaluate(&change.after)?;
         if config.as_ref().is_none_or(Value::is_wholly_known) {
             return Ok(config);
         }
 
         // The dependencies of the instance are applied by now, so planning it again gives its final arguments.
-        let stored = self
-            .state_writer
-            .object(address, None)
-            .filter(|_| change.action == Action::Update);
-        let prior = stored.map(|object| {
-            DecodedObject::from_stored(&object, change.before.clone(), change.before_identity.clone())
-        });
-        let overrides = ChangeOverrides {
-            force_replace: None,
-            planned: Some(change.action),
-        };
+        let prior = self.updated_object(change);
         let provider = self.engine.provider(&change.provider)?;
-        let planned = instance
-            .plan_change(&*provider, prior.as_ref(), overrides)
-            .await?;
+        let planned = replan(&instance, &*provider, change, prior.as_ref()).await?;
         let config = evaluate(&planned.change.after)?;
         if config.as_ref().is_none_or(Value::is_wholly_known) {
             return Ok(config);
         }
+
         let detail = format!(
             "{action} runs before the change to {address}, but uses an attribute of caller that the change \
              computes. Use another attribute, or an after event."
@@ -73,12 +66,14 @@ impl ApplyContext<'_> {
             .object(address, None)
             .ok_or_else(corrupt_plan_error)?;
         Arc::make_mut(&mut object).status = Status::Tainted;
+
         let provider = &self.change_of(address)?.provider;
         self.state_writer
-            .record_outcome(address, None, provider, Some(object), true)
+            .record_outcome(address, None, provider, Some(object), Effects::External)
             .await
     }
 
+    /// The planned change of an instance's current object.
     fn change_of(&self, address: &ResourceInstance) -> Result<&Change, Diags> {
         let changes = &self.plan.changes;
         let index =
@@ -90,8 +85,10 @@ impl ApplyContext<'_> {
 
     fn stored_object(&self, address: &ResourceInstance) -> Result<Value, Diags> {
         let config = self.engine.tree.resource(&address.resource.config());
-        let (config, object) = config
-            .zip(self.state_writer.object(address, None))
+        let config = config.ok_or_else(corrupt_plan_error)?;
+        let object = self
+            .state_writer
+            .object(address, None)
             .ok_or_else(corrupt_plan_error)?;
         let schema = self
             .engine

@@ -15,6 +15,7 @@ use ashlar_value::Value;
 use super::context::{ApplyContext, StepResult, step_result};
 
 impl ApplyContext<'_> {
+    /// Evaluates a `check` block in all instances of its module, unless the read of its data source has failed.
     pub(super) fn evaluate_check_block(&self, module: &Module, name: &Arc<str>) -> Diags {
         let mut diags = Diags::new();
         for instance in &*self.engine.values.instances(module) {
@@ -46,8 +47,8 @@ impl ApplyContext<'_> {
         let instance = self.instance(&change.address)?;
         let (mut check, mut diags) = check_preconditions(&instance);
         if !diags.has_errors() {
-            let (after, condition_diags) = check_postconditions(&instance, &change.after);
-            check = check.and(after);
+            let (postconditions, condition_diags) = check_postconditions(&instance, &change.after);
+            check = check.and(postconditions);
             diags.extend(condition_diags);
         }
         self.record_check(&change.address, check);
@@ -67,6 +68,7 @@ impl ApplyContext<'_> {
         if !instance.config.has_conditions() {
             return Ok(Diags::new());
         }
+
         let address = &instance.address;
         let (object, last) = self.state_writer.read(|state| {
             let resource = state.resources.get(&address.resource);
@@ -76,6 +78,7 @@ impl ApplyContext<'_> {
             let object = state.current(address).or(restored);
             (object.cloned(), last.map(|(key, _)| key.clone()))
         });
+
         let is_absent = is_absent(&address.key, last.as_ref());
         let (postconditions, diags) = match object {
             Some(object) => {

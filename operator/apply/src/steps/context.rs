@@ -77,38 +77,21 @@ impl<'a> ApplyContext<'a> {
             &plan.options,
         )
         .with_hooks(hooks);
-        let selection = &plan.options.selection;
-        let graph_inputs = GraphInputs {
-            tree,
-            state: &plan.prior_state,
-            schemas,
-            invoke: &plan.options.invoke,
-            refused: &BTreeMap::new(),
-            selection,
-            applying: true,
-        };
-        // The graph is rebuilt for the dependencies and `create_before_destroy` flags that the state records. It does
-        // not affect the order of the steps.
-        let graph = build(&graph_inputs, None);
-        let full_graph = (!selection.is_whole()).then(|| build_untargeted(&graph_inputs));
+
         let state = initial_state(plan, tree);
         let needs_initial_save = !ashlar_state::same_content(&state, &plan.previous_state);
         let dirty = needs_initial_save || plan.has_changes() || state.serial == 0;
+
         let mut changes: HashMap<AbsResource, Vec<usize>> = HashMap::new();
-        let mut visited = HashSet::new();
         for (index, change) in plan.changes.iter().enumerate() {
             let resource = &change.address.resource;
             changes.entry(resource.clone()).or_default().push(index);
-            if change.is_visited(tree) {
-                visited.insert((resource.config(), change.address.key.clone()));
-            }
             // An unchanged instance has its planned value.
             if change.action == Action::NoOp && change.deposed.is_none() {
                 instances.set(&change.address, change.after.clone());
             }
         }
-        let visited =
-            |resource: &ConfigResource, key: &InstanceKey| visited.contains(&(resource.clone(), key.clone()));
+
         Self {
             engine,
             plan,
@@ -122,7 +105,7 @@ impl<'a> ApplyContext<'a> {
             provisioners: inputs.provisioners,
             stop: inputs.stop,
             has_abandoned_change: false.into(),
-            order: DependencyOrder::of(full_graph.as_ref(), &graph, &graph_inputs, &visited),
+            order: dependency_order(inputs),
             counts: Mutex::default(),
             checks: Mutex::new(initial_checks(plan)),
             instances,
@@ -159,6 +142,37 @@ impl<'a> ApplyContext<'a> {
     }
 }
 
+/// Rebuilds the graph for the dependencies and `create_before_destroy` flags that the state records. The result does not
+/// affect the order of the steps.
+fn dependency_order(inputs: &Inputs<'_>) -> DependencyOrder {
+    let Inputs {
+        plan, tree, schemas, ..
+    } = *inputs;
+    let selection = &plan.options.selection;
+    let graph_inputs = GraphInputs {
+        tree,
+        state: &plan.prior_state,
+        schemas,
+        invoke: &plan.options.invoke,
+        refused: &BTreeMap::new(),
+        selection,
+        applying: true,
+    };
+    let graph = build(&graph_inputs, None);
+    let full_graph = (!selection.is_whole()).then(|| build_untargeted(&graph_inputs));
+
+    let visited: HashSet<_> = plan
+        .changes
+        .iter()
+        .filter(|change| change.is_visited(tree))
+        .map(|change| (change.address.resource.config(), change.address.key.clone()))
+        .collect();
+    let is_visited =
+        |resource: &ConfigResource, key: &InstanceKey| visited.contains(&(resource.clone(), key.clone()));
+
+    DependencyOrder::of(full_graph.as_ref(), &graph, &graph_inputs, &is_visited)
+}
+
 fn has_preconditions(tree: &Tree, name: &str) -> bool {
     let output = tree.root().outputs.get(name);
     output.is_some_and(|output| !output.preconditions.is_empty())
@@ -190,9 +204,10 @@ fn initial_state(plan: &Plan, tree: &Tree) -> State {
                     state.outputs.remove(name);
                     continue;
                 }
+                let (_, sensitive) = output.sensitive;
                 let stored = OutputState {
                     value: unknown_as_null(output.after.clone()),
-                    sensitive: output.sensitive.1,
+                    sensitive,
                 };
                 state.outputs.insert(name.clone(), stored);
             }

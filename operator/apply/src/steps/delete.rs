@@ -17,8 +17,10 @@ use ashlar_state::{Object, Status};
 use ashlar_value::{Value, schema::Schema};
 
 use super::context::{ApplyContext, StepResult, step_result};
+use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
+    /// Runs the destroy-time provisioners, has the provider destroy the object, and records the result.
     pub(super) async fn delete(&self, change: &Change) -> StepResult {
         let deposed = match change.action {
             Action::CreateThenDelete => change.depose_as,
@@ -27,20 +29,13 @@ impl ApplyContext<'_> {
         let Some(object) = self.state_writer.object(&change.address, deposed) else {
             return Ok(Diags::new());
         };
+
         let schema = self
             .engine
             .resource_schema(&change.provider.provider, &change.address.resource.resource)?;
         let provider = self.engine.provider(&change.provider)?;
-        let identity = match &schema.identity {
-            Some(identity) => ashlar_state::decode_identity(&object, identity)?,
-            None => None,
-        };
-        let value = if change.before.is_null() {
-            ashlar_state::decode_object(&object, schema)?
-        } else {
-            change.before.clone()
-        };
-        let decoded = DecodedObject::from_stored(&object, value, identity);
+        let decoded = decode_deleted(change, &object, schema)?;
+
         let mut diags = Diags::new();
         // Destroy-time provisioners do not run for deposed or tainted objects.
         if deposed.is_none() && object.status != Status::Tainted {
@@ -49,6 +44,7 @@ impl ApplyContext<'_> {
                 return Err(diags);
             }
         }
+
         let mut private = change.private.clone();
         if deposed.is_some() {
             // As in Terraform, the provider plans the deletion of a deposed object now. Other deletions use the private
@@ -62,11 +58,10 @@ impl ApplyContext<'_> {
                 reason: None,
                 forgets: false,
             };
-            private = removal
-                .plan_delete(&*provider, &decoded, &mut diags)
-                .await?
-                .private;
+            let planned = removal.plan_delete(&*provider, &decoded, &mut diags).await?;
+            private = planned.private;
         }
+
         let null = Value::null(self.engine.object_type(schema));
         let prior = unmarked(&decoded.value);
         let meta = self.engine.provider_meta(&change.address.resource)?;
@@ -82,18 +77,21 @@ impl ApplyContext<'_> {
         let display_id = display_id(&schema.block, &decoded.value);
         let call = self.call_apply(&*provider, change, Activity::Delete, display_id, request);
         let (response, progress) = call.await?;
+
         let outcome_known = is_outcome_known(&response.diags);
         diags.extend(locate_optional(response.diags, None, &change.subject()));
-        if !outcome_known && diags.has_errors() && response.value.state.as_ref().is_none_or(Value::is_null) {
+        let lacks_object = response.value.state.as_ref().is_none_or(Value::is_null);
+        if !outcome_known && diags.has_errors() && lacks_object {
             // Crash safety: the object stays in the state. No outcome is recorded, so recovery reports the deletion as
             // uncertain.
             return Err(diags);
         }
+
         let remaining = remaining_object(change, schema, &decoded, &object, response.value, &mut diags)?;
-        let has_effects = provider.has_effects();
+        let effects = Effects::of(&*provider);
         let is_deleted = remaining.is_none();
         self.state_writer
-            .record_outcome(&change.address, deposed, &change.provider, remaining, has_effects)
+            .record_outcome(&change.address, deposed, &change.provider, remaining, effects)
             .await?;
         if is_deleted {
             progress.completed(None);
@@ -108,6 +106,20 @@ impl ApplyContext<'_> {
             .update(|state| state.set(&change.address, change.deposed, &change.provider, None));
         Ok(Diags::new())
     }
+}
+
+/// Decodes the object to destroy. Its value comes from the plan, if the change has one.
+fn decode_deleted(change: &Change, object: &Object, schema: &Schema) -> Result<DecodedObject, Diags> {
+    let identity = match &schema.identity {
+        Some(identity) => ashlar_state::decode_identity(object, identity)?,
+        None => None,
+    };
+    let value = if change.before.is_null() {
+        ashlar_state::decode_object(object, schema)?
+    } else {
+        change.before.clone()
+    };
+    Ok(DecodedObject::from_stored(object, value, identity))
 }
 
 /// Returns the object that remains in the state after a delete call. The object is removed only if the provider
@@ -142,6 +154,7 @@ fn remaining_object(
             if !diags.has_errors() {
                 diags.push(invalid_result("an object instead of null"));
             }
+
             let (_, marks) = decoded.value.clone().unmark_deep_with_paths();
             let value = null_write_only(&schema.block, value).mark_paths(&marks);
             let remaining = DecodedObject {

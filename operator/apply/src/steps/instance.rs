@@ -26,6 +26,7 @@ impl<'a> ApplyContext<'a> {
             );
             return Err(Diag::error("Stored plan cannot be read", detail).into());
         };
+
         let schema = self
             .engine
             .resource_schema(&config.provider_config.provider, &declared.resource)?;
@@ -68,7 +69,9 @@ impl<'a> ApplyContext<'a> {
         if let Some(cached) = self.expansions.lock().get(resource) {
             return Ok(cached.clone());
         }
-        let expansion = Arc::new(expand_resource(config, module, false)?);
+
+        let may_defer = false;
+        let expansion = Arc::new(expand_resource(config, module, may_defer)?);
         self.expansions.lock().insert(resource.clone(), expansion.clone());
         Ok(expansion)
     }
@@ -94,6 +97,7 @@ impl<'a> ApplyContext<'a> {
     ) -> Result<(ProviderResponse<AppliedObject>, ProgressReporter<'_>), Diags> {
         let _permit = self.engine.permit().await;
         self.check_may_start()?;
+
         let deposed = if activity == Activity::Delete {
             change.deposed.or(change.depose_as)
         } else {
@@ -111,6 +115,7 @@ impl<'a> ApplyContext<'a> {
             };
             self.state_writer.journal.write_intent(intent).await?;
         }
+
         let progress = self
             .engine
             .start_progress(&change.address, deposed, activity, display_id);

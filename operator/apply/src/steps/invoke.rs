@@ -11,17 +11,13 @@ use ashlar_value::{Value, schema::Block};
 use super::context::{ApplyContext, StepResult, corrupt_plan_error};
 
 impl ApplyContext<'_> {
+    /// Runs the invocation with this index in the plan, and applies the `on_failure` setting of its trigger.
     pub(super) async fn invoke(&self, index: usize) -> StepResult {
         let invocation = self.plan.invocations.get(index).ok_or_else(corrupt_plan_error)?;
         let caller = invocation.caller();
-        let mut span = None;
-        if let Some(caller) = caller.as_ref().filter(|caller| caller.event.is_some()) {
-            span = self
-                .trigger_block(caller)?
-                .entries()
-                .get(caller.entry)
-                .map(|expr| expr.span);
-        }
+        let span = self.trigger_span(caller.as_ref())?;
+
+        // The plan has the final configuration of a destroy action.
         let config = if caller.as_ref().is_some_and(Caller::is_destroyed) {
             self.engine
                 .report_arguments(self.action_schema(invocation)?, &invocation.config);
@@ -29,17 +25,22 @@ impl ApplyContext<'_> {
         } else {
             Box::pin(self.final_action_config(invocation, caller.as_ref(), span)).await?
         };
+
         let provider = self.engine.provider(&invocation.provider)?;
         let provider_diags = self
             .call_action(&*provider, invocation, &unmarked(&config))
             .await?;
-        let failed = "Error when invoking action";
-        let diag = actions::merge_diagnostics(&provider_diags, failed, "Warning when invoking action");
+        let diag = actions::merge_diagnostics(
+            &provider_diags,
+            "Error when invoking action",
+            "Warning when invoking action",
+        );
         let mut diags: Diags = diag.map(|diag| with_span(span, diag)).into_iter().collect();
         if !diags.has_errors() {
             self.counts.lock().invoked += 1;
             return Ok(diags);
         }
+
         let Some(caller) = caller else { return Err(diags) };
         match caller.on_failure {
             // An action that was interrupted, or that may still be running, has not simply failed.
@@ -55,6 +56,15 @@ impl ApplyContext<'_> {
             _ => {}
         }
         Err(diags)
+    }
+
+    /// The entry of the `action_trigger` block that caused an invocation. A requested action has none.
+    fn trigger_span(&self, caller: Option<&Caller>) -> Result<Option<Span>, Diags> {
+        let Some(caller) = caller.filter(|caller| caller.event.is_some()) else {
+            return Ok(None);
+        };
+        let entries = self.trigger_block(caller)?.entries();
+        Ok(entries.get(caller.entry).map(|expr| expr.span))
     }
 
     /// Evaluates the condition and the configuration with final values, and checks them against the plan.
@@ -74,8 +84,10 @@ impl ApplyContext<'_> {
         let mut config = instances
             .and_then(|instances| instances.get(&action.key))
             .cloned();
+
         if let Some(caller) = caller {
             self.recheck_condition(caller, &module)?;
+            // Only an instance action, which has an `on_failure` setting, or a requested action can refer to `caller`.
             if caller.on_failure.is_some() || caller.event.is_none() {
                 config = self
                     .config_for_caller(&module, action, caller)
@@ -83,6 +95,7 @@ impl ApplyContext<'_> {
                     .map_err(|errors| errors.map(|error| with_span(error.subject.or(span), error)))?;
             }
         }
+
         let Some(config) = config else {
             let detail = format!("Action instance {action} no longer exists. Create a new plan.");
             return Err(with_span(span, Diag::error("Action instance not found", detail)).into());
@@ -112,6 +125,7 @@ impl ApplyContext<'_> {
         let Some(condition) = &self.trigger_block(caller)?.condition else {
             return Ok(());
         };
+
         let instance = self.instance(&caller.resource)?;
         if actions::condition_holds(condition, &[event], module, instance.repetition)? {
             return Ok(());
@@ -134,6 +148,7 @@ impl ApplyContext<'_> {
         let schema = self.action_schema(invocation)?;
         let actual = actions::without_ephemeral(config);
         let problems = assert_object_compatible(schema, &invocation.config, &actual);
+
         let mut errors = Diags::new();
         for problem in problems {
             let detail = format!(
@@ -176,6 +191,7 @@ impl ApplyContext<'_> {
             };
             self.state_writer.journal.write_intent(intent).await?;
         }
+
         let progress = self.engine.progress;
         progress.tell(Event::ActionStarted(invoked.clone()));
         let started_ms = self.engine.outside.monotonic_ms();
@@ -188,9 +204,12 @@ impl ApplyContext<'_> {
             failed: provider_diags.iter().any(|diag| diag.severity == Severity::Error),
             elapsed_ms: self.engine.outside.monotonic_ms().saturating_sub(started_ms),
         });
+
         if provider.has_effects() && is_outcome_known(&provider_diags) {
-            let object = None;
-            let record = Record::Outcome(Outcome { subject, object });
+            let record = Record::Outcome(Outcome {
+                subject,
+                object: None,
+            });
             self.state_writer.journal.write_record(record).await;
         }
         Ok(provider_diags)

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 
 use ashlar_addr::ResourceInstance;
 use ashlar_diag::Diags;
-use ashlar_plan::{Op, StepId, actions, module_nodes};
+use ashlar_plan::{Engine, Op, StepId, actions, module_nodes};
 
 use self::context::corrupt_plan_error;
 pub(crate) use self::context::{ApplyContext, StepResult};
@@ -29,22 +29,25 @@ impl ApplyContext<'_> {
             .steps
             .get(id.0 as usize)
             .ok_or_else(corrupt_plan_error)?;
-        let (tree, values) = (self.engine.tree, &self.engine.values);
+        let Engine { tree, values, .. } = &self.engine;
         let change = |index: &usize| self.plan.changes.get(*index).ok_or_else(corrupt_plan_error);
+
         match &step.op {
-            Op::Configure(provider) => self.engine.configure(provider, false).await,
-            Op::Call(module) => module_nodes::expand_module(tree, values, module, false),
+            Op::Configure(provider) => {
+                let unknown_allowed = false;
+                self.engine.configure(provider, unknown_allowed).await
+            }
+            Op::Call(module) => {
+                let may_defer = false;
+                module_nodes::expand_module(tree, values, module, may_defer)
+            }
             Op::Variable(module, name) => module_nodes::evaluate_variable(tree, values, module, name),
-            Op::Validate(module, name) => module_nodes::validate_variable(
-                tree,
-                values,
-                module,
-                name,
-                &BTreeMap::new(),
-                |address, check| {
+            Op::Validate(module, name) => {
+                let record = |address, check| {
                     self.checks.lock().insert(address, check);
-                },
-            ),
+                };
+                module_nodes::validate_variable(tree, values, module, name, &BTreeMap::new(), record)
+            }
             Op::Local(module, name) => module_nodes::evaluate_local(values, module, name),
             Op::Write(index) => self.create_or_update(change(index)?).await,
             Op::Read(index) => self.read_data_source(change(index)?).await,

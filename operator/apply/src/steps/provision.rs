@@ -17,6 +17,7 @@ use ashlar_syntax::Body;
 use ashlar_value::{Mark, Marks, Value, schema::Block};
 
 use super::context::ApplyContext;
+use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
     /// Runs the creation-time provisioners. Their errors are returned in `Ok`; `Err` means that encoding the object
@@ -32,21 +33,27 @@ impl ApplyContext<'_> {
             .module
             .instance_scope(instance.repetition.clone(), Some(created.value.clone()))
             .with_changing_files();
+
         let config = instance.config;
         let mut diags = Diags::new();
         for provisioner in config.provisioners.iter().filter(|block| !block.on_destroy) {
             let connection = config.connection.as_ref();
-            diags.extend(
-                self.provision(&instance.address, provisioner, connection, &scope)
-                    .await,
-            );
+            let run = self.provision(&instance.address, provisioner, connection, &scope);
+            diags.extend(run.await);
             if diags.has_errors() {
                 return Ok(diags);
             }
         }
+
         let object = to_object(created, instance.schema)?;
         self.state_writer
-            .record_outcome(&instance.address, None, &instance.provider, Some(object), true)
+            .record_outcome(
+                &instance.address,
+                None,
+                &instance.provider,
+                Some(object),
+                Effects::External,
+            )
             .await?;
         Ok(diags)
     }
@@ -57,17 +64,19 @@ impl ApplyContext<'_> {
         let mut diags = Diags::new();
         let resource = change.address.resource.config();
         let tree = self.engine.tree;
-        let declared = tree.resource(&resource).zip(tree.members.get(&resource.module));
-        // Finding a `removed` block takes time in proportion to the number of modules.
-        let removed = declared.is_none().then(|| tree.removed(&resource)).flatten();
-        let (member, provisioners, connection) = match (declared, removed) {
-            (Some((config, member)), _) => (member, &config.provisioners, config.connection.as_ref()),
-            (None, Some((member, removed))) => (member, &removed.provisioners, removed.connection.as_ref()),
-            (None, None) => return diags,
+        let (member, provisioners, connection) = if let Some(config) = tree.resource(&resource)
+            && let Some(member) = tree.members.get(&resource.module)
+        {
+            (member, &config.provisioners, config.connection.as_ref())
+        } else if let Some((member, removed)) = tree.removed(&resource) {
+            (member, &removed.provisioners, removed.connection.as_ref())
+        } else {
+            return diags;
         };
         if !provisioners.iter().any(|block| block.on_destroy) {
             return diags;
         }
+
         let module = self
             .engine
             .values
@@ -77,10 +86,8 @@ impl ApplyContext<'_> {
             .instance_scope(repetition, Some(value.clone()))
             .with_changing_files();
         for provisioner in provisioners.iter().filter(|block| block.on_destroy) {
-            diags.extend(
-                self.provision(&change.address, provisioner, connection, &scope)
-                    .await,
-            );
+            let run = self.provision(&change.address, provisioner, connection, &scope);
+            diags.extend(run.await);
             if diags.has_errors() {
                 break;
             }
@@ -104,6 +111,7 @@ impl ApplyContext<'_> {
                 .at(provisioner.kind_span)
                 .into();
         };
+
         let mut diags = Diags::new();
         let mut evaluate = |body: &Body, schema: &Block| {
             let (value, new_diags) = decode_block(body, schema, scope);
@@ -121,11 +129,10 @@ impl ApplyContext<'_> {
         let Some(connection) = connection else {
             return diags;
         };
+
         if arguments.is_wholly_known() && connection.is_wholly_known() {
-            diags.extend(
-                self.run_provisioner(address, provisioner, &arguments, &connection)
-                    .await,
-            );
+            let run = self.run_provisioner(address, provisioner, &arguments, &connection);
+            diags.extend(run.await);
         } else {
             let detail = format!(
                 "The {kind} provisioner of {address} refers to values that are still unknown during apply."
@@ -148,7 +155,9 @@ impl ApplyContext<'_> {
         if provisioner.on_destroy && self.stop.is_set() {
             return Diags::new();
         }
-        let (kind, progress) = (&provisioner.kind, self.engine.progress);
+
+        let kind = &provisioner.kind;
+        let progress = self.engine.progress;
         let placeholder = output_placeholder(arguments.marks_deep());
         let report_output = |line: &str| {
             progress.tell(Event::ProvisionerSays {
@@ -164,6 +173,7 @@ impl ApplyContext<'_> {
             is_secret: placeholder.is_some(),
             hearer: &report_output,
         };
+
         progress.tell(Event::Provisioning {
             address: address.clone(),
             provisioner: kind.clone(),
@@ -176,6 +186,7 @@ impl ApplyContext<'_> {
             provisioner: kind.clone(),
             failed,
         });
+
         if failed && provisioner.tolerated {
             Diags::new()
         } else {

@@ -32,7 +32,8 @@ impl ApplyContext<'_> {
         resource: &AbsResource,
         config: &ResourceConfig,
     ) -> Result<(), Diags> {
-        let (schemas, state) = (self.engine.schemas, &self.plan.prior_state);
+        let schemas = self.engine.schemas;
+        let state = &self.plan.prior_state;
         if self.plan.options.mode != Mode::Normal {
             // Use the prior state. A destroy configures its providers from the objects as they were before any
             // deletion, and a refresh-only apply changes no object.
@@ -40,12 +41,14 @@ impl ApplyContext<'_> {
             module.set_resource(&resource.resource, value);
             return Ok(());
         }
+
         let mut values = self.instances.of(resource);
         let expansion = self.expansion(resource, module, config)?;
         if resource.resource.mode == ashlar_addr::Mode::Data {
             // Instances that were read during planning are in the prior state.
             self.add_stored(resource, &mut values)?;
         }
+
         let value = if let Expansion::Switched(false) = *expansion {
             let schema = self
                 .engine
@@ -60,6 +63,7 @@ impl ApplyContext<'_> {
             };
             merge_with_state(schemas, state, resource, config, values, is_removed)?
         };
+
         module.set_resource(&resource.resource, value);
         self.instances.remove(resource);
         Ok(())
@@ -78,7 +82,9 @@ impl ApplyContext<'_> {
             .engine
             .resource_schema(&stored.provider.provider, &resource.resource)?;
         for (key, instance) in &stored.instances {
-            if let (Some(object), false) = (&instance.current, values.contains_key(key)) {
+            if let Some(object) = &instance.current
+                && !values.contains_key(key)
+            {
                 let value = ashlar_state::decode_object(object, schema)?;
                 values.insert(key.clone(), mark_sensitive(&schema.block, value));
             }
@@ -89,7 +95,9 @@ impl ApplyContext<'_> {
     /// Reads a data source that could not be read during planning.
     pub(super) async fn read_data_source(&self, change: &Change) -> StepResult {
         let instance = self.instance(&change.address)?;
-        let outcome = instance.read_data(false).await?;
+        let has_pending_dependency = false;
+        let outcome = instance.read_data(has_pending_dependency).await?;
+
         if let Some(check) = outcome.check {
             self.record_check(&change.address, check);
         }
@@ -100,6 +108,7 @@ impl ApplyContext<'_> {
                 .insert(check_blocks::address(&instance.module, name), check);
             return Ok(outcome.diags);
         }
+
         let Some(decoded) = outcome.read else {
             if outcome.diags.has_errors() {
                 return Err(outcome.diags);
@@ -110,6 +119,7 @@ impl ApplyContext<'_> {
             );
             return Err(Diag::error("Configuration contains unknown value", detail).into());
         };
+
         let object = to_object(&decoded, instance.schema)?;
         self.state_writer
             .update(|state| state.set(&change.address, None, &change.provider, Some(object)));

@@ -17,31 +17,40 @@ use ashlar_state::Status;
 use ashlar_value::{Mark, Path, Value, schema::Block};
 
 use super::context::ApplyContext;
+use crate::state_writer::Effects;
+
+/// A create or update that has been planned again and is ready to be applied.
+pub(super) struct PreparedWrite<'w, 'a> {
+    pub(super) instance: &'w Instance<'w, 'a>,
+    pub(super) provider: &'w dyn Provider,
+    /// The change in the plan.
+    pub(super) approved: &'w Change,
+    /// The change with the values that are known during apply.
+    pub(super) actual: Change,
+    /// The object that is updated.
+    pub(super) prior: Option<DecodedObject>,
+}
 
 impl ApplyContext<'_> {
     /// Validates the response to a create or update, and records the object even if the change failed.
-    #[expect(clippy::too_many_arguments, reason = "a struct would have a single use")]
     pub(super) async fn record_response(
         &self,
-        instance: &Instance<'_, '_>,
-        provider: &dyn Provider,
-        change: &Change,
-        prior: Option<&DecodedObject>,
-        actual: &Change,
+        write: &PreparedWrite<'_, '_>,
         response: ProviderResponse<AppliedObject>,
         diags: &mut Diags,
     ) -> Result<DecodedObject, Diags> {
-        let invalid_result = |summary: &'static str, returned: String| {
-            let detail = format!(
-                "Provider {} applied the change to {} and returned {returned}. Report this bug to the \
-                 provider's developers.",
-                change.provider.provider.for_display(),
-                change.address
-            );
-            Diag::error(summary, detail)
-        };
+        let PreparedWrite {
+            instance,
+            provider,
+            approved: change,
+            actual,
+            prior,
+        } = write;
+        let block = &instance.schema.block;
         let outcome_known = is_outcome_known(&response.diags);
         diags.extend(locate_all(response.diags, &instance.config.body, &change.address));
+
+        // Check the object and its identity.
         let applied = response.value;
         let call = if diags.has_errors() {
             CallStatus::Failed
@@ -53,61 +62,73 @@ impl ApplyContext<'_> {
         } else {
             Strictness::Strict
         };
-        let block = &instance.schema.block;
-        let (value, errors) = validate_response(block, &actual.after, applied.state, call, strictness);
-        diags.extend(
-            errors
-                .into_iter()
-                .map(|(summary, returned)| invalid_result(summary, returned)),
-        );
-        let is_known = applied.identity.as_ref().is_none_or(Value::is_wholly_known);
-        if !is_known {
+        let (value, violations) = validate_response(block, &actual.after, applied.state, call, strictness);
+        diags.extend(violations.iter().map(|violation| violation.error(change)));
+        let is_identity_known = applied.identity.as_ref().is_none_or(Value::is_wholly_known);
+        if !is_identity_known {
             diags.push(unknown_identity(&change.address));
         }
-        let identity = applied.identity.filter(|_| is_known);
         let failed = diags.has_errors();
+
         let has_provisioners = runs_provisioners(instance, change);
-        let has_effects = provider.has_effects() || has_provisioners;
+        let effects = if has_provisioners {
+            Effects::External
+        } else {
+            Effects::of(*provider)
+        };
         if value.is_null() {
             // Crash safety: the previous object stays in the state. If the call's outcome is unknown, no outcome is
             // recorded, so recovery reports the change as uncertain.
             if outcome_known {
                 let old = self.state_writer.object(&change.address, None);
                 self.state_writer
-                    .record_outcome(&change.address, None, &change.provider, old, has_effects)
+                    .record_outcome(&change.address, None, &change.provider, old, effects)
                     .await?;
             }
             return Err(std::mem::take(diags));
         }
-        let status = match (failed, change.action) {
-            (true, Action::Update) => prior.map_or(Status::Ready, |prior| prior.status),
-            (true, _) => Status::Tainted,
-            (false, _) => Status::Ready,
+
+        // Build the new object.
+        let status = if !failed {
+            Status::Ready
+        } else if change.action == Action::Update {
+            prior.as_ref().map_or(Status::Ready, |prior| prior.status)
+        } else {
+            Status::Tainted
         };
-        let (_, marks) = actual.after.clone().unmark_deep_with_paths();
-        let marks: Vec<_> = marks
-            .into_iter()
-            .map(|(path, marks)| (path, marks.without(Mark::Ephemeral)))
-            .collect();
-        let value = mark_sensitive(block, value.mark_paths(&marks));
-        let identity = identity.or_else(|| prior.and_then(|prior| prior.identity.clone()));
-        // Crash safety: the object is tainted until its provisioners finish, so the next plan replaces it after a
-        // crash.
+        let value = mark_sensitive(block, with_planned_marks(value, &actual.after));
+        let identity = match applied.identity {
+            Some(identity) if is_identity_known => Some(identity),
+            _ => prior.as_ref().and_then(|prior| prior.identity.clone()),
+        };
         let decoded = new_object(instance, value, applied.private.into(), status, identity);
+
+        // Crash safety: the object is tainted until its provisioners finish, so the next plan replaces it after a crash.
         let mut stored = decoded.clone();
         if has_provisioners {
             stored.status = Status::Tainted;
         }
         let object = to_object(&stored, instance.schema)?;
         self.state_writer
-            .record_outcome(&change.address, None, &change.provider, Some(object), has_effects)
+            .record_outcome(&change.address, None, &change.provider, Some(object), effects)
             .await?;
+
         if failed {
             Err(std::mem::take(diags))
         } else {
             Ok(decoded)
         }
     }
+}
+
+/// Copies the marks of the planned object, except the ephemeral ones, to the value that the provider returned.
+fn with_planned_marks(value: Value, planned: &Value) -> Value {
+    let (_, marks) = planned.clone().unmark_deep_with_paths();
+    let marks: Vec<_> = marks
+        .into_iter()
+        .map(|(path, marks)| (path, marks.without(Mark::Ephemeral)))
+        .collect();
+    value.mark_paths(&marks)
 }
 
 /// Whether creation-time provisioners run after this change.
@@ -148,15 +169,40 @@ enum Strictness {
     Legacy,
 }
 
+/// A way in which a response breaks the plugin protocol.
+struct Violation {
+    summary: &'static str,
+    /// Describes what the provider returned.
+    returned: String,
+}
+
+impl Violation {
+    fn new(summary: &'static str, returned: impl Into<String>) -> Self {
+        Self {
+            summary,
+            returned: returned.into(),
+        }
+    }
+
+    fn error(&self, change: &Change) -> Diag {
+        let detail = format!(
+            "Provider {} applied the change to {} and returned {}. Report this bug to the provider's developers.",
+            change.provider.provider.for_display(),
+            change.address,
+            self.returned
+        );
+        Diag::error(self.summary, detail)
+    }
+}
+
 /// Returns the value to store, which is wholly known and is null if there is no object, and the protocol violations.
-/// Each violation is a diagnostic summary and a description of what the provider returned.
 fn validate_response(
     block: &Block,
     planned: &Value,
     response: Option<Value>,
     status: CallStatus,
     strictness: Strictness,
-) -> (Value, Vec<(&'static str, String)>) {
+) -> (Value, Vec<Violation>) {
     let errors = violations(block, planned, response.as_ref(), status, strictness);
     // Whatever the errors, the object may exist, so every part that the state can hold is stored.
     let storable = response.map_or_else(
@@ -173,34 +219,46 @@ fn violations(
     response: Option<&Value>,
     status: CallStatus,
     strictness: Strictness,
-) -> Vec<(&'static str, String)> {
+) -> Vec<Violation> {
     const MALFORMED: &str = "Provider produced invalid object";
     const INCOMPLETE: &str = "Provider returned invalid result object after apply";
     const INCONSISTENT: &str = "Provider produced inconsistent result after apply";
+
     let leaked = response.map_or_else(Vec::new, |value| non_null_write_only(block, value));
-    let leak = |path: &Path| (MALFORMED, format!("a value for the write-only attribute {path}"));
+    if !leaked.is_empty() {
+        let leak =
+            |path: &Path| Violation::new(MALFORMED, format!("a value for the write-only attribute {path}"));
+        return leaked.iter().map(leak).collect();
+    }
+    if response.is_some_and(|value| !value.is_wholly_known()) {
+        return vec![Violation::new(INCOMPLETE, "unknown values")];
+    }
+    if status == CallStatus::Failed {
+        return Vec::new();
+    }
+
+    let Some(value) = response else {
+        return vec![Violation::new(MALFORMED, "no object")];
+    };
+    if value.is_null() && (strictness == Strictness::Legacy || planned.is_null()) {
+        return vec![Violation::new(INCOMPLETE, "a null object")];
+    }
+    if strictness == Strictness::Legacy {
+        return Vec::new();
+    }
+
     let difference = |Problem { path, message }| {
         let subject = if path.is_root() {
             "result".to_owned()
         } else {
             format!("value for {path}")
         };
-        (INCONSISTENT, format!("an unexpected {subject}: {message}"))
+        Violation::new(INCONSISTENT, format!("an unexpected {subject}: {message}"))
     };
-    match (response, status, strictness) {
-        _ if !leaked.is_empty() => leaked.iter().map(leak).collect(),
-        (Some(value), ..) if !value.is_wholly_known() => vec![(INCOMPLETE, "unknown values".to_owned())],
-        (_, CallStatus::Failed, _) => Vec::new(),
-        (None, ..) => vec![(MALFORMED, "no object".to_owned())],
-        (Some(value), ..) if value.is_null() && (strictness == Strictness::Legacy || planned.is_null()) => {
-            vec![(INCOMPLETE, "a null object".to_owned())]
-        }
-        (Some(value), _, Strictness::Strict) => assert_object_compatible(block, planned, value)
-            .into_iter()
-            .map(difference)
-            .collect(),
-        (Some(_), _, Strictness::Legacy) => Vec::new(),
-    }
+    assert_object_compatible(block, planned, value)
+        .into_iter()
+        .map(difference)
+        .collect()
 }
 
 #[cfg(test)]
@@ -244,7 +302,10 @@ mod tests {
     ) -> (Value, Vec<&'static str>) {
         let planned = object(Value::string("x"));
         let (stored, errors) = validate_response(&block(), &planned, response, status, strictness);
-        (stored, errors.into_iter().map(|(summary, _)| summary).collect())
+        (
+            stored,
+            errors.into_iter().map(|violation| violation.summary).collect(),
+        )
     }
 
     const INVALID: &str = "Provider returned invalid result object after apply";
@@ -293,7 +354,7 @@ mod tests {
             let (stored, errors) =
                 validate_response(&block, &null, Some(response.clone()), status, strictness);
             assert_eq!(stored, null);
-            let summaries: Vec<_> = errors.iter().map(|(summary, _)| *summary).collect();
+            let summaries: Vec<_> = errors.iter().map(|violation| violation.summary).collect();
             assert_eq!(summaries, ["Provider produced invalid object"]);
         }
     }

@@ -21,22 +21,28 @@ use ashlar_state::Status;
 use ashlar_value::{Value, ops};
 
 use super::context::{ApplyContext, StepResult, step_result};
-use super::response::{new_object, runs_provisioners};
+use super::response::{PreparedWrite, new_object, runs_provisioners};
+use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
+    /// Executes a `Write` step.
+    ///
     /// With `create_before_destroy`, the old object is deposed first, so that the new one cannot overwrite it in the
     /// state.
     pub(super) async fn create_or_update(&self, change: &Change) -> StepResult {
         let instance = self.instance(&change.address)?;
         let provider = self.engine.provider(&change.provider)?;
-        let (writer, address) = (&self.state_writer, &change.address);
+        let writer = &self.state_writer;
+        let address = &change.address;
         let has_current = || writer.object(address, None).is_some();
         let relocate =
-            |from, to| writer.relocate(address, from, to, &change.provider, provider.has_effects());
+            |from, to| writer.relocate(address, from, to, &change.provider, Effects::of(&*provider));
+
         let deposed = change.depose_as.filter(|_| has_current());
         if deposed.is_some() {
             relocate(None, deposed).await?;
         }
+
         let result = self.replan_and_apply(&instance, &*provider, change).await;
         if result.is_err() && deposed.is_some() && !has_current() {
             // No replacement was created. Restore the old object, or the next plan would treat the instance as missing.
@@ -45,21 +51,14 @@ impl ApplyContext<'_> {
         result
     }
 
+    /// Checks the conditions around a change, plans it again, applies it and runs its provisioners.
     async fn replan_and_apply(
         &self,
         instance: &Instance<'_, '_>,
         provider: &dyn Provider,
         change: &Change,
     ) -> StepResult {
-        let creates = change.action != Action::Update;
-        let stored = (!creates).then(|| self.state_writer.object(&change.address, None));
-        let prior = stored.flatten().map(|object| {
-            DecodedObject::from_stored(&object, change.before.clone(), change.before_identity.clone())
-        });
-        let overrides = ChangeOverrides {
-            force_replace: None,
-            planned: Some(change.action),
-        };
+        let prior = self.updated_object(change);
         let (preconditions, mut diags) = check_preconditions(instance);
         if diags.has_errors() {
             self.record_check(&change.address, preconditions);
@@ -69,71 +68,55 @@ impl ApplyContext<'_> {
         if instance.config.has_conditions() && instance.config.lifecycle.postconditions.is_empty() {
             self.record_check(&change.address, preconditions.clone());
         }
-        let planned = instance.plan_change(provider, prior.as_ref(), overrides).await?;
+
+        let planned = replan(instance, provider, change, prior.as_ref()).await?;
         verify_final_plan(instance, change, &planned)?;
-        let (actual, config) = (planned.change, planned.config);
         diags.extend(planned.diags);
-        if !config.is_wholly_known() {
-            let detail = format!(
-                "Cannot create or update {}: everything it depends on is applied, yet some arguments have no \
-                 final value. This is a bug in Ashlar or in a provider.",
-                change.address
-            );
-            return Err(Diag::error("Configuration contains unknown value", detail).into());
-        }
+        let write = PreparedWrite {
+            instance,
+            provider,
+            approved: change,
+            actual: planned.change,
+            prior,
+        };
+
+        let creates = change.action != Action::Update;
         let before = if creates {
             Value::null(self.engine.object_type(instance.schema))
         } else {
             unmarked(&change.before)
         };
-        let after = unmarked(&actual.after);
+        let after = unmarked(&write.actual.after);
         let is_unchanged = !creates && ops::equal(&before, &after).as_bool() == Some(true);
-        let is_no_op = actual.action == Action::NoOp;
+        let is_no_op = write.actual.action == Action::NoOp;
+
+        // Dropping the reporter reports a failure, so it is held until the provisioners have run.
         let mut progress = None;
         let decoded = if is_no_op || is_unchanged {
-            // Only metadata such as sensitivity changes, so the provider is not called.
-            let private = prior.map_or_else(Arc::default, |prior| prior.private);
-            let (value, identity) = (actual.after, actual.after_identity);
-            let decoded = new_object(instance, value, private, Status::Ready, identity);
-            if !is_no_op {
-                let object = to_object(&decoded, instance.schema)?;
-                self.state_writer
-                    .update(|state| state.set(&change.address, None, &change.provider, Some(object)));
-            }
-            decoded
+            self.update_metadata(write)?
         } else {
-            let activity = if creates {
-                Activity::Create
-            } else {
-                Activity::Update
-            };
             let meta = self.engine.provider_meta(&change.address.resource)?;
             let request = ApplyRequest {
                 kind: &change.address.resource.resource.kind,
                 prior: &before,
                 planned: &after,
-                config: &config,
-                private: &actual.private,
-                identity: actual.after_identity.as_ref(),
+                config: &planned.config,
+                private: &write.actual.private,
+                identity: write.actual.after_identity.as_ref(),
                 meta: meta.as_ref(),
             };
-            let display_id = (!creates)
-                .then(|| display_id(&instance.schema.block, &change.before))
-                .flatten();
-            let (response, reporter) = self
-                .call_apply(provider, change, activity, display_id, request)
-                .await?;
+            let (activity, id) = if creates {
+                (Activity::Create, None)
+            } else {
+                (
+                    Activity::Update,
+                    display_id(&instance.schema.block, &change.before),
+                )
+            };
+            let (response, reporter) = self.call_apply(provider, change, activity, id, request).await?;
             progress = Some(reporter);
-            let recorded = self.record_response(
-                instance,
-                provider,
-                change,
-                prior.as_ref(),
-                &actual,
-                response,
-                &mut diags,
-            );
-            match recorded.await {
+
+            match self.record_response(&write, response, &mut diags).await {
                 Ok(decoded) => decoded,
                 Err(errors) => {
                     diags.extend(errors);
@@ -142,6 +125,7 @@ impl ApplyContext<'_> {
                 }
             }
         };
+
         if runs_provisioners(instance, change) {
             diags.extend(self.run_create_provisioners(instance, &decoded).await?);
         }
@@ -154,6 +138,7 @@ impl ApplyContext<'_> {
             counts.updated += usize::from(!creates);
         }
         drop(progress);
+
         self.instances.set(&change.address, decoded.value.clone());
         if instance.config.has_conditions() {
             let (postconditions, condition_diags) = check_postconditions(instance, &decoded.value);
@@ -162,9 +147,62 @@ impl ApplyContext<'_> {
         }
         step_result(diags)
     }
+
+    /// The object that an update starts from, with its planned prior value. Other changes start from no object.
+    pub(super) fn updated_object(&self, change: &Change) -> Option<DecodedObject> {
+        if change.action != Action::Update {
+            return None;
+        }
+        let object = self.state_writer.object(&change.address, None)?;
+        Some(DecodedObject::from_stored(
+            &object,
+            change.before.clone(),
+            change.before_identity.clone(),
+        ))
+    }
+
+    /// Completes an update that changes at most metadata, such as sensitivity. It needs no provider call or journal record.
+    fn update_metadata(&self, write: PreparedWrite<'_, '_>) -> Result<DecodedObject, Diags> {
+        let PreparedWrite {
+            instance,
+            approved,
+            actual,
+            prior,
+            ..
+        } = write;
+        let private = prior.map_or_else(Arc::default, |prior| prior.private);
+        let decoded = new_object(
+            instance,
+            actual.after,
+            private,
+            Status::Ready,
+            actual.after_identity,
+        );
+
+        if actual.action != Action::NoOp {
+            let object = to_object(&decoded, instance.schema)?;
+            self.state_writer
+                .update(|state| state.set(&approved.address, None, &approved.provider, Some(object)));
+        }
+        Ok(decoded)
+    }
 }
 
-/// Fails if the change, as planned again with final values, contradicts the approved change.
+/// Plans an approved change again, with the values that are known now.
+pub(super) fn replan(
+    instance: &Instance<'_, '_>,
+    provider: &dyn Provider,
+    approved: &Change,
+    prior: Option<&DecodedObject>,
+) -> impl Future<Output = Result<PlannedInstance, Diags>> {
+    let overrides = ChangeOverrides {
+        force_replace: None,
+        planned: Some(approved.action),
+    };
+    instance.plan_change(provider, prior, overrides)
+}
+
+/// Fails if the change, as planned again with final values, contradicts the approved change or has unknown arguments.
 fn verify_final_plan(
     instance: &Instance<'_, '_>,
     approved: &Change,
@@ -181,6 +219,7 @@ fn verify_final_plan(
         );
         Diag::error("Provider produced inconsistent final plan", detail)
     };
+
     let action = actual.change.action;
     let became_no_op = approved.action == Action::Update && action == Action::NoOp;
     if action != approved.action && !became_no_op {
@@ -192,10 +231,23 @@ fn verify_final_plan(
         ))
         .into());
     }
+
     let problems = assert_object_compatible(&instance.schema.block, &approved.after, &actual.change.after);
     let errors: Diags = problems
         .iter()
         .map(|Problem { path, message }| inconsistent(format!("{}{path}: {message}", approved.address)))
         .collect();
-    if errors.is_empty() { Ok(()) } else { Err(errors) }
+    if !errors.is_empty() {
+        return Err(errors);
+    }
+
+    if !actual.config.is_wholly_known() {
+        let detail = format!(
+            "Cannot create or update {}: everything it depends on is applied, yet some arguments have no \
+             final value. This is a bug in Ashlar or in a provider.",
+            approved.address
+        );
+        return Err(Diag::error("Configuration contains unknown value", detail).into());
+    }
+    Ok(())
 }
