@@ -92,9 +92,9 @@ pub use format::{digest, wire};
 pub use graph::order::DependencyOrder;
 pub use model::{
     Action, CallSite, Caller, Change, Check, CheckStatus, DeferredChange, DeferredReason, FunctionResults,
-    Importing, Invocation, LocalFiles, Mode, Op, Options, OutputChange, PackagePin, Plan, ProviderPin,
-    Reason, Schemas, Selection, Step, StepId, StepLine, Summary, Trigger, check_address, parse_check_address,
-    unmarked,
+    Importing, Invocation, Listing, LocalFiles, Mode, Op, Options, OutputChange, PackagePin, Plan,
+    ProviderPin, Reason, Schemas, Selection, Step, StepId, StepLine, Summary, Trigger, check_address,
+    parse_check_address, unmarked,
 };
 pub use planner::{
     diagnostics::in_source_order,
@@ -102,7 +102,6 @@ pub use planner::{
     generate::{generated_file, locate::locate_generated},
     inputs::{Inputs, PlanResult, fetch_schemas, fetch_schemas_of},
     pipeline::{plan, plan_with_hooks},
-    walk::lists::Listing,
 };
 pub use render::{show, text};
 pub use runtime::{

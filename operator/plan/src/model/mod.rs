@@ -7,6 +7,7 @@ mod check;
 mod deferred;
 pub(crate) mod encoding;
 mod function_results;
+mod listing;
 mod options;
 mod plan;
 mod schemas;
@@ -20,6 +21,7 @@ pub use self::{
     check::{Check, CheckStatus, check_address, parse_check_address},
     deferred::{DeferredChange, DeferredReason},
     function_results::{CallSite, FunctionResults, LocalFiles},
+    listing::Listing,
     options::{Mode, Options},
     plan::{PackagePin, Plan, ProviderPin, Summary},
     schemas::Schemas,

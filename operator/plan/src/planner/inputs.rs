@@ -14,9 +14,8 @@ use ashlar_state::State;
 use ashlar_value::Value;
 use futures::future::join_all;
 
-use super::walk::lists::Listing;
 use crate::{
-    model::{Options, PackagePin, Plan, ProviderPin, Schemas},
+    model::{Listing, Options, PackagePin, Plan, ProviderPin, Schemas},
     runtime::into_result,
 };
 

@@ -21,5 +21,5 @@ mod moves;
 pub(crate) mod pipeline;
 mod removed;
 mod steps;
-pub(crate) mod walk;
+mod walk;
 mod walk_runner;

@@ -10,7 +10,7 @@ use ashlar_addr::{ConfigResource, Mode};
 use ashlar_value::{Data, Value};
 
 use super::trace::Referenced;
-use crate::{model::Change, planner::walk::refresh::Reads};
+use crate::{model::Change, planner::walk::results::Reads};
 
 /// The no-op changes of one resource whose objects have the same null and empty attributes.
 #[derive(Default)]

@@ -1,22 +1,32 @@
 //! Visits one configured instance of a managed resource or data source.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use ashlar_addr::{ProviderConfig, ResourceInstance};
-use ashlar_config::self_references;
+use ashlar_config::{ResourceConfig, self_references};
 use ashlar_diag::Diags;
 use ashlar_state::Object;
 use ashlar_value::Value;
 
-use super::{PlanWalk, replace_triggers, resources::ResourceContext, results::Record, upstream::Upstream};
+use super::{PlanWalk, replace_triggers, results::Record, upstream::Upstream};
 use crate::{
     model::{Action, Change, Mode},
+    planner::imports::ImportTargets,
     runtime::{
         DecodedObject, Expansion, Instance, ModuleValues, RefreshScope, check_blocks,
         instance::{conditions, managed::Outcome, stored::to_object},
         into_result,
     },
 };
+
+/// The inputs that all instances of a resource share.
+pub(super) struct ResourceContext<'r> {
+    pub(super) config: &'r ResourceConfig,
+    pub(super) imports: ImportTargets,
+    pub(super) upstream: &'r Upstream,
+    /// The errors for references from the resource to itself. The first instance finds them, and each reports them.
+    pub(super) self_references: OnceLock<Diags>,
+}
 
 impl<'a> PlanWalk<'_, 'a> {
     /// Prepares an instance for planning, by resolving its schema and provider.

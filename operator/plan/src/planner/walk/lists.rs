@@ -19,7 +19,7 @@ use super::{
     results::{Record, Visit, merge_instances},
 };
 use crate::{
-    model::unmarked,
+    model::{Listing, unmarked},
     objchange::mark_sensitive,
     runtime::{
         Argument, Defect, ModuleValues, Repetition, Rule, combine, expand_resource, extend_or_fail,
@@ -28,19 +28,6 @@ use crate::{
 };
 
 const DEFAULT_LIMIT: u64 = 100;
-
-/// The result of one instance of a `list` block.
-#[derive(Clone)]
-pub struct Listing {
-    /// The instance.
-    pub address: ResourceInstance,
-    /// The marked value of its `config` block, if it has one.
-    pub config: Option<Value>,
-    /// The version of the identities' schema.
-    pub identity_version: i64,
-    /// The objects in the provider's order, or `None` if listing failed.
-    pub objects: Option<Vec<ListedObject>>,
-}
 
 impl<'a> PlanWalk<'_, 'a> {
     /// Runs all instances of a `list` block, and sets its value.

@@ -10,7 +10,7 @@ pub(super) mod concurrent;
 pub(super) mod destroy_triggers;
 mod instances;
 mod invocations;
-pub(crate) mod lists;
+mod lists;
 mod observed;
 mod placeholder;
 pub(super) mod refresh;

@@ -12,7 +12,7 @@ use ashlar_diag::Diags;
 use ashlar_value::Value;
 
 use super::{
-    PlanWalk, removals::Configured, replace_triggers, resources::ResourceContext, results::Record,
+    PlanWalk, instances::ResourceContext, removals::Configured, replace_triggers, results::Record,
     upstream::Upstream,
 };
 use crate::{

@@ -4,12 +4,15 @@
 
 use std::collections::HashSet;
 
-use ashlar_addr::{DeposedKey, ResourceInstance};
+use ashlar_addr::ResourceInstance;
 use ashlar_diag::Diags;
 use ashlar_state::Object;
 use ashlar_value::schema::Schema;
 
-use super::{PlanWalk, results::Record};
+use super::{
+    PlanWalk,
+    results::{Read, Record},
+};
 use crate::{
     analysis::normalization::is_equivalent,
     model::{Action, Importing, Mode, Options},
@@ -27,7 +30,7 @@ use crate::{
 pub(crate) struct RefreshPolicy {
     /// The requested scope, or `All` if it does not apply to this plan.
     pub(crate) scope: RefreshScope,
-    /// The [outdated](Reads::outdated) objects of the earlier walks, which are read even if they need no change.
+    /// The [outdated](super::results::Reads::outdated) objects of the earlier walks, which are read even if they need no change.
     pub(crate) outdated: HashSet<ResourceInstance>,
     /// The options of the plan, with refreshing turned off.
     without_refresh: Options,
@@ -48,30 +51,6 @@ impl RefreshPolicy {
                 ..options.clone()
             },
         }
-    }
-}
-
-/// The reads of a plan with [`RefreshScope::Referenced`].
-#[derive(Default)]
-pub(crate) struct Reads {
-    /// The objects that were read.
-    pub(crate) objects: HashSet<(ResourceInstance, Option<DeposedKey>)>,
-    /// The objects whose stored values the walk has used, although a read would have changed them.
-    pub(crate) outdated: Vec<ResourceInstance>,
-    /// See [`RefreshReport::needs_full_plan`](crate::RefreshReport::needs_full_plan).
-    pub(crate) needs_full_plan: bool,
-}
-
-/// The result of reading one object.
-pub(super) struct Read {
-    object: (ResourceInstance, Option<DeposedKey>),
-    has_drifted: bool,
-}
-
-impl Reads {
-    pub(super) fn add(&mut self, read: Read) {
-        self.objects.insert(read.object);
-        self.needs_full_plan |= read.has_drifted;
     }
 }
 

@@ -11,6 +11,7 @@ use ashlar_value::{Dialect, Value};
 use super::{
     PlanWalk,
     concurrent::join_limited,
+    instances::ResourceContext,
     removals::Configured,
     results::{Record, Visit, merge_instances, merge_visits},
     upstream::Upstream,
@@ -23,15 +24,6 @@ use crate::{
         Expansion, ModuleValues, combine, expand_resource, merge_results, merge_with_state, stored_value,
     },
 };
-
-/// The inputs that all instances of a resource share.
-pub(super) struct ResourceContext<'r> {
-    pub(super) config: &'r ResourceConfig,
-    pub(super) imports: ImportTargets,
-    pub(super) upstream: &'r Upstream,
-    /// The errors for references from the resource to itself. The first instance finds them, and each reports them.
-    pub(super) self_references: OnceLock<Diags>,
-}
 
 impl<'a> PlanWalk<'_, 'a> {
     /// Visits a resource in all instances of its module, and its stored objects in module instances that no longer exist.

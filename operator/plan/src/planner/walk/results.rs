@@ -12,13 +12,9 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_state::{Object, State};
 use ashlar_value::Value;
 
-use super::{
-    lists::Listing,
-    refresh::{Read, Reads},
-};
 use crate::{
     graph::Node,
-    model::{Change, Check, Invocation, OutputChange},
+    model::{Change, Check, Invocation, Listing, OutputChange},
     planner::generate::GeneratedBlocks,
     runtime::{Expansion, merge_results},
 };
@@ -45,6 +41,30 @@ pub(crate) struct WalkResults {
     /// The successfully visited nodes that can have conditions.
     pub(crate) reached: HashSet<Node>,
     pub(crate) diags: Diags,
+}
+
+/// The reads of a plan with [`RefreshScope::Referenced`](crate::RefreshScope::Referenced).
+#[derive(Default)]
+pub(crate) struct Reads {
+    /// The objects that were read.
+    pub(crate) objects: HashSet<(ResourceInstance, Option<DeposedKey>)>,
+    /// The objects whose stored values the walk has used, although a read would have changed them.
+    pub(crate) outdated: Vec<ResourceInstance>,
+    /// See [`RefreshReport::needs_full_plan`](crate::RefreshReport::needs_full_plan).
+    pub(crate) needs_full_plan: bool,
+}
+
+/// The result of reading one object.
+pub(super) struct Read {
+    pub(super) object: (ResourceInstance, Option<DeposedKey>),
+    pub(super) has_drifted: bool,
+}
+
+impl Reads {
+    pub(super) fn add(&mut self, read: Read) {
+        self.objects.insert(read.object);
+        self.needs_full_plan |= read.has_drifted;
+    }
 }
 
 /// One contribution of a visit to the [`WalkResults`]. Large variants are boxed, because there are records for every
