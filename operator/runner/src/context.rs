@@ -2,8 +2,11 @@
 //!
 //! A command creates a [`RunContext`] and calls the steps that it needs, in the order in which they appear here. A step
 //! that returns `None` has added its errors to [`RunContext::diags`].
+//!
+//! The order matters. Loading evaluates `required_providers`, so only a loaded tree can select providers, and secrets
+//! must be registered before a provider can quote them.
 
-use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, ffi::OsString, mem, path::Path, sync::Arc, time::Duration};
 
 use ashlar_config::{
     Files, Input, MissingValuePolicy, ResolvedVariables, Tree, check_supported_features, resolve_variables,
@@ -98,6 +101,7 @@ impl<'a> RunContext<'a> {
             budget: settings.evaluation.budget(),
             ..RunFiles::new(directory, &mode)
         };
+
         Self {
             settings,
             mode,
@@ -155,6 +159,7 @@ impl<'a> RunContext<'a> {
             resolve_variables(tree.root(), inputs, absent, self.sources)
         });
         self.diags.extend(diags);
+
         if self.diags.has_errors() {
             self.diags.extend(variables.refused.into_values().flatten());
             return None;
@@ -190,6 +195,7 @@ impl<'a> RunContext<'a> {
             (selected, existing)
         };
         let selected = self.diags.take(selected)?;
+
         // A confined run must not write to its directory, in which a provider could have placed links.
         if usage != LockFileUse::Read && matches!(self.mode, RunMode::Local) {
             let updated = selected.locks.clone().with_unused(&existing);
@@ -197,6 +203,7 @@ impl<'a> RunContext<'a> {
                 self.diags.take(updated.write(&self.files.folder))?;
             }
         }
+
         self.diags.extend(selected.warnings.clone());
         Some(selected)
     }
@@ -206,7 +213,8 @@ impl<'a> RunContext<'a> {
         let budget = Arc::downgrade(&self.files.budget);
         self.redaction = redactor(variables.values(), state, &self.env, self.extensions, budget);
         if let Some(credentials) = &self.settings.credentials {
-            let (redact_files, redact_values) = (credentials.redact.clone(), self.redactor());
+            let redact_files = credentials.redact.clone();
+            let redact_values = self.redactor();
             self.redaction.redact = Arc::new(move |text| redact_values(&redact_files(text)));
         }
     }
@@ -214,44 +222,24 @@ impl<'a> RunContext<'a> {
     /// Makes the providers and their functions available. A call that `planned` records must return the same result.
     pub(crate) fn open_providers(
         &mut self,
-        selected: SelectedProviders,
+        mut selected: SelectedProviders,
         tree: &Tree,
         planned: FunctionResults,
     ) -> RunProviders {
-        let (settings, secrets) = (self.settings, &self.redaction.secrets);
-        let options = PluginOptions {
-            launch: self.launch_options(),
-            timeouts: Timeouts::default(),
-            terraform_version: tree.root().dialect.version().to_owned(),
-            secrets: secrets.clone(),
-        };
-        // `files` is cloned before it refers to the providers, to avoid a reference cycle.
-        let backends = Backends::new(settings, self.files.clone(), &self.env);
-        let states = RemoteStates::new(backends, settings.states.clone(), secrets.clone());
-        let (schemas, host) = (settings.schemas.clone(), self.host.clone());
-        let installer = settings.installer.clone();
-        let private_inputs = settings.credentials.as_ref().map(|files| files.providers.clone());
-        let mut plugins = Plugins::new(selected.binaries, options, schemas, host, Arc::new(states))
-            .with_file_digest(Arc::new(move |path| installer.digests().sha256(path)))
-            .with_private_inputs(private_inputs.unwrap_or_default())
-            .with_dialect(tree.root().dialect)
-            .with_purpose(self.purpose.clone())
-            .with_sidecars(selected.sidecars, settings.turns.clone());
-        if let Some(ProviderReuse { pool, tenant, anchor }) = settings.warm.clone() {
-            // A pooled process outlives the run, so it must also protect its executable from eviction.
-            plugins = plugins.with_pool(pool, tenant, Arc::new((anchor, selected.in_use.clone())));
-        }
-        let plugins = Arc::new(plugins);
+        let plugins = self.new_plugins(&mut selected, tree);
+
         let functions = ProviderFunctions::new(plugins.clone(), planned);
         self.files.functions = Some(functions.clone());
-        // After any surprise, a shared check is repeated with private processes.
+
+        // A shared check needs no confirmation: unless it finds no changes, it is repeated with private processes.
         let for_engine: Arc<dyn Providers> = match self.purpose {
             Purpose::SharedCheck { .. } => plugins.clone(),
             _ => Arc::new(ConfirmingProviders {
                 plugins: plugins.clone(),
-                is_tested: self.extensions.hides_time,
+                is_tested: self.extensions.is_hypothetical,
             }),
         };
+
         RunProviders {
             for_engine,
             plugins,
@@ -259,6 +247,50 @@ impl<'a> RunContext<'a> {
             pins: selected.pins,
             _in_use: selected.in_use,
         }
+    }
+
+    /// Takes the executables and sidecars out of `selected`. No process starts yet.
+    fn new_plugins(&self, selected: &mut SelectedProviders, tree: &Tree) -> Arc<Plugins> {
+        let settings = self.settings;
+        let secrets = &self.redaction.secrets;
+        let dialect = tree.root().dialect;
+        let options = PluginOptions {
+            launch: self.launch_options(),
+            timeouts: Timeouts::default(),
+            terraform_version: dialect.version().to_owned(),
+            secrets: secrets.clone(),
+        };
+
+        // `files` is cloned before it refers to the providers, to avoid a reference cycle.
+        let backends = Backends::new(settings, self.files.clone(), &self.env);
+        let states = Arc::new(RemoteStates::new(
+            backends,
+            settings.states.clone(),
+            secrets.clone(),
+        ));
+
+        let binaries = mem::take(&mut selected.binaries);
+        let sidecars = mem::take(&mut selected.sidecars);
+        let installer = settings.installer.clone();
+        let private_inputs = settings.credentials.as_ref().map(|files| files.providers.clone());
+        let mut plugins = Plugins::new(
+            binaries,
+            options,
+            settings.schemas.clone(),
+            self.host.clone(),
+            states,
+        )
+        .with_file_digest(Arc::new(move |path| installer.digests().sha256(path)))
+        .with_private_inputs(private_inputs.unwrap_or_default())
+        .with_dialect(dialect)
+        .with_purpose(self.purpose.clone())
+        .with_sidecars(sidecars, settings.turns.clone());
+
+        if let Some(ProviderReuse { pool, tenant, anchor }) = settings.warm.clone() {
+            // A pooled process outlives the run, so it must also protect its executable from eviction.
+            plugins = plugins.with_pool(pool, tenant, Arc::new((anchor, selected.in_use.clone())));
+        }
+        Arc::new(plugins)
     }
 
     /// Fetches the schemas that the configuration and the state require. Closes the providers if that fails.

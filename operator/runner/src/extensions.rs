@@ -12,7 +12,8 @@ pub struct Extensions<'a> {
     pub(crate) secrets: &'a [String],
     pub(crate) hooks: &'a dyn Hooks,
     pub(crate) preflight: Option<&'a dyn Preflight>,
-    pub(crate) hides_time: bool,
+    /// Whether the plan is only compared with another one, so that `plantimestamp()` is unknown.
+    pub(crate) is_hypothetical: bool,
     pub(crate) purpose: Option<&'a Purpose>,
     pub(crate) version_check: VersionCheck,
 }
@@ -24,7 +25,7 @@ impl Default for Extensions<'_> {
             secrets: &[],
             hooks: &NoHooks,
             preflight: None,
-            hides_time: false,
+            is_hypothetical: false,
             purpose: None,
             version_check: VersionCheck::Enforce,
         }
@@ -62,8 +63,11 @@ impl<'a> Extensions<'a> {
     }
 
     /// Sets whether `plantimestamp()` is unknown. Such a plan is only for comparison with another one.
-    pub fn with_unknown_time(self, hides_time: bool) -> Self {
-        Self { hides_time, ..self }
+    pub fn with_unknown_time(self, is_hypothetical: bool) -> Self {
+        Self {
+            is_hypothetical,
+            ..self
+        }
     }
 
     /// Sets the purpose of a plan. An apply ignores it. The stored form of a shared check's plan is empty.

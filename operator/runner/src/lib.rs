@@ -7,11 +7,22 @@
 //! - [`apply()`] decodes a stored plan and executes it, writing the journal and state to the caller's store.
 //! - [`validate()`], [`query()`] and [`evaluate_state()`] evaluate a configuration without producing a plan.
 //!
+//! The CLI's runs are *local*: as in Terraform, they can read any file. The operator's runs are *confined*: they read
+//! only their source. Some public fields, such as `held`, `confines` and `caps`, keep unclear names because they were
+//! released; their doc comments explain them.
+//!
 //! Invariants:
 //! - The caller is responsible for approval, locking, storage and display.
 //! - An apply uses exactly the provider executables that its plan pinned.
+//! - Only a new plan enforces `required_version`. An apply relies on that check.
 //! - In a confined run, functions cannot read outside the source, even through symbolic links ([`RunFiles`]).
 //! - A function that needs a part of the source that the run did not receive ends the run ([`SourceView`]).
+//! - The operator never writes to a directory that a provider can write to, and follows no link out of one
+//!   ([`open_beneath`]).
+//! - A confined run reads remote states with only its own variables and files ([`BackendAccess`]).
+//! - Instances, planned values, memory, nesting and time are charged to the run's budget ([`EvaluationLimits`]). The
+//!   first exceeded limit ends the run.
+//! - If a reused provider process reports an error or a missing object, a new process must confirm it.
 //! - A confined run honors `.terraform.lock.hcl` but never writes it.
 //! - Providers can quote secrets, so callers must pass diagnostics through the outcome's redactor.
 //!

@@ -42,6 +42,7 @@ impl ProviderFunctions {
     pub(crate) fn call(&self, provider: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
         let call = self.request(provider, name, args);
         let result = tokio::task::block_in_place(|| self.runtime.block_on(call))?;
+
         if !self.results.lock().record_call(provider, name, args, &result) {
             return Err(FuncError::call(format!(
                 "{} returned different results for the same arguments. Report this bug to the provider's \
@@ -68,23 +69,30 @@ impl ProviderFunctions {
 
     /// Stops the provider processes.
     pub(crate) async fn close(&self) {
-        let started = std::mem::take(&mut *self.started.0.lock().await);
+        let started = self.started.take().await;
         futures::future::join_all(started.values().map(|provider| provider.close())).await;
     }
 }
 
 /// At most one unconfigured process for each provider, started on first use.
 #[derive(Default)]
-pub(crate) struct UnconfiguredProviders(pub(crate) tokio::sync::Mutex<BTreeMap<Provider, Process>>);
+pub(crate) struct UnconfiguredProviders {
+    started: tokio::sync::Mutex<BTreeMap<Provider, Process>>,
+}
 
 type Process = Arc<dyn RunningProvider>;
 
 impl UnconfiguredProviders {
     pub(crate) async fn get(&self, providers: &dyn Providers, address: &Provider) -> Result<Process, Diags> {
-        let mut started = self.0.lock().await;
+        let mut started = self.started.lock().await;
         if !started.contains_key(address) {
             started.insert(address.clone(), providers.plain(address).await?);
         }
         Ok(started[address].clone())
+    }
+
+    /// Removes and returns the processes that have been started.
+    pub(crate) async fn take(&self) -> BTreeMap<Provider, Process> {
+        std::mem::take(&mut *self.started.lock().await)
     }
 }

@@ -1,4 +1,7 @@
 //! Applies a stored plan.
+//!
+//! An apply loads the configuration from the plan, selects the provider executables that the plan pinned, and then calls
+//! the engine, which writes the journal and the state to the caller's store.
 
 use std::{borrow::Cow, collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
 
@@ -126,6 +129,7 @@ async fn decode_and_apply(
         schemas: Schemas::new(),
         redact: Arc::new(str::to_owned),
     };
+
     let mut sources = std::mem::take(&mut request.sources);
     let mode = RunMode::new(request.confines.clone(), request.held.clone());
     let mut context = RunContext::new(settings, &request.folder, mode, &mut sources);
@@ -133,6 +137,7 @@ async fn decode_and_apply(
     // The version constraints were checked when the plan was created.
     context.extensions = extensions.with_version_check(VersionCheck::Warn);
     context.files.budget = settings.evaluation.apply_budget(request.stop);
+
     let plan = match decoded {
         Some(plan) => Some(Cow::Borrowed(plan)),
         None => context.diags.take(wire::decode(request.plan)).map(Cow::Owned),
@@ -140,6 +145,7 @@ async fn decode_and_apply(
     if let Some(plan) = plan {
         run(&mut context, &plan, request, progress, &mut outcome).await;
     }
+
     outcome.redact = context.redactor();
     let diags = context.finish();
     outcome.interrupted |= diags.iter().any(is_cancellation);
@@ -160,10 +166,12 @@ pub fn planned_inputs(plan: &Plan) -> BTreeMap<Arc<str>, Input> {
 
 /// Returns the errors that [`apply`] would report for `inputs`, such as a value that differs from the planned one.
 pub fn check_apply_inputs(plan: &Plan, inputs: &BTreeMap<Arc<str>, Input>, sources: &mut Sources) -> Diags {
-    let (dialect, no_inputs) = (plan.options.dialect, BTreeMap::new());
+    let dialect = plan.options.dialect;
+    let no_inputs = BTreeMap::new();
     // The apply itself reports errors in the configuration.
     let (root, _, _) = load_module(&plan.config, dialect, &no_inputs, &mut (), &mut Sources::new());
-    let (planned, ephemeral) = (&plan.variables, &plan.given_again);
+    let planned = &plan.variables;
+    let ephemeral = &plan.given_again;
     let (_, diags) =
         with_evaluation_limits(|| variables_at_apply(root.root(), planned, ephemeral, inputs, sources));
     diags.into_iter().filter(Diag::is_error).collect()
@@ -179,10 +187,13 @@ pub(super) fn load_planned(
     let root = RootModule::new(&plan.config, plan.options.dialect, &planned_inputs);
     let (tree, _) = context.load(root, &Modules::Kept(ModuleLocations::of_plan(plan)));
     context.ensure_applicable(&tree)?;
+
     let (variables, diags) = with_run_budget(&context.files.budget, || {
-        let (planned, ephemeral) = (&plan.variables, &plan.given_again);
+        let planned = &plan.variables;
+        let ephemeral = &plan.given_again;
         variables_at_apply(tree.root(), planned, ephemeral, inputs, context.sources)
     });
+
     // This discards the configuration's warnings, which the plan has already reported.
     context.diags = diags;
     context.diags.extend(child_imports::check_evaluated(plan, &tree));
@@ -190,6 +201,7 @@ pub(super) fn load_planned(
     Some((tree, variables))
 }
 
+/// Applies the plan and fills in `outcome`. Returns `None` if the run ended before its providers were opened.
 async fn run(
     context: &mut RunContext<'_>,
     plan: &Plan,
@@ -207,6 +219,7 @@ async fn run(
     let selected = until_stopped(request.stop, select_planned(context.settings, plan, &locks)).await;
     outcome.interrupted = selected.is_none();
     let selected = context.diags.take(selected?)?;
+
     context.register_secrets(&variables, &plan.prior_state);
     let provisioners = ProvisionerRunner::new(
         context.settings.provisioners.clone(),
@@ -215,6 +228,7 @@ async fn run(
         Arc::new(context.files.clone()),
     );
     let providers = context.open_providers(selected, &tree, plan.functions.clone());
+
     let schemas = load_schemas(&providers.plugins, &tree, &plan.prior_state, Some(plan));
     match until_stopped(request.stop, schemas).await {
         None => outcome.interrupted = true,
@@ -240,6 +254,7 @@ async fn run(
                 Some(preflight) => ashlar_apply::apply_with_preflight(inputs, &hooks, preflight).await,
                 None => ashlar_apply::apply_with_hooks(inputs, &hooks).await,
             };
+
             context.diags.extend(applied.diags);
             outcome.state = Some(applied.state);
             outcome.kept = applied.kept;
@@ -248,6 +263,7 @@ async fn run(
             outcome.schemas = schemas;
         }
     }
+
     providers.close().await;
     Some(())
 }

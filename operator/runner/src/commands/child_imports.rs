@@ -20,9 +20,11 @@ pub(super) fn record_evaluation(plan: &mut Plan, tree: &Tree) {
 
 /// Rejects a plan that may create a duplicate of an object.
 pub(super) fn check_evaluated(plan: &Plan, tree: &Tree) -> Option<Diag> {
-    if plan.functions.matches_file(EVALUATED, None).is_some() {
+    let is_recorded = plan.functions.matches_file(EVALUATED, None).is_some();
+    if is_recorded {
         return None;
     }
+
     let (change, import) = created_target(plan, tree)?;
     let detail = format!(
         "The plan comes from an earlier release of Ashlar, which ignored this import block, so creating {} \

@@ -113,7 +113,9 @@ pub async fn evaluate_state_with(
     context.env.clone_from(&request.env);
     // In a console, impure functions such as `timestamp()` have known results.
     context.files.applying = true;
-    (prepare(&mut context, request).await, context.finish())
+
+    let evaluator = prepare(&mut context, request).await;
+    (evaluator, context.finish())
 }
 
 async fn prepare(context: &mut RunContext<'_>, request: EvaluateRequest) -> Option<StateEvaluator> {
@@ -121,13 +123,16 @@ async fn prepare(context: &mut RunContext<'_>, request: EvaluateRequest) -> Opti
     let root = RootModule::new(&request.files, request.dialect, &request.inputs);
     let (tree, _) = context.load(root, &request.packages.map_or(Modules::Beside, Modules::Fetched));
     context.ensure_no_errors()?;
+
     let variables = context.resolve_variables(&tree, &request.inputs, MissingValuePolicy::Unknown)?;
     context.diags.extend(variables.refused.into_values().flatten());
     context.ensure_no_errors()?;
+
     let selected = context.select_providers(&tree, &state, LockFileUse::Read).await?;
     context.register_secrets(&variables.values, &state);
     let providers = context.open_providers(selected, &tree, FunctionResults::default());
     let schemas = context.schemas_or_close(&providers, &tree, &state).await?;
+
     Some(StateEvaluator {
         redact: context.redactor(),
         tree,

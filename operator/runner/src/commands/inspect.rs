@@ -26,20 +26,25 @@ pub async fn schemas_of_state(
     dialect: Dialect,
     state: &State,
 ) -> Result<Schemas, Diags> {
-    let (mut sources, inputs) = (Sources::new(), BTreeMap::new());
+    let mut sources = Sources::new();
+    let inputs = BTreeMap::new();
     let mut context = RunContext::new(settings, directory, RunMode::Local, &mut sources);
+
     let files = read_config_files(directory, "", dialect).unwrap_or_default();
     let loaded = with_run_budget(&context.files.budget, || {
-        let (root, modules) = (RootModule::new(&files, dialect, &inputs), Modules::Beside);
+        let root = RootModule::new(&files, dialect, &inputs);
+        let modules = Modules::Beside;
         let mut resolver = modules.resolver(&root, directory, &RunMode::Local);
         let options = LoadOptions::new(dialect, VersionCheck::Warn);
         load_with(files.clone(), options, &inputs, &mut *resolver, context.sources)
     });
+
     // Without variable values, a dynamic requirement could select a provider that the configuration does not use.
     let tree = match loaded.provider_expressions.is_empty() {
         true => loaded.tree,
         false => Tree::default(),
     };
+
     let locks = context.read_lock_file().unwrap_or_default();
     let selected = select(settings, &tree, context.sources, state, &locks).await?;
     read_schemas(context, selected, &tree, state, None).await
@@ -52,6 +57,7 @@ pub async fn schemas_of_plan(
     plan: &Plan,
 ) -> Result<(Tree, Schemas), Diags> {
     let tree = config_of_plan(directory, plan)?;
+
     let mut sources = Sources::new();
     let mut context = RunContext::new(settings, directory, RunMode::Local, &mut sources);
     let locks = context.read_lock_file().unwrap_or_default();
@@ -62,10 +68,13 @@ pub async fn schemas_of_plan(
 
 /// Loads the configuration that is stored in a plan.
 pub fn config_of_plan(directory: &Path, plan: &Plan) -> Result<Tree, Diags> {
-    let (files, dialect, inputs) = (&plan.config, plan.options.dialect, planned_inputs(plan));
+    let files = &plan.config;
+    let dialect = plan.options.dialect;
+    let inputs = planned_inputs(plan);
     let modules = Modules::Kept(ModuleLocations::of_plan(plan));
     let root = RootModule::new(files, dialect, &inputs);
     let mut resolver = modules.resolver(&root, directory, &RunMode::Local);
+
     let (tree, _, diags) = load_module_with(
         files,
         dialect,

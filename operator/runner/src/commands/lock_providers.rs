@@ -3,7 +3,7 @@
 //! An existing entry keeps its version and checksums. Behavior reference: Terraform
 //! `internal/command/providers_lock.go`.
 
-use std::path::Path;
+use std::{collections::BTreeMap, path::Path};
 
 use ashlar_addr::{Constraints, Provider, Version};
 use ashlar_config::Tree;
@@ -44,33 +44,28 @@ pub async fn lock_providers(
     only: &[Provider],
 ) -> Result<Vec<LockedPackage>, Diags> {
     let before = LockFile::read(directory, sources)?;
-    let mut required = tree.requirements();
-    required.retain(|provider, _| !provider.is_builtin());
-    if let Some(provider) = only.iter().find(|provider| !required.contains_key(provider)) {
-        let detail = format!(
-            "The configuration does not require provider {provider}. Run `ashlar providers` to list \
-             the required providers."
-        );
-        return Err(Diag::error("Invalid provider argument", detail).into());
-    }
-    required.retain(|provider, _| only.is_empty() || only.contains(provider));
+    let required = providers_to_lock(tree, only)?;
     let requirements = describe_constraints(tree, sources);
+
     let mut after = before.clone();
     let mut packages = Vec::new();
     for (provider, constraints) in required {
         let origin = PackageOrigin::new(installer, &provider, tree.root().dialect, &before);
         let requirements = requirements.get(&provider).map(Vec::as_slice).unwrap_or_default();
         let version = select_version(&origin, &constraints, requirements).await?;
+
         for platform in platforms {
             // Skip verification against the lock file, which may not have this platform's checksums yet.
             let installed = origin.install_unlocked(&version, platform).await;
             let installed = installed.map_err(|error| lock_error(Diag::from(error).detail))?;
             let mut hashes: Hashes = installed.hashes.into_iter().chain(installed.vouched).collect();
+
             let change = match before.0.get(&installed.provider) {
                 None => LockChange::Provider,
                 Some(old) if !hashes.is_subset(&old.hashes) => LockChange::Checksums,
                 Some(_) => LockChange::Nothing,
             };
+
             if let Some(earlier) = after.0.remove(&installed.provider)
                 && earlier.version == version
             {
@@ -82,6 +77,7 @@ pub async fn lock_providers(
                 hashes,
             };
             after.0.insert(installed.provider, locked);
+
             packages.push(LockedPackage {
                 provider: provider.clone(),
                 platform: platform.clone(),
@@ -89,10 +85,28 @@ pub async fn lock_providers(
             });
         }
     }
+
     if after != before {
         after.write(directory)?;
     }
     Ok(packages)
+}
+
+/// The installable providers of the configuration, with their constraints. A non-empty `only` restricts them.
+fn providers_to_lock(tree: &Tree, only: &[Provider]) -> Result<BTreeMap<Provider, Constraints>, Diags> {
+    let mut required = tree.requirements();
+    required.retain(|provider, _| !provider.is_builtin());
+
+    if let Some(provider) = only.iter().find(|provider| !required.contains_key(provider)) {
+        let detail = format!(
+            "The configuration does not require provider {provider}. Run `ashlar providers` to list \
+             the required providers."
+        );
+        return Err(Diag::error("Invalid provider argument", detail).into());
+    }
+
+    required.retain(|provider, _| only.is_empty() || only.contains(provider));
+    Ok(required)
 }
 
 /// Returns each required provider's locked version and checksums, or else its newest allowed version.
@@ -104,11 +118,13 @@ pub async fn provider_versions(
 ) -> Result<Vec<(Provider, Version, Hashes)>, Diags> {
     let locks = LockFile::read(directory, sources)?;
     let requirements = describe_constraints(tree, sources);
+
     let mut versions = Vec::new();
     for (provider, constraints) in tree.requirements() {
         if provider.is_builtin() {
             continue;
         }
+
         let origin = PackageOrigin::new(installer, &provider, tree.root().dialect, &locks);
         let requirements = requirements.get(&provider).map(Vec::as_slice).unwrap_or_default();
         let version = select_version(&origin, &constraints, requirements).await?;
@@ -120,16 +136,19 @@ pub async fn provider_versions(
     Ok(versions)
 }
 
+/// The locked version, which must satisfy `constraints`, or else the newest allowed version.
 async fn select_version(
     origin: &PackageOrigin,
     constraints: &Constraints,
     requirements: &[String],
 ) -> Result<Version, Diags> {
     let Some((provider, locked)) = origin.entry() else {
-        let (installer, provider) = (&origin.installer, &origin.provider);
-        let newest = installer.select_version(provider, constraints, requirements);
+        let newest = origin
+            .installer
+            .select_version(&origin.provider, constraints, requirements);
         return newest.await.map_err(|error| lock_error(Diag::from(error).detail));
     };
+
     if !constraints.allow_provider(&locked.version) {
         return Err(lock_error(format!(
             ".terraform.lock.hcl locks provider {provider} to version {}, but the configuration requires \

@@ -1,4 +1,6 @@
 //! Creates a plan.
+//!
+//! The entry points differ only in their optional settings and in whether they encode the plan. All call [`plan_for`].
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -155,25 +157,24 @@ pub async fn plan_for(
     context.env.clone_from(&request.env);
     context.extensions = extensions;
     context.purpose = extensions.purpose.cloned().unwrap_or_default();
-    if extensions.hides_time {
+    if extensions.is_hypothetical {
         context.files.plan_timestamp.clear();
     }
+
     // Holding the budget keeps a large plan's memory admission until it has been encoded.
     let budget = context.files.budget.clone();
-    let (plan, schemas) = run(&mut context, request, progress, usage != PlanUsage::Show)
+    let (plan, schemas) = run(&mut context, request, progress, usage)
         .await
         .unwrap_or_default();
     let redact = context.redactor();
     let mut diags = context.finish();
+
     // A partial plan that reached a limit is too large to be worth encoding and showing.
     let plan = plan.filter(|_| budget.check().is_ok()).and_then(|plan| {
-        let version = plan.options.dialect.version();
-        let bytes = match usage {
-            PlanUsage::Store => wire::encode(&plan, version),
-            PlanUsage::Show | PlanUsage::Apply => wire::check(&plan, version).map(|()| Vec::new()),
-        };
-        Some((plan, diags.take(bytes)?))
+        let bytes = diags.take(stored_form(&plan, usage))?;
+        Some((plan, bytes))
     });
+
     PlanOutcome {
         plan,
         schemas,
@@ -183,14 +184,25 @@ pub async fn plan_for(
     }
 }
 
+/// Encodes a plan that will be saved. Any other plan is only checked, and its stored form is empty.
+fn stored_form(plan: &Plan, usage: PlanUsage) -> Result<Vec<u8>, Diags> {
+    let version = plan.options.dialect.version();
+    match usage {
+        PlanUsage::Store => wire::encode(plan, version),
+        PlanUsage::Show | PlanUsage::Apply => wire::check(plan, version).map(|()| Vec::new()),
+    }
+}
+
 /// Returns `None` if the run failed before the planner started.
 async fn run(
     context: &mut RunContext<'_>,
     request: PlanRequest,
     progress: &dyn Progress,
-    may_be_applied: bool,
+    usage: PlanUsage,
 ) -> Option<(Option<Plan>, Schemas)> {
-    let (state, options) = (request.state, request.options);
+    let state = request.state;
+    let options = request.options;
+
     let root = RootModule::new(&request.files, options.dialect, &request.inputs);
     let (mut tree, files) = context.load(root, &request.modules);
     if options.mode == ashlar_plan::Mode::Destroy
@@ -199,10 +211,12 @@ async fn run(
         child_imports::discard(&mut tree);
     }
     context.ensure_applicable(&tree)?;
+
     let file_results = FileResults::for_plan(options.dialect);
     context.files.results = Some(file_results.clone());
     let mut variables = context.resolve_variables(&tree, &request.inputs, MissingValuePolicy::Refused)?;
     let supplied_values = mem::take(&mut variables.given);
+
     let lock_file_use = match request.upgrade {
         true => LockFileUse::Upgrade,
         false => LockFileUse::Update,
@@ -221,17 +235,21 @@ async fn run(
         ..planner_inputs(context, &providers, &tree, &schemas, variables, state, options).await
     };
     let mut planned = ashlar_plan::plan_with_hooks(inputs, &context.hooks()).await;
+
     context.diags.extend(match &request.generate {
         Some(name) => locate_generated(planned.diags, planned.plan.as_ref(), name, context.sources),
         None => planned.diags,
     });
+
     if let Some(plan) = &mut planned.plan {
         plan.functions = providers.functions.results();
-        plan.functions
-            .merge(file_results.finish(&context.files, context.sources, may_be_applied));
+        let may_be_applied = usage != PlanUsage::Show;
+        let file_calls = file_results.finish(&context.files, context.sources, may_be_applied);
+        plan.functions.merge(file_calls);
         plan.given = supplied_values;
         child_imports::record_evaluation(plan, &tree);
     }
+
     providers.close().await;
     Some((planned.plan, schemas))
 }

@@ -69,29 +69,34 @@ pub async fn query_with(
     let mut context = RunContext::new(settings, &request.folder, RunMode::Local, sources);
     context.extensions.version_check = version_check;
     context.env.clone_from(&request.env);
+
+    let listings = run(&mut context, request).await.unwrap_or_default();
     QueryOutcome {
-        listings: run(&mut context, request).await.unwrap_or_default(),
+        listings,
         redact: context.redactor(),
         diags: context.finish(),
     }
 }
 
 async fn run(context: &mut RunContext<'_>, request: QueryRequest) -> Option<Vec<Listing>> {
-    let (state, options) = (request.state, request.options);
+    let state = request.state;
+    let options = request.options;
+
     let mut root = RootModule::new(&request.files, options.dialect, &request.inputs);
     root.queries = request.queries;
     let (tree, _) = context.load(root, &Modules::Fetched(request.packages));
     // Warnings about ignored blocks, such as `backend`, are left to the plan.
-    context
-        .diags
-        .extend(check_supported_features(&tree).into_iter().filter(Diag::is_error));
+    let unsupported = check_supported_features(&tree).into_iter().filter(Diag::is_error);
+    context.diags.extend(unsupported);
     context.ensure_no_errors()?;
+
     let variables = context.resolve_variables(&tree, &request.inputs, MissingValuePolicy::Refused)?;
     if !tree.root().resources.keys().any(|key| key.mode == Mode::List) {
         let detail = "No list block was found. Add one to a .tfquery.hcl file in the root module.";
         context.diags.push(Diag::error("No resources to query", detail));
         return None;
     }
+
     let selected = context.select_providers(&tree, &state, LockFileUse::Read).await?;
     context.register_secrets(&variables.values, &state);
     let providers = context.open_providers(selected, &tree, FunctionResults::default());
@@ -104,6 +109,7 @@ async fn run(context: &mut RunContext<'_>, request: QueryRequest) -> Option<Vec<
     };
     let planned = ashlar_plan::plan_with_hooks(inputs, &context.hooks()).await;
     context.diags.extend(planned.diags);
+
     providers.close().await;
     Some(planned.listings)
 }

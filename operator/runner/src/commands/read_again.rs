@@ -63,7 +63,8 @@ pub async fn read_again(
     context.files.plan_timestamp.clone_from(&plan.timestamp);
 
     let reading = run(&mut context, plan, &request).await;
-    let (redact, diags) = (context.redactor(), context.finish());
+    let redact = context.redactor();
+    let diags = context.finish();
     ReadAgainOutcome {
         reading,
         sources,
@@ -74,6 +75,7 @@ pub async fn read_again(
 
 async fn run(context: &mut RunContext<'_>, plan: &Plan, request: &ReadAgainRequest<'_>) -> Option<Reading> {
     let (tree, variables) = load_planned(context, plan, &request.inputs)?;
+
     let locks = context.read_lock_file().unwrap_or_default();
     let selected = select_planned(context.settings, plan, &locks).await;
     let selected = context.diags.take(selected)?;
@@ -82,7 +84,8 @@ async fn run(context: &mut RunContext<'_>, plan: &Plan, request: &ReadAgainReque
 
     let read = async {
         let schemas = load_schemas(&providers.plugins, &tree, &plan.prior_state, Some(plan)).await?;
-        let (options, hooks) = (&plan.options, context.hooks());
+        let options = &plan.options;
+        let hooks = context.hooks();
         let values = Values::new(
             &tree,
             &variables,
@@ -103,6 +106,7 @@ async fn run(context: &mut RunContext<'_>, plan: &Plan, request: &ReadAgainReque
         ashlar_apply::read_again(&engine.with_hooks(&hooks), plan, request.data_sources).await
     };
     let reading = Box::pin(read).await;
+
     providers.close().await;
     context.diags.take(reading)
 }

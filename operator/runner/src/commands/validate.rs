@@ -52,15 +52,18 @@ pub async fn validate_with(
 ) -> ValidateOutcome {
     let mut context = RunContext::new(settings, &directory, RunMode::Local, sources);
     context.extensions.version_check = options.version_check;
+
     let mut root = RootModule::new(&files, options.dialect, inputs);
     root.queries = options.queries;
     let modules = installer.map_or(Modules::Beside, Modules::Fetched);
     let (tree, _) = context.load(root, &modules);
+
     let mut limits = Diags::new();
     if !context.diags.has_errors() {
         limits = ashlar_config::check_supported_features(&tree);
         validate_with_providers(&mut context, &tree).await;
     }
+
     ValidateOutcome {
         diags: in_source_order(context.finish()),
         limits,
@@ -72,6 +75,7 @@ async fn validate_with_providers(context: &mut RunContext<'_>, tree: &Tree) -> O
     let selected = context.select_providers(tree, &state, LockFileUse::Read).await?;
     let providers = context.open_providers(selected, tree, FunctionResults::default());
     let schemas = context.schemas_or_close(&providers, tree, &state).await?;
+
     let diags = validate_config(tree, &schemas, &context.files, &providers.plugins).await;
     context.diags.extend(diags);
     providers.close().await;

@@ -17,13 +17,15 @@ use rustix::fs::{Dir, Mode, OFlags, openat};
 pub fn open_beneath(directory: &File, path: &Path) -> io::Result<File> {
     // NONBLOCK: opening a named pipe must not wait for a writer.
     let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
-    path.components()
-        .try_fold(directory.try_clone()?, |parent, component| {
-            let Component::Normal(name) = component else {
-                return Err(io::ErrorKind::InvalidInput.into());
-            };
-            Ok(openat(&parent, name, flags, Mode::empty())?.into())
-        })
+
+    let mut current = directory.try_clone()?;
+    for component in path.components() {
+        let Component::Normal(name) = component else {
+            return Err(io::ErrorKind::InvalidInput.into());
+        };
+        current = openat(&current, name, flags, Mode::empty())?.into();
+    }
+    Ok(current)
 }
 
 /// Lists the entries of an open directory, in no particular order.

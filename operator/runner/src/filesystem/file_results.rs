@@ -51,10 +51,20 @@ pub struct FileResults {
 
 #[derive(Debug)]
 enum Phase {
-    /// Holds each call with its first location, and whether it is sensitive anywhere.
-    Plan(Mutex<BTreeMap<Call, (Option<Span>, bool)>>),
-    /// Holds the time between the plan and the apply, unless the apply runs in a copy, whose files are all new.
+    /// Holds each distinct call so far.
+    Plan(Mutex<BTreeMap<Call, CallUsage>>),
+    /// Holds the time between the plan and the apply, in Unix nanoseconds. `None` if the apply runs in a copy, whose
+    /// files are all new.
     Apply(Option<Range<i64>>),
+}
+
+/// How the configuration uses one call.
+#[derive(Debug)]
+struct CallUsage {
+    /// The call's first location.
+    span: Option<Span>,
+    /// Whether the call is sensitive at any location.
+    is_sensitive: bool,
 }
 
 impl FileResults {
@@ -77,20 +87,23 @@ impl FileResults {
         })
     }
 
+    /// Records a call. Returns `false` if its result contradicts an earlier one, or its file was edited after planning.
     pub(crate) fn is_consistent(&self, files: &RunFiles, file_call: FileCall<'_>) -> bool {
         let mut args = file_call.args.iter();
         let path = relative_path(files, args.next().map_or("", |path| &**path));
         let args = [path.clone()].into_iter().chain(args.map(ToString::to_string));
         let call: Call = (file_call.function.to_owned(), args.collect());
         let result = file_call.result.map(comparable);
+
         let mut results = self.results.lock();
         match &self.phase {
             Phase::Plan(calls) => {
-                calls
-                    .lock()
-                    .entry(call.clone())
-                    .or_insert((file_call.span, false))
-                    .1 |= file_call.is_sensitive;
+                let mut calls = calls.lock();
+                let usage = calls.entry(call.clone()).or_insert(CallUsage {
+                    span: file_call.span,
+                    is_sensitive: false,
+                });
+                usage.is_sensitive |= file_call.is_sensitive;
             }
             Phase::Apply(Some(interval)) => {
                 let is_planned = results.matches_file(&key(FINAL, &call), None).is_some();
@@ -100,39 +113,40 @@ impl FileResults {
             }
             Phase::Apply(None) => {}
         }
+
         if let Some(matches) = results.matches_file(&key(EXACT, &call), result.as_ref()) {
             return matches;
         }
-        if result.is_some() && !file_call.is_early && self.dialect == Dialect::Terraform {
+        let is_exact = result.is_some() && !file_call.is_early && self.dialect == Dialect::Terraform;
+        if is_exact {
             results.record_file(&key(EXACT, &call), result.as_ref());
         }
         true
     }
 
     /// Returns the results to store in the plan.
-    pub(crate) fn finish(&self, files: &RunFiles, sources: &Sources, is_stored: bool) -> FunctionResults {
+    pub(crate) fn finish(
+        &self,
+        files: &RunFiles,
+        sources: &Sources,
+        may_be_applied: bool,
+    ) -> FunctionResults {
         let mut results = self.results.lock().clone();
         let Phase::Plan(calls) = &self.phase else {
             return results;
         };
+
         // Only a saved local plan needs `local_files`, which detects files that change before the apply. A confined
         // plan is stored with its files, and an unsaved plan is never applied.
-        let planned_at = (is_stored && !files.is_confined()).then(file_time_boundary);
+        let planned_at = (may_be_applied && !files.is_confined()).then(file_time_boundary);
+
         let mut sites = BTreeMap::new();
-        for (call, (span, is_sensitive)) in std::mem::take(&mut *calls.lock()) {
-            results.record_file(&key(FINAL, &call), repeat(&call, self.dialect, files).as_ref());
-            let location = span.and_then(|span| {
-                let source = sources.get(span.file)?;
-                Some((source.name.to_string(), source.line_of(span.start as usize)))
-            });
-            sites.insert(
-                call,
-                CallSite {
-                    location,
-                    is_sensitive,
-                },
-            );
+        for (call, usage) in std::mem::take(&mut *calls.lock()) {
+            let final_result = repeat(&call, self.dialect, files);
+            results.record_file(&key(FINAL, &call), final_result.as_ref());
+            sites.insert(call, usage.to_site(sources));
         }
+
         results.local_files = planned_at.map(|planned_at| LocalFiles {
             planned_at,
             directory_id: directory_id(&files.folder),
@@ -142,23 +156,40 @@ impl FileResults {
     }
 }
 
+impl CallUsage {
+    fn to_site(&self, sources: &Sources) -> CallSite {
+        let location = self.span.and_then(|span| {
+            let source = sources.get(span.file)?;
+            Some((source.name.to_string(), source.line_of(span.start as usize)))
+        });
+        CallSite {
+            location,
+            is_sensitive: self.is_sensitive,
+        }
+    }
+}
+
 /// Repeats a local plan's filesystem function calls in `directory`. Fails if a result has changed.
 pub fn check_files(settings: &Settings, plan: &Plan, directory: &Path) -> Result<(), Diags> {
     let Some(local) = &plan.functions.local_files else {
         return Ok(());
     };
+
     let files = RunFiles {
         budget: settings.evaluation.apply_budget(&StopFlag::new()),
         ..RunFiles::new(directory, &RunMode::Local)
     };
+
     // In a copy, an expression such as `abspath("../x")` no longer refers to the path that was planned.
     let is_copy = local.directory_id != directory_id(directory);
     let has_moved = |path: &Path| is_copy && path.is_absolute() && !path.exists();
     let changed = local.calls.iter().filter(|(call, _)| {
+        let (_, args) = call;
         let result = repeat(call, plan.options.dialect, &files);
-        plan.functions.matches_file(&key(FINAL, call), result.as_ref()) == Some(false)
-            && !call.1.first().is_some_and(|path| has_moved(Path::new(path)))
+        let differs = plan.functions.matches_file(&key(FINAL, call), result.as_ref()) == Some(false);
+        differs && !args.first().is_some_and(|path| has_moved(Path::new(path)))
     });
+
     let errors: Diags = changed
         .take(MAX_ERRORS)
         .map(|(call, site)| changed_error(call, site))
@@ -167,12 +198,17 @@ pub fn check_files(settings: &Settings, plan: &Plan, directory: &Path) -> Result
 }
 
 fn changed_error((function, args): &Call, site: &CallSite) -> Diag {
-    let args = match site.is_sensitive {
-        true => "(sensitive value)".to_owned(),
-        false => Vec::from_iter(args.iter().map(|arg| format!("{arg:?}"))).join(", "),
+    let args = if site.is_sensitive {
+        "(sensitive value)".to_owned()
+    } else {
+        let quoted: Vec<String> = args.iter().map(|arg| format!("{arg:?}")).collect();
+        quoted.join(", ")
     };
-    let location = site.location.as_ref();
-    let location = location.map_or_else(String::new, |(file, line)| format!(" on {file} line {line}"));
+    let location = match &site.location {
+        Some((file, line)) => format!(" on {file} line {line}"),
+        None => String::new(),
+    };
+
     let detail = format!(
         "The call {function}({args}){location} returned an inconsistent result, so nothing was applied. \
          Undo the change or create a new plan."
@@ -180,6 +216,7 @@ fn changed_error((function, args): &Call, site: &CallSite) -> Diag {
     Diag::error("File changed after planning", detail)
 }
 
+/// The key under which a plan stores a call's result. `class` is [`EXACT`] or [`FINAL`].
 fn key<'a>(class: &'a str, (function, args): &'a Call) -> Vec<&'a str> {
     let args = args.iter().map(String::as_str);
     [class, function.as_str()].into_iter().chain(args).collect()
@@ -201,6 +238,7 @@ fn relative_path(files: &RunFiles, path: &str) -> String {
     if !path.starts_with('/') {
         return path;
     }
+
     let roots = [files.cwd().ok().map(Into::into), files.folder.canonicalize().ok()];
     let inner = roots
         .iter()
@@ -213,6 +251,7 @@ fn relative_path(files: &RunFiles, path: &str) -> String {
 fn comparable(result: &Value) -> Value {
     let is_own =
         |part: &str| part == ".ashlar" || part.trim_start_matches('.').starts_with("terraform.tfstate");
+
     let (result, _) = result.clone().unmark_deep();
     let Some(names) = result.as_items() else {
         return result;
@@ -225,18 +264,22 @@ fn comparable(result: &Value) -> Value {
 
 /// Whether the file at `path`, or a file that `fileset` found there, has a timestamp in `interval`.
 fn was_edited(files: &RunFiles, path: &str, result: Option<&Value>, interval: &Range<i64>) -> bool {
-    let in_home = path.strip_prefix("~/").zip(files.home.as_ref());
-    let path = in_home.map_or_else(|| files.folder.join(path), |(rest, home)| home.join(rest));
+    let path = match (path.strip_prefix("~/"), &files.home) {
+        (Some(rest), Some(home)) => home.join(rest),
+        _ => files.folder.join(path),
+    };
+
     // `mv` and `cp -p` retain the modification time, and a later `chmod` replaces the change time.
     let is_edited = |path: &Path| {
         let entries = [fs::metadata(path), fs::symlink_metadata(path)];
         entries.iter().flatten().any(|entry| {
-            interval.contains(&change_time(entry))
-                || entry
-                    .modified()
-                    .is_ok_and(|time| interval.contains(&nanoseconds(time)))
+            let is_modified = entry
+                .modified()
+                .is_ok_and(|time| interval.contains(&nanoseconds(time)));
+            is_modified || interval.contains(&change_time(entry))
         })
     };
+
     match result.and_then(Value::as_items) {
         Some(names) => names
             .iter()

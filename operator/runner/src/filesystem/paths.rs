@@ -31,18 +31,18 @@ pub(crate) fn before_chdir(root: &Path) -> Option<&'static Path> {
 
 /// The absolute path of a directory. For the shell's working directory that is `$PWD`, which may contain symbolic links.
 pub(crate) fn absolute(directory: &Path) -> io::Result<PathBuf> {
-    match env::var("PWD") {
-        Ok(shell)
-            if shell.starts_with('/')
-                && is_same(Path::new(&shell), directory)
-                && is_same(directory, Path::new(".")) =>
-        {
-            Ok(ashlar_funcs::clean_path(&shell).into())
-        }
-        _ => directory.canonicalize(),
+    // Terraform uses `$PWD` only if it names the directory, and that is also the current one.
+    if let Ok(shell) = env::var("PWD")
+        && shell.starts_with('/')
+        && is_same(Path::new(&shell), directory)
+        && is_same(directory, Path::new("."))
+    {
+        return Ok(ashlar_funcs::clean_path(&shell).into());
     }
+    directory.canonicalize()
 }
 
+/// Whether both paths exist and lead to the same inode.
 fn is_same(one: &Path, other: &Path) -> bool {
     let identity = |path| {
         fs::metadata(path)
@@ -65,6 +65,7 @@ pub(crate) fn resolve_links(root: &Path, path: &str) -> io::Result<String> {
     }
 }
 
+/// Appends `path` to `resolved`, replacing each link with its target. `links` counts the links so far.
 fn follow(root: &Path, path: &Path, resolved: &mut PathBuf, links: &mut u32) -> io::Result<()> {
     for component in path.components() {
         match component {

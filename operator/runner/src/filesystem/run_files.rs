@@ -2,6 +2,9 @@
 //!
 //! A confined run reads nothing outside its source: each path is resolved and checked before it is opened, so neither
 //! `..` nor a symbolic link can escape. A local run can read any file, as in Terraform.
+//!
+//! A function reports a file as absent only if the source lacks it and the run's [`SourceView`] covers that path.
+//! Otherwise the run ends, because it may only have been left out.
 
 use std::{
     fs::File,
@@ -95,7 +98,8 @@ impl RunFiles {
 
     /// The normalized form of `path` relative to the source, if the run is confined and the path stays inside.
     fn source_path(&self, path: &str) -> Option<String> {
-        let (source_root, full) = (self.confines.as_ref()?, self.folder.join(path));
+        let source_root = self.confines.as_ref()?;
+        let full = self.folder.join(path);
         let inner = full.strip_prefix(source_root).ok()?.to_str()?;
         stays_inside(source_root, &full).then(|| clean_path(inner))
     }
@@ -117,6 +121,7 @@ impl RunFiles {
         let Some(source_root) = &self.confines else {
             return File::open(resolved).map_err(access_error);
         };
+
         let top = source_root.canonicalize().map_err(access_error)?;
         let inner = resolved.strip_prefix(&top).map_err(|_| FileError::Absent)?;
         File::open(&top)
@@ -129,11 +134,13 @@ impl RunFiles {
         self.open(&Path::new(path).join(".").to_string_lossy())
     }
 
+    /// The path to open. In a confined run it is canonical, and a path outside the source is an error.
     fn resolve(&self, path: &str) -> Result<PathBuf, FileError> {
         let full = self.folder.join(path);
         let Some(source_root) = &self.confines else {
             return Ok(full);
         };
+
         let outside = || {
             FileError::Refused(format!(
                 "{path:?} is outside the Workspace's source. Use a relative path that stays inside the \
@@ -149,6 +156,7 @@ impl RunFiles {
                 "{path:?} is outside the directories that this run received"
             )));
         }
+
         let root = source_root.canonicalize().map_err(access_error)?;
         match full.canonicalize() {
             Ok(real) if real.starts_with(&root) => Ok(real),
@@ -159,8 +167,9 @@ impl RunFiles {
                     .ancestors()
                     .skip(1)
                     .find_map(|directory| directory.canonicalize().ok());
-                let inside = existing_ancestor.is_some_and(|directory| directory.starts_with(&root));
-                if inside && std::fs::symlink_metadata(&full).is_err() {
+                let is_inside = existing_ancestor.is_some_and(|directory| directory.starts_with(&root));
+                // An entry that exists here is a dangling link, whose target may be outside.
+                if is_inside && std::fs::symlink_metadata(&full).is_err() {
                     Err(FileError::Absent)
                 } else {
                     Err(outside())
@@ -226,6 +235,7 @@ impl FunctionContext for RunFiles {
             let reason = reason.trim_end_matches('.');
             FileError::Refused(format!("{path:?} is not available to this run. {reason}"))
         })?;
+
         let file = self.open(path)?;
         if self.is_confined() && !file.metadata().map_err(access_error)?.is_file() {
             return Err(FileError::Failed("not a regular file".to_owned()));
@@ -235,6 +245,7 @@ impl FunctionContext for RunFiles {
         } else {
             u64::MAX
         };
+
         let mut bytes = Vec::new();
         file.take(limit.saturating_add(1))
             .read_to_end(&mut bytes)
@@ -263,6 +274,7 @@ impl FunctionContext for RunFiles {
             let Ok(name) = name.map_err(access_error)?.into_string() else {
                 continue;
             };
+
             // A link has the kind of its target. A link that leaves a confined source is omitted.
             let inside = Path::new(path).join(&name);
             match self.file_kind(&inside.to_string_lossy()) {
@@ -295,10 +307,12 @@ impl FunctionContext for RunFiles {
         let (FileAccess::Read(path) | FileAccess::Exists(path) | FileAccess::Search(path)) = access else {
             return Ok(());
         };
+
         // A path outside the source is an ordinary error.
         let Some(inner) = self.source_path(path) else {
             return Ok(());
         };
+
         let view = || SourceView::decode(&self.held);
         let metadata = self.resolve(path).ok().and_then(|path| path.metadata().ok());
         let result = match (access, metadata) {
@@ -323,8 +337,10 @@ impl FunctionContext for RunFiles {
     }
 
     fn original_cwd(&self) -> Result<String, FileError> {
-        let original = paths::before_chdir(&self.folder).filter(|_| !self.is_confined());
-        original.map_or_else(|| self.cwd(), directory_text)
+        match paths::before_chdir(&self.folder) {
+            Some(original) if !self.is_confined() => directory_text(original),
+            _ => self.cwd(),
+        }
     }
 
     fn is_consistent(&self, call: FileCall<'_>) -> bool {
@@ -344,7 +360,8 @@ impl FunctionContext for RunFiles {
     }
 
     fn plan_timestamp(&self) -> Option<String> {
-        Some(self.plan_timestamp.clone()).filter(|time| !time.is_empty())
+        let is_known = !self.plan_timestamp.is_empty();
+        is_known.then(|| self.plan_timestamp.clone())
     }
 
     fn random(&self) -> Option<[u8; 16]> {

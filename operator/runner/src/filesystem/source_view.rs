@@ -25,9 +25,13 @@ const NOT_SELECTED: &str = "The path could not be determined before planning, so
 /// The parts of a source that a run received.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SourceView {
+    /// Files and directories that the run received completely. They may contain [`Self::WILDCARD`].
     paths: BTreeSet<String>,
+    /// The `fileset` patterns whose matches the run received.
     searches: BTreeSet<String>,
+    /// Directories that the run received without their contents.
     directories: BTreeSet<String>,
+    /// The paths that the source has, but the run lacks.
     omitted: BTreeMap<String, Omission>,
 }
 
@@ -79,9 +83,12 @@ impl SourceView {
 
     /// Whether `path` is at or below one of [`Self::paths`].
     pub fn contains(&self, path: &str) -> bool {
-        let ends = || path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
-        self.paths()
-            .any(|pattern| pattern == "." || ends().any(|end| matches(pattern, &path[..end])))
+        let is_below = |pattern: &str| {
+            // Each ancestor ends at a slash, and the path itself at the end.
+            let mut ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
+            ends.any(|end| matches(pattern, &path[..end]))
+        };
+        self.paths().any(|pattern| pattern == "." || is_below(pattern))
     }
 
     /// Whether the run would receive `path` or something below it, if it existed.
@@ -90,12 +97,9 @@ impl SourceView {
             Some((start, _)) => is_within(start, path) || path.starts_with(start),
             None => is_within(pattern, path),
         };
-        self.contains(path)
-            || self.paths().any(leads_into)
-            || self
-                .searches
-                .iter()
-                .any(|pattern| could_match(pattern, path, cause))
+        let could_find = |pattern: &String| could_match(pattern, path, cause);
+
+        self.contains(path) || self.paths().any(leads_into) || self.searches.iter().any(could_find)
     }
 
     /// The directory that contains every match of a `fileset` pattern. A literal path is returned unchanged.
@@ -114,10 +118,12 @@ impl SourceView {
             Omission::Submodule => format!("{SUBMODULE}{path}"),
             Omission::Unused => format!("{UNUSED}{path}"),
         });
+        let directories = self.directories.iter().map(|path| format!("{DIRECTORY}{path}"));
+
         let paths = self.paths.iter().cloned();
         paths
             .chain(searches)
-            .chain(self.directories.iter().map(|path| format!("{DIRECTORY}{path}")))
+            .chain(directories)
             .chain(omitted)
             .chain([HEADER.to_owned()])
             .collect()
@@ -129,7 +135,11 @@ impl SourceView {
 
     /// Reverses [`Self::encode`]. Returns `None` if the entries are not an encoded view.
     pub fn decode(encoded: &[PathBuf]) -> Option<Self> {
-        let mut view = Self::is_encoded(encoded).then(Self::default)?;
+        if !Self::is_encoded(encoded) {
+            return None;
+        }
+
+        let mut view = Self::default();
         for entry in encoded.iter().filter_map(|entry| entry.to_str()) {
             if let Some(pattern) = entry.strip_prefix(SEARCH) {
                 view.add_search(pattern);
@@ -188,12 +198,21 @@ fn matches(pattern: &str, text: &str) -> bool {
     let Some((start, rest)) = pattern.split_once(SourceView::WILDCARD) else {
         return pattern == text;
     };
+
+    // The text before the first wildcard and after the last one is anchored.
     let (middle, end) = rest.rsplit_once(SourceView::WILDCARD).unwrap_or(("", rest));
-    let inner = text.strip_prefix(start).and_then(|text| text.strip_suffix(end));
-    let mut parts = middle.split(SourceView::WILDCARD);
-    inner
-        .and_then(|inner| parts.try_fold(inner, |text, part| Some(text.split_once(part)?.1)))
-        .is_some()
+    let Some(mut remaining) = text.strip_prefix(start).and_then(|text| text.strip_suffix(end)) else {
+        return false;
+    };
+
+    // The parts between wildcards only have to occur in order.
+    for part in middle.split(SourceView::WILDCARD) {
+        let Some((_, after)) = remaining.split_once(part) else {
+            return false;
+        };
+        remaining = after;
+    }
+    true
 }
 
 /// Whether a `fileset` pattern could match a file at or below an omitted path. Special characters match any text.
@@ -203,17 +222,23 @@ fn could_match(pattern: &str, path: &str, cause: Omission) -> bool {
         let is_match = match segments.next() {
             None => false,
             Some("**") => return true,
-            Some(segment) => match (segment.split_once(GLOB_SYNTAX), segment.rsplit_once(GLOB_SYNTAX)) {
-                (Some((start, _)), Some((_, end))) => name.starts_with(start) && name.ends_with(end),
-                _ => name == segment,
-            },
+            Some(segment) => could_match_name(segment, name),
         };
         if !is_match {
             return false;
         }
     }
+
     // A submodule is a directory, so it is not a match itself.
     cause != Omission::Submodule || segments.next().is_some()
+}
+
+/// Whether one segment of a pattern could match `name`. Only the text before and after its special characters is compared.
+fn could_match_name(segment: &str, name: &str) -> bool {
+    match (segment.split_once(GLOB_SYNTAX), segment.rsplit_once(GLOB_SYNTAX)) {
+        (Some((start, _)), Some((_, end))) => name.starts_with(start) && name.ends_with(end),
+        _ => name == segment,
+    }
 }
 
 #[cfg(test)]

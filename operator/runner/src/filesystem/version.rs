@@ -1,4 +1,7 @@
 //! Derives the version of a file from its metadata, where the metadata is certain to show every later change.
+//!
+//! The evaluator reuses what it has read from a file while the file's version is the same. A file that was written within
+//! the resolution of its timestamps has no version, so it is read again.
 
 use std::{
     fs::Metadata,
@@ -18,19 +21,31 @@ pub(super) fn file_version(metadata: &Metadata, now: SystemTime) -> Option<FileV
     // Devices, pipes and the entries of /proc and /sys change without being written to. They occupy no space.
     let is_stored =
         (metadata.is_file() && metadata.blocks() > 0) || (metadata.is_dir() && metadata.len() > 0);
+    if !is_stored {
+        return None;
+    }
+
     let now = now.duration_since(UNIX_EPOCH).ok()?;
     let resolution = match metadata.ctime_nsec() {
         0 => COARSE_RESOLUTION,
         _ => FINE_RESOLUTION,
     };
+    let is_recent = |time: Duration| time.abs_diff(now) < resolution;
+
     // The modification time can be set to any value, but that updates the change time.
     let modified = timestamp(metadata.mtime(), metadata.mtime_nsec());
     let changed = timestamp(metadata.ctime(), metadata.ctime_nsec());
-    let is_recent = |time: Duration| time.abs_diff(now) < resolution;
-    (is_stored && !is_recent(modified) && !is_recent(changed)).then(|| {
-        let [modified, changed] = [modified, changed].map(|time| time.as_nanos() as u64);
-        FileVersion::new([metadata.dev(), metadata.ino(), metadata.len(), modified, changed])
-    })
+    if is_recent(modified) || is_recent(changed) {
+        return None;
+    }
+
+    Some(FileVersion::new([
+        metadata.dev(),
+        metadata.ino(),
+        metadata.len(),
+        modified.as_nanos() as u64,
+        changed.as_nanos() as u64,
+    ]))
 }
 
 fn timestamp(seconds: i64, nanoseconds: i64) -> Duration {

@@ -17,8 +17,11 @@ const MAX_WAIT: Duration = Duration::from_secs(30);
 /// The memory usage at which further large plans must wait.
 const BUSY_PERCENT: u64 = 33;
 
+/// The large plans and applies of this process.
 #[derive(Debug, Default)]
-pub(crate) struct LargePlans(Mutex<State>);
+pub(crate) struct LargePlans {
+    state: Mutex<State>,
+}
 
 #[derive(Debug, Default)]
 struct State {
@@ -30,35 +33,48 @@ struct State {
 
 /// Counts as a large run until it is dropped.
 #[must_use]
-pub struct LargePlanPermit(Arc<LargePlans>);
+pub struct LargePlanPermit {
+    plans: Arc<LargePlans>,
+}
 
 /// Makes a plan give way to other large plans until it is dropped.
 #[must_use]
-pub struct Preemptible(Arc<LargePlans>, StopFlag);
+pub struct Preemptible {
+    plans: Arc<LargePlans>,
+    stop: StopFlag,
+}
 
 impl Drop for Preemptible {
     fn drop(&mut self) {
-        self.0.0.lock().preemptible.retain(|stop| !stop.is_same(&self.1));
+        let mut state = self.plans.state.lock();
+        state.preemptible.retain(|stop| !stop.is_same(&self.stop));
     }
 }
 
 impl LargePlans {
     pub(crate) fn preemptible(self: &Arc<Self>, stop: &StopFlag) -> Preemptible {
-        self.0.lock().preemptible.push(stop.clone());
-        Preemptible(self.clone(), stop.clone())
+        self.state.lock().preemptible.push(stop.clone());
+        Preemptible {
+            plans: self.clone(),
+            stop: stop.clone(),
+        }
     }
 
     /// Blocks the thread until the plan may continue or is cancelled. Returns `None` if that takes too long.
     pub(crate) fn admit(self: &Arc<Self>, stop: &StopFlag) -> Option<LargePlanPermit> {
         let deadline = Instant::now() + MAX_WAIT;
         while Instant::now() < deadline {
-            let mut state = self.0.lock();
+            let mut state = self.state.lock();
             if stop.is_set() || state.admits(container_memory_percent(), Instant::now()) {
                 return Some(self.permit(&mut state));
             }
-            if !state.preemptible.iter().any(|other| other.is_same(stop)) {
+
+            // Only a plan that is not preemptible itself stops the preemptible ones.
+            let is_preemptible = state.preemptible.iter().any(|other| other.is_same(stop));
+            if !is_preemptible {
                 state.preemptible.iter().for_each(StopFlag::set);
             }
+
             drop(state);
             std::thread::sleep(POLL_INTERVAL);
         }
@@ -69,7 +85,7 @@ impl LargePlans {
     pub(crate) async fn admit_apply(self: &Arc<Self>, used_percent: fn() -> Option<u64>) -> LargePlanPermit {
         loop {
             {
-                let mut state = self.0.lock();
+                let mut state = self.state.lock();
                 if state.admits(used_percent(), Instant::now()) {
                     return self.permit(&mut state);
                 }
@@ -79,12 +95,14 @@ impl LargePlans {
     }
 
     fn permit(self: &Arc<Self>, state: &mut State) -> LargePlanPermit {
-        (state.active, state.last_admitted) = (state.active + 1, Some(Instant::now()));
-        LargePlanPermit(self.clone())
+        state.active += 1;
+        state.last_admitted = Some(Instant::now());
+        LargePlanPermit { plans: self.clone() }
     }
 }
 
 impl State {
+    /// Whether another large run may start. `used_percent` is `None` if the container has no known memory limit.
     fn admits(&self, used_percent: Option<u64>, now: Instant) -> bool {
         let has_grown = self.last_admitted.is_none_or(|time| now >= time + GROWTH_PERIOD);
         self.active == 0 || used_percent.is_none_or(|used| has_grown && used < BUSY_PERCENT)
@@ -93,7 +111,7 @@ impl State {
 
 impl Drop for LargePlanPermit {
     fn drop(&mut self) {
-        self.0.0.lock().active -= 1;
+        self.plans.state.lock().active -= 1;
     }
 }
 
@@ -129,7 +147,7 @@ mod tests {
         );
         drop(first);
         let _second = second.await;
-        assert_eq!(plans.0.lock().active, 1);
+        assert_eq!(plans.state.lock().active, 1);
         assert!(!preview.is_set());
     }
 }

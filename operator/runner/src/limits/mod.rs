@@ -7,7 +7,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use ashlar_diag::{Diags, Sources};
+use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::{ConstantContext, with_run_budget};
 use ashlar_funcs::{
     Budget, EvaluationLimits, FunctionContext, RunMonitor, is_cancellation, is_limit_error,
@@ -54,11 +54,11 @@ impl EvaluationSettings {
     }
 
     pub(crate) fn budget(&self) -> Arc<Budget> {
-        new_budget(self.limits, &self.stop, Duration::ZERO, true)
+        new_budget(self.limits, &self.stop, BudgetUse::Plan)
     }
 
     pub(crate) fn apply_budget(&self, stop: &StopFlag) -> Arc<Budget> {
-        new_budget(self.limits, stop, APPLY_GRACE, false)
+        new_budget(self.limits, stop, BudgetUse::Apply)
     }
 }
 
@@ -82,15 +82,27 @@ pub fn make_preemptible(stop: &StopFlag) -> Preemptible {
 /// A budget for constants that are evaluated outside a run.
 fn process_budget() -> Arc<Budget> {
     let limits = PROCESS_LIMITS.get().copied().unwrap_or_default();
-    new_budget(limits, &StopFlag::new(), Duration::ZERO, false)
+    new_budget(limits, &StopFlag::new(), BudgetUse::Constants)
 }
 
-fn new_budget(limits: EvaluationLimits, stop: &StopFlag, grace: Duration, is_plan: bool) -> Arc<Budget> {
+/// The kind of evaluation that a budget limits.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BudgetUse {
+    Plan,
+    Apply,
+    Constants,
+}
+
+fn new_budget(limits: EvaluationLimits, stop: &StopFlag, usage: BudgetUse) -> Arc<Budget> {
+    let grace = match usage {
+        BudgetUse::Apply => APPLY_GRACE,
+        BudgetUse::Plan | BudgetUse::Constants => Duration::ZERO,
+    };
     let monitor = SystemMonitor {
         start: Instant::now(),
         stop: stop.clone(),
         grace,
-        admission: is_plan.then(OnceLock::new),
+        admission: (usage == BudgetUse::Plan).then(OnceLock::new),
     };
     Arc::new(Budget::new(limits, monitor))
 }
@@ -98,6 +110,7 @@ fn new_budget(limits: EvaluationLimits, stop: &StopFlag, grace: Duration, is_pla
 struct SystemMonitor {
     start: Instant,
     stop: StopFlag,
+    /// How long evaluation may continue after `stop` is set.
     grace: Duration,
     /// `None` except in a plan. An apply is admitted before it begins, because it must never wait with operations in progress.
     admission: Option<OnceLock<Option<LargePlanPermit>>>,
@@ -109,9 +122,10 @@ impl RunMonitor for SystemMonitor {
     }
 
     fn admit_large(&self) -> bool {
-        self.admission
-            .as_ref()
-            .is_none_or(|admission| admission.get_or_init(|| LARGE_PLANS.admit(&self.stop)).is_some())
+        let Some(admission) = &self.admission else {
+            return true;
+        };
+        admission.get_or_init(|| LARGE_PLANS.admit(&self.stop)).is_some()
     }
 
     fn cancellation_grace(&self) -> Option<Duration> {
@@ -127,8 +141,8 @@ pub(crate) fn report_limit_error(budget: &Budget, sources: &Sources, diags: &mut
     if let Some(block) = error.subject.and_then(|span| enclosing_block(sources, span)) {
         error.detail = format!("In {block}: {}", error.detail);
     }
-    let others = std::mem::take(diags).into_iter();
-    let others =
-        others.filter(|diag| !is_limit_error(diag) && !is_cancellation(diag) && !is_memory_shortage(diag));
+
+    let is_copy = |diag: &Diag| is_limit_error(diag) || is_cancellation(diag) || is_memory_shortage(diag);
+    let others = std::mem::take(diags).into_iter().filter(|diag| !is_copy(diag));
     *diags = [error].into_iter().chain(others).collect();
 }

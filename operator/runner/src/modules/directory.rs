@@ -1,6 +1,9 @@
 //! Finds child modules in the directories that their sources name.
 
-use std::{path::PathBuf, sync::Arc};
+use std::{
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 use ashlar_config::{
     ModuleRequest, ModuleResolver, ResolvedModule, is_config,
@@ -29,6 +32,38 @@ pub struct DirectoryResolver {
     pub packages: Option<ModuleInstaller>,
 }
 
+impl DirectoryResolver {
+    /// Fails if the module at `path` is outside the source. Returns the source's canonical path, if the run is confined.
+    fn check_confined(
+        &self,
+        request: &ModuleRequest<'_>,
+        path: &Path,
+        directory: &str,
+    ) -> Result<Option<PathBuf>, Diags> {
+        let Some(confines) = &self.confines else {
+            return Ok(None);
+        };
+        let unreadable = |error: std::io::Error| {
+            let detail = format!(
+                "Cannot read the source directory {:?} of {}: {error}. The source path is relative to the \
+                 calling module.",
+                directory, request.path
+            );
+            call_error(request, "Unreadable module directory", detail)
+        };
+
+        let root = confines.canonicalize().map_err(unreadable)?;
+        if !path.canonicalize().map_err(unreadable)?.starts_with(&root) {
+            let detail = format!(
+                "The module directory {directory:?} is outside the Workspace's source. Move the module into \
+                 the source, or use a remote module address."
+            );
+            return Err(call_error(request, "Unreadable module directory", detail));
+        }
+        Ok(Some(root))
+    }
+}
+
 impl ModuleResolver for DirectoryResolver {
     fn files(&self) -> Option<Arc<dyn FunctionContext>> {
         let mode = RunMode::new(self.confines.clone(), Vec::new());
@@ -41,34 +76,17 @@ impl ModuleResolver for DirectoryResolver {
         {
             return result;
         }
+
         let mut directory = local_directory(request)?;
         // Only unconfined runs need to resolve symlinks here. In a Workspace's source, copies have replaced them.
         if self.confines.is_none() {
             directory = resolve_links(&self.root, &directory)
                 .map_err(|error| unreadable_directory(request, &directory, &error))?;
         }
-        let unreadable = |error: std::io::Error| {
-            let detail = format!(
-                "Cannot read the source directory {:?} of {}: {error}. The source path is relative to the \
-                 calling module.",
-                directory, request.path
-            );
-            call_error(request, "Unreadable module directory", detail)
-        };
+
         let path = self.root.join(&directory);
-        let within = match &self.confines {
-            Some(confines) => Some(confines.canonicalize().map_err(unreadable)?),
-            None => None,
-        };
-        if let Some(root) = &within
-            && !path.canonicalize().map_err(unreadable)?.starts_with(root)
-        {
-            let detail = format!(
-                "The module directory {directory:?} is outside the Workspace's source. Move the module into \
-                 the source, or use a remote module address."
-            );
-            return Err(call_error(request, "Unreadable module directory", detail));
-        }
+        let within = self.check_confined(request, &path, &directory)?;
+
         let files = read_matching(&path, &directory, within.as_deref(), |name| {
             is_config(name, self.dialect)
         })
@@ -89,6 +107,7 @@ fn unreadable_directory(request: &ModuleRequest<'_>, directory: &str, error: &st
          relative to the calling module.",
         request.path
     );
+
     let to_diag = |detail: String| Diag::error("Unreadable module directory", detail);
     let call_error = to_diag(call_detail).with_context(request.span);
     Diags::from_iter([to_diag(directory_detail), call_error])

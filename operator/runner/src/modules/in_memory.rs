@@ -47,24 +47,11 @@ impl ModuleLocations {
             );
             return Err(call_error(request, "Module not installed", detail));
         };
-        let is_match = match request.source {
-            ModuleSource::Local(_) => local_directory(request)? == **directory,
-            ModuleSource::Registry(_) | ModuleSource::Remote(_) => {
-                let call = call_key(request.path);
-                match self.packages.get(request.path) {
-                    // The plan may have been created with any data directory.
-                    Some(pin) => {
-                        pin.source == package_name(request.source)
-                            && allows_version(request, pin.version.as_deref())
-                            && format!("/{directory}/").contains(&format!("/modules/{call}/"))
-                    }
-                    None => Path::new(&**directory).starts_with(format!("{DEFAULT_DIRECTORY}/{call}")),
-                }
-            }
-        };
-        if is_match {
+
+        if self.matches_source(request, directory)? {
             return Ok(directory.clone());
         }
+
         let detail = format!(
             "The source of {} is now {}, which does not match the module that was installed in {directory}. \
              Create a new plan.",
@@ -72,6 +59,23 @@ impl ModuleLocations {
             package_name(request.source)
         );
         Err(call_error(request, "Module source has changed", detail))
+    }
+
+    /// Whether the call's source still leads to its recorded `directory` and package.
+    fn matches_source(&self, request: &ModuleRequest<'_>, directory: &str) -> Result<bool, Diags> {
+        if let ModuleSource::Local(_) = request.source {
+            return Ok(local_directory(request)? == directory);
+        }
+
+        let call = call_key(request.path);
+        let Some(pin) = self.packages.get(request.path) else {
+            return Ok(Path::new(directory).starts_with(format!("{DEFAULT_DIRECTORY}/{call}")));
+        };
+
+        let is_same_package =
+            pin.source == package_name(request.source) && allows_version(request, pin.version.as_deref());
+        // The plan may have been created with any data directory.
+        Ok(is_same_package && format!("/{directory}/").contains(&format!("/modules/{call}/")))
     }
 }
 
@@ -100,6 +104,7 @@ impl InMemoryResolver<'_> {
         };
         let inside = self.files.iter().filter(|(name, _)| is_inside(name));
         let files: Files = inside.cloned().collect();
+
         if files.is_empty() {
             let detail = format!(
                 "The source directory {directory:?} of {} is missing or contains no configuration files. \

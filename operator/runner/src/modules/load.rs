@@ -66,6 +66,7 @@ impl Modules {
             caps: Some(Arc::new(RunFiles::new(directory, mode))),
             dialect: root.dialect,
         };
+
         match (self, mode) {
             (Self::Beside, _) => Box::new(on_disk(None)),
             (Self::Fetched(installer), _) => Box::new(on_disk(Some(installer.clone()))),
@@ -113,6 +114,7 @@ impl<'a> RootModule<'a> {
             files: files.clone(),
             seen: BTreeSet::new(),
         };
+
         let mut options = LoadOptions::new(self.dialect, version_check);
         options.queries = self.queries;
         let outcome = load_with(files, options, self.inputs, &mut collector, sources);

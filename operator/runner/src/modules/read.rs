@@ -31,6 +31,7 @@ pub(crate) fn read_matching(
         if !is_wanted(&name) || path.is_dir() {
             continue;
         }
+
         if let Some(within) = within
             && !path.canonicalize()?.starts_with(within)
         {
@@ -45,6 +46,7 @@ pub(crate) fn read_matching(
             );
             return Err(std::io::Error::other(reason));
         }
+
         let text = std::fs::read(path)?;
         let text = decode(&name, text);
         let name = if prefix.is_empty() {
@@ -54,6 +56,7 @@ pub(crate) fn read_matching(
         };
         files.push((name.into(), text.into()));
     }
+
     files.sort();
     Ok(files)
 }
@@ -73,6 +76,7 @@ pub(super) fn check_dialect(
     if !files.is_empty() || !has_tofu_files() {
         return Ok(());
     }
+
     let detail = format!(
         "The source directory of {} has only .tofu files, which the Terraform dialect ignores. To load \
          them, set spec.dialect: OpenTofu (or --dialect opentofu on the command line).",

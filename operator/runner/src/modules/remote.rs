@@ -80,7 +80,11 @@ impl RemoteModules {
         keyring: &Keyring,
         on_download: DownloadCallback<'_>,
     ) -> Result<(Content, Pin), ModuleError> {
-        let (source, version, pin) = (request.source, request.version, self.select_pin(request));
+        let source = request.source;
+        let version = request.version;
+        let pin = self.select_pin(request);
+
+        // Only `module` looks in the cache for the pinned digest.
         if pin.is_none_or(|pin| self.is_trusted(pin)) {
             fetcher.module(source, version, keyring, pin, on_download).await
         } else {
@@ -120,11 +124,13 @@ impl RemoteModules {
         pin: Pin,
         dialect: Dialect,
     ) -> Result<ResolvedModule, Diags> {
-        let module_path = match (self.install_directory(request.path), &*pin.folder) {
-            (package, "") => package,
-            (package, subdirectory) => format!("{package}/{subdirectory}"),
+        let package_path = self.install_directory(request.path);
+        let module_path = match &*pin.folder {
+            "" => package_path,
+            subdirectory => format!("{package_path}/{subdirectory}"),
         };
         let module = read_module(&content.folder.join(&pin.folder), &module_path, dialect, request);
+
         if !self.resolved.contains(&pin) {
             self.resolved.push(pin.clone());
         }
@@ -156,6 +162,7 @@ impl RemoteModules {
         let mut ancestors = (1..=callers.len()).rev().map(|end| Module(callers[..end].into()));
         let owner =
             ancestors.find(|call| self.downloaded.contains_key(call) || self.adopted.contains_key(call))?;
+
         let package_path = self.install_directory(&owner);
         let module_path = clean(&format!("{}/{path}", request.from));
         let subdirectory = Path::new(&module_path).strip_prefix(&package_path).ok();
@@ -169,6 +176,7 @@ impl RemoteModules {
             let error = call_error(request, "Local module path escapes module package", detail);
             return Some(Err(ResolveError::Source(error)));
         }
+
         let (content, _) = self.downloaded.get(&owner)?;
         let cached = content.folder.join(subdirectory?);
         Some(match check_unpacked(&cached) {

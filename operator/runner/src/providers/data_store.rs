@@ -29,12 +29,20 @@ pub(super) fn is_needed<'s>(
     if tree.root().dialect != Dialect::Terraform {
         return false;
     }
-    plan.and_then(has_planned_attribute).unwrap_or_else(|| {
-        declarations(tree).next().is_some()
-            || stored_blocks(state)
-                .max()
-                .is_some_and(|is_set| is_set || can_observe_attribute(tree, schema_of))
-    })
+    if let Some(has_attribute) = plan.and_then(has_planned_attribute) {
+        return has_attribute;
+    }
+    if declarations(tree).next().is_some() {
+        return true;
+    }
+
+    // The configuration has no such block, but an earlier one may have left the attribute in the state.
+    let is_any_set = stored_blocks(state).max();
+    match is_any_set {
+        None => false,
+        Some(true) => true,
+        Some(false) => can_observe_attribute(tree, schema_of),
+    }
 }
 
 /// Reports each `store` block if the dialect lacks it.
@@ -42,6 +50,7 @@ pub(super) fn dialect_errors(tree: &Tree) -> Diags {
     if tree.root().dialect == Dialect::Terraform {
         return Diags::new();
     }
+
     let detail = "The store block of terraform_data is a feature of Terraform 1.16, which the OpenTofu dialect \
         lacks. To use it, set spec.dialect: Terraform (or --dialect terraform on the command line).";
     declarations(tree)
@@ -62,6 +71,7 @@ fn has_planned_attribute(plan: &Plan) -> Option<bool> {
         .map(|attributes| attributes.contains_key(STORE))
 }
 
+/// The location of each `store` block in the configuration.
 fn declarations(tree: &Tree) -> impl Iterator<Item = Span> {
     let resources = tree.members.values().flat_map(|member| &member.module.resources);
     resources
@@ -80,6 +90,7 @@ fn declaration(body: &Body) -> Option<Span> {
         );
     }
     let body = copy.as_ref().map_or(body, Body::decoded);
+
     let kinds = body.blocks.iter().filter_map(|block| match &*block.kind.name {
         "dynamic" => block.labels.first(),
         _ => Some(&block.kind),
@@ -91,10 +102,16 @@ fn declaration(body: &Body) -> Option<Span> {
 /// For each stored object that has the attribute, whether it is other than null.
 fn stored_blocks(state: &State) -> impl Iterator<Item = bool> {
     state.objects().filter_map(|(address, _, object)| {
-        let is_data = &*address.resource.resource.kind == KIND;
-        let json = is_data.then(|| str::from_utf8(&object.attributes))?.ok();
-        let attributes: BTreeMap<&str, &RawValue> =
-            serde_json::from_str(json.filter(|json| json.contains(STORE))?).ok()?;
+        if &*address.resource.resource.kind != KIND {
+            return None;
+        }
+        let json = str::from_utf8(&object.attributes).ok()?;
+        // This avoids parsing most objects.
+        if !json.contains(STORE) {
+            return None;
+        }
+
+        let attributes: BTreeMap<&str, &RawValue> = serde_json::from_str(json).ok()?;
         Some(attributes.get(STORE)?.get() != "null")
     })
 }
@@ -113,9 +130,11 @@ fn can_observe_attribute<'s>(
             .chain(module.outputs.values().map(|output| &output.value))
             .chain(module.calls.values().flat_map(|call| &call.for_each))
             .chain(module.resources.values().flat_map(|config| &config.for_each));
+
         let in_bodies = module.resources.iter().filter_map(|(resource, config)| {
             Some(block_references(&config.body, schema_of(resource, config)?).0)
         });
+
         let mut all = expressions
             .map(|expr| references(expr).0)
             .chain(in_bodies)
@@ -124,6 +143,7 @@ fn can_observe_attribute<'s>(
     })
 }
 
+/// Whether the value of a reference contains the `store` attribute of a `terraform_data` object.
 fn includes_attribute(reference: &Reference<'_>) -> bool {
     let selects_another =
         matches!(reference.remaining.first(), Some(Step::Attr { name, .. }) if &**name != STORE);

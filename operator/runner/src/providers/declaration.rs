@@ -35,6 +35,7 @@ fn declaration(module: &Module, provider: &Provider) -> Option<Span> {
         .actions
         .values()
         .map(|action| (&action.local_provider.name, action.header));
+
     let mut uses = required.chain(configured).chain(resources).chain(actions);
     uses.find(|(name, _)| module.source_of(name) == *provider)
         .map(|(_, span)| span)
@@ -50,6 +51,7 @@ pub(crate) fn describe_constraints(tree: &Tree, sources: &Sources) -> BTreeMap<P
         } else {
             path.to_string()
         };
+
         let mut record = |provider: Provider, version: &Option<(Arc<str>, Span)>| {
             let Some((text, span)) = version else { return };
             let location = sources.resolve(*span).map_or(String::new(), |location| {
@@ -60,6 +62,7 @@ pub(crate) fn describe_constraints(tree: &Tree, sources: &Sources) -> BTreeMap<P
                 .or_default()
                 .push(format!("{requirer}{location} requires {text}"));
         };
+
         for entry in module.required_providers.values() {
             record(entry.source.clone(), &entry.version);
         }

@@ -35,29 +35,34 @@ pub(super) async fn install_allowed(
     constraints: &Constraints,
     requirements: &[String],
 ) -> Result<Installed, Diag> {
-    let (installer, provider) = (&origin.installer, &origin.provider);
+    let installer = &origin.installer;
+    let provider = &origin.provider;
     if let Some(overridden) = installer.load_override(provider).await {
         return overridden.map_err(Diag::from);
     }
+
     let Some((address, locked)) = origin.entry() else {
         if let Some(version) = pinned.filter(|version| constraints.allow_provider(version)) {
             return install_pinned(origin, version).await;
         }
+
         let version = installer
             .select_version(provider, constraints, requirements)
             .await?;
         let installed = origin.install(&version).await;
         return installed.map_err(|error| error.with_constraints(&constraints.to_string()).into());
     };
+
     if !constraints.allow_provider(&locked.version) {
+        let requirements: String = requirements.iter().map(|line| format!("\n  - {line}")).collect();
         let detail = format!(
             ".terraform.lock.hcl locks provider {address} to version {}, but the configuration requires \
-             {constraints}. Run `ashlar plan --upgrade` to update the lock file.{}",
-            locked.version,
-            String::from_iter(requirements.iter().map(|line| format!("\n  - {line}")))
+             {constraints}. Run `ashlar plan --upgrade` to update the lock file.{requirements}",
+            locked.version
         );
         return Err(Diag::error("Failed to query available provider packages", detail));
     }
+
     match origin.install(&locked.version).await {
         Err(error) if error.is_not_found() => {
             // Distinguish a withdrawn version from one that has no package for this platform.
@@ -76,12 +81,15 @@ pub(super) async fn install_allowed(
     }
 }
 
+/// Finds the executable of a package and hashes it, on a blocking thread.
 pub(super) async fn pin_executable(
     origin: &PackageOrigin,
     installed: &Installed,
 ) -> Result<(Binary, ProviderPin), Diag> {
-    let (installer, provider) = (origin.installer.clone(), origin.provider.clone());
+    let installer = origin.installer.clone();
+    let provider = origin.provider.clone();
     let installed = installed.clone();
+
     let work = move || {
         let path = installed.binary()?;
         // A mirror can be relative to the current directory, but the provider starts in the root module.
@@ -90,6 +98,7 @@ pub(super) async fn pin_executable(
             let detail = format!("Cannot read the provider executable {}: {error}.", path.display());
             Diag::error("Failed to instantiate provider", detail)
         })?;
+
         let digest = format!("sha256:{digest}");
         let version = installed.version.as_ref().map(Version::to_string);
         let pin = ProviderPin {
@@ -103,6 +112,7 @@ pub(super) async fn pin_executable(
         };
         Ok((binary, pin))
     };
+
     tokio::task::spawn_blocking(work).await.unwrap_or_else(|error| {
         let detail = format!("The search for the provider executable stopped unexpectedly: {error}.");
         Err(Diag::error("Failed to instantiate provider", detail))

@@ -77,9 +77,10 @@ impl LockFile {
                 .any(|registry| *provider.host == *registry.host())
         };
         let is_same = |one: &Provider, other: &Provider| {
-            (&one.namespace, &one.name) == (&other.namespace, &other.name)
-                && (one.host == other.host || is_public(one) && is_public(other))
+            let is_same_host = one.host == other.host || (is_public(one) && is_public(other));
+            is_same_host && one.namespace == other.namespace && one.name == other.name
         };
+
         let mut unused = earlier.0.clone();
         unused.retain(|provider, _| !self.0.keys().any(|used| is_same(used, provider)));
         self.0.extend(unused);
@@ -103,6 +104,7 @@ impl LockFile {
             file.persist(&path)?;
             Ok::<_, std::io::Error>(())
         };
+
         write().map_err(|error| {
             let detail = format!("Cannot write {}: {error}.", path.display());
             Diag::error("Failed to save dependency lock file", detail).into()
@@ -120,6 +122,7 @@ fn provider_block((provider, locked): (&Provider, &LockEntry)) -> structure::Blo
     let mut block = structure::Block::new(Ident::new("provider"));
     block.decor_mut().set_prefix("\n");
     block.labels.push(provider.to_string().into());
+
     let has_constraints = !locked.constraints.is_empty();
     let width = if has_constraints { "constraints".len() } else { 0 };
     let body = &mut block.body;
@@ -127,6 +130,7 @@ fn provider_block((provider, locked): (&Provider, &LockEntry)) -> structure::Blo
     if has_constraints {
         body.push(attribute("constraints", width, locked.constraints.as_str()));
     }
+
     if !locked.hashes.is_empty() {
         let on_own_line = |hash: &String| Expression::from(hash.as_str()).decorated(("\n    ", ""));
         let mut hashes: Array = locked.hashes.iter().map(on_own_line).collect();

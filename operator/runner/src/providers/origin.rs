@@ -33,8 +33,9 @@ impl PackageOrigin {
         let own = locks.0.get(provider).cloned();
         let follows_lock_file =
             dialect == Dialect::OpenTofu && own.is_none() && locks.uses(PublicRegistry::OpenTofu);
-        let address = opentofu_address(provider)
-            .filter(|_| follows_lock_file || installer.public_registry() == PublicRegistry::OpenTofu);
+        let uses_opentofu = follows_lock_file || installer.public_registry() == PublicRegistry::OpenTofu;
+        let address = opentofu_address(provider).filter(|_| uses_opentofu);
+
         // A lock file must not select a registry that the installation methods exclude.
         let installer = match &address {
             Some(address) if installer.uses_registry_for(address) => {
@@ -42,7 +43,11 @@ impl PackageOrigin {
             }
             _ => installer.clone(),
         };
-        let opentofu = address.and_then(|address| Some((address.clone(), locks.0.get(&address)?.clone())));
+
+        let opentofu = address.and_then(|address| {
+            let entry = locks.0.get(&address)?.clone();
+            Some((address, entry))
+        });
         Self {
             provider: provider.clone(),
             installer,
@@ -79,6 +84,7 @@ impl PackageOrigin {
     pub(crate) async fn install(&self, version: &Version) -> Result<Installed, InstallError> {
         let hashes = |address: &Provider| self.hashes(address, version);
         let installed = self.install_with(version, &Platform::current(), hashes).await?;
+
         // After a redirect to the other registry, the installer has not checked that registry's checksums.
         let locked = hashes(&installed.provider);
         if locked.is_empty() || !locked.is_disjoint(&installed.hashes) {
@@ -99,13 +105,16 @@ impl PackageOrigin {
         self.install_with(version, platform, |_| Hashes::new()).await
     }
 
+    /// Tries the mirrors under OpenTofu's address if its lock entry applies, and then the provider's own address.
     async fn install_with(
         &self,
         version: &Version,
         platform: &Platform,
         hashes: impl Fn(&Provider) -> Hashes,
     ) -> Result<Installed, InstallError> {
-        let (installer, provider) = (&self.installer, &self.provider);
+        let installer = &self.installer;
+        let provider = &self.provider;
+
         if let Some((address, _)) = &self.opentofu {
             match installer
                 .install_from_mirror(address, version, platform, &hashes(address))
@@ -115,6 +124,7 @@ impl PackageOrigin {
                 result => return result,
             }
         }
+
         installer
             .install_for(provider, version, platform, &hashes(provider))
             .await
@@ -131,6 +141,7 @@ impl PackageOrigin {
         if self.opentofu.is_some() && installed.provider == self.provider {
             return None;
         }
+
         let earlier = self
             .entries()
             .filter(|(address, locked)| **address == installed.provider && locked.version == version)
@@ -155,14 +166,19 @@ impl PackageOrigin {
             && locked.hashes.is_disjoint(&installed.hashes)
             && !locked.hashes.is_empty()
             && self.hashes(&installed.provider, &locked.version).is_empty();
-        is_unverified.then(|| {
-            let detail = format!(
-                ".terraform.lock.hcl has checksums for {address}, but version {} was installed as {}, which is a \
-                 different build. Run `ashlar providers lock` with the same registry or mirror, and commit the file.",
-                locked.version, installed.provider
-            );
-            Diag::warning("Provider checksums in the lock file do not apply", detail)
-        })
+        if !is_unverified {
+            return None;
+        }
+
+        let detail = format!(
+            ".terraform.lock.hcl has checksums for {address}, but version {} was installed as {}, which is a \
+             different build. Run `ashlar providers lock` with the same registry or mirror, and commit the file.",
+            locked.version, installed.provider
+        );
+        Some(Diag::warning(
+            "Provider checksums in the lock file do not apply",
+            detail,
+        ))
     }
 }
 

@@ -63,6 +63,7 @@ impl Providers for ConfirmingProviders {
             .plugins
             .configured(provider, config, deferral_allowed)
             .await?;
+
         let reused = Reused {
             old,
             new: OnceCell::new(),
@@ -79,6 +80,7 @@ impl Providers for ConfirmingProviders {
     }
 }
 
+/// A process that an earlier run has configured, and the new process that replaces it after a suspicious result.
 struct Reused {
     old: Arc<dyn Provider>,
     /// Serves every call once it has started. If it cannot start, its errors are the result of each repeated call.
@@ -87,6 +89,7 @@ struct Reused {
     provider: ashlar_addr::Provider,
     config: Value,
     deferral_allowed: bool,
+    /// The address of the provider configuration, to pass on to the new process.
     address: Mutex<String>,
     /// The private data of the ephemeral resources that only the old process can renew and close.
     opened_by_old: Mutex<HashSet<Vec<u8>>>,
@@ -104,6 +107,7 @@ impl Reused {
         self.replacement().unwrap_or(&self.old)
     }
 
+    /// The process that opened the ephemeral resource with this private data.
     fn opener(&self, private: &[u8]) -> &Arc<dyn Provider> {
         match self.opened_by_old.lock().contains(private) {
             true => &self.old,
@@ -111,10 +115,15 @@ impl Reused {
         }
     }
 
+    /// Starts and configures the new process, and prevents any further reuse of the old one.
     async fn start(&self) -> Result<Arc<dyn Provider>, Vec<ProviderDiag>> {
         self.old.keep_apart();
         let started = self.plugins.start_for(&self.provider, &self.config).await;
-        let new = started.map_err(|errors| Vec::from_iter(errors.into_iter().map(to_provider_diag)))?;
+
+        let new = match started {
+            Ok(new) => new,
+            Err(errors) => return Err(errors.into_iter().map(to_provider_diag).collect()),
+        };
         new.stands_for(&self.address.lock().clone());
 
         let mut diags = new.validate_provider(&self.config).await;
@@ -140,6 +149,7 @@ impl Reused {
         if let Some(new) = self.replacement() {
             return call(&**new).await;
         }
+
         let mut response = call(&*self.old).await;
         if !response.has_errors() && !is_missing(&response.value) {
             return response;
@@ -323,10 +333,11 @@ impl Provider for Reused {
     }
 
     async fn close(&self) {
-        // An apply may follow, whose first write could not be repeated.
+        // Do not leave an untested process to the apply that may follow, because its first write could not be repeated.
         if self.has_planned.load(Ordering::Relaxed) && !self.is_tested.load(Ordering::Relaxed) {
             self.old.keep_apart();
         }
+
         self.old.close().await;
         if let Some(new) = self.replacement() {
             new.close().await;

@@ -1,4 +1,8 @@
 //! Obtains the schemas of a run, in the variants that its configuration and state need.
+//!
+//! Schemas are shared between runs, so they come from a process without tenant data. Some providers make an argument
+//! optional if an environment variable supplies it. If a block omits an argument that the shared schema requires, the
+//! schema is therefore read again in the run's environment, and that result is not shared.
 
 use std::collections::BTreeSet;
 
@@ -26,6 +30,7 @@ pub(crate) async fn load_schemas(
         let schema = plugins.schema_in_environment(&provider).await?;
         schemas.insert(provider, schema);
     }
+
     let schema_of = |resource: &Resource, config: &ResourceConfig| block_schema(&schemas, resource, config);
     if data_store::is_needed(tree, state, plan, &schema_of) {
         plugins.enable_data_store();
@@ -42,6 +47,8 @@ fn with_omitted_arguments(tree: &Tree, schemas: &Schemas) -> BTreeSet<Provider> 
             providers.insert(provider.clone());
         }
     };
+
+    // The providers for which the root module has no default configuration. Theirs is an empty block.
     let mut without_default = schemas.clone();
     for (path, member) in &tree.members {
         for (local, block) in &member.module.providers {
@@ -57,20 +64,25 @@ fn with_omitted_arguments(tree: &Tree, schemas: &Schemas) -> BTreeSet<Provider> 
             check(&config.provider_config.provider, &config.body, schema);
         }
     }
+
     for (provider, schema) in &without_default {
         check(provider, &Body::default(), Some(&schema.provider.block));
     }
     providers
 }
 
+/// Whether `body`, or a block nested in it, lacks an argument that `schema` requires.
 fn omits_required(body: &Body, schema: &Block) -> bool {
     let (arguments, _) = static_items(body, schema);
     let blocks = |kind: &str| nested_bodies(body, schema, kind).0;
     let only_in_override = body.decoded().overridden.as_deref().unwrap_or_default();
+
     let omits_argument = schema.attributes.iter().any(|(name, attribute)| {
         let is_set = || arguments.iter().any(|argument| argument.name.name == *name);
-        attribute.required && (only_in_override.contains(name) || !is_set() && blocks(name).is_empty())
+        let is_absent = || !is_set() && blocks(name).is_empty();
+        attribute.required && (only_in_override.contains(name) || is_absent())
     });
+
     omits_argument
         || schema.blocks.iter().any(|(kind, nested)| {
             blocks(kind)

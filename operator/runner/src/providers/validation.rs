@@ -26,6 +26,7 @@ pub(crate) async fn validate_config(
     if unsupported.has_errors() {
         return unsupported;
     }
+
     let started = UnconfiguredProviders::default();
     let validate_all = async |blocks: &[ValidationRequest<'_>]| {
         let mut results = Vec::with_capacity(blocks.len());
@@ -37,12 +38,15 @@ pub(crate) async fn validate_config(
         }
         results
     };
+
+    // The checks are synchronous, and pass all blocks to `run` together.
     let diags = tokio::task::block_in_place(|| {
         let schema_of = |provider: &Provider| schemas.get(provider).cloned();
         let run = |blocks: &[ValidationRequest<'_>]| Handle::current().block_on(validate_all(blocks));
         check_schemas(tree, &schema_of, functions, &run)
     });
-    for (provider, process) in started.0.into_inner() {
+
+    for (provider, process) in started.take().await {
         plugins.release_unconfigured(&provider, process).await;
     }
     diags
@@ -58,6 +62,7 @@ async fn validate(
     if !schemas.contains_key(provider) {
         return Diags::new();
     }
+
     let (request, address) = match &block.about {
         ValidationTarget::Provider => (BlockType::Provider, block.provider.to_string()),
         ValidationTarget::Resource(resource, path) => {
@@ -72,6 +77,7 @@ async fn validate(
         }
         ValidationTarget::Action(kind, address) => (BlockType::Action(kind), address.clone()),
     };
+
     let process = started.get(plugins, provider);
     match plugins.validate(provider, request, &block.config, process).await {
         Ok(diags) => locate_all(diags, block.body, &address),

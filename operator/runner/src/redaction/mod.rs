@@ -1,4 +1,7 @@
 //! Removes a run's secrets from provider logs and diagnostics.
+//!
+//! The secrets are the sensitive and ephemeral parts of the variables and the state, and the values of the run's
+//! environment variables. More are added during the run, as arguments are evaluated and providers respond.
 
 mod private_keys;
 mod public_keys;
@@ -88,6 +91,7 @@ impl Hooks for RedactingHooks<'_> {
 
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.inner.provider_evaluated(config, arguments);
+
         // Many providers do not declare their credentials sensitive.
         for argument in of_arguments(arguments) {
             for text in argument.distinctive_credentials() {
@@ -114,6 +118,7 @@ impl Hooks for RedactingHooks<'_> {
             if is_secret(value.marks()) {
                 (self.secrets)(&Value::null(Type::Dynamic), value);
             }
+            // Descend only where a part is secret but the whole is not.
             !is_secret(value.marks()) && is_secret(value.marks_deep())
         });
     }
@@ -125,6 +130,7 @@ impl Hooks for RedactingHooks<'_> {
 /// least twice as large as the next, and an addition rebuilds only the smallest sets.
 #[derive(Default)]
 struct Secrets {
+    /// Every string that is pending or in a set.
     seen: HashSet<String>,
     /// The texts whose lines and encoded forms were added.
     expanded: HashSet<String>,
@@ -151,41 +157,70 @@ pub(crate) fn redactor<'a>(
     extensions: Extensions<'_>,
     budget: Weak<Budget>,
 ) -> Redaction {
+    let known = Arc::new(Mutex::new(Secrets::default()));
+    known.lock().add(initial_secrets(values, state, env, extensions));
+
+    let shared = known.clone();
+    let add_returned = move |config: &Value, result: &Value| {
+        let returned = returned_secrets(config, result);
+        let bytes = shared.lock().add(returned);
+        if bytes > 0
+            && let Some(budget) = budget.upgrade()
+        {
+            // If this exceeds the budget, the run reports it.
+            let _ = budget.reserve(bytes);
+        }
+    };
+    Redaction {
+        redact: Arc::new(move |text: &str| redact_escaped(text, |text| known.lock().redact(text))),
+        secrets: Arc::new(add_returned),
+    }
+}
+
+/// The secrets that are known before any provider starts.
+fn initial_secrets<'a>(
+    values: impl IntoIterator<Item = &'a Value>,
+    state: &State,
+    env: &[(OsString, OsString)],
+    extensions: Extensions<'_>,
+) -> Vec<String> {
     let mut texts: Vec<String> = extensions.secrets.to_vec();
     // A secret that becomes a value is normalized to NFC.
     for secret in extensions.secrets {
-        collect_secrets(&Value::string(secret), true, &mut texts);
+        collect_secrets(&Value::string(secret), Parts::All, &mut texts);
     }
+
     for value in values {
-        collect_secrets(value, false, &mut texts);
+        collect_secrets(value, Parts::Marked, &mut texts);
     }
     for output in state.outputs.values() {
-        collect_secrets(&output.value, output.sensitive, &mut texts);
+        let parts = if output.sensitive {
+            Parts::All
+        } else {
+            Parts::Marked
+        };
+        collect_secrets(&output.value, parts, &mut texts);
     }
     for (_, _, object) in state.objects() {
         texts.extend(sensitive_texts(object));
     }
+
     let is_public = |name: &OsString| extensions.public_env.iter().any(|public| name == &**public);
     let secret_env = env.iter().filter(|(name, _)| !is_public(name));
     texts.extend(secret_env.filter_map(|(_, value)| value.to_str().map(str::to_owned)));
-    let known = Arc::new(Mutex::new(Secrets::default()));
-    known.lock().add(texts);
-    let shared = known.clone();
-    Redaction {
-        redact: Arc::new(move |text: &str| redact_escaped(text, |text| known.lock().redact(text))),
-        secrets: Arc::new(move |config: &Value, result: &Value| {
-            // A configured value does not become a secret just because the provider returns it.
-            let (mut configured, mut returned) = (Vec::new(), Vec::new());
-            collect_secrets(config, true, &mut configured);
-            collect_secrets(result, true, &mut returned);
-            returned.retain(|text| !configured.contains(text));
-            let bytes = shared.lock().add(returned);
-            if let Some(budget) = budget.upgrade().filter(|_| bytes > 0) {
-                // If this exceeds the budget, the run reports it.
-                let _ = budget.reserve(bytes);
-            }
-        }),
-    }
+    texts
+}
+
+/// The texts in `result` that are not in `config`. A configured value does not become a secret just because the
+/// provider returns it.
+fn returned_secrets(config: &Value, result: &Value) -> Vec<String> {
+    let mut configured = Vec::new();
+    collect_secrets(config, Parts::All, &mut configured);
+
+    let mut returned = Vec::new();
+    collect_secrets(result, Parts::All, &mut returned);
+    returned.retain(|text| !configured.contains(text));
+    returned
 }
 
 impl Secrets {
@@ -197,6 +232,7 @@ impl Secrets {
             if !self.expanded.insert(text.clone()) {
                 continue;
             }
+
             if text.contains('\n') {
                 for line in text.lines() {
                     self.add_one(line.trim());
@@ -204,7 +240,10 @@ impl Secrets {
                 self.shareable
                     .extend(public_key_lines(&text).into_iter().map(str::to_owned));
             }
-            secret_forms(&text).iter().for_each(|form| self.add_one(form));
+
+            for form in secret_forms(&text) {
+                self.add_one(&form);
+            }
             self.add_one(&text);
             bytes += text.len() as u64;
         }
@@ -219,11 +258,13 @@ impl Secrets {
         }
     }
 
+    /// Moves the pending strings into a new set, together with the sets that are not at least twice as large.
     fn build(&mut self) {
         let mut texts = std::mem::take(&mut self.pending);
         if texts.is_empty() {
             return;
         }
+
         while let Some(last) = self.sets.pop_if(|last| last.texts.len() < 2 * texts.len()) {
             texts.extend(last.texts);
         }
@@ -234,62 +275,84 @@ impl Secrets {
     /// Replaces every occurrence of a secret, including nested and overlapping ones.
     fn redact(&mut self, text: &str) -> String {
         self.build();
+
         let mut spans: Vec<Range<usize>> = Vec::new();
+        // Whether every match is a line that a public key can contain too, and not a whole secret.
         let mut is_shareable = true;
         for set in &self.sets {
             // Without an automaton the secrets cannot be located, so hide the whole text.
             let Some(automaton) = &set.automaton else {
                 return REDACTED.to_owned();
             };
-            // Matches arrive ordered by their end. Merge overlaps immediately, or a crafted text could exhaust memory.
-            let first = spans.len();
+
+            let mut set_spans = Vec::new();
             for occurrence in automaton.find_overlapping_iter(text) {
                 let secret = &set.texts[occurrence.pattern()];
                 is_shareable =
                     is_shareable && self.shareable.contains(secret) && !self.expanded.contains(secret);
-                let mut span = occurrence.range();
-                while let Some(last) = spans
-                    .get(first..)
-                    .and_then(<[_]>::last)
-                    .filter(|last| last.end > span.start)
-                {
-                    span.start = span.start.min(last.start);
-                    spans.pop();
-                }
-                spans.push(span);
+                push_merged(&mut set_spans, occurrence.range());
             }
+            spans.append(&mut set_spans);
         }
+
         spans.sort_by_key(|span| span.start);
         if is_shareable && !spans.is_empty() && are_in_public_keys(text, &spans) {
             return text.to_owned();
         }
-        let (mut redacted, mut offset) = (String::new(), 0);
-        for span in spans {
-            if span.start >= offset {
-                redacted.push_str(text.get(offset..span.start).unwrap_or_default());
-                redacted.push_str(REDACTED);
-            }
-            offset = offset.max(span.end);
-        }
-        redacted.push_str(text.get(offset..).unwrap_or_default());
-        redacted
+        replace_spans(text, spans)
     }
+}
+
+/// Appends `span`, which ends no earlier than any of `spans`, and merges it with those that it overlaps. Without
+/// merging, a crafted text could exhaust memory.
+fn push_merged(spans: &mut Vec<Range<usize>>, mut span: Range<usize>) {
+    while let Some(last) = spans.pop_if(|last| last.end > span.start) {
+        span.start = span.start.min(last.start);
+    }
+    spans.push(span);
+}
+
+/// Replaces each group of overlapping `spans`, which are sorted by their start, with [`REDACTED`].
+fn replace_spans(text: &str, spans: Vec<Range<usize>>) -> String {
+    let mut redacted = String::new();
+    let mut offset = 0;
+    for span in spans {
+        if span.start >= offset {
+            redacted.push_str(text.get(offset..span.start).unwrap_or_default());
+            redacted.push_str(REDACTED);
+        }
+        offset = offset.max(span.end);
+    }
+    redacted.push_str(text.get(offset..).unwrap_or_default());
+    redacted
 }
 
 fn is_secret(marks: Marks) -> bool {
     marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral)
 }
 
-fn collect_secrets(value: &Value, sensitive: bool, secrets: &mut Vec<String>) {
-    let sensitive = sensitive || is_secret(value.marks());
+/// Which strings and numbers of a value are secrets.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Parts {
+    All,
+    /// Those in a sensitive or ephemeral part.
+    Marked,
+}
+
+fn collect_secrets(value: &Value, parts: Parts, secrets: &mut Vec<String>) {
+    let parts = if is_secret(value.marks()) {
+        Parts::All
+    } else {
+        parts
+    };
     match value.data() {
-        Data::String(text) if sensitive => secrets.push(text.to_string()),
-        Data::Number(number) if sensitive => secrets.push(number.to_string()),
+        Data::String(text) if parts == Parts::All => secrets.push(text.to_string()),
+        Data::Number(number) if parts == Parts::All => secrets.push(number.to_string()),
         _ => {
             let items = value.as_items().into_iter().flatten();
             let entries = value.as_entries().into_iter().flat_map(BTreeMap::values);
             for element in items.chain(entries) {
-                collect_secrets(element, sensitive, secrets);
+                collect_secrets(element, parts, secrets);
             }
         }
     }

@@ -1,4 +1,7 @@
 //! Separates the private lines of a PEM key from the lines that hold only its public key.
+//!
+//! The key is not parsed. Its format is recognized by a byte sequence near the start, and the lengths that follow give the
+//! position of the public part. In DER, each value is a tag, a length and the content.
 
 use std::ops::Range;
 
@@ -14,6 +17,9 @@ const EC: &[u8] = &[2, 1, 1, 4];
 const OPENSSH: &[u8] = b"openssh-key-v1\0\0\0\0\x04none\0\0\0\x04none\0\0\0\0\0\0\0\x01\0\0";
 /// The headers above end within this many bytes, even inside PKCS #8.
 const HEADER_BYTES: usize = 48;
+/// In an OpenSSH key, the length of the private section and two check numbers separate the two copies of the public key.
+const OPENSSH_GAP_BYTES: usize = 12;
+const BITS_PER_BASE64_CHARACTER: usize = 6;
 
 /// The Base64 lines of a private key that hold no private data. A key in an unknown format has none.
 pub(super) fn public_lines<'a>(body: &[&'a str]) -> Vec<&'a str> {
@@ -21,10 +27,12 @@ pub(super) fn public_lines<'a>(body: &[&'a str]) -> Vec<&'a str> {
     let Some(public) = public_bytes(&key) else {
         return Vec::new();
     };
-    let (mut lines, mut start_bit) = (Vec::new(), 0_usize);
+
+    let mut lines = Vec::new();
+    let mut start_bit = 0_usize;
     for line in body {
         // The last line can end with padding.
-        let end_bit = (8 * key.len()).min(start_bit + 6 * line.len());
+        let end_bit = (8 * key.len()).min(start_bit + BITS_PER_BASE64_CHARACTER * line.len());
         if start_bit >= 8 * public.start && end_bit <= 8 * public.end {
             lines.push(*line);
         }
@@ -36,22 +44,28 @@ pub(super) fn public_lines<'a>(body: &[&'a str]) -> Vec<&'a str> {
 /// The part of a decoded private key that has its public key and no private data.
 fn public_bytes(key: &[u8]) -> Option<Range<usize>> {
     let head = key.get(..HEADER_BYTES)?;
-    let after = |header: &[u8]| -> Option<usize> {
+    let offset_after = |header: &[u8]| -> Option<usize> {
         Some(head.windows(header.len()).position(|bytes| bytes == header)? + header.len())
     };
-    let byte = |at: usize| key.get(at).copied().map(usize::from);
-    let length = |at: usize| -> Option<usize> { Some(byte(at)? * 256 + byte(at + 1)?) };
-    let through_exponent = |at: usize| byte(at + 1).map(|size| 0..at + 2 + size);
-    if let Some(at) = after(OPENSSH) {
-        // The public key appears twice, around a length and two check numbers.
-        Some(0..at + 2 + 2 * length(at)? + 12)
-    } else if let Some(at) = after(RSA) {
-        through_exponent(at + 2 + length(at)?)
-    } else if let Some(at) = after(SHORT_RSA) {
-        through_exponent(at + 1 + byte(at)?)
+    let one_byte_length = |at: usize| key.get(at).copied().map(usize::from);
+    let two_byte_length = |at: usize| Some(one_byte_length(at)? * 256 + one_byte_length(at + 1)?);
+    // The public exponent follows the modulus, and is the last public value of an RSA key.
+    let through_exponent = |tag: usize| one_byte_length(tag + 1).map(|size| 0..tag + 2 + size);
+
+    if let Some(at) = offset_after(OPENSSH) {
+        let public_key_size = two_byte_length(at)?;
+        Some(0..at + 2 + 2 * public_key_size + OPENSSH_GAP_BYTES)
+    } else if let Some(at) = offset_after(RSA) {
+        let modulus_end = at + 2 + two_byte_length(at)?;
+        through_exponent(modulus_end)
+    } else if let Some(at) = offset_after(SHORT_RSA) {
+        let modulus_end = at + 1 + one_byte_length(at)?;
+        through_exponent(modulus_end)
     } else {
-        let at = after(EC)?;
-        Some(at + 1 + byte(at)?..key.len())
+        // The private scalar comes first, and everything after it is public.
+        let at = offset_after(EC)?;
+        let scalar_end = at + 1 + one_byte_length(at)?;
+        Some(scalar_end..key.len())
     }
 }
 

@@ -28,8 +28,11 @@ pub fn public_key_lines(secret: &str) -> BTreeSet<&str> {
         .map(str::trim)
         .filter(|line| !line.is_empty())
         .collect();
+
+    let in_same_block =
+        |line: &&str, next: &&str| !line.contains("-----END ") && !next.contains("-----BEGIN ");
     let mut public = BTreeSet::new();
-    for block in lines.chunk_by(|line, next| !line.contains("-----END ") && !next.contains("-----BEGIN ")) {
+    for block in lines.chunk_by(in_same_block) {
         if let [begin, body @ .., end] = block
             && begin.starts_with("-----BEGIN ")
             && end.starts_with("-----END ")
@@ -42,8 +45,9 @@ pub fn public_key_lines(secret: &str) -> BTreeSet<&str> {
             } else {
                 public_lines(body)
             };
+
             public.extend([*begin, *end]);
-            // Only a copy has the first line.
+            // The first line counts as private, because only a copy of the secret has it.
             public.extend(shared.into_iter().filter(|line| Some(line) != body.first()));
         }
     }
@@ -56,7 +60,9 @@ pub fn are_in_public_keys(text: &str, spans: &[Range<usize>]) -> bool {
         .iter()
         .flat_map(|pattern| pattern.find_iter(text))
         .peekable();
+
     spans.iter().all(|span| {
+        // Only the first key that does not end before the span can contain it.
         while items.next_if(|item| item.end() < span.end).is_some() {}
         items.peek().is_some_and(|item| item.start() <= span.start)
     })

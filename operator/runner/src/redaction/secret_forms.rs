@@ -48,10 +48,13 @@ const SETTINGS: [&str; 19] = [
 /// escaped text.
 const MAX_ESCAPED_BYTES: usize = 256;
 const MAX_BASE64_BYTES: usize = 16 << 10;
+/// A shorter secret is not encoded at all.
+const MIN_ENCODED_BYTES: usize = 4;
 /// A shorter secret leaves too few characters that do not depend on the text around it.
 const MIN_EMBEDDED_BYTES: usize = 8;
 /// After a name such as `key`, a shorter value is usually not a credential.
 const MIN_AMBIGUOUS_BYTES: usize = 16;
+/// The characters that percent-encoding escapes: all but the unreserved ones.
 const UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'-')
     .remove(b'_')
@@ -102,8 +105,11 @@ pub fn secret_forms(secret: &str) -> Vec<String> {
     let mut forms = credential_fields(secret);
     let fields = json_fields(secret).into_iter();
     forms.extend(fields.filter(|field| looks_generated(field)));
+
     let plain = forms.iter().map(String::as_str).chain([secret, secret.trim()]);
-    forms.extend(Vec::from_iter(plain.flat_map(encodings)));
+    let encoded: Vec<String> = plain.flat_map(encodings).collect();
+    forms.extend(encoded);
+
     forms.retain(|form| form != secret);
     forms.sort();
     forms.dedup();
@@ -113,10 +119,10 @@ pub fn secret_forms(secret: &str) -> Vec<String> {
 /// The passwords, tokens and keys in a document, URL or connection string.
 pub fn credential_fields(text: &str) -> Vec<String> {
     let mut fields = Vec::new();
-    credentials(text, &mut fields);
+    collect_credentials(text, &mut fields);
     visit_json(text, &mut |path, value| {
         // A string can be a document or URL itself.
-        credentials(value, &mut fields);
+        collect_credentials(value, &mut fields);
         if is_field(path) && is_below_credential(path, value) {
             fields.push(value.to_owned());
         }
@@ -129,7 +135,9 @@ pub fn credential_fields(text: &str) -> Vec<String> {
 pub fn json_fields(text: &str) -> Vec<String> {
     let mut fields = Vec::new();
     visit_json(text, &mut |path, value| {
-        fields.extend(is_field(path).then(|| value.to_owned()))
+        if is_field(path) {
+            fields.push(value.to_owned());
+        }
     });
     fields
 }
@@ -157,18 +165,21 @@ pub fn is_setting(name: &str) -> bool {
     SETTINGS.iter().any(|end| name.ends_with(end)) && !name.contains("secret") && !name.contains("webhook")
 }
 
+/// The base64, escaped and percent-encoded forms of a text.
 fn encodings(text: &str) -> Vec<String> {
     let mut forms = Vec::new();
-    if (4..=MAX_BASE64_BYTES).contains(&text.len()) {
+    if (MIN_ENCODED_BYTES..=MAX_BASE64_BYTES).contains(&text.len()) {
         forms.push(BASE64_STANDARD_NO_PAD.encode(text));
         forms.push(BASE64_URL_SAFE_NO_PAD.encode(text));
         // Unlike JSON, HCL escapes `${`, `%{` and every unprintable character.
         let literal = source_text(&Value::string(text));
         forms.push(literal[1..literal.len() - 1].to_owned());
     }
-    if (4..=MAX_ESCAPED_BYTES).contains(&text.len()) {
+
+    if (MIN_ENCODED_BYTES..=MAX_ESCAPED_BYTES).contains(&text.len()) {
         forms.extend(escapes(text));
     }
+
     if (MIN_EMBEDDED_BYTES..=MAX_ESCAPED_BYTES).contains(&text.len()) {
         // Inside a longer text, such as `user:password`, a group of three bytes can start at any offset.
         let groups = |offset| text.as_bytes()[offset..].as_chunks::<3>().0.as_flattened();
@@ -194,24 +205,30 @@ fn escapes(text: &str) -> [String; 4] {
     ]
 }
 
-fn credentials(text: &str, fields: &mut Vec<String>) {
+/// Adds the credentials that [`PATTERNS`] and YAML block scalars reveal in a text.
+fn collect_credentials(text: &str, fields: &mut Vec<String>) {
     if !text.contains([':', '=']) {
         return;
     }
-    block_scalars(text, fields);
+
+    collect_block_scalars(text, fields);
+
     for captures in PATTERNS.iter().flat_map(|pattern| pattern.captures_iter(text)) {
         let name = captures.name("name");
         // An ARN such as `arn:…:secret:NAME` only refers to a secret.
-        if name.is_some_and(|name| text[..name.start()].ends_with(':') && text[name.end()..].starts_with(':'))
-        {
+        let is_in_arn = name
+            .is_some_and(|name| text[..name.start()].ends_with(':') && text[name.end()..].starts_with(':'));
+        if is_in_arn {
             continue;
         }
+
         let groups = captures.iter().skip(1).flatten();
         let values = groups
             .filter(|group| Some(*group) != name)
             .map(|group| group.as_str());
         let name = name.map_or("", |name| name.as_str()).to_ascii_lowercase();
         for value in values.filter(|value| is_credential(&name, value)) {
+            // The text may have the credential in percent-encoded or JSON-escaped form.
             fields.push(value.to_owned());
             fields.push(percent_decode_str(value).decode_utf8_lossy().into_owned());
             fields.extend(serde_json::from_str::<String>(&format!("\"{value}\"")));
@@ -222,18 +239,21 @@ fn credentials(text: &str, fields: &mut Vec<String>) {
 /// Adds each credential that is a YAML block scalar, in its literal and folded forms.
 ///
 /// Its lines are not added individually, because a line such as a PEM header also occurs in unrelated values.
-fn block_scalars(text: &str, fields: &mut Vec<String>) {
+fn collect_block_scalars(text: &str, fields: &mut Vec<String>) {
     let indent = |line: &str| line.bytes().take_while(|byte| *byte == b' ').count();
     let mut lines = text.lines().peekable();
     while let Some(line) = lines.next() {
         let Some(header) = BLOCK_HEADER.as_ref().and_then(|pattern| pattern.captures(line)) else {
             continue;
         };
+
+        // The body is every following line that is blank, or indented further than the key.
+        let key_column = header[1].len();
         let mut body: Vec<&str> = Vec::new();
-        while let Some(line) = lines.next_if(|line| line.trim().is_empty() || indent(line) > header[1].len())
-        {
+        while let Some(line) = lines.next_if(|line| line.trim().is_empty() || indent(line) > key_column) {
             body.push(line);
         }
+
         let Some(first) = body.iter().find(|line| !line.trim().is_empty()) else {
             continue;
         };
@@ -242,17 +262,12 @@ fn block_scalars(text: &str, fields: &mut Vec<String>) {
         let body = body
             .iter()
             .take_while(|line| line.trim().is_empty() || indent(line) >= margin);
-        let content = Vec::from_iter(body.map(|line| line.get(margin..).unwrap_or_default()));
-        let name = header[2].to_ascii_lowercase();
-        let key = line
-            .split(':')
-            .next()
-            .unwrap_or_default()
-            .to_ascii_lowercase()
-            .replace(['_', '-', '"', '\'', ' '], "");
-        if key.ends_with("publickey") || key.ends_with("pubkey") {
+        let content: Vec<&str> = body.map(|line| line.get(margin..).unwrap_or_default()).collect();
+        if names_public_key(line) {
             continue;
         }
+
+        let name = header[2].to_ascii_lowercase();
         let forms = ["\n", " "].map(|separator| content.join(separator).trim().to_owned());
         fields.extend(
             forms
@@ -262,6 +277,15 @@ fn block_scalars(text: &str, fields: &mut Vec<String>) {
     }
 }
 
+/// Whether the key on a line of YAML ends like `publicKey` or `pub_key`, in any spelling.
+fn names_public_key(line: &str) -> bool {
+    let key = line.split(':').next().unwrap_or_default();
+    let key = key.to_ascii_lowercase().replace(['_', '-', '"', '\'', ' '], "");
+    key.ends_with("publickey") || key.ends_with("pubkey")
+}
+
+/// Whether the value of a name that looks like a credential's really is one.
+///
 /// Kubernetes manifests and Helm values use some of the names for references and labels.
 fn is_credential(name: &str, value: &str) -> bool {
     match name {
@@ -271,10 +295,12 @@ fn is_credential(name: &str, value: &str) -> bool {
     }
 }
 
+/// Whether the member at `path` of a JSON document is anything but a setting.
 fn is_field(path: &[String]) -> bool {
     !path.last().is_some_and(|name| is_setting(name))
 }
 
+/// Whether the member at `path` has a credential's name, or is a long value inside a member that has one.
 fn is_below_credential(path: &[String], value: &str) -> bool {
     let matches = |name: &str| {
         CREDENTIAL_NAME
@@ -289,11 +315,14 @@ fn is_below_credential(path: &[String], value: &str) -> bool {
 /// Names, addresses and UUIDs do not mix digits with both cases, and have separators that a hexadecimal key lacks.
 fn looks_generated(text: &str) -> bool {
     let classes = [u8::is_ascii_digit, u8::is_ascii_lowercase, u8::is_ascii_uppercase];
-    let is_mixed = classes.iter().all(|class| text.as_bytes().iter().any(class))
-        && text
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || b"_-+/=".contains(&byte));
-    text.len() >= MIN_AMBIGUOUS_BYTES && (is_mixed || text.bytes().all(|byte| byte.is_ascii_hexdigit()))
+    let has_all_classes = classes.iter().all(|class| text.as_bytes().iter().any(class));
+    let is_base64 = || {
+        text.bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || b"_-+/=".contains(&byte))
+    };
+    let is_hexadecimal = || text.bytes().all(|byte| byte.is_ascii_hexdigit());
+
+    text.len() >= MIN_AMBIGUOUS_BYTES && ((has_all_classes && is_base64()) || is_hexadecimal())
 }
 
 /// Calls `visit` with each string and number of a JSON object or array, and the names of the members that contain it.
@@ -313,6 +342,7 @@ fn visit_json(text: &str, visit: &mut dyn FnMut(&[String], &str)) {
             Json::Null | Json::Bool(_) => {}
         }
     }
+
     if let Ok(document @ (Json::Object(_) | Json::Array(_))) = serde_json::from_str(text) {
         walk(document, &mut Vec::new(), visit);
     }

@@ -16,14 +16,47 @@ use crate::settings::Settings;
 
 const BUILTIN: &str = "terraform.io/builtin/terraform";
 const REGISTRIES: [&str; 2] = ["registry.terraform.io", "registry.opentofu.org"];
-/// Each backend, the providers of its cloud, and the prefixes of its variables.
-const BACKENDS: [(&str, &[&str], &[&str]); 6] = [
-    ("s3", &["aws"], &["AWS_"]),
-    ("gcs", &["google", "google-beta"], &["GOOGLE_"]),
-    ("azurerm", &["azurerm"], &["ARM_", "AZURE_"]),
-    ("http", &[], &["TF_HTTP_"]),
-    ("remote", &[], &["TF_TOKEN_"]),
-    ("cloud", &[], &["TF_TOKEN_", "TF_CLOUD_"]),
+
+/// Where one type of backend finds its credentials.
+struct BackendKind {
+    name: &'static str,
+    /// The providers of the backend's cloud.
+    providers: &'static [&'static str],
+    /// The prefixes of the backend's environment variables.
+    prefixes: &'static [&'static str],
+}
+
+const BACKENDS: [BackendKind; 6] = [
+    BackendKind {
+        name: "s3",
+        providers: &["aws"],
+        prefixes: &["AWS_"],
+    },
+    BackendKind {
+        name: "gcs",
+        providers: &["google", "google-beta"],
+        prefixes: &["GOOGLE_"],
+    },
+    BackendKind {
+        name: "azurerm",
+        providers: &["azurerm"],
+        prefixes: &["ARM_", "AZURE_"],
+    },
+    BackendKind {
+        name: "http",
+        providers: &[],
+        prefixes: &["TF_HTTP_"],
+    },
+    BackendKind {
+        name: "remote",
+        providers: &[],
+        prefixes: &["TF_TOKEN_"],
+    },
+    BackendKind {
+        name: "cloud",
+        providers: &[],
+        prefixes: &["TF_TOKEN_", "TF_CLOUD_"],
+    },
 ];
 
 /// The address of the built-in provider, and then those of the named providers.
@@ -81,7 +114,7 @@ impl BackendAccess {
     pub fn uses_provider(address: &str) -> bool {
         BACKENDS
             .iter()
-            .flat_map(|(_, names, _)| addresses(names))
+            .flat_map(|backend| addresses(backend.providers))
             .any(|known| known == address)
     }
 
@@ -100,22 +133,21 @@ impl BackendAccess {
     /// The variables and files for a backend of type `kind`. They include the inputs of the first provider that sets one
     /// of the backend's variables, trying the built-in provider before the cloud's provider.
     pub fn environment(&self, kind: &str) -> impl BackendEnvironment + use<> {
-        let (_, names, prefixes) = BACKENDS
-            .into_iter()
-            .find(|(name, ..)| *name == kind)
-            .unwrap_or_default();
-        let is_relevant = |name: &OsString| {
-            prefixes
-                .iter()
-                .any(|prefix| name.to_string_lossy().starts_with(prefix))
-        };
-        let provider = addresses(names)
-            .filter_map(|address| self.providers.get(&address.parse().ok()?))
-            .find(|inputs| inputs.env.iter().any(|(name, _)| is_relevant(name)));
+        let backend = BACKENDS.iter().find(|backend| backend.name == kind);
         RunEnvironment {
-            provider: provider.cloned(),
+            provider: backend.and_then(|backend| self.provider_inputs(backend)).cloned(),
             ..self.environment.clone()
         }
+    }
+
+    fn provider_inputs(&self, backend: &BackendKind) -> Option<&PrivateInputs> {
+        let is_relevant = |name: &OsString| {
+            let name = name.to_string_lossy();
+            backend.prefixes.iter().any(|prefix| name.starts_with(prefix))
+        };
+        addresses(backend.providers)
+            .filter_map(|address| self.providers.get(&address.parse().ok()?))
+            .find(|inputs| inputs.env.iter().any(|(name, _)| is_relevant(name)))
     }
 }
 

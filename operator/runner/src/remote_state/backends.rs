@@ -1,17 +1,25 @@
 //! Downloads and decodes remote states within the limits of one run.
 
-use std::{ffi::OsString, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, ffi::OsString, sync::Arc, time::Duration};
 
 use ashlar_funcs::FunctionContext;
 use ashlar_port::{HttpBackend, ObjectBackend};
 use ashlar_sources::{BackendClient, FetchError, Limits};
+use ashlar_value::Value;
 
-use super::{MAX_STATE_BYTES, Outputs, access::BackendAccess};
+use super::access::BackendAccess;
 use crate::{filesystem::RunFiles, settings::Settings};
+
+/// The largest state that a confined run can read.
+pub(super) const MAX_STATE_BYTES: usize = 8 << 20;
 
 /// Time limit for all requests for one state in a confined run.
 const CONFINED_TIMEOUT: Duration = Duration::from_secs(60);
 
+/// The outputs of a state, or `None` if the state does not exist.
+pub(super) type Outputs = Option<BTreeMap<Arc<str>, Value>>;
+
+/// Reads the backends that are reached over HTTP.
 pub(crate) struct Backends {
     pub(super) files: RunFiles,
     pub(super) access: BackendAccess,
@@ -21,8 +29,10 @@ impl Backends {
     pub(crate) fn new(settings: &Settings, files: RunFiles, variables: &[(OsString, OsString)]) -> Self {
         let mut limits = Limits::default();
         if files.is_confined() {
-            (limits.package_bytes, limits.time) = (MAX_STATE_BYTES as u64, CONFINED_TIMEOUT);
+            limits.package_bytes = MAX_STATE_BYTES as u64;
+            limits.time = CONFINED_TIMEOUT;
         }
+
         let mut access =
             BackendAccess::confined(settings, Arc::new(files.clone()), variables.to_vec(), limits);
         // The CLI also uses the user's variables and home directory.
@@ -39,15 +49,20 @@ impl Backends {
     ) -> Result<Outputs, String> {
         let environment = self.access.environment(backend.kind());
         let object = self.client()?.read_object(backend, workspace, &environment).await;
+
         // Terraform treats an empty object as a missing state.
-        self.decode(object.map(|object| Some(object?.bytes).filter(|bytes| !bytes.is_empty())))
-            .await
+        let bytes = object.map(|object| {
+            object
+                .map(|object| object.bytes)
+                .filter(|bytes| !bytes.is_empty())
+        });
+        self.decode(bytes).await
     }
 
     pub(super) async fn read_http(&self, backend: &HttpBackend, workspace: &str) -> Result<Outputs, String> {
         let environment = self.access.environment("http");
-        self.decode(self.client()?.read_http(backend, workspace, &environment).await)
-            .await
+        let downloaded = self.client()?.read_http(backend, workspace, &environment).await;
+        self.decode(downloaded).await
     }
 
     pub(super) fn client(&self) -> Result<&BackendClient, String> {
@@ -67,10 +82,12 @@ impl Backends {
                     .to_owned(),
             );
         }
+
         let decode = move || match ashlar_state::read(&bytes) {
             Ok(state) => Ok(state.marked_outputs()),
             Err(_) => Err(ashlar_state::encryption_error(&bytes)),
         };
+
         // The parser's diagnostics are omitted, because they can quote the response of any reachable server.
         match tokio::task::spawn_blocking(decode).await {
             Ok(Ok(outputs)) => Ok(Some(outputs)),

@@ -78,6 +78,7 @@ impl RunEnvironment {
                 Err(error) => Err(error.to_string()),
             };
         }
+
         let expanded = match (path.strip_prefix("~/"), &self.home) {
             (Some(rest), Some(home)) if self.has_home() => home.join(rest).to_string_lossy().into_owned(),
             _ => path.to_owned(),
@@ -100,12 +101,16 @@ impl BackendEnvironment for RunEnvironment {
             .provider
             .as_ref()
             .and_then(|provider| lookup(&provider.env, name));
-        let value = of_provider.or_else(|| lookup(&self.variables, name)).cloned();
-        let value = value.or_else(|| self.inherits.then(|| std::env::var_os(name)).flatten())?;
+        let value = match of_provider.or_else(|| lookup(&self.variables, name)) {
+            Some(value) => value.clone(),
+            None if self.inherits => std::env::var_os(name)?,
+            None => return None,
+        };
         value.into_string().ok().filter(|value| !value.is_empty())
     }
 
     fn token(&self, host: &str) -> Option<SecretString> {
+        // All variables, in order of precedence.
         let inherited = self.inherits.then(std::env::vars_os).into_iter().flatten();
         let of_provider = self
             .provider
@@ -115,6 +120,7 @@ impl BackendEnvironment for RunEnvironment {
             .chain(self.variables.iter().rev())
             .cloned()
             .chain(inherited);
+
         let mut names = variables.filter_map(|(name, _)| name.into_string().ok());
         let name = names.find(|name| token_host(name).as_deref() == Some(host))?;
         self.variable(&name).map(SecretString)
@@ -127,6 +133,7 @@ impl BackendEnvironment for RunEnvironment {
             }
             String::from_utf8(bytes).map_err(|_| "it is not UTF-8 text".to_owned())
         };
+
         let origin = variable.map(|name| format!(" in {name}")).unwrap_or_default();
         self.read_bytes(path, variable)
             .and_then(|bytes| bytes.map(decode).transpose())

@@ -3,7 +3,7 @@
 use ashlar_port::{HcpBackend, RemoteStateReader};
 use ashlar_sources::HcpState;
 
-use super::{Outputs, backends::Backends};
+use super::backends::{Backends, Outputs};
 
 /// `user` supplies the token if neither the arguments nor the run's variables have one.
 pub(super) async fn read(
@@ -16,6 +16,7 @@ pub(super) async fn read(
     let state = state
         .map_err(|error| error.text)?
         .or_token(|host| user?.login_token(host));
+
     let client = backends.client()?;
     let download = Box::pin(async { client.open_hcp(&state).await?.read().await });
     backends.decode(download.await).await

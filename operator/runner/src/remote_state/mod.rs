@@ -16,13 +16,10 @@ use tokio::sync::Mutex;
 
 pub use self::access::BackendAccess;
 pub(crate) use self::backends::Backends;
+use self::backends::{MAX_STATE_BYTES, Outputs};
 use crate::filesystem::RunFiles;
 
-/// The largest state that a confined run can read.
-const MAX_STATE_BYTES: usize = 8 << 20;
-
-type Outputs = Option<BTreeMap<Arc<str>, Value>>;
-
+/// A state's location, in any of the forms that [`RemoteStateReader`] takes.
 #[derive(PartialEq)]
 enum Location {
     Basic(RemoteStateLocation),
@@ -40,7 +37,13 @@ pub(crate) struct RemoteStates {
     /// Receives sensitive outputs for redaction.
     secrets: SecretListener,
     /// A confined run reads each state only once.
-    cache: Mutex<Vec<(Location, String, Outputs)>>,
+    cache: Mutex<Vec<CachedState>>,
+}
+
+struct CachedState {
+    location: Location,
+    workspace: String,
+    outputs: Outputs,
 }
 
 impl RemoteStates {
@@ -59,13 +62,16 @@ impl RemoteStates {
     }
 
     async fn read(&self, location: &Location, workspace: &str) -> Result<Outputs, String> {
-        let location = match location {
-            Location::Basic(location) => location,
+        match location {
+            Location::Basic(location) => self.read_basic(location, workspace).await,
             Location::Hcp(backend) => {
-                return hcp::read(&self.backends, self.cluster.as_deref(), backend, workspace).await;
+                hcp::read(&self.backends, self.cluster.as_deref(), backend, workspace).await
             }
-            Location::Object(backend) => return self.backends.read_object(backend, workspace).await,
-        };
+            Location::Object(backend) => self.backends.read_object(backend, workspace).await,
+        }
+    }
+
+    async fn read_basic(&self, location: &RemoteStateLocation, workspace: &str) -> Result<Outputs, String> {
         match location {
             RemoteStateLocation::Local {
                 path,
@@ -100,18 +106,20 @@ impl RemoteStates {
         } else {
             workspace
         };
+
         if !self.files.is_confined() {
             let plain = |(name, value): (Arc<str>, Value)| (name, value.unmark_deep().0);
             let outputs = self.read(&location, workspace).await?;
             return Ok(outputs.map(|outputs| outputs.into_iter().map(plain).collect()));
         }
+
         let mut cache = self.cache.lock().await;
-        if let Some((_, _, outputs)) = cache
-            .iter()
-            .find(|entry| entry.0 == location && entry.1 == workspace)
-        {
-            return Ok(outputs.clone());
+        let is_requested =
+            |cached: &&CachedState| cached.location == location && cached.workspace == workspace;
+        if let Some(cached) = cache.iter().find(is_requested) {
+            return Ok(cached.outputs.clone());
         }
+
         let outputs = self.read(&location, workspace).await?;
         let values = outputs.iter().flat_map(BTreeMap::values);
         let bytes = values.clone().map(Value::weight).fold(0, u64::saturating_add);
@@ -122,13 +130,19 @@ impl RemoteStates {
                     .to_owned(),
             );
         }
+
         for value in values.filter(|value| is_secret(value)) {
             (self.secrets)(&Value::null(value.ty()), value);
         }
         for text in self.cluster.iter().flat_map(|cluster| cluster.unmarked_secrets()) {
             (self.secrets)(&Value::dynamic(), &Value::string(text));
         }
-        cache.push((location, workspace.to_owned(), outputs.clone()));
+
+        cache.push(CachedState {
+            location,
+            workspace: workspace.to_owned(),
+            outputs: outputs.clone(),
+        });
         Ok(outputs)
     }
 }
@@ -154,6 +168,8 @@ fn is_secret(value: &Value) -> bool {
     value.marks_deep().contains(Mark::Sensitive)
 }
 
+/// The path of a state in the `local` backend.
+///
 /// Behavior reference: Terraform `internal/backend/local/backend.go`.
 fn local_path(path: Option<&str>, directory: Option<&str>, workspace: &str) -> Result<String, String> {
     const FILE: &str = "terraform.tfstate";
@@ -165,6 +181,7 @@ fn local_path(path: Option<&str>, directory: Option<&str>, workspace: &str) -> R
             "Invalid workspace name {workspace:?}: the name cannot contain a slash or be \".\" or \"..\"."
         ));
     }
+
     let directory = Path::new(directory.unwrap_or("terraform.tfstate.d"));
     Ok(directory.join(workspace).join(FILE).display().to_string())
 }
@@ -177,12 +194,14 @@ fn read(files: &RunFiles, path: &str) -> Result<Outputs, String> {
             return Err(format!("Cannot read state file {path:?}: {error}."));
         }
     };
+
     if files.is_confined() && (bytes.len() > MAX_STATE_BYTES || !files.grant(bytes.len())) {
         return Err(format!(
             "The state file {path:?} is larger than {MAX_STATE_BYTES} bytes or exceeds this run's memory limit. \
              Pass the values as variables instead."
         ));
     }
+
     let state = ashlar_state::read(&bytes).map_err(|diags| {
         let reason: Vec<String> = diags.iter().map(|diag| diag.detail.clone()).collect();
         format!("{path:?} is not a valid state file. {}", reason.join(" "))

@@ -16,7 +16,9 @@ impl AllowedProviders {
         locate: impl Fn(&Provider, Diag) -> Diag,
     ) -> Result<(), Diags> {
         let denied = providers.filter(|provider| !self.allows(provider));
-        let errors = Diags::from_iter(denied.map(|provider| locate(provider, self.error(provider))));
+        let errors: Diags = denied
+            .map(|provider| locate(provider, self.error(provider)))
+            .collect();
         if errors.has_errors() { Err(errors) } else { Ok(()) }
     }
 
@@ -26,7 +28,8 @@ impl AllowedProviders {
     }
 
     fn error(&self, provider: &Provider) -> Diag {
-        let allowed = Vec::from_iter(self.0.iter().map(Pattern::to_string)).join(", ");
+        let patterns: Vec<String> = self.0.iter().map(Pattern::to_string).collect();
+        let allowed = patterns.join(", ");
         let detail = format!(
             "The configuration or its state uses {provider}, but only these providers are allowed: {allowed}. Ask an \
              administrator to add it to --allowed-providers (providers.allowed in the chart)."

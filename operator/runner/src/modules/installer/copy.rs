@@ -11,6 +11,8 @@ use ashlar_sources::Content;
 /// The directory that records the digest of each installed package. No module call can have this name.
 const DIGEST_DIRECTORY: &str = ".ashlar";
 
+const COMPARE_BUFFER_BYTES: usize = 64 << 10;
+
 /// The digest of the package that Ashlar last installed for `call`.
 pub(super) fn installed_digest(installed: &Path, call: &str) -> Option<String> {
     fs::read_to_string(installed.join(DIGEST_DIRECTORY).join(call)).ok()
@@ -20,6 +22,7 @@ pub(super) fn installed_digest(installed: &Path, call: &str) -> Option<String> {
 /// there are preserved until the package changes, as in Terraform.
 pub(super) fn install(content: &Content, installed: &Path, call: &str) -> io::Result<bool> {
     let to = installed.join(call);
+
     // A package that Terraform installed has no digest file, so its contents must be compared.
     let installed_digest = installed_digest(installed, call);
     let is_same_package = match &installed_digest {
@@ -29,6 +32,7 @@ pub(super) fn install(content: &Content, installed: &Path, call: &str) -> io::Re
     if !is_same_package && has_type(&to, fs::FileType::is_dir) {
         fs::remove_dir_all(&to)?;
     }
+
     let changed = sync_directory(&content.folder, &to)?;
     if installed_digest.as_deref() != Some(&*content.digest) {
         fs::create_dir_all(installed.join(DIGEST_DIRECTORY))?;
@@ -41,7 +45,8 @@ pub(super) fn install(content: &Content, installed: &Path, call: &str) -> io::Re
 pub(super) fn contains_package(directory: &Path, package: &Path) -> io::Result<bool> {
     for entry in fs::read_dir(package)? {
         let entry = entry?;
-        let (source, target) = (entry.path(), directory.join(entry.file_name()));
+        let source = entry.path();
+        let target = directory.join(entry.file_name());
         let is_present = if entry.file_type()?.is_dir() {
             has_type(&target, fs::FileType::is_dir) && contains_package(&target, &source)?
         } else {
@@ -64,9 +69,11 @@ fn sync_directory(from: &Path, to: &Path) -> io::Result<bool> {
             _ => fs::create_dir_all(to)?,
         }
     }
+
     for entry in fs::read_dir(from)? {
         let entry = entry?;
-        let (source, target) = (entry.path(), to.join(entry.file_name()));
+        let source = entry.path();
+        let target = to.join(entry.file_name());
         if entry.file_type()?.is_dir() {
             changed |= sync_directory(&source, &target)?;
         } else if !has_type(&target, fs::FileType::is_file) || !have_same_content(&source, &target)? {
@@ -91,13 +98,19 @@ fn have_same_content(one: &Path, other: &Path) -> io::Result<bool> {
     if fs::metadata(one)?.len() != fs::metadata(other)?.len() {
         return Ok(false);
     }
-    let (mut one, mut other) = (File::open(one)?, File::open(other)?);
-    let (mut left, mut right) = (vec![0; 64 << 10], vec![0; 64 << 10]);
+
+    let mut one = File::open(one)?;
+    let mut other = File::open(other)?;
+    let mut left = vec![0; COMPARE_BUFFER_BYTES];
+    let mut right = vec![0; COMPARE_BUFFER_BYTES];
     loop {
         let count = one.read(&mut left)?;
+        if count == 0 {
+            return Ok(true);
+        }
         other.read_exact(&mut right[..count])?;
-        if count == 0 || left[..count] != right[..count] {
-            return Ok(count == 0);
+        if left[..count] != right[..count] {
+            return Ok(false);
         }
     }
 }

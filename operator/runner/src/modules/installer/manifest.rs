@@ -27,6 +27,7 @@ pub(super) fn find(installed: &Path, call: &str, request: &ModuleRequest<'_>) ->
     let mut modules = manifest.get("Modules")?.as_array()?.iter();
     let module = modules.find(|module| module.get("Key").and_then(Json::as_str) == Some(call))?;
     let field = |name| module.get(name).and_then(Json::as_str);
+
     let source = field("Source")?;
     // OpenTofu records its own registry for a source without a host.
     let spellings = [
@@ -34,9 +35,11 @@ pub(super) fn find(installed: &Path, call: &str, request: &ModuleRequest<'_>) ->
         source.strip_prefix(&format!("{}/", PublicRegistry::OpenTofu.host())),
     ];
     let is_requested = |text| ModuleSource::parse(text, false).is_ok_and(|parsed| parsed == *request.source);
+
     let version = field("Version").filter(|version| !version.is_empty());
     let directory = format!("/{}/", field("Dir")?);
     let (_, subdirectory) = directory.split_once(&format!("/modules/{call}/"))?;
+
     let is_usable = spellings.into_iter().flatten().any(is_requested)
         && allows_version(request, version)
         && installed.join(call).join(subdirectory).is_dir();
@@ -54,6 +57,7 @@ pub(super) fn remove_call(installed: &Path, call: &str) -> io::Result<()> {
     let Some(modules) = manifest.get_mut("Modules").and_then(Json::as_array_mut) else {
         return Ok(());
     };
+
     let before = modules.len();
     let below = format!("{call}.");
     modules.retain(|module| {
@@ -63,6 +67,7 @@ pub(super) fn remove_call(installed: &Path, call: &str) -> io::Result<()> {
     if modules.len() == before {
         return Ok(());
     }
+
     let temporary = installed.join(format!(".{NAME}-{}", std::process::id()));
     fs::write(&temporary, manifest.to_string())?;
     fs::rename(temporary, installed.join(NAME))

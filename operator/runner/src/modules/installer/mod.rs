@@ -122,6 +122,7 @@ impl ModuleInstaller {
                 ResolveError::Unpack(error) => call_error(request, "Unreadable module directory", error.text),
             }));
         }
+
         let installed = root.join(&modules.directory);
         if let Some(record) = self.find_adoptable(&modules, request, &installed) {
             let package_path = modules.install_directory(request.path);
@@ -130,6 +131,7 @@ impl ModuleInstaller {
             let directory = root.join(&module_path);
             return Some(read_module(&directory, &module_path, dialect, request));
         }
+
         let package = self.install(&modules, request, &installed);
         Some(package.and_then(|(content, pin)| modules.add(request, content, pin, dialect)))
     }
@@ -144,10 +146,14 @@ impl ModuleInstaller {
         if !self.adopts {
             return None;
         }
+
         let call = call_key(request.path);
         let record = manifest::find(installed, &call, request)?;
+
+        // A copy of the pinned package is installed as usual, so that the plan records its digest.
         if let Some(pin) = self.inner.stored.get(&call)
-            && (&pin.source, &pin.version) == (&package_name(request.source), &record.version)
+            && pin.source == package_name(request.source)
+            && pin.version == record.version
             && copy::installed_digest(installed, &call).as_ref() == Some(&pin.digest)
             && let Ok((content, _)) = self.download(modules, request)
             && content.digest == pin.digest
@@ -170,14 +176,17 @@ impl ModuleInstaller {
             let detail = format!("{} (required by module {call:?})", error.fault.text);
             call_error(request, error.summary.text(), detail)
         })?;
+
         let write_error = |error: io::Error| {
             let directory = modules.install_directory(request.path);
             let detail = format!("Cannot install module {call:?} in {directory}: {error}.");
             call_error(request, "Failed to download module", detail)
         };
-        if copy::install(&content, installed, &call).map_err(write_error)? {
+        let has_changed = copy::install(&content, installed, &call).map_err(write_error)?;
+        if has_changed {
             manifest::remove_call(installed, &call).map_err(write_error)?;
         }
+
         // Fail before the pin is recorded, so that the next run can find the directory in a newer revision.
         if !content.folder.join(&pin.folder).is_dir() {
             let detail = format!(
@@ -195,8 +204,10 @@ impl ModuleInstaller {
         modules: &RemoteModules,
         request: &ModuleRequest<'_>,
     ) -> Result<(Content, Pin), ModuleError> {
-        let (inner, call) = (&*self.inner, call_key(request.path));
+        let inner = &*self.inner;
+        let call = call_key(request.path);
         let notify = |package: &str, version: Option<&Version>| (inner.on_download)(package, version, &call);
+
         let client = inner.client.get_or_init(&inner.connect).as_ref();
         let (fetcher, keyring) = client.map_err(FetchError::clone)?;
         let download = modules.download(request, fetcher, keyring, &notify);

@@ -37,21 +37,26 @@ pub(super) fn entries(sources: &Sources, file: FileId) -> Result<BTreeMap<Provid
         let Some(version_expr) = content.take_expr("version") else {
             continue;
         };
+
         let result = address(label).and_then(|provider| {
+            let version = version(&version_expr)?;
+            let constraints = content.take_expr("constraints").map(constraints).transpose()?;
+            let hashes = content.take_expr("hashes").map(hashes).transpose()?;
             let entry = LockEntry {
-                version: version(&version_expr)?,
-                constraints: content
-                    .take_expr("constraints")
-                    .map_or(Ok(String::new()), constraints)?,
-                hashes: content.take_expr("hashes").map_or(Ok(BTreeSet::new()), hashes)?,
+                version,
+                constraints: constraints.unwrap_or_default(),
+                hashes: hashes.unwrap_or_default(),
             };
-            entries.insert(provider.clone(), entry).map_or(Ok(()), |_| {
+
+            if entries.insert(provider.clone(), entry).is_some() {
                 let problem = format!("Provider {provider} has more than one entry");
-                Err(error("Duplicate provider lock", &problem, block.kind.span))
-            })
+                return Err(error("Duplicate provider lock", &problem, block.kind.span));
+            }
+            Ok(())
         });
         diags.take(result);
     }
+
     if diags.has_errors() {
         Err(diags)
     } else {
@@ -77,18 +82,22 @@ fn address(label: &Ident) -> Result<Provider, Diags> {
 
 fn version(expr: &Expr) -> Result<Version, Diags> {
     let text = string(expr, "Missing required argument")?;
-    let exact = text
-        .parse()
-        .ok()
-        .filter(|parsed: &Version| parsed.to_string() == text);
-    let problem = "The version must be exact and complete, such as \"1.2.0\"";
-    exact.ok_or_else(|| error("Invalid provider version number", problem, expr.span))
+    match text.parse::<Version>() {
+        Ok(parsed) if parsed.to_string() == text => Ok(parsed),
+        _ => {
+            let problem = "The version must be exact and complete, such as \"1.2.0\"";
+            Err(error("Invalid provider version number", problem, expr.span))
+        }
+    }
 }
 
 fn constraints(expr: Expr) -> Result<String, Diags> {
     let text = string(&expr, UNSUITABLE)?;
+    if text.is_empty() {
+        return Ok(text);
+    }
+
     let problem = match text.parse::<Constraints>() {
-        _ if text.is_empty() => return Ok(text),
         // Terraform writes prerelease constraints in a shorter form than the canonical one.
         Ok(parsed) if parsed.has_prerelease() || parsed.canonical() == text => return Ok(text),
         Ok(parsed) => format!(
@@ -101,11 +110,6 @@ fn constraints(expr: Expr) -> Result<String, Diags> {
 }
 
 fn hashes(expr: Expr) -> Result<BTreeSet<String>, Diags> {
-    let hash = |item: &Expr| {
-        let hash = Some(string(item, UNSUITABLE)?).filter(|text| matches!(text.find(':'), Some(1..)));
-        let problem = "A hash must start with its scheme, such as \"h1:\"";
-        hash.ok_or_else(|| error("Invalid provider hash string", problem, item.span))
-    };
     let (summary, problem) = match &expr.kind {
         ExprKind::Tuple { items, .. } if !items.is_empty() => return items.iter().map(hash).collect(),
         ExprKind::Tuple { .. } => ("Invalid provider hash set", "The list of hashes is empty"),
@@ -117,10 +121,24 @@ fn hashes(expr: Expr) -> Result<BTreeSet<String>, Diags> {
     Err(error(summary, problem, expr.span))
 }
 
+fn hash(expr: &Expr) -> Result<String, Diags> {
+    let text = string(expr, UNSUITABLE)?;
+    let has_scheme = text.split_once(':').is_some_and(|(scheme, _)| !scheme.is_empty());
+    if !has_scheme {
+        let problem = "A hash must start with its scheme, such as \"h1:\"";
+        return Err(error("Invalid provider hash string", problem, expr.span));
+    }
+    Ok(text)
+}
+
+/// Evaluates a constant string. `null_summary` is the summary of the error for a null value.
 fn string(expr: &Expr, null_summary: &'static str) -> Result<String, Diags> {
     let (value, diags) = evaluate_constant(expr);
+    if diags.has_errors() {
+        return Err(diags);
+    }
+
     let summary = match convert(&value, &Type::String).as_ref().map(Value::as_str) {
-        _ if diags.has_errors() => return Err(diags),
         Ok(Some(text)) => return Ok(text.to_string()),
         Ok(None) => null_summary,
         Err(_) => UNSUITABLE,
