@@ -3,13 +3,14 @@
 use std::{error::Error, path::Path};
 
 fn main() -> Result<(), Box<dyn Error>> {
-    // Asked when it runs: a build folder may be shared by checkouts, and this program with it.
+    // Read at run time, because several checkouts may share a build directory, and this program with it.
     let manifest = std::env::var_os("CARGO_MANIFEST_DIR")
         .ok_or("CARGO_MANIFEST_DIR is not set: run this through cargo")?;
-    let folder = Path::new(&manifest).join("../../proto");
+    let directory = Path::new(&manifest).join("../../proto");
+    println!("cargo::rerun-if-changed={}", directory.display());
+
     let files = ["tfplugin5.proto", "tfplugin6.proto", "goplugin.proto"];
-    println!("cargo::rerun-if-changed={}", folder.display());
-    let descriptors = protox::compile(files, [&folder])?;
+    let descriptors = protox::compile(files, [&directory])?;
     tonic_prost_build::configure()
         .build_server(false)
         .build_transport(false)

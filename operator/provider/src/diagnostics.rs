@@ -25,7 +25,9 @@ pub(crate) fn not_sent(summary: impl Into<String>, detail: impl Into<String>) ->
 /// Converts the failure of a prerequisite, such as the schema request, into that of a call that was never sent.
 pub(crate) fn mark_not_sent(mut diags: Vec<ProviderDiag>) -> Vec<ProviderDiag> {
     for diag in &mut diags {
-        diag.fault = diag.fault.and(Some(CallFailure::NotAsked));
+        if diag.fault.is_some() {
+            diag.fault = Some(CallFailure::NotAsked);
+        }
     }
     diags
 }
@@ -53,7 +55,8 @@ pub(crate) fn plugin_error(detail: String) -> Vec<ProviderDiag> {
 /// Formats an error with its chain of sources.
 pub(crate) fn error_chain(error: &dyn Error) -> String {
     let causes = std::iter::successors(Some(error), |&error| error.source());
-    Vec::from_iter(causes.map(ToString::to_string)).join(": ")
+    let messages: Vec<String> = causes.map(ToString::to_string).collect();
+    messages.join(": ")
 }
 
 pub(crate) fn to_function_error(diags: &[ProviderDiag]) -> ProviderFunctionError {

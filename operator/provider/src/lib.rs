@@ -12,9 +12,16 @@
 //!
 //! - A crash, timeout or invalid response becomes an error that names the provider and the call.
 //! - Responses and logs use bounded memory.
-//! - A process is reused only by the same tenant with the same inputs, and never after a failure.
-//! - Shared schemas come from a process that received no tenant data.
-//! - A sidecar serves one run at a time. A run never reconnects, so no request is sent twice.
+//! - A provider ends with its parent, together with its children, and its supervisor exits only after all of them. In
+//!   the CLI, the children of a provider that exits normally survive.
+//! - A process is reused only by the same tenant with the same files, variables and configuration, and never after a
+//!   failure or by an apply that has waited. The exception is a shared check ([`Purpose::SharedCheck`]), from which
+//!   only "nothing changed" is concluded.
+//! - Shared schemas come from a process that received no tenant data. A schema from a tenant's environment
+//!   ([`Plugins::schema_in_environment`]) is not shared.
+//! - A start waits for memory for a bounded time, and only while another run or an idle process can free some.
+//! - A sidecar serves one run at a time, with one configuration. A run never reconnects, so no request is sent twice.
+//! - No process hangs or panics for lack of a thread: threads come from `thread::Builder`, whose error is handled.
 //!
 //! # Modules
 //!

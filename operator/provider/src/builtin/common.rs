@@ -8,6 +8,7 @@ use ashlar_value::{
 
 use crate::diagnostics;
 
+/// Returns an attribute of type `ty` with the flags that `set` enables.
 pub(super) fn attribute(ty: Type, set: impl FnOnce(&mut Attribute)) -> Attribute {
     let mut attribute = Attribute {
         ty: AttributeType::Plain(ty),
@@ -46,12 +47,14 @@ pub(super) fn get(object: &Value, name: &str) -> Value {
     object.attr(name).unwrap_or_else(|| Value::null(Type::Dynamic))
 }
 
-/// Returns `object` with some attributes replaced. It shares the other values and the attribute names.
+/// Returns `object` with some attributes replaced. A change of `None` leaves its attribute as it is. The result shares
+/// the other values and the attribute names.
 pub(super) fn with_attributes<const N: usize>(object: &Value, changes: [(&str, Option<Value>); N]) -> Value {
     let is_changed = changes.iter().any(|(_, value)| value.is_some());
     let Some(attributes) = object.as_entries().filter(|_| is_changed) else {
         return object.clone();
     };
+
     let mut attributes = attributes.clone();
     for (name, value) in changes {
         if let Some((attribute, value)) = attributes.get_mut(name).zip(value) {

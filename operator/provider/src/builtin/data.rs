@@ -68,13 +68,19 @@ pub(super) fn with_null_store(object: &Value) -> Value {
 
 pub(super) fn plan(prior: &Value, proposed: &Value) -> Result<PlannedObject, ProviderDiag> {
     let (mut state, is_triggered) = plan_data(prior, proposed);
-    let mut requires_replace = Vec::from_iter(is_triggered.then(|| Path::root().attr("triggers_replace")));
+    let mut requires_replace = Vec::new();
+    if is_triggered {
+        requires_replace.push(Path::root().attr("triggers_replace"));
+    }
+
     if let Some(config) = proposed.attr("store") {
         let (block, replaces) = store::plan(&get(prior, "store"), &config)?;
         state = with_attributes(&state, [("store", Some(block))]);
-        requires_replace
-            .extend((replaces && !prior.is_null()).then(|| Path::root().attr("store").attr("input")));
+        if replaces && !prior.is_null() {
+            requires_replace.push(Path::root().attr("store").attr("input"));
+        }
     }
+
     Ok(PlannedObject {
         state: Some(state),
         requires_replace,
@@ -94,16 +100,21 @@ fn plan_data(prior: &Value, proposed: &Value) -> (Value, bool) {
     if proposed.as_entries().is_none() {
         return (proposed.clone(), false);
     }
+
     let input = get(proposed, "input");
     let replaced = !prior.is_null() && get(prior, "triggers_replace") != get(proposed, "triggers_replace");
     let is_new = prior.is_null() || replaced;
+
     let output = if is_new && input.is_null() {
         // A null input gives a null output, which is known at plan time.
         Some(input)
+    } else if is_new || get(prior, "input") != input {
+        Some(Value::unknown(input.ty()))
     } else {
-        (is_new || get(prior, "input") != input).then(|| Value::unknown(input.ty()))
+        None
     };
     let id = is_new.then(|| UNKNOWN_ID.clone());
+
     let planned = with_attributes(proposed, [("id", id), ("output", output)]);
     (planned, replaced)
 }

@@ -14,18 +14,26 @@ use ashlar_value::{
 };
 
 pub(super) fn signatures() -> BTreeMap<Arc<str>, Function> {
-    let function = |param: &str, ty, unknown, result| Function {
-        params: vec![Parameter {
-            name: param.to_owned(),
-            ty,
-            null: false,
-            unknown,
-        }],
+    let value = Parameter {
+        name: "value".to_owned(),
+        ty: Type::Dynamic,
+        null: false,
+        unknown: true,
+    };
+    let source = Parameter {
+        name: "src".to_owned(),
+        ty: Type::String,
+        null: false,
+        unknown: false,
+    };
+    let function = |parameter, result| Function {
+        params: vec![parameter],
         variadic: None,
         result,
     };
-    let decode = function("src", Type::String, false, Type::Dynamic);
-    let encode = || function("value", Type::Dynamic, true, Type::String);
+
+    let decode = function(source, Type::Dynamic);
+    let encode = || function(value.clone(), Type::String);
     BTreeMap::from([
         ("decode_tfvars".into(), decode),
         ("encode_expr".into(), encode()),
@@ -62,12 +70,15 @@ fn unknown_text(prefix: Option<&str>) -> Value {
 
 /// The first character of the value's literal, if that is certain.
 fn opening_delimiter(value: &Value) -> Option<&'static str> {
-    ops::range(value).not_null.then_some(match value.ty() {
-        Type::String => "\"",
-        Type::List(_) | Type::Set(_) | Type::Tuple(_) => "[",
-        Type::Map(_) | Type::Object(_) => "{",
-        Type::Dynamic | Type::Bool | Type::Number => return None,
-    })
+    if !ops::range(value).not_null {
+        return None;
+    }
+    match value.ty() {
+        Type::String => Some("\""),
+        Type::List(_) | Type::Set(_) | Type::Tuple(_) => Some("["),
+        Type::Map(_) | Type::Object(_) => Some("{"),
+        Type::Dynamic | Type::Bool | Type::Number => None,
+    }
 }
 
 fn encode_tfvars(value: &Value) -> Result<String, String> {
@@ -89,12 +100,14 @@ fn decode_tfvars(text: &str) -> Result<Value, String> {
     let file = sources.add("decode_tfvars", text);
     let (body, syntax) = parse_file(&sources, file);
     check(&syntax, "the string is not valid .tfvars syntax", &sources)?;
+
     let (assignments, blocks) = only_arguments(body);
     check(
         &blocks,
         "the string may contain only variable assignments",
         &sources,
     )?;
+
     let entries = assignments.into_iter().map(|assignment| {
         let (value, diags) = evaluate_constant(&assignment.expr);
         check(&diags, "failed to evaluate a variable value", &sources).map(|()| (assignment.name.name, value))
@@ -104,11 +117,12 @@ fn decode_tfvars(text: &str) -> Result<Value, String> {
 
 /// Fails with the first error and its position.
 fn check(diags: &Diags, context: &str, sources: &Sources) -> Result<(), String> {
-    diags.iter().find(|diag| diag.is_error()).map_or(Ok(()), |diag| {
-        let start = diag.subject.and_then(|span| Some(sources.resolve(span)?.start));
-        let position = start.map(|start| format!(" (line {}, column {})", start.line, start.column));
-        Err(format!("{context}: {diag}{}", position.unwrap_or_default()))
-    })
+    let Some(diag) = diags.iter().find(|diag| diag.is_error()) else {
+        return Ok(());
+    };
+    let start = diag.subject.and_then(|span| Some(sources.resolve(span)?.start));
+    let position = start.map(|start| format!(" (line {}, column {})", start.line, start.column));
+    Err(format!("{context}: {diag}{}", position.unwrap_or_default()))
 }
 
 #[cfg(test)]

@@ -9,8 +9,12 @@ use super::common::{check_resource_type, error};
 
 /// Converts the state of a `null_resource`. Its `triggers` become `triggers_replace`.
 pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, ProviderDiag> {
-    check_resource_type(request.kind).map_or(Ok(()), Err)?;
-    let (provider, kind) = (request.source_provider, request.source_kind);
+    if let Some(error) = check_resource_type(request.kind) {
+        return Err(error);
+    }
+
+    let provider = request.source_provider;
+    let kind = request.source_kind;
     let unsupported = |part: &str| {
         let detail = format!(
             "Expected a null_resource of hashicorp/null as the origin of this move, but found {kind} of \
@@ -18,15 +22,16 @@ pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, Provi
         );
         error(format!("Unsupported source {part} for move operation"), detail)
     };
-    let state = match (provider.ends_with("/hashicorp/null"), kind) {
-        (true, "null_resource") => {
-            from_null_resource(request.json).map_err(|detail| error("Invalid stored object", detail))
-        }
-        (true, _) => Err(unsupported("resource type")),
-        (false, _) => Err(unsupported("provider")),
-    };
+    if !provider.ends_with("/hashicorp/null") {
+        return Err(unsupported("provider"));
+    }
+    if kind != "null_resource" {
+        return Err(unsupported("resource type"));
+    }
+
+    let state = from_null_resource(request.json).map_err(|detail| error("Invalid stored object", detail))?;
     Ok(MovedObject {
-        state: Some(state?),
+        state: Some(state),
         ..MovedObject::default()
     })
 }
@@ -39,6 +44,7 @@ fn from_null_resource(stored: &[u8]) -> Result<Value, String> {
             error.message
         )
     })?;
+
     let attribute = |name| state.as_entries()?.get(name);
     let id = attribute("id").ok_or("The state of the null_resource is null.")?;
     let triggers = attribute("triggers").and_then(Value::as_entries).cloned();
@@ -48,7 +54,10 @@ fn from_null_resource(stored: &[u8]) -> Result<Value, String> {
 
 /// Imports any ID, as an object whose other attributes are null.
 pub(super) fn import(request: &ImportRequest<'_>) -> Result<ImportedObject, ProviderDiag> {
-    check_resource_type(request.kind).map_or(Ok(()), Err)?;
+    if let Some(error) = check_resource_type(request.kind) {
+        return Err(error);
+    }
+
     let id = match request.of {
         ImportKey::Id(id) => Value::string(id),
         ImportKey::Identity(identity) => match identity.data() {

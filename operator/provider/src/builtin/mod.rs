@@ -138,7 +138,10 @@ impl Provider for Builtin {
     }
 
     async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        check_resource_type(kind).map_or_else(|| read_only_errors(config), |diag| vec![diag])
+        match check_resource_type(kind) {
+            Some(diag) => vec![diag],
+            None => read_only_errors(config),
+        }
     }
 
     async fn validate_data(&self, _kind: &str, config: &Value) -> Vec<ProviderDiag> {
@@ -182,6 +185,7 @@ impl Provider for Builtin {
         if let Some(diag) = check_resource_type(request.kind) {
             return failure(diag);
         }
+
         let ty = if self.has_store {
             &DATA_TYPE_WITH_STORE
         } else {
@@ -209,20 +213,26 @@ impl Provider for Builtin {
     }
 
     async fn move_state(&self, request: MoveRequest<'_>) -> ProviderResponse<MovedObject> {
-        import::move_state(&request).map_or_else(failure, |mut moved| {
-            self.complete(&mut moved.state);
-            ProviderResponse::ok(moved)
-        })
+        match import::move_state(&request) {
+            Ok(mut moved) => {
+                self.complete(&mut moved.state);
+                ProviderResponse::ok(moved)
+            }
+            Err(diag) => failure(diag),
+        }
     }
 
     async fn import(
         &self,
         request: ImportRequest<'_>,
     ) -> ProviderResponse<(Vec<ImportedObject>, Option<Deferred>)> {
-        import::import(&request).map_or_else(failure, |mut object| {
-            self.complete(&mut object.state);
-            ProviderResponse::ok((vec![object], None))
-        })
+        match import::import(&request) {
+            Ok(mut object) => {
+                self.complete(&mut object.state);
+                ProviderResponse::ok((vec![object], None))
+            }
+            Err(diag) => failure(diag),
+        }
     }
 
     async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
@@ -234,8 +244,10 @@ impl Provider for Builtin {
     }
 
     async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
-        data::plan(request.prior, request.proposed)
-            .map_or_else(failure, |planned| respond(request.kind, planned))
+        match data::plan(request.prior, request.proposed) {
+            Ok(planned) => respond(request.kind, planned),
+            Err(diag) => failure(diag),
+        }
     }
 
     async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {

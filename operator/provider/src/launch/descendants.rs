@@ -25,16 +25,20 @@ pub(super) fn kill_all(scope: Option<&SignalScope>, cgroup: &Cgroup, report: imp
         scope.kill_all();
     }
     cgroup.kill();
-    let (started, mut report) = (Instant::now(), Some(report));
+
+    let started = Instant::now();
+    let mut report = Some(report);
     loop {
         let listed = kill_children();
         // Limit the reaping in each round, so that a constant supply of zombies cannot delay the killing.
         let Some(reaped) = reap(listed + 1) else { return };
+
         if let Some(report) = report.take_if(|_| started.elapsed() > REPORT_AFTER) {
             report();
         }
         if reaped == 0 {
-            std::thread::sleep(if report.is_some() { SHORT_PAUSE } else { LONG_PAUSE });
+            let has_reported = report.is_none();
+            std::thread::sleep(if has_reported { LONG_PAUSE } else { SHORT_PAUSE });
         }
     }
 }

@@ -17,6 +17,12 @@ const ELF_MAGIC: &[u8] = b"\x7fELF";
 /// Enough for the ELF program headers or a `#!` line.
 const HEADER_BYTES: u64 = 4096;
 
+/// The offsets of the ELF header's `EI_DATA` and `e_machine` fields.
+const ELF_BYTE_ORDER: usize = 5;
+const ELF_MACHINE: usize = 18;
+const ELF_CLASS_64: u8 = 2;
+const ELF_LITTLE_ENDIAN: u8 = 1;
+
 /// Replaces the error of a failed `exec` with its cause, if the cause can be determined. `search_path` is the `PATH` that
 /// was used.
 pub(crate) fn explain(program: &Path, search_path: Option<&OsStr>, error: io::Error) -> io::Error {
@@ -32,6 +38,7 @@ pub(crate) fn explain(program: &Path, search_path: Option<&OsStr>, error: io::Er
     }
 }
 
+/// The file that `exec` would run, if it exists.
 fn locate(program: &Path, search_path: Option<&OsStr>) -> Option<PathBuf> {
     if program.components().count() > 1 {
         return program.exists().then(|| program.to_owned());
@@ -54,9 +61,14 @@ fn denied(path: &Path) -> Option<String> {
     Some(cause.to_owned())
 }
 
+/// Opens a regular file and reads its first bytes.
 fn open(path: &Path) -> Option<(File, Vec<u8>)> {
     // Opening a named pipe would block.
-    let file = path.is_file().then(|| File::open(path))?.ok()?;
+    if !path.is_file() {
+        return None;
+    }
+
+    let file = File::open(path).ok()?;
     let mut header = Vec::new();
     (&file).take(HEADER_BYTES).read_to_end(&mut header).ok()?;
     Some((file, header))
@@ -67,6 +79,7 @@ pub(crate) fn wrong_platform(path: &Path) -> Option<String> {
     let (_, header) = open(path)?;
     let target = match header.as_slice() {
         [b'M', b'Z', ..] => "Windows",
+        // A 64-bit Mach-O file, or a universal binary.
         [0xcf, 0xfa, 0xed, 0xfe, ..] | [0xca, 0xfe, 0xba, 0xbe, ..] if OS != "macos" => "macOS",
         other if !other.starts_with(ELF_MAGIC) => return None,
         _ if OS == "macos" => "Linux",
@@ -79,9 +92,9 @@ pub(crate) fn wrong_platform(path: &Path) -> Option<String> {
 }
 
 fn elf_architecture(header: &[u8]) -> Option<&'static str> {
-    let machine = match header.get(5)? {
-        1 => u16::from_le_bytes(field(header, 18)?),
-        _ => u16::from_be_bytes(field(header, 18)?),
+    let machine = match *header.get(ELF_BYTE_ORDER)? {
+        ELF_LITTLE_ENDIAN => u16::from_le_bytes(field(header, ELF_MACHINE)?),
+        _ => u16::from_be_bytes(field(header, ELF_MACHINE)?),
     };
     Some(match machine {
         3 => "x86",
@@ -98,16 +111,9 @@ fn elf_architecture(header: &[u8]) -> Option<&'static str> {
 fn missing_interpreter(path: &Path) -> Option<String> {
     let (file, header) = open(path)?;
     if let Some(script) = header.strip_prefix(b"#!") {
-        let line = String::from_utf8_lossy(script.split(|byte| *byte == b'\n').next()?);
-        let interpreter = line.split([' ', '\t']).find(|word| !word.is_empty())?;
-        let remedy = if interpreter.ends_with('\r') {
-            "Convert the script's line endings from CRLF to LF"
-        } else {
-            SHELL_REMEDY
-        };
-        return (!Path::new(interpreter).exists())
-            .then(|| format!("the script's interpreter {interpreter:?} does not exist. {remedy}"));
+        return missing_script_interpreter(script);
     }
+
     let loader = elf_loader(&file, &header).filter(|loader| !Path::new(loader).exists())?;
     Some(format!(
         "the program is dynamically linked and its ELF loader {loader:?} does not exist. Use a statically linked build, or \
@@ -115,18 +121,48 @@ fn missing_interpreter(path: &Path) -> Option<String> {
     ))
 }
 
+/// `script` is the text after `#!`.
+fn missing_script_interpreter(script: &[u8]) -> Option<String> {
+    let line = String::from_utf8_lossy(script.split(|byte| *byte == b'\n').next()?);
+    let interpreter = line.split([' ', '\t']).find(|word| !word.is_empty())?;
+    if Path::new(interpreter).exists() {
+        return None;
+    }
+
+    let remedy = if interpreter.ends_with('\r') {
+        "Convert the script's line endings from CRLF to LF"
+    } else {
+        SHELL_REMEDY
+    };
+    Some(format!(
+        "the script's interpreter {interpreter:?} does not exist. {remedy}"
+    ))
+}
+
 /// Reads the `PT_INTERP` segment of a 64-bit little-endian ELF file.
 fn elf_loader(file: &File, header: &[u8]) -> Option<String> {
     const PT_INTERP: u32 = 3;
     const ENTRY_BYTES: usize = 56;
-    header.strip_prefix(ELF_MAGIC)?.strip_prefix(&[2, 1])?;
-    let table = usize::try_from(u64::from_le_bytes(field(header, 32)?)).ok()?;
-    let count = u16::from_le_bytes(field(header, 56)?);
+    // The offsets of `e_phoff` and `e_phnum` in the ELF header, and of `p_offset` in a program header.
+    const TABLE_START: usize = 32;
+    const TABLE_LENGTH: usize = 56;
+    const SEGMENT_START: usize = 8;
+
+    if !header
+        .strip_prefix(ELF_MAGIC)?
+        .starts_with(&[ELF_CLASS_64, ELF_LITTLE_ENDIAN])
+    {
+        return None;
+    }
+
+    let table = usize::try_from(u64::from_le_bytes(field(header, TABLE_START)?)).ok()?;
+    let count = u16::from_le_bytes(field(header, TABLE_LENGTH)?);
     let mut entries = header.get(table..)?.chunks_exact(ENTRY_BYTES).take(count.into());
     let entry = entries.find(|entry| entry.starts_with(&PT_INTERP.to_le_bytes()))?;
+
+    let segment = u64::from_le_bytes(field(entry, SEGMENT_START)?);
     let mut name = [0; 256];
-    file.read_at(&mut name, u64::from_le_bytes(field(entry, 8)?))
-        .ok()?;
+    file.read_at(&mut name, segment).ok()?;
     Some(String::from_utf8_lossy(name.split(|byte| *byte == 0).next()?).into_owned())
 }
 

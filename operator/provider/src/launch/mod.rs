@@ -4,6 +4,9 @@
 //! its own package and the paths in the request. It can write only to the request's writable paths. The operator's
 //! token and the directories of other Workspaces are inaccessible. Unix and TCP connections are not restricted, because
 //! a provider must reach its API.
+//!
+//! A provider ends with its parent, together with its children. A sandboxed one runs under a supervisor, which exits only
+//! after all of them have.
 
 mod descendants;
 pub(crate) mod executable;
@@ -37,6 +40,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> LaunchError {
         Ok(request) => request,
         Err(error) => return error,
     };
+
     if request.is_supervised {
         let launcher_arguments = std::env::args_os().take(prefix_length).skip(1).collect();
         return supervisor::run(request, launcher_arguments);
@@ -44,19 +48,23 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> LaunchError {
     if let Err(error) = prepare(&request) {
         return error;
     }
+
     let mut command = Command::new(&request.binary);
     command.args(&request.arguments);
+    // The program's own variables arrive with a prefix, so that they cannot affect this process.
     for (name, value) in std::env::vars_os() {
         if let Some(original) = name.as_bytes().strip_prefix(PROGRAM_VARIABLE_PREFIX.as_bytes()) {
             command.env(OsStr::from_bytes(original), value).env_remove(&name);
         }
     }
+
     let search_path =
         std::env::var_os(program_variable("PATH".as_ref())).or_else(|| std::env::var_os("PATH"));
     let error = executable::explain(&request.binary, search_path.as_deref(), command.exec());
     LaunchError::Exec(request.binary, explain_spawn_error(error))
 }
 
+/// Applies the request's cgroup, user, limits and sandbox to this process.
 fn prepare(request: &LaunchRequest) -> Result<(), LaunchError> {
     for directory in &request.join {
         cgroup::join(directory).map_err(LaunchError::Cgroup)?;
@@ -64,11 +72,13 @@ fn prepare(request: &LaunchRequest) -> Result<(), LaunchError> {
     // Changing the user clears the parent-death signal, so it must come first.
     request.limits.apply().map_err(LaunchError::Bounds)?;
     os::exit_with_parent().map_err(LaunchError::Limit)?;
+
     // The parent may have exited before the signal was set.
     let parent = Pid::as_raw(rustix::process::getppid());
     if u32::try_from(parent) != Ok(request.parent) {
         return Err(LaunchError::Orphan);
     }
+
     if request.mode == SandboxMode::Off {
         return Ok(());
     }

@@ -39,20 +39,21 @@ const SIGNAL_EXIT_BASE: i32 = 128;
 /// Runs the program, kills its descendants, and exits with the program's status. Returns only if the program could not
 /// be started. `launcher_arguments` select the `launch` subcommand.
 pub(crate) fn run(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> LaunchError {
-    match start(request, launcher_arguments) {
-        Ok(status) => {
-            if let Some(signal) = status.signal().and_then(Signal::from_named_raw) {
-                exit_by_signal(signal);
-            }
-            let code = status
-                .code()
-                .or_else(|| Some(SIGNAL_EXIT_BASE + status.signal()?));
-            std::process::exit(code.unwrap_or(1))
-        }
-        Err(error) => error,
+    let status = match start(request, launcher_arguments) {
+        Ok(status) => status,
+        Err(error) => return error,
+    };
+
+    if let Some(signal) = status.signal().and_then(Signal::from_named_raw) {
+        exit_by_signal(signal);
     }
+    let code = status
+        .code()
+        .or_else(|| Some(SIGNAL_EXIT_BASE + status.signal()?));
+    std::process::exit(code.unwrap_or(1))
 }
 
+/// Launches the program as a child, and returns its status once it and all of its descendants have exited.
 fn start(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> Result<ExitStatus, LaunchError> {
     // Raising the program's fatal signal in this process must not create a core dump.
     disable_core_dumps().map_err(LaunchError::Limit)?;
@@ -63,6 +64,7 @@ fn start(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> Result<Ex
     let scope = SignalScope::enter()?;
     // A program cannot report its own OOM kill or its survivors, so keep a copy of standard error for those messages.
     let stderr = io::stderr().as_fd().try_clone_to_owned().ok().map(File::from);
+
     let inner = LaunchRequest {
         join: cgroup.directories.clone(),
         is_supervised: false,
@@ -76,29 +78,39 @@ fn start(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> Result<Ex
         .process_group(0)
         .spawn();
     let child = started.map_err(|error| LaunchError::Exec(inner.binary, explain_spawn_error(error)))?;
-    // Release the output pipes, so that the parent notices when the program closes them.
-    if let Ok(discard) = OpenOptions::new().write(true).open("/dev/null") {
-        // If this fails, the pipes close when the supervisor exits.
-        let _ = rustix::stdio::dup2_stdout(&discard);
-        let _ = rustix::stdio::dup2_stderr(&discard);
-    }
+    release_output();
+
     let status = events.wait_for(child.id());
     descendants::kill_all(scope.as_ref(), &cgroup, || {
         if let Some(stderr) = &stderr {
             report_survivors(stderr, inner.is_user_command);
         }
     });
-    if let (Some(mut stderr), Some(bytes)) = (stderr, inner.limits.cgroup.memory)
+    if let (Some(stderr), Some(bytes)) = (stderr, inner.limits.cgroup.memory)
         && cgroup.ran_out_of_memory()
     {
-        let _ = writeln!(
-            stderr,
-            "fatal error: out of memory; the provider exceeded its cgroup limit of {} MiB \
-             (providers.cgroup.memoryMiB)",
-            bytes >> 20
-        );
+        report_out_of_memory(&stderr, bytes);
     }
     Ok(status)
+}
+
+/// Releases the output pipes, so that the parent notices when the program closes them.
+fn release_output() {
+    if let Ok(discard) = OpenOptions::new().write(true).open("/dev/null") {
+        // If this fails, the pipes close when the supervisor exits.
+        let _ = rustix::stdio::dup2_stdout(&discard);
+        let _ = rustix::stdio::dup2_stderr(&discard);
+    }
+}
+
+/// The line starts like a crash report of the Go runtime, so that the parent includes it in the call's error.
+fn report_out_of_memory(mut stderr: &File, limit: u64) {
+    let _ = writeln!(
+        stderr,
+        "fatal error: out of memory; the provider exceeded its cgroup limit of {} MiB \
+         (providers.cgroup.memoryMiB)",
+        limit >> 20
+    );
 }
 
 /// Writes a line for a command's output, or an entry for a provider's log.
@@ -146,6 +158,7 @@ impl Events {
 
     /// Waits until `child` exits or standard input closes, and returns the supervisor's exit status.
     fn wait_for(mut self, child: u32) -> ExitStatus {
+        // A raw status has the exit code in its second byte.
         let killed = ExitStatus::from_raw((SIGNAL_EXIT_BASE + Signal::KILL.as_raw()) << 8);
         self.runtime.block_on(async {
             tokio::select! {

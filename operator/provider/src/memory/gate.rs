@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 
 use super::{
     private_memory,
-    rules::{Decision, Demand, RunId},
+    rules::{Decision, Demand, RunId, WaitState},
 };
 use crate::sandbox::cgroup::{MemoryCgroup, MemoryUsage};
 
@@ -32,6 +32,10 @@ const DEFAULT_ESTIMATE: u64 = 256 << 20;
 const MAX_ESTIMATES: usize = 256;
 /// The bit that ranks a run behind all runs without it.
 const DEFERRED: RunId = 1 << 63;
+
+fn is_deferred(run: RunId) -> bool {
+    run & DEFERRED != 0
+}
 
 /// Admits provider starts within the memory limit of one cgroup. All runs in that cgroup share it.
 pub struct MemoryGate {
@@ -66,8 +70,8 @@ impl ActiveProcess {
         if self.reserved == 0 || self.since.elapsed() >= RESERVATION_PERIOD {
             return 0;
         }
-        self.reserved
-            .saturating_sub(self.pid.and_then(private_memory).unwrap_or(0))
+        let used = self.pid.and_then(private_memory).unwrap_or(0);
+        self.reserved.saturating_sub(used)
     }
 }
 
@@ -90,13 +94,18 @@ impl State {
         }
     }
 
+    /// The runs whose namespace has no process, provided that several runs of another namespace have one. Deferred runs
+    /// are left out.
     fn below_share(&self, active: &BTreeSet<RunId>) -> BTreeSet<RunId> {
-        let holders = Vec::from_iter(active.iter().filter_map(|run| self.namespaces.get(run)));
-        let distinct = BTreeSet::from_iter(holders.iter().copied());
-        let is_uneven = distinct.len() < holders.len();
+        let holders: Vec<&String> = active.iter().filter_map(|run| self.namespaces.get(run)).collect();
+        let distinct: BTreeSet<&String> = holders.iter().copied().collect();
+        if distinct.len() == holders.len() {
+            return BTreeSet::new();
+        }
+
         self.namespaces
             .iter()
-            .filter(|(run, namespace)| is_uneven && **run & DEFERRED == 0 && !distinct.contains(namespace))
+            .filter(|(run, namespace)| !is_deferred(**run) && !distinct.contains(namespace))
             .map(|(run, _)| *run)
             .collect()
     }
@@ -171,9 +180,10 @@ impl RunGate {
     pub(crate) async fn yield_to_other_runs(&self) {
         let must_wait = || {
             let state = self.gate.state.lock();
-            state.waiting.values().any(|run| run & DEFERRED == 0)
-                && state.active.values().all(|process| process.run != self.run)
+            let is_other_waiting = state.waiting.values().any(|run| !is_deferred(*run));
+            is_other_waiting && state.active.values().all(|process| process.run != self.run)
         };
+
         let since = Instant::now();
         while must_wait() && since.elapsed() < self.gate.max_wait {
             tokio::time::sleep(POLL_INTERVAL).await;
@@ -196,6 +206,7 @@ impl RunGate {
                 return Ok(admission);
             };
             let is_overdue = self.timed_out.load(Ordering::Relaxed) || since.elapsed() >= self.gate.max_wait;
+
             // The pool takes its own lock in `reclaim`, so the decision is made in two steps.
             let demand = self.gate.state.lock().demand(self.run, binary, usage);
             let needs_memory = demand.needs_memory();
@@ -203,9 +214,12 @@ impl RunGate {
             {
                 let mut state = self.gate.state.lock();
                 let demand = state.demand(self.run, binary, usage);
-                // If another start took the memory in between, idle processes get their turn at the next poll.
-                let is_reclaiming = is_reclaiming || !needs_memory;
-                match demand.decide(is_reclaiming, is_overdue) {
+                let wait = WaitState {
+                    // If another start took the memory in between, idle processes get their turn at the next poll.
+                    is_reclaiming: is_reclaiming || !needs_memory,
+                    is_overdue,
+                };
+                match demand.decide(wait) {
                     Decision::Start => {
                         admission.activate(&mut state, demand.estimate);
                         drop(state);
@@ -218,9 +232,12 @@ impl RunGate {
                     }
                 };
             }
-            if !is_reclaiming && !std::mem::replace(&mut is_logged, true) {
+
+            if !is_reclaiming && !is_logged {
+                is_logged = true;
                 tracing::info!(provider = %provider.for_display(), "waiting for memory to start a provider");
             }
+
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
@@ -325,7 +342,7 @@ mod tests {
                 .state
                 .lock()
                 .demand(run.run, binary, MemoryUsage { used, limit: 1000 });
-            demand.decide(false, false) == Decision::Start
+            demand.decide(WaitState::default()) == Decision::Start
         };
         let _first = first.admit_running(binary);
         assert!(!starts(&other, 650));

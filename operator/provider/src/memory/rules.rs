@@ -24,6 +24,15 @@ pub(super) struct Demand {
     pub(super) below_share: BTreeSet<RunId>,
 }
 
+/// The circumstances of a start that may have to wait.
+#[derive(Clone, Copy, Default)]
+pub(super) struct WaitState {
+    /// Whether idle processes are stopping.
+    pub(super) is_reclaiming: bool,
+    /// Whether the start has waited for the maximum time.
+    pub(super) is_overdue: bool,
+}
+
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Decision {
     Start,
@@ -37,13 +46,13 @@ impl Demand {
         self.is_next() && !self.fits()
     }
 
-    /// `is_reclaiming`: idle processes are stopping. `is_overdue`: the start has waited for the maximum time.
-    pub(super) fn decide(&self, is_reclaiming: bool, is_overdue: bool) -> Decision {
+    pub(super) fn decide(&self, wait: WaitState) -> Decision {
         let mut others = self.active.iter().filter(|run| **run != self.run);
-        let can_improve = is_reclaiming || others.any(|run| !self.waiting.contains(run));
+        let can_improve = wait.is_reclaiming || others.any(|run| !self.waiting.contains(run));
+
         if self.is_next() && (self.fits() || !can_improve) {
             Decision::Start
-        } else if !is_overdue {
+        } else if !wait.is_overdue {
             Decision::Wait
         } else if self.fits() || self.active.contains(&self.run) {
             // A run with processes may be in the middle of an apply, and frees memory only by finishing.
@@ -63,7 +72,11 @@ impl Demand {
         // An additional run leaves more memory free, because the active runs may need further processes.
         let is_additional = !self.active.is_empty() && !self.active.contains(&self.run);
         let may_borrow = self.below_share.contains(&self.run);
-        let margin = self.limit / if is_additional && !may_borrow { 4 } else { 10 };
+        let margin = if is_additional && !may_borrow {
+            self.limit / 4
+        } else {
+            self.limit / 10
+        };
         self.committed + self.estimate + margin <= self.limit
     }
 }
@@ -87,8 +100,12 @@ mod tests {
 
     fn check(committed: u64, active: &[RunId], waiting: &[RunId], in_time: Decision, overdue: Decision) {
         let demand = demand(committed, active, waiting);
-        assert_eq!(demand.decide(false, false), in_time);
-        assert_eq!(demand.decide(false, true), overdue);
+        let late = WaitState {
+            is_overdue: true,
+            ..WaitState::default()
+        };
+        assert_eq!(demand.decide(WaitState::default()), in_time);
+        assert_eq!(demand.decide(late), overdue);
     }
 
     #[test]
@@ -113,6 +130,10 @@ mod tests {
         check(1000, &[5], &[5], Start, Start);
         check(1000, &[5, 6], &[5, 6], Start, Start);
         check(1000, &[4, 5], &[4, 5], Wait, Start);
-        assert_eq!(demand(1000, &[], &[]).decide(true, false), Wait);
+        let reclaiming = WaitState {
+            is_reclaiming: true,
+            ..WaitState::default()
+        };
+        assert_eq!(demand(1000, &[], &[]).decide(reclaiming), Wait);
     }
 }

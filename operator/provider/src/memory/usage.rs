@@ -12,6 +12,7 @@ const MAX_DESCENDANTS: usize = 256;
 /// the processes of one binary share them.
 pub(crate) fn private_memory(pid: u32) -> Option<u64> {
     let mut total = process_memory(pid)?;
+
     let mut level = vec![pid];
     let mut counted = 0;
     for _ in 0..MAX_DEPTH {
@@ -31,9 +32,8 @@ pub(crate) fn private_memory(pid: u32) -> Option<u64> {
 
 fn process_memory(pid: u32) -> Option<u64> {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let own = ["RssAnon:", "RssShmem:"].map(|name| parse_size(&status, name));
-    match own {
-        [Some(anonymous), Some(shared)] => Some(anonymous + shared),
+    match (parse_size(&status, "RssAnon:"), parse_size(&status, "RssShmem:")) {
+        (Some(anonymous), Some(shared)) => Some(anonymous + shared),
         // Some sandboxed kernels report only the total.
         _ => parse_size(&status, "VmRSS:"),
     }
@@ -62,6 +62,7 @@ pub fn has_spare_memory(reclaimable: u64) -> bool {
     let meminfo = fs::read_to_string("/proc/meminfo").unwrap_or_default();
     let host = parse_size(&meminfo, "MemAvailable:").zip(parse_size(&meminfo, "MemTotal:"));
     let container = MemoryCgroup::current().and_then(|cgroup| cgroup.usage());
+
     host.is_some_and(|(available, total)| available + reclaimable >= total / 4)
         && container.is_none_or(|usage| usage.used.saturating_sub(reclaimable) <= usage.limit / 10 * 6)
 }

@@ -19,8 +19,9 @@ const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_path", "config_paths"];
 pub(crate) fn withhold(environment: &mut Environment, config: &Value) -> bool {
     let (Environment::Inherited(env) | Environment::Only(env)) = environment;
     let is_default = lookup(env, DEFAULT_KUBECONFIG).is_some_and(|path| lookup(env, VARIABLE) == Some(path));
-    let is_withheld = is_default
-        && (selects_cluster(config) || CLUSTER_VARIABLES.iter().any(|name| lookup(env, name).is_some()));
+    let has_cluster_variable = || CLUSTER_VARIABLES.iter().any(|name| lookup(env, name).is_some());
+
+    let is_withheld = is_default && (selects_cluster(config) || has_cluster_variable());
     if is_withheld {
         env.retain(|(name, _)| name != VARIABLE);
     }
@@ -38,12 +39,16 @@ fn selects_cluster(config: &Value) -> bool {
     if let Some(blocks) = config.as_items() {
         return blocks.iter().any(selects_cluster);
     }
+
     let is_set = |name: &str| config.attr(name).is_some_and(|value| !value.is_null());
     let reads_kubeconfig = config.attr("config_path").is_some();
+    if reads_kubeconfig && CLUSTER_ARGUMENTS.into_iter().any(is_set) {
+        return true;
+    }
+
     // The helm and flux providers nest these arguments.
     let nested = config.attr("kubernetes");
-    (reads_kubeconfig && CLUSTER_ARGUMENTS.into_iter().any(is_set))
-        || nested.is_some_and(|nested| !nested.is_known() || selects_cluster(&nested))
+    nested.is_some_and(|nested| !nested.is_known() || selects_cluster(&nested))
 }
 
 #[cfg(test)]

@@ -17,6 +17,7 @@ fn add_variables(environment: &mut Environment, container_limit: Option<u64>) {
     if environment.contains("GOGC") || environment.contains("GOMEMLIMIT") {
         return;
     }
+
     let limit = container_limit.map_or(SOFT_LIMIT, |limit| SOFT_LIMIT.min(limit / 4));
     let (Environment::Inherited(variables) | Environment::Only(variables)) = environment;
     variables.push(("GOGC".into(), "400".into()));

@@ -78,6 +78,7 @@ enum Backend {
     Sidecar(Sidecar, SidecarConfigDigest),
 }
 
+/// What the run knows about one provider, and holds for it.
 struct ProviderSlot {
     backend: Backend,
     /// An unused, unconfigured process that returned the schema or validated blocks. The lock is held during the schema
@@ -182,6 +183,7 @@ impl Plugins {
         self
     }
 
+    /// The run's options, with the provider's private inputs and the tuning for checks.
     fn options_for(&self, provider: &ashlar_addr::Provider) -> PluginOptions {
         let mut options = self.options.clone();
         if let Some(private) = self.private.get(provider) {
@@ -259,14 +261,17 @@ impl Plugins {
         provider: &ashlar_addr::Provider,
         unconfigured: Arc<dyn Provider>,
     ) {
-        let slot = self.slots.get(provider);
-        if slot.is_some_and(|slot| slot.validation_failed.load(Ordering::Relaxed)) {
+        let Some(slot) = self.slots.get(provider) else {
+            return;
+        };
+        if slot.validation_failed.load(Ordering::Relaxed) {
             unconfigured.close().await;
-        } else if let Some(slot) = slot {
-            let previous = slot.spare.lock().await.replace(unconfigured);
-            if let Some(previous) = previous {
-                previous.close().await;
-            }
+            return;
+        }
+
+        let previous = slot.spare.lock().await.replace(unconfigured);
+        if let Some(previous) = previous {
+            previous.close().await;
         }
     }
 
@@ -285,11 +290,13 @@ impl Plugins {
         let Some((cache, slot)) = self.validations(provider).zip(self.slots.get(provider)) else {
             return Ok(validate(&*unconfigured.await?, block, config).await);
         };
+
         let loaded = slot.schema();
         let digest = loaded.and_then(|loaded| request_digest(loaded, block, config));
         if let Some(diags) = digest.and_then(|digest| cache.get(&digest)) {
             return Ok(diags);
         }
+
         let diags = validate(&*unconfigured.await?, block, config).await;
         if has_errors(&diags) {
             slot.validation_failed.store(true, Ordering::Relaxed);
@@ -301,7 +308,8 @@ impl Plugins {
 
     /// Returns `None` if the provider's processes are not pooled.
     fn validations(&self, provider: &ashlar_addr::Provider) -> Option<&Arc<ValidationCache>> {
-        let (warm, (slot, binary)) = self.warm.as_ref().zip(self.local(provider))?;
+        let warm = self.warm.as_ref()?;
+        let (slot, binary) = self.local(provider)?;
         Some(slot.validations.get_or_init(|| {
             let key = warm.key(provider, binary, None);
             let pooled = || warm.pool.validations(&key).unwrap_or_default();
@@ -348,8 +356,10 @@ impl Providers for Plugins {
         if provider.is_builtin() {
             return Ok(Arc::new(self.builtin()));
         }
+
         let slot = self.slot(provider)?;
         let mut spare = slot.spare.lock().await;
+        // Loading the schema can leave a spare process behind.
         let loaded = match &*spare {
             Some(_) => None,
             None => Some(self.load_schema(provider, slot, &mut spare).await?),
@@ -358,6 +368,7 @@ impl Providers for Plugins {
             return Ok(spare);
         }
         drop(spare);
+
         let binary = match &slot.backend {
             Backend::Local(binary) => binary,
             Backend::Sidecar(sidecar, config) => {
@@ -380,6 +391,7 @@ impl Providers for Plugins {
         config: &Value,
     ) -> Result<Arc<dyn Provider>, Diags> {
         let mut options = self.options_for(provider);
+        // Without the default kubeconfig, the environment differs from that of the spare and pooled processes.
         if let Some((slot, binary)) = self.local(provider)
             && default_kubeconfig::withhold(&mut options.launch.environment, config)
         {
@@ -393,6 +405,7 @@ impl Providers for Plugins {
         self.start(provider).await
     }
 
+    /// Returns a process that stays unconfigured, for validation and functions.
     async fn plain(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
         if let Some(shared) = self.join_shared(provider, None).await {
             return Ok(shared);
@@ -403,6 +416,7 @@ impl Providers for Plugins {
         }
     }
 
+    /// Returns a process that an earlier or concurrent run has given this configuration, if there is one.
     async fn configured(
         &self,
         provider: &ashlar_addr::Provider,
@@ -412,6 +426,7 @@ impl Providers for Plugins {
         if provider.is_builtin() || self.warm.is_none() {
             return None;
         }
+
         let schema = self.schema(provider).await.ok()?;
         let digest = config_digest(&schema, config, deferral_allowed)?;
         let configuration = Configuration {
@@ -419,6 +434,7 @@ impl Providers for Plugins {
             digest,
             deferral_allowed,
         };
+
         if let Some(shared) = self.join_shared(provider, Some(configuration)).await {
             return Some((shared, Vec::new()));
         }

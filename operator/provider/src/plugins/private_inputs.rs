@@ -18,7 +18,9 @@ impl PrivateInputs {
         let (Environment::Inherited(env) | Environment::Only(env)) = &mut launch.environment;
         // The dynamic loader's variables would let a configuration's author run code in the process.
         env.retain(|(name, _)| {
-            !name.as_encoded_bytes().starts_with(b"LD_") && self.env.iter().all(|(own, _)| own != name)
+            let is_for_loader = name.as_encoded_bytes().starts_with(b"LD_");
+            let is_overridden = self.env.iter().any(|(own, _)| own == name);
+            !is_for_loader && !is_overridden
         });
         env.extend(self.env.iter().cloned());
         launch.readable.push(self.directory.clone());

@@ -9,7 +9,7 @@ use ashlar_value::schema::ProviderSchema;
 use super::{Backend, Plugins, ProviderSlot};
 use crate::{
     diagnostics::to_diags,
-    process::Environment,
+    process::{Environment, LaunchOptions},
     proto::wire::hash_parts,
     schema::{Binary, BinaryId, LoadedSchema},
 };
@@ -42,6 +42,7 @@ impl Plugins {
         if let Some(loaded) = slot.in_environment.get() {
             return Ok(loaded.clone());
         }
+
         let key = self.warm.as_ref().map(|warm| warm.key(provider, binary, None));
         let key = key.map(|key| hash_parts([key.tenant.as_bytes(), &key.launch[..], &key.program[..]]));
         let schema = match key.and_then(|key| self.schemas.private(&key)) {
@@ -50,18 +51,21 @@ impl Plugins {
                 let options = self.options_for(provider);
                 let process = self.start_process(provider, binary, &options, None, None).await?;
                 let schema = process.schema().await?;
+
                 // A shared check uses only the processes of its group.
                 if self.purpose.is_shared() || spare.is_some() {
                     process.close().await;
                 } else {
                     *spare = Some(process);
                 }
+
                 if let Some(key) = key {
                     self.schemas.put_private(key, &schema);
                 }
                 schema
             }
         };
+
         let loaded = LoadedSchema::new(schema)
             .map_err(|error| Diag::error("Failed to instantiate provider", error.message))?;
         Ok(slot.in_environment.get_or_init(|| Arc::new(loaded)).clone())
@@ -77,6 +81,7 @@ impl Plugins {
         if let Some(loaded) = slot.schema() {
             return Ok(loaded.clone());
         }
+
         let loaded = match &slot.backend {
             Backend::Local(binary) => self.binary_schema(provider, slot, binary, spare).await?,
             Backend::Sidecar(sidecar, config) => {
@@ -107,23 +112,23 @@ impl Plugins {
         if let Some(loaded) = self.schemas.loaded(&id) {
             return Ok(loaded);
         }
+
         // After the timeout this run makes its own request, so that requests that hang do not add up.
         let lock = self.schemas.lock_request(binary, &id);
         let request = tokio::time::timeout(self.options.timeouts.schema, lock).await;
         if let Some(loaded) = self.schemas.get(binary, &id).await {
             return Ok(loaded);
         }
+
         let mut options = self.options_for(provider);
         // A schema that other runs will use must come from a process without tenant data. Otherwise, a Workspace could
         // forge it with a variable such as `LD_PRELOAD`.
         let outlives_run = self.schemas.is_shared() || self.warm.is_some();
         let is_isolated = outlives_run && matches!(options.launch.environment, Environment::Only(_));
         if is_isolated {
-            options.launch.environment = Environment::Only(Vec::new());
-            options.launch.readable.clear();
-            options.launch.writable.clear();
-            options.launch.working_folder = options.launch.scratch.clone();
+            remove_tenant_data(&mut options.launch);
         }
+
         let plugin = self.launch(provider, binary, &options, None).await?;
         let fetched = plugin.fetch_schema().await;
         let (loaded, packed) = match fetched {
@@ -140,6 +145,7 @@ impl Plugins {
                 return Err(to_diags(failed));
             }
         };
+
         if is_isolated {
             plugin.close().await;
         } else {
@@ -147,6 +153,7 @@ impl Plugins {
             plugin.set_schema(loaded.clone());
             *spare = Some(Arc::new(plugin));
         }
+
         self.schemas
             .put(binary, id, loaded.clone(), packed, self.file_digest.clone())
             .await;
@@ -163,4 +170,11 @@ impl Plugins {
             Diag::error("Failed to instantiate provider", detail).into()
         })
     }
+}
+
+fn remove_tenant_data(launch: &mut LaunchOptions) {
+    launch.environment = Environment::Only(Vec::new());
+    launch.readable.clear();
+    launch.writable.clear();
+    launch.working_folder = launch.scratch.clone();
 }

@@ -10,7 +10,7 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Provider, ProviderDiag};
 use ashlar_value::Value;
 
-use super::{Backend, Plugins, PoolAccess, UNMATCHED_DIGEST, default_kubeconfig};
+use super::{Backend, Plugins, PoolAccess, ProviderSlot, UNMATCHED_DIGEST, default_kubeconfig};
 use crate::{
     diagnostics::{has_errors, to_diags},
     pool::{Lease, PooledProcess, RedactionHandle},
@@ -46,6 +46,7 @@ impl Plugins {
             *sidecar_guard = Some(locked.map_err(|_| sidecar_busy(provider, sidecar, limit))?);
         }
         drop(sidecar_guard);
+
         Plugin::attach(provider, sidecar, config.clone(), &self.options).await
     }
 
@@ -60,6 +61,7 @@ impl Plugins {
         let warm = self.warm.as_ref();
         let reclaim = || warm.is_some_and(|warm| warm.pool.reclaim(&warm.tenant));
         let admission = self.memory.admit(provider, &binary.path, reclaim).await?;
+
         let plugin = Plugin::start(provider, &binary.path, options, loaded).await;
         let plugin = plugin.inspect_err(|_| self.count_failed_start())?;
         plugin.set_admission(admission);
@@ -100,6 +102,7 @@ impl Plugins {
         if self.purpose.is_shared() {
             redaction.mute();
         }
+
         let plugin = self
             .launch(provider, binary, &redaction.wrap(options), loaded)
             .await?;
@@ -107,6 +110,7 @@ impl Plugins {
             self.count_failed_start();
             return Err(to_diags(failed));
         }
+
         let key = warm.key(provider, binary, pooled_as);
         warm.pool.metrics.record_start(&key);
         let process = PooledProcess {
@@ -132,31 +136,48 @@ impl Plugins {
         let warm = self.warm.as_ref().filter(|_| self.purpose.is_shared())?;
         let (slot, binary) = self.local(provider)?;
         let digest = config.map(|config| config.digest);
-        let obtain = async {
-            if let Some((lease, _)) = self.take_pooled(provider, digest) {
-                return Some(lease);
-            }
-            let mut options = self.options_for(provider);
-            if let Some(config) = config {
-                default_kubeconfig::withhold(&mut options.launch.environment, config.value);
-            }
-            let (loaded, pooled_as) = (slot.schema().cloned(), digest.and(Some(UNMATCHED_DIGEST)));
-            let lease = self.start_lease(warm, provider, binary, &options, loaded, pooled_as);
-            let lease = lease.await.ok()?;
-            let diags = match config {
-                Some(config) => lease.configure(config.value, config.deferral_allowed).await,
-                None => Vec::new(),
-            };
-            (!has_errors(&diags)).then_some(lease)
-        };
         let key = warm.key(provider, binary, digest);
+        let obtain = self.obtain_for_sharing(warm, provider, slot, binary, config);
+
         self.memory.yield_to_other_runs().await;
         let lease = warm.pool.shared.join(key, obtain).await?;
+
         // The process can outlive this run, but the gate must know exactly which runs are active.
         let admission = lease
             .take_admission()
             .unwrap_or_else(|| self.memory.admit_running(&binary.path));
         self.shared_admissions.lock().push(admission);
+        Some(lease)
+    }
+
+    /// Takes a process with this configuration from the pool, or starts and configures one.
+    async fn obtain_for_sharing(
+        &self,
+        warm: &PoolAccess,
+        provider: &ashlar_addr::Provider,
+        slot: &ProviderSlot,
+        binary: &Binary,
+        config: Option<Configuration<'_>>,
+    ) -> Option<Lease> {
+        if let Some((lease, _)) = self.take_pooled(provider, config.map(|config| config.digest)) {
+            return Some(lease);
+        }
+
+        let mut options = self.options_for(provider);
+        if let Some(config) = config {
+            default_kubeconfig::withhold(&mut options.launch.environment, config.value);
+        }
+        let loaded = slot.schema().cloned();
+        let pooled_as = config.is_some().then_some(UNMATCHED_DIGEST);
+        let lease = self.start_lease(warm, provider, binary, &options, loaded, pooled_as);
+        let lease = lease.await.ok()?;
+
+        if let Some(config) = config {
+            let diags = lease.configure(config.value, config.deferral_allowed).await;
+            if has_errors(&diags) {
+                return None;
+            }
+        }
         Some(lease)
     }
 
@@ -172,20 +193,25 @@ impl Plugins {
         provider: &ashlar_addr::Provider,
         config: Option<[u8; 32]>,
     ) -> Option<(Lease, Vec<ProviderDiag>)> {
-        let (warm, (slot, binary)) = self.warm.as_ref().zip(self.local(provider))?;
+        let warm = self.warm.as_ref()?;
+        let (slot, binary) = self.local(provider)?;
         let key = warm.key(provider, binary, config);
-        let mut process = warm.pool.take(&key, self.purpose.is_check())?;
+        let mut process = warm.pool.take(&key, &self.purpose)?;
+
         let admission = self.memory.admit_running(&binary.path);
         process.plugin.set_admission(admission);
         let validations = slot.validations.get_or_init(|| process.validations.clone());
         process.validations = validations.clone();
         slot.reused_configured
             .fetch_or(config.is_some(), Ordering::Relaxed);
+
         if !self.purpose.is_shared() {
-            let (redact, secrets) = (self.options.launch.redact.clone(), self.options.secrets.clone());
+            let redact = self.options.launch.redact.clone();
+            let secrets = self.options.secrets.clone();
             process.redaction.switch(redact, secrets);
         }
         process.plugin.log.use_current_span();
+
         let diags = process.diags.clone();
         let lease = Lease::new(process, warm.pool.clone(), self.purpose.clone());
         Some((lease, diags))

@@ -115,6 +115,23 @@ pub(crate) struct Candidate<'a> {
     pub(crate) memory: u64,
 }
 
+impl Candidate<'_> {
+    /// The reason to evict this process regardless of the others, if there is one.
+    fn exceeded_limit(&self, limits: &WarmLimits) -> Option<StopReason> {
+        if self.has_exited {
+            Some(StopReason::Crashed)
+        } else if self.idle >= limits.idle {
+            Some(StopReason::Idle)
+        } else if self.age >= limits.age {
+            Some(StopReason::Age)
+        } else if self.memory > limits.held {
+            Some(StopReason::Memory)
+        } else {
+            None
+        }
+    }
+}
+
 /// Returns the IDs of the processes to evict, with the reasons. Under memory pressure, at least half are evicted.
 pub(crate) fn select_evictions(
     candidates: &[Candidate<'_>],
@@ -122,24 +139,17 @@ pub(crate) fn select_evictions(
     under_pressure: bool,
 ) -> BTreeMap<u64, StopReason> {
     let mut evictions = BTreeMap::new();
+    let mut remaining: Vec<&Candidate<'_>> = Vec::new();
     for process in candidates {
-        let reason = if process.has_exited {
-            StopReason::Crashed
-        } else if process.idle >= limits.idle {
-            StopReason::Idle
-        } else if process.age >= limits.age {
-            StopReason::Age
-        } else if process.memory > limits.held {
-            StopReason::Memory
-        } else {
-            continue;
-        };
-        evictions.insert(process.id, reason);
+        match process.exceeded_limit(limits) {
+            Some(reason) => {
+                evictions.insert(process.id, reason);
+            }
+            None => remaining.push(process),
+        }
     }
-    let mut remaining: Vec<&Candidate<'_>> = candidates
-        .iter()
-        .filter(|process| !evictions.contains_key(&process.id))
-        .collect();
+
+    // Each tenant keeps its most recently used processes.
     remaining.sort_by_key(|process| (process.idle, Reverse(process.id)));
     let mut tenant_counts: BTreeMap<&str, usize> = BTreeMap::new();
     remaining.retain(|process| {
@@ -150,12 +160,16 @@ pub(crate) fn select_evictions(
         }
         *count <= limits.per_tenant
     });
+
     // The latest tenant comes first, because an apply often follows its plan. Then the oldest processes stay: when
     // more tenants run in turn than fit, evicting the least recently used would always remove the next one needed.
     // The age limit lets other tenants take these places.
     let latest = remaining.first().map(|process| process.tenant);
     remaining.sort_by_key(|process| (Some(process.tenant) != latest).then_some(Reverse(process.age)));
-    let (mut count, mut memory) = (0, 0);
+
+    // Keep processes in that order while the pool's limits allow it.
+    let mut count = 0;
+    let mut memory = 0;
     let total = remaining.len();
     for (index, process) in remaining.into_iter().enumerate() {
         let reason = if count >= limits.all {

@@ -15,7 +15,7 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 
 use super::{
-    PoolKey, PoolMetrics, RedactionHandle, StopReason, ValidationCache, WarmLimits,
+    PoolKey, PoolMetrics, Purpose, RedactionHandle, StopReason, ValidationCache, WarmLimits,
     eviction::{Candidate, select_evictions},
     shared::SharedLeases,
     validation_history::ValidationHistory,
@@ -56,6 +56,13 @@ struct IdleEntry {
     process: PooledProcess,
 }
 
+/// Whether the container or the host is low on memory.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum MemoryPressure {
+    Normal,
+    High,
+}
+
 /// A pool of idle provider processes for later runs to reuse.
 pub struct WarmPool {
     pub(super) limits: WarmLimits,
@@ -90,16 +97,19 @@ impl WarmPool {
     }
 
     /// Takes the most recently used matching process, whose memory is the least likely to be paged out.
-    pub(crate) fn take(self: &Arc<Self>, key: &PoolKey, is_check: bool) -> Option<PooledProcess> {
+    pub(crate) fn take(self: &Arc<Self>, key: &PoolKey, purpose: &Purpose) -> Option<PooledProcess> {
         // Record crashes first, so that a replacement counts as a restart.
         self.evict_where(StopReason::Crashed, |entry| entry.plugin.has_exited());
-        let mut entries = self.entries.lock();
+
+        let is_check = purpose.is_check();
         let matches =
             |entry: &IdleEntry| entry.process.key == *key && (is_check || !entry.process.is_for_checks);
+        let mut entries = self.entries.lock();
         let index = entries.iter().rposition(matches)?;
         let taken = entries.remove(index);
         self.metrics.set_idle(entries.len());
         drop(entries);
+
         self.metrics.record_reuse();
         Some(taken.process)
     }
@@ -122,6 +132,7 @@ impl WarmPool {
         if self.stopping.load(Ordering::SeqCst) > 0 {
             return true;
         }
+
         // Evict the newest process first, as in `select_evictions`. Evict this tenant's processes last, because its run
         // may need them.
         let rank = |entry: &&IdleEntry| (&*entry.process.key.tenant != tenant, entry.process.started);
@@ -137,6 +148,7 @@ impl WarmPool {
         process.redaction.mute();
         // Released once the process can be reclaimed, so that a waiting start does not conclude that nothing can.
         let _admission = process.plugin.take_admission();
+
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
         let since = Instant::now();
         {
@@ -149,11 +161,12 @@ impl WarmPool {
             });
             self.metrics.set_idle(entries.len());
         }
+
         // Check after the insertion, so that a concurrent `close` cannot miss the process.
         if self.closed.load(Ordering::SeqCst) {
             self.evict_where(StopReason::Shutdown, |_| true);
         } else {
-            self.enforce_limits(false);
+            self.enforce_limits(MemoryPressure::Normal);
         }
     }
 
@@ -206,11 +219,13 @@ impl WarmPool {
     pub async fn run_eviction(self: Arc<Self>) {
         loop {
             ashlar_clock::sleep(EVICTION_INTERVAL).await;
-            let under_pressure = tokio::task::spawn_blocking(is_under_pressure)
-                .await
-                .unwrap_or(false);
+            let pressure = match tokio::task::spawn_blocking(is_under_pressure).await {
+                Ok(true) => MemoryPressure::High,
+                Ok(false) | Err(_) => MemoryPressure::Normal,
+            };
+
             self.evict_expired();
-            self.enforce_limits(under_pressure);
+            self.enforce_limits(pressure);
             self.history.prune(Instant::now());
         }
     }
@@ -220,6 +235,7 @@ impl WarmPool {
         self.closed.store(true, Ordering::SeqCst);
         let entries = std::mem::take(&mut *self.entries.lock());
         self.metrics.set_idle(0);
+
         let stops = entries.into_iter().map(|entry| {
             self.metrics.record_stop(&entry.process.key, StopReason::Shutdown);
             stop_process(entry.process)
@@ -227,7 +243,8 @@ impl WarmPool {
         join_all(stops).await;
     }
 
-    fn enforce_limits(self: &Arc<Self>, under_pressure: bool) {
+    fn enforce_limits(self: &Arc<Self>, pressure: MemoryPressure) {
+        let under_pressure = pressure == MemoryPressure::High;
         let now = Instant::now();
         let evictions = {
             let entries = self.entries.lock();
@@ -266,6 +283,7 @@ impl WarmPool {
         self.stopping.fetch_add(evicted.len(), Ordering::SeqCst);
         self.metrics.set_idle(entries.len());
         drop(entries);
+
         for (process, reason) in evicted {
             self.metrics.record_stop(&process.key, reason);
             tracing::debug!(provider = %process.plugin.name, why = reason.as_str(), "stopping idle provider");

@@ -35,13 +35,16 @@ pub(crate) fn launch_digest(options: &PluginOptions) -> [u8; 32] {
         bytes(&launch.launcher.program),
         bytes(&launch.working_folder),
     ];
+
     // A process and its sandbox rules refer to the directory itself, not to a new one at the same path.
     let inode = std::fs::metadata(&launch.working_folder).map_or(0, |metadata| metadata.ino());
     parts.push(inode.to_be_bytes().into());
+
     for (name, paths) in [("read", &launch.readable), ("write", &launch.writable)] {
         parts.push(format!("{name} {}", paths.len()).into());
         parts.extend(paths.iter().map(bytes));
     }
+
     let (kind, variables) = match &launch.environment {
         Environment::Inherited(variables) => ("inherited", variables),
         Environment::Only(variables) => ("only", variables),
@@ -53,6 +56,7 @@ pub(crate) fn launch_digest(options: &PluginOptions) -> [u8; 32] {
         parts.push(name.as_encoded_bytes().to_vec());
         parts.push(value.as_encoded_bytes().to_vec());
     }
+
     hash_parts(parts.iter().map(Vec::as_slice))
 }
 
@@ -78,6 +82,7 @@ fn has_write_only(block: &Block) -> bool {
                 AttributeType::Nested { attributes, .. } => attributes.values().any(is_write_only),
             }
     }
+
     block.attributes.values().any(is_write_only)
         || block.blocks.values().any(|nested| has_write_only(&nested.block))
 }

@@ -39,6 +39,7 @@ pub(crate) struct Lease {
     discard_reason: Mutex<Option<StopReason>>,
     active_calls: AtomicUsize,
     open_ephemerals: AtomicI64,
+    /// Set if the process must not serve another run, although nothing has failed.
     is_single_use: AtomicBool,
     is_released: AtomicBool,
     /// The address of the provider configuration that the process serves.
@@ -71,6 +72,7 @@ impl Lease {
         if self.process.lock().started.elapsed() >= self.pool.limits.age {
             self.discard(StopReason::Age);
         }
+
         let is_usable = self.discard_reason.lock().is_none() && !self.plugin.has_exited();
         if is_usable {
             self.pool.metrics.record_reuse();
@@ -85,6 +87,7 @@ impl Lease {
     /// Awaits a call, and discards the process if it fails. `on_error` is the stop reason for a provider's error.
     async fn track_as<T: CallOutcome>(&self, on_error: StopReason, call: impl Future<Output = T>) -> T {
         self.active_calls.fetch_add(1, Ordering::SeqCst);
+        // If this future is dropped during the call, the guard discards the process as failed.
         let mut active = ActiveCall {
             lease: self,
             stop_reason: Some(StopReason::Failed),
@@ -120,6 +123,7 @@ impl Lease {
         if let Some(diags) = digest.and_then(|digest| cache.get(&digest)) {
             return diags;
         }
+
         let call = self.plugin.validate_provider(config);
         let diags = self.track_as(StopReason::Unkept, call).await;
         if let Some(digest) = digest.filter(|_| !has_errors(&diags)) {
@@ -128,19 +132,20 @@ impl Lease {
         diags
     }
 
-    /// Returns the process to the pool if it can be reused. Otherwise, the caller must stop or drop it.
+    /// Returns the process to the pool if it can be reused, and returns whether it did. Otherwise, the caller must stop
+    /// or drop it.
     fn release(&self) -> bool {
         self.pool.metrics.record_release();
         let reason = self.stop_reason();
         let mut process = self.process.lock().clone();
-        match reason {
-            Some(reason) => self.pool.metrics.record_stop(&process.key, reason),
-            None => {
-                process.config_address = self.config_address.get().cloned();
-                self.pool.put(process);
-            }
+        if let Some(reason) = reason {
+            self.pool.metrics.record_stop(&process.key, reason);
+            return false;
         }
-        reason.is_none()
+
+        process.config_address = self.config_address.get().cloned();
+        self.pool.put(process);
+        true
     }
 
     /// Evicts the idle processes that served this provider configuration with other values.
@@ -226,6 +231,7 @@ impl Provider for Lease {
     async fn configure(&self, config: &Value, deferral_allowed: bool) -> Vec<ProviderDiag> {
         let call = self.plugin.configure(config, deferral_allowed);
         let diags = self.track_as(StopReason::Unkept, call).await;
+
         let schema = self.plugin.schema().await;
         let digest = schema
             .ok()
@@ -233,6 +239,7 @@ impl Provider for Lease {
         if digest.is_none() {
             self.discard(StopReason::Unkept);
         }
+
         {
             let mut process = self.process.lock();
             process.key.config = digest;
@@ -371,7 +378,16 @@ impl Provider for Lease {
 
     /// Returns the process to the pool, or stops it if it cannot be reused. The caller must make no further calls.
     async fn close(&self) {
-        if !self.purpose.is_shared() && !self.is_released.swap(true, Ordering::SeqCst) && !self.release() {
+        if self.purpose.is_shared() {
+            return;
+        }
+        let was_released = self.is_released.swap(true, Ordering::SeqCst);
+        if was_released {
+            return;
+        }
+
+        let is_pooled = self.release();
+        if !is_pooled {
             self.plugin.close().await;
         }
     }

@@ -46,11 +46,14 @@ impl PoolMetrics {
 
     pub(crate) fn record_start(&self, key: &PoolKey) {
         self.started.fetch_add(1, Relaxed);
+
+        // A start counts as a restart if a process of the same tenant and program has failed.
         let mut failed = self.failed.lock();
         let predecessor = failed
             .iter()
-            .position(|(tenant, program)| (tenant, program) == (&key.tenant, &key.program));
-        if predecessor.and_then(|index| failed.remove(index)).is_some() {
+            .position(|(tenant, program)| *tenant == key.tenant && *program == key.program);
+        if let Some(index) = predecessor {
+            failed.remove(index);
             self.restarted.fetch_add(1, Relaxed);
         }
     }
@@ -131,26 +134,26 @@ impl PoolMetrics {
         let (in_use, idle) = self.process_counts();
         Snapshot {
             counters: [
-                (
-                    "ashlar_provider_started",
-                    "Provider processes started for runs.",
-                    self.started_total(),
-                ),
-                (
-                    "ashlar_provider_reused",
-                    "Times a run reused an idle provider process or joined a shared one.",
-                    self.reused_total(),
-                ),
-                (
-                    "ashlar_provider_restarted",
-                    "Provider processes started to replace one that crashed or failed a call.",
-                    self.restarted.load(Relaxed),
-                ),
-                (
-                    "ashlar_provider_start_failures",
-                    "Provider processes that failed before returning their schema.",
-                    self.failed_starts.load(Relaxed),
-                ),
+                Counter {
+                    name: "ashlar_provider_started",
+                    help: "Provider processes started for runs.",
+                    value: self.started_total(),
+                },
+                Counter {
+                    name: "ashlar_provider_reused",
+                    help: "Times a run reused an idle provider process or joined a shared one.",
+                    value: self.reused_total(),
+                },
+                Counter {
+                    name: "ashlar_provider_restarted",
+                    help: "Provider processes started to replace one that crashed or failed a call.",
+                    value: self.restarted.load(Relaxed),
+                },
+                Counter {
+                    name: "ashlar_provider_start_failures",
+                    help: "Provider processes that failed before returning their schema.",
+                    value: self.failed_starts.load(Relaxed),
+                },
             ],
             stopped: StopReason::ALL.map(|reason| (reason.as_str(), self.stopped_total(reason))),
             processes: [("in_use", in_use), ("idle", idle)],
@@ -162,31 +165,41 @@ impl PoolMetrics {
 /// The values of one scrape.
 #[derive(Debug)]
 struct Snapshot {
-    /// Name, help text and value of each counter without labels.
-    counters: [(&'static str, &'static str, u64); 4],
+    counters: [Counter; 4],
     stopped: [(&'static str, u64); StopReason::ALL.len()],
     processes: [(&'static str, usize); 2],
     idle_memory: u64,
 }
 
+/// A counter without labels.
+#[derive(Clone, Copy, Debug)]
+struct Counter {
+    name: &'static str,
+    help: &'static str,
+    value: u64,
+}
+
 impl Snapshot {
     fn encode_into(&self, encoder: &mut DescriptorEncoder) -> fmt::Result {
-        for (name, help, value) in self.counters {
+        for Counter { name, help, value } in self.counters {
             let metric = encoder.encode_descriptor(name, help, None, MetricType::Counter)?;
             ConstCounter::new(value).encode(metric)?;
         }
+
         let help = "Provider processes that exited or were stopped, by reason.";
         let mut family =
             encoder.encode_descriptor("ashlar_provider_ended", help, None, MetricType::Counter)?;
         for (reason, value) in self.stopped {
             ConstCounter::new(value).encode(family.encode_family(&[("reason", reason)])?)?;
         }
+
         let name = "ashlar_provider_processes";
         let help = "Running provider processes, by state.";
         let mut family = encoder.encode_descriptor(name, help, None, MetricType::Gauge)?;
         for (state, value) in self.processes {
             gauge(value).encode(family.encode_family(&[("state", state)])?)?;
         }
+
         let name = "ashlar_provider_idle_memory_bytes";
         let help = "Private memory of idle provider processes.";
         gauge(self.idle_memory).encode(encoder.encode_descriptor(name, help, None, MetricType::Gauge)?)

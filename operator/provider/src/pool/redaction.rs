@@ -14,19 +14,25 @@ const WITHHELD_OUTPUT: &str = "(output of an idle or shared provider withheld)";
 
 /// Refers to the redactor and secret listener of the run that currently uses a process.
 #[derive(Clone)]
-pub(crate) struct RedactionHandle(Arc<Mutex<(Redactor, SecretListener)>>);
+pub(crate) struct RedactionHandle(Arc<Mutex<RunRedaction>>);
+
+#[derive(Clone)]
+struct RunRedaction {
+    redact: Redactor,
+    secrets: SecretListener,
+}
 
 impl RedactionHandle {
     pub(crate) fn new(redact: Redactor, secrets: SecretListener) -> Self {
-        Self(Arc::new(Mutex::new((redact, secrets))))
+        Self(Arc::new(Mutex::new(RunRedaction { redact, secrets })))
     }
 
-    fn current(&self) -> (Redactor, SecretListener) {
+    fn current(&self) -> RunRedaction {
         self.0.lock().clone()
     }
 
     pub(crate) fn switch(&self, redact: Redactor, secrets: SecretListener) {
-        *self.0.lock() = (redact, secrets);
+        *self.0.lock() = RunRedaction { redact, secrets };
     }
 
     /// Releases the last run's secrets. All output is then withheld, because it can no longer be redacted.
@@ -37,11 +43,13 @@ impl RedactionHandle {
     /// Returns options whose redactor and listener forward to the current run.
     pub(crate) fn wrap(&self, options: &PluginOptions) -> PluginOptions {
         let mut options = options.clone();
+
         let redaction = self.clone();
-        options.launch.redact = Arc::new(move |text: &str| (redaction.current().0)(text));
+        options.launch.redact = Arc::new(move |text: &str| (redaction.current().redact)(text));
+
         let redaction = self.clone();
         options.secrets =
-            Arc::new(move |config: &Value, result: &Value| (redaction.current().1)(config, result));
+            Arc::new(move |config: &Value, result: &Value| (redaction.current().secrets)(config, result));
         options
     }
 }

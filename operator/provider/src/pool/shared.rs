@@ -32,6 +32,7 @@ impl SharedLeases {
         if let Some(lease) = current.upgrade().filter(|lease| lease.admit_user()) {
             return Some(lease);
         }
+
         let lease = Arc::new(obtain.await?);
         *current = Arc::downgrade(&lease);
         Some(lease)
@@ -39,6 +40,7 @@ impl SharedLeases {
 
     fn slot(&self, key: PoolKey) -> Arc<Slot> {
         let mut slots = self.0.lock();
+        // Remove the slots that no check is waiting for, and whose process no check is using.
         slots.retain(|_, slot| {
             Arc::strong_count(slot) > 1 || slot.try_lock().is_ok_and(|lease| lease.strong_count() > 0)
         });

@@ -78,6 +78,7 @@ impl ValidationCache {
             .iter()
             .map(|diag| diag.summary.len() + diag.detail.len())
             .sum();
+
         let mut entries = self.0.lock();
         let size = entries.size + 1 + diags.len();
         if bytes <= MAX_RESULT_BYTES && size <= MAX_CACHE_SIZE && !entries.results.contains_key(&digest) {

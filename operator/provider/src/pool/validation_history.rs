@@ -39,6 +39,7 @@ impl ValidationHistory {
         if let Some(entry) = self.0.lock().get(&id).filter(|entry| entry.inputs == *inputs) {
             return entry.cache.clone();
         }
+
         let cache = new();
         let entry = Entry {
             inputs: inputs.clone(),
@@ -57,11 +58,16 @@ impl ValidationHistory {
     pub(crate) fn prune(&self, now: Instant) {
         let mut entries = self.0.lock();
         entries.retain(|_, entry| now.saturating_duration_since(entry.since) < MAX_AGE);
+
         let mut total: usize = entries.values().map(|entry| entry.cache.size()).sum();
         if total <= MAX_TOTAL_SIZE {
             return;
         }
-        let mut by_size = Vec::from_iter(entries.iter().map(|(id, entry)| (entry.cache.size(), id.clone())));
+
+        let mut by_size: Vec<(usize, Owner)> = entries
+            .iter()
+            .map(|(id, entry)| (entry.cache.size(), id.clone()))
+            .collect();
         by_size.sort();
         while total > MAX_TOTAL_SIZE
             && let Some((size, id)) = by_size.pop()

@@ -33,6 +33,7 @@ impl ChildProcess {
             // When this pipe closes, the supervisor kills its descendants and then exits.
             command.stdin(Stdio::piped()).kill_on_drop(false);
         }
+
         let mut child = spawn(command).await?;
         let input = child.stdin.take();
         let mut group = ProcessGroup::of(&child);
@@ -54,12 +55,14 @@ impl ChildProcess {
             self.group.kill();
             return self.child.wait().await;
         }
+
         drop(self.input.take());
         let pid = self.child.id();
         if let Some(supervisor) = pid.and_then(|pid| Pid::from_raw(pid.cast_signed())) {
             // Without a signal scope, the program can suspend its supervisor.
             let _ = rustix::process::kill_process(supervisor, Signal::CONT);
         }
+
         let exited = timeout(SUPERVISOR_TIMEOUT, self.child.wait()).await;
         exited.unwrap_or_else(|_| {
             let message = format!(
@@ -100,17 +103,27 @@ impl Drop for ProcessGroup {
     }
 }
 
-type SpawnRequest = (Command, Handle, oneshot::Sender<io::Result<Child>>);
+/// A command for the spawning thread.
+struct SpawnRequest {
+    command: Command,
+    /// The runtime that will wait for the child.
+    runtime: Handle,
+    reply: oneshot::Sender<io::Result<Child>>,
+}
 
 /// Spawns a process from a thread that never exits. The parent-death signal is sent when the spawning *thread* exits,
 /// which a runtime thread can do at any time.
 pub(crate) async fn spawn(command: Command) -> io::Result<Child> {
     let thread_exited = || io::Error::other("the process launcher thread has exited");
     let (reply, child) = oneshot::channel();
-    starter()
-        .map_err(explain_spawn_error)?
-        .send((command, Handle::current(), reply))
-        .map_err(|_| thread_exited())?;
+    let request = SpawnRequest {
+        command,
+        runtime: Handle::current(),
+        reply,
+    };
+
+    let queue = starter().map_err(explain_spawn_error)?;
+    queue.send(request).map_err(|_| thread_exited())?;
     child
         .await
         .map_err(|_| thread_exited())?
@@ -124,9 +137,15 @@ fn starter() -> io::Result<mpsc::Sender<SpawnRequest>> {
     if let Some(sender) = &*starter {
         return Ok(sender.clone());
     }
+
     let (sender, requests) = mpsc::channel::<SpawnRequest>();
     let work = move || {
-        for (mut command, runtime, reply) in requests {
+        for SpawnRequest {
+            mut command,
+            runtime,
+            reply,
+        } in requests
+        {
             let _guard = runtime.enter();
             // If the caller was canceled, dropping the child here kills it.
             let _ = reply.send(command.spawn());

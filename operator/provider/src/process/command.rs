@@ -32,6 +32,7 @@ pub(super) fn plugin_command(
         ..LaunchRequest::default()
     };
     let mut command = launcher_command(request, &options.working_folder, options, private);
+
     command
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -40,6 +41,7 @@ pub(super) fn plugin_command(
         .envs(handshake::PORTS)
         .env("PLUGIN_UNIX_SOCKET_DIR", private.tmp())
         .env(handshake::CLIENT_CERTIFICATE, certificate);
+
     for variable in level_variables(name) {
         if !options.environment.contains(&variable) {
             command.env(variable, sdk_level());
@@ -65,6 +67,7 @@ pub(crate) fn launcher_command(
         write: writable,
         ..request
     };
+
     let mut command = Command::new(&options.launcher.program);
     command
         .args(&options.launcher.arguments)
@@ -74,6 +77,7 @@ pub(crate) fn launcher_command(
         // A separate group receives no terminal signals, and allows killing the program's children with it.
         .process_group(0)
         .kill_on_drop(true);
+
     match &options.environment {
         Environment::Inherited(variables) => {
             command.envs(variables.iter().map(|(name, value)| (name, value)));

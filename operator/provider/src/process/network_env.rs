@@ -20,6 +20,9 @@ type Variables = Vec<(OsString, OsString)>;
 /// Certificate locations that the sandbox already allows.
 const SYSTEM_DIRECTORIES: [&str; 3] = ["/etc/ssl", "/etc/pki", "/usr"];
 
+/// 48 bytes encode to a PEM line of 64 characters.
+const PEM_LINE_BYTES: usize = 48;
+
 /// Returns the variables to add to those that the Workspace sets, which are in `own`.
 /// No other process may have access to `private` yet.
 pub(crate) fn prepare(
@@ -32,6 +35,7 @@ pub(crate) fn prepare(
         lookup(name).filter(|value| !is_overridden && !value.is_empty())
     };
     let mut variables = Variables::new();
+
     // Programs disagree on which spelling takes precedence, so both are set or overridden together.
     for upper in ["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"] {
         let lower = upper.to_ascii_lowercase();
@@ -39,6 +43,7 @@ pub(crate) fn prepare(
             variables.extend([(upper.into(), value.clone()), (lower.into(), value)]);
         }
     }
+
     for (name, prefix) in [("SSL_CERT_FILE", "ca-file"), ("SSL_CERT_DIR", "ca-dir")] {
         let Some(value) = get(name) else { continue };
         let mut paths: Vec<_> = env::split_paths(&value).collect();
@@ -54,10 +59,12 @@ pub(crate) fn prepare(
     Ok(variables)
 }
 
+/// Copies the certificates of a file, or of each file in a directory.
 fn copy_location(from: &Path, to: &Path) -> io::Result<()> {
     let Ok(entries) = fs::read_dir(from) else {
         return copy_certificates(from, to);
     };
+
     fs::create_dir(to)?;
     fs::set_permissions(to, Permissions::from_mode(0o755))?;
     entries
@@ -67,17 +74,22 @@ fn copy_location(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Copies only the certificates of a PEM file. Unreadable files are skipped, as TLS libraries skip them.
 fn copy_certificates(from: &Path, to: &Path) -> io::Result<()> {
-    let Some(Ok(content)) = from.is_file().then(|| fs::read(from)) else {
+    if !from.is_file() {
+        return Ok(());
+    }
+    let Ok(content) = fs::read(from) else {
         return Ok(());
     };
+
     let mut pem = Vec::new();
     for certificate in CertificateDer::pem_slice_iter(&content).map_while(Result::ok) {
         writeln!(pem, "-----BEGIN CERTIFICATE-----")?;
-        for line in certificate.chunks(48) {
+        for line in certificate.chunks(PEM_LINE_BYTES) {
             writeln!(pem, "{}", STANDARD.encode(line))?;
         }
         writeln!(pem, "-----END CERTIFICATE-----")?;
     }
+
     if pem.is_empty() {
         return Ok(());
     }

@@ -34,6 +34,8 @@ use crate::{
 
 /// How long to wait for a process to exit after it closes its output.
 const EXIT_GRACE: Duration = Duration::from_secs(2);
+/// How long to read the remaining output of a process that has exited.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Explains a SIGKILL that Ashlar did not send.
 const OUT_OF_MEMORY_HINT: &str = "The likely cause is that the container or host ran out of memory. Raise the memory \
     limit (resources.limits.memory in the chart), or lower concurrency.plan, concurrency.apply or \
@@ -68,6 +70,7 @@ impl Drop for OutputTask {
 /// A plugin's child process, or the connection state of a sidecar. Dropping it kills a child process.
 pub(crate) struct Process {
     pid: Option<u32>,
+    /// A description of the exit, or `None` while the process is running.
     exited: watch::Receiver<Option<Arc<str>>>,
     /// Dropping this sender makes the monitoring task kill the process.
     kill: Mutex<Option<oneshot::Sender<()>>>,
@@ -109,34 +112,29 @@ impl Process {
         let command = plugin_command(name, binary, certificate, options, &private);
         let spawned = ChildProcess::start(command, is_supervised).await;
         let mut spawned = spawned.map_err(StartError::Spawn)?;
+        let pid = spawned.child.id();
+
         let log = PluginLog::new(name.clone(), options.redact.clone());
         let stdout = spawned.child.stdout.take();
         let stderr = spawned.child.stderr.take();
-        let stderr =
+        let stderr_task =
             stderr.map(|stream| OutputTask(tokio::spawn(log.clone().follow_pipe(stream.into_owned_fd()))));
-        // The task that logs standard output starts only after the handshake.
-        let (follow, mut stdout_task) = oneshot::channel::<OutputTask>();
 
+        let (follow, stdout_task) = oneshot::channel();
         let (kill, killed) = oneshot::channel();
         let (report, exited) = watch::channel(None);
-        let pid = spawned.child.id();
-        let exit_log = log.clone();
-        // Only the CLI passes on its environment.
-        let spares_children = matches!(options.environment, Environment::Inherited(_));
-        tokio::spawn(async move {
-            let (status, was_killed_externally) = wait_or_kill(spawned, killed, spares_children).await;
-            let mut streams: Vec<OutputTask> = stderr.into_iter().chain(stdout_task.try_recv()).collect();
-            let read = async {
-                for stream in &mut streams {
-                    let _ = (&mut stream.0).await;
-                }
-            };
-            // Read the rest of a crash report, with a timeout because a descendant may hold the pipe open.
-            let _ = timeout(Duration::from_secs(1), read).await;
-            drop((streams, private));
-            let cause = describe_exit(status, was_killed_externally, exit_log.panic());
-            report.send_replace(Some(cause.into()));
-        });
+        let monitor = Monitor {
+            spawned,
+            killed,
+            // Only the CLI passes on its environment.
+            spares_children: matches!(options.environment, Environment::Inherited(_)),
+            stderr_task,
+            stdout_task,
+            private,
+            log: log.clone(),
+            report,
+        };
+        tokio::spawn(monitor.run());
         let process = Self {
             pid,
             exited,
@@ -144,23 +142,37 @@ impl Process {
             sidecar: None,
         };
 
-        let invalid = |reason: &str| StartError::InvalidHandshake(reason.to_owned());
-        let mut stdout = BufReader::new(stdout.ok_or_else(|| invalid("it has no standard output"))?);
-        let line = match timeout(options.handshake, first_line(&mut stdout)).await {
-            Err(_) => return Err(StartError::Timeout(options.handshake)),
-            Ok(line) => line.map_err(StartError::Output)?,
-        };
-        let Some(line) = line else {
-            // Standard output is closed, so the process has probably exited.
-            return Err(match timeout(EXIT_GRACE, process.exited()).await {
-                Ok(cause) => StartError::Exited(describe_early_exit(&cause, binary, &log).into()),
-                Err(_) => invalid("it closed its output before the handshake"),
-            });
-        };
-        let handshake = handshake::parse(&line).map_err(StartError::InvalidHandshake)?;
+        let stdout = stdout.ok_or_else(|| invalid_handshake("it has no standard output"))?;
+        let mut stdout = BufReader::new(stdout);
+        let handshake = process
+            .read_handshake(&mut stdout, options.handshake, binary, &log)
+            .await?;
+
         // If the process has already exited, the send fails and the task is aborted.
         let _ = follow.send(OutputTask(tokio::spawn(log.clone().follow(stdout))));
         Ok((process, handshake, log))
+    }
+
+    async fn read_handshake(
+        &self,
+        stdout: &mut BufReader<ChildStdout>,
+        limit: Duration,
+        binary: &Path,
+        log: &PluginLog,
+    ) -> Result<Handshake, StartError> {
+        let line = match timeout(limit, first_line(stdout)).await {
+            Err(_) => return Err(StartError::Timeout(limit)),
+            Ok(line) => line.map_err(StartError::Output)?,
+        };
+        if let Some(line) = line {
+            return handshake::parse(&line).map_err(StartError::InvalidHandshake);
+        }
+
+        // Standard output is closed, so the process has probably exited.
+        Err(match timeout(EXIT_GRACE, self.exited()).await {
+            Ok(cause) => StartError::Exited(describe_early_exit(&cause, binary, log).into()),
+            Err(_) => invalid_handshake("it closed its output before the handshake"),
+        })
     }
 
     /// Creates the handle of a sidecar, which counts as exited once the notifier is called.
@@ -224,6 +236,10 @@ impl Process {
     }
 }
 
+fn invalid_handshake(reason: &str) -> StartError {
+    StartError::InvalidHandshake(reason.to_owned())
+}
+
 /// Describes an exit before the handshake. Most programs give the reason on standard error.
 fn describe_early_exit(status: &str, binary: &Path, log: &PluginLog) -> String {
     let mut text = match log.last_line() {
@@ -245,6 +261,47 @@ pub(crate) async fn first_line(stdout: &mut BufReader<ChildStdout>) -> io::Resul
         .read_until(b'\n', &mut line)
         .await?;
     Ok((!line.is_empty()).then(|| String::from_utf8_lossy(&line).into_owned()))
+}
+
+/// The task that owns a child process until it has exited.
+struct Monitor {
+    spawned: ChildProcess,
+    /// Closes when the process must be killed.
+    killed: oneshot::Receiver<()>,
+    /// Whether the children of a process that exits normally survive.
+    spares_children: bool,
+    stderr_task: Option<OutputTask>,
+    /// The task that logs standard output, which starts only after the handshake.
+    stdout_task: oneshot::Receiver<OutputTask>,
+    private: PrivateDirectory,
+    log: PluginLog,
+    report: watch::Sender<Option<Arc<str>>>,
+}
+
+impl Monitor {
+    /// Waits for the exit, cleans up, and only then reports the exit.
+    async fn run(mut self) {
+        let (status, was_killed_externally) =
+            wait_or_kill(self.spawned, self.killed, self.spares_children).await;
+
+        // Read the rest of a crash report, with a timeout because a descendant may hold the pipe open.
+        let mut streams: Vec<OutputTask> = self
+            .stderr_task
+            .into_iter()
+            .chain(self.stdout_task.try_recv())
+            .collect();
+        let read = async {
+            for stream in &mut streams {
+                let _ = (&mut stream.0).await;
+            }
+        };
+        let _ = timeout(DRAIN_TIMEOUT, read).await;
+        drop(streams);
+        drop(self.private);
+
+        let cause = describe_exit(status, was_killed_externally, self.log.panic());
+        self.report.send_replace(Some(cause.into()));
+    }
 }
 
 /// Waits for the exit, or kills the process on request. Also returns whether it received an external SIGKILL.

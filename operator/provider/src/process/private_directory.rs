@@ -1,6 +1,14 @@
 //! The private directory of a provider or provisioner process.
 
-use std::{ffi::OsString, io, num::NonZeroU32, path::PathBuf};
+use std::{
+    ffi::OsString,
+    fs::{self, DirBuilder, Permissions},
+    io,
+    num::NonZeroU32,
+    os::unix::fs::{DirBuilderExt, PermissionsExt, chown},
+    path::{Path, PathBuf},
+    sync::atomic::{AtomicU64, Ordering},
+};
 
 use super::{Environment, LaunchOptions, network_env};
 
@@ -25,31 +33,19 @@ impl PrivateDirectory {
 
     /// Creates the directory, owned by the user that the process will run as.
     pub(crate) fn new(options: &LaunchOptions, extra_env: &[(OsString, OsString)]) -> io::Result<Self> {
-        use std::{
-            os::unix::fs::{DirBuilderExt, PermissionsExt, chown},
-            sync::atomic::{AtomicU64, Ordering},
-        };
-        static NEXT: AtomicU64 = AtomicU64::new(0);
-        let (scratch, owner) = (&options.scratch, options.bounds.user);
-        let mut builder = std::fs::DirBuilder::new();
+        let scratch = &options.scratch;
+        let owner = options.bounds.user.map(NonZeroU32::get);
+
+        let mut builder = DirBuilder::new();
         builder.recursive(true).mode(0o700).create(scratch)?;
         if owner.is_some() {
             // The other user may traverse the parent directory, but not list it.
-            std::fs::set_permissions(scratch, std::fs::Permissions::from_mode(0o711))?;
+            fs::set_permissions(scratch, Permissions::from_mode(0o711))?;
         }
+
         builder.recursive(false);
-        let path = loop {
-            let number = NEXT.fetch_add(1, Ordering::Relaxed);
-            let path = scratch.join(format!("p{}-{number}", std::process::id()));
-            match builder.create(&path) {
-                Ok(()) => break path,
-                // An earlier process with the same ID left this directory behind.
-                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-                Err(error) => return Err(error),
-            }
-        };
         let mut directory = Self {
-            path,
+            path: create_numbered(&builder, scratch)?,
             network_env: Vec::new(),
         };
         if let Environment::Only(own) = &options.environment {
@@ -57,6 +53,7 @@ impl PrivateDirectory {
             directory.network_env =
                 network_env::prepare(|name| std::env::var_os(name), &own, &directory.path)?;
         }
+
         builder.create(directory.home())?;
         builder.create(directory.tmp())?;
         if directory.tmp().as_os_str().len() > MAX_SOCKET_DIRECTORY_BYTES {
@@ -64,20 +61,35 @@ impl PrivateDirectory {
                 "the path is too long for a Unix socket; use a shorter temporary directory",
             ));
         }
-        let owner = owner.map(NonZeroU32::get);
-        // Change the parent last, so that its new owner cannot replace a subdirectory with a link first.
-        for own in [directory.home(), directory.tmp(), directory.path.clone()] {
-            if owner.is_some() {
-                chown(own, owner, owner)?;
+
+        if owner.is_some() {
+            // Change the parent last, so that its new owner cannot replace a subdirectory with a link first.
+            for path in [directory.home(), directory.tmp(), directory.path.clone()] {
+                chown(path, owner, owner)?;
             }
         }
         Ok(directory)
     }
 }
 
+/// Creates a directory with an unused name in `parent`.
+fn create_numbered(builder: &DirBuilder, parent: &Path) -> io::Result<PathBuf> {
+    static NEXT: AtomicU64 = AtomicU64::new(0);
+    loop {
+        let number = NEXT.fetch_add(1, Ordering::Relaxed);
+        let path = parent.join(format!("p{}-{number}", std::process::id()));
+        match builder.create(&path) {
+            Ok(()) => return Ok(path),
+            // An earlier process with the same ID left this directory behind.
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+            Err(error) => return Err(error),
+        }
+    }
+}
+
 impl Drop for PrivateDirectory {
     fn drop(&mut self) {
-        if let Err(error) = std::fs::remove_dir_all(&self.path) {
+        if let Err(error) = fs::remove_dir_all(&self.path) {
             tracing::debug!(folder = %self.path.display(), %error, "failed to remove a provider's private directory");
         }
     }

@@ -67,14 +67,18 @@ impl Program {
             is_supervised,
             ..LaunchRequest::default()
         };
+
         let (reader, writer) = io::pipe()?;
         let mut command = launcher_command(request, &self.folder, options, &private);
         command.stdout(writer.try_clone()?).stderr(writer);
         for (name, value) in &self.variables {
             command.env(program_variable(name), value);
         }
+
         let mut output = Receiver::from_owned_fd(OwnedFd::from(reader))?;
         let mut spawned = ChildProcess::start(command, is_supervised).await?;
+
+        // Forward the output until it closes, or until the grace period after the exit of a supervised program ends.
         let mut chunk = vec![0; 16 << 10];
         let mut exited: Option<(ExitStatus, Instant)> = None;
         let mut stop = std::pin::pin!(stop);
@@ -90,6 +94,7 @@ impl Program {
                 () = &mut stop => return spawned.terminate().await.map(|_| ProgramOutcome::Stopped),
             }
         }
+
         let status = match exited {
             Some((status, _)) => status,
             // The output closed before the program exited.

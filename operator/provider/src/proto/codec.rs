@@ -23,6 +23,7 @@ use crate::proto::{goplugin, tfplugin, tfplugin5, tfplugin6};
 #[derive(Debug, thiserror::Error)]
 #[error("the message has too many fields")]
 pub(crate) struct TooManyFields;
+
 /// Maximum number of fields in a response. Normal responses have less than 1% of this.
 const MAX_FIELDS: usize = 100_000;
 /// Maximum number of fields in a schema. The largest provider has about 20% of this.
@@ -30,7 +31,8 @@ const MAX_SCHEMA_FIELDS: usize = 2_000_000;
 /// Equals prost's recursion limit.
 const MAX_DEPTH: usize = 100;
 
-/// The field numbers and shapes of the submessages whose fields must also be counted.
+/// The field numbers and shapes of the submessages whose fields must also be counted. The numbers are those of the
+/// files in `proto/`.
 pub(crate) struct Shape(&'static [(u32, &'static Shape)]);
 
 const LEAF: Shape = Shape(&[]);
@@ -65,6 +67,7 @@ pub(crate) trait FieldLimit {
     const MAX_FIELDS: usize = MAX_FIELDS;
 }
 
+/// Implements [`FieldLimit`] for each `message: field-number SHAPE, ...;`.
 macro_rules! field_limits {
     ($($message:ty: $($field:literal $shape:ident),*;)*) => {$(
         impl FieldLimit for $message {
@@ -123,16 +126,19 @@ fn has_too_many_fields(mut message: &[u8], shape: &Shape, limit: usize) -> bool 
     !fits_budget(&mut message, shape, &mut budget, MAX_DEPTH)
 }
 
+/// Subtracts the message's fields from `budget`. Returns `false` only if the budget runs out.
 fn fits_budget(message: &mut &[u8], shape: &Shape, budget: &mut usize, depth: usize) -> bool {
     while message.has_remaining() {
         let Ok((field, wire)) = decode_key(message) else {
             return true;
         };
+
         // Any field can be repeated, and each occurrence counts.
         let Some(fewer) = budget.checked_sub(1) else {
             return false;
         };
         *budget = fewer;
+
         let inner = shape.0.iter().find(|(number, _)| *number == field);
         match (inner, wire) {
             (Some((_, shape)), WireType::LengthDelimited) if depth > 0 => {
@@ -143,8 +149,11 @@ fn fits_budget(message: &mut &[u8], shape: &Shape, budget: &mut usize, depth: us
                     return false;
                 }
             }
-            _ if skip_field(wire, field, message, DecodeContext::default()).is_err() => return true,
-            _ => {}
+            _ => {
+                if skip_field(wire, field, message, DecodeContext::default()).is_err() {
+                    return true;
+                }
+            }
         }
     }
     true
@@ -198,8 +207,9 @@ impl<U: Message + FieldLimit + Default> Decoder for BoundedDecoder<U> {
             status.set_source(Arc::new(TooManyFields));
             return Err(status);
         }
-        let read = U::decode(message);
-        read.map(Some)
+
+        U::decode(message)
+            .map(Some)
             .map_err(|error| Status::internal(error.to_string()))
     }
 }

@@ -50,6 +50,7 @@ pub(crate) fn parse(line: &str) -> Result<Handshake, String> {
     let [core, protocol, network, address, kind, rest @ ..] = fields.as_slice() else {
         return Err(NOT_A_HANDSHAKE.to_owned());
     };
+
     if *core != "1" {
         // Show the field only if it is a number.
         let version = core.parse::<u16>().map_err(|_| NOT_A_HANDSHAKE)?;
@@ -61,41 +62,51 @@ pub(crate) fn parse(line: &str) -> Result<Handshake, String> {
     if *kind != "grpc" {
         return Err("it does not support gRPC. Use a newer version of the provider".to_owned());
     }
-    let protocol = match *protocol {
-        "5" => ProtocolVersion::V5,
-        "6" => ProtocolVersion::V6,
+
+    Ok(Handshake {
+        protocol: parse_protocol(protocol)?,
+        address: parse_address(network, address)?,
+        certificate: parse_certificate(rest.first().copied().unwrap_or_default())?,
+    })
+}
+
+fn parse_protocol(text: &str) -> Result<ProtocolVersion, String> {
+    match text {
+        "5" => Ok(ProtocolVersion::V5),
+        "6" => Ok(ProtocolVersion::V6),
         other => {
-            let version = other.parse::<u16>().map_or_else(
-                |_| "an unknown plugin protocol".to_owned(),
-                |version| format!("plugin protocol {version}"),
-            );
-            return Err(format!(
+            let version = match other.parse::<u16>() {
+                Ok(version) => format!("plugin protocol {version}"),
+                Err(_) => "an unknown plugin protocol".to_owned(),
+            };
+            Err(format!(
                 "it uses {version}, but Ashlar requires protocol 5 or 6. Use another version of the provider"
-            ));
+            ))
         }
-    };
-    let address = match *network {
-        "unix" => ListenAddress::Unix(PathBuf::from(address)),
+    }
+}
+
+fn parse_address(network: &str, address: &str) -> Result<ListenAddress, &'static str> {
+    match network {
+        "unix" => Ok(ListenAddress::Unix(PathBuf::from(address))),
         "tcp" => match address.parse::<SocketAddr>() {
-            Ok(address) if address.ip().is_loopback() => ListenAddress::Tcp(address),
-            _ => return Err("its handshake specifies an address that is not a loopback address".to_owned()),
+            Ok(address) if address.ip().is_loopback() => Ok(ListenAddress::Tcp(address)),
+            _ => Err("its handshake specifies an address that is not a loopback address"),
         },
-        _ => return Err("its handshake specifies a network type other than unix or tcp".to_owned()),
-    };
+        _ => Err("its handshake specifies a network type other than unix or tcp"),
+    }
+}
+
+fn parse_certificate(text: &str) -> Result<Vec<u8>, &'static str> {
+    if text.is_empty() {
+        return Err("its handshake contains no certificate (AutoMTLS)");
+    }
+
     // go-plugin omits the padding, but other implementations may include it.
     let lenient = GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent);
-    let certificate = rest
-        .first()
-        .filter(|text| !text.is_empty())
-        .ok_or("its handshake contains no certificate (AutoMTLS)")?;
-    let certificate = GeneralPurpose::new(&alphabet::STANDARD, lenient)
-        .decode(certificate)
-        .map_err(|_| "the certificate in its handshake is not valid base64")?;
-    Ok(Handshake {
-        protocol,
-        address,
-        certificate,
-    })
+    GeneralPurpose::new(&alphabet::STANDARD, lenient)
+        .decode(text)
+        .map_err(|_| "the certificate in its handshake is not valid base64")
 }
 
 #[cfg(test)]

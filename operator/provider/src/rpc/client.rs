@@ -136,6 +136,7 @@ impl Client {
                     .max_encoding_message_size(MESSAGE_LIMIT),
             ),
         };
+
         let output_task = tokio::spawn(follow_output(GrpcStdioClient::new(channel.clone()), log.clone()));
         Self {
             output_task: output_task.abort_handle(),
@@ -170,6 +171,7 @@ impl Client {
             Service::V6(_) => "/tfplugin6.Provider/GetProviderSchema",
         };
         let mut service = Grpc::new(self.channel.clone()).max_decoding_message_size(MESSAGE_LIMIT);
+
         let call = async move {
             let not_ready = |error| Status::unavailable(format!("{error}"));
             service.ready().await.map_err(not_ready)?;
@@ -196,6 +198,7 @@ impl Client {
                 Service::V6(client) => client.clone().invoke_action(request).await?,
             };
             let mut stream = stream.into_inner();
+
             let mut result: Option<Vec<Diagnostic>> = None;
             let mut count = 0;
             while let Some(event) = stream.message().await? {
@@ -261,6 +264,7 @@ impl Client {
         }
     }
 
+    /// Awaits a call until it completes, the process exits, or `limit` passes.
     async fn run_call<T>(
         &self,
         limit: Duration,
@@ -272,6 +276,7 @@ impl Client {
         if let Some(cause) = self.process.exit_cause() {
             return Err(CallError::AlreadyExited(cause));
         }
+
         let status = tokio::select! {
             biased;
             response = call => match response {
@@ -288,21 +293,27 @@ impl Client {
                 });
             }
         };
-        // A status that the plugin sent has no source error.
-        let is_transport_error = status.source().is_some() || status.code() == Code::Unavailable;
+        Err(self.classify(status).await)
+    }
+
+    /// Determines why a call ended with an error status.
+    async fn classify(&self, status: Status) -> CallError {
         if status.code() == Code::OutOfRange && status.message().starts_with(TOO_LARGE) {
-            return Err(CallError::ResponseTooLarge);
+            return CallError::ResponseTooLarge;
         }
         if status.source().is_some_and(|source| source.is::<TooManyFields>()) {
-            return Err(CallError::TooManyFields);
+            return CallError::TooManyFields;
         }
+
+        // A status that the plugin sent has no source error.
+        let is_transport_error = status.source().is_some() || status.code() == Code::Unavailable;
         // The connection often breaks before the exit of the process is detected.
         if is_transport_error
             && let Ok(cause) = tokio::time::timeout(SHUTDOWN_GRACE, self.process.exited()).await
         {
-            return Err(CallError::Exited(cause));
+            return CallError::Exited(cause);
         }
-        Err(CallError::Rpc(status))
+        CallError::Rpc(status)
     }
 }
 

@@ -30,7 +30,8 @@ const CONNECTION_WINDOW: u32 = 1 << 30;
 /// Connects to a child process with mutual TLS.
 pub(crate) async fn connect(address: ListenAddress, tls: TlsConnector) -> Result<Channel, Error> {
     let connector = service_fn(move |_| {
-        let (address, tls) = (address.clone(), tls.clone());
+        let address = address.clone();
+        let tls = tls.clone();
         async move {
             let name = ServerName::try_from("localhost").map_err(io::Error::other)?;
             let stream = address.connect().await?;
@@ -45,8 +46,9 @@ pub(crate) async fn connect(address: ListenAddress, tls: TlsConnector) -> Result
 pub(crate) async fn attach(address: ListenAddress, on_disconnect: OnDisconnect) -> Result<Channel, Error> {
     let has_connected = Arc::new(AtomicBool::new(false));
     let connector = service_fn(move |_| {
-        let (address, on_disconnect, has_connected) =
-            (address.clone(), on_disconnect.clone(), has_connected.clone());
+        let address = address.clone();
+        let on_disconnect = on_disconnect.clone();
+        let has_connected = has_connected.clone();
         async move {
             if has_connected.swap(true, Ordering::SeqCst) {
                 // Never reconnect: the sidecar may have restarted and lost its configuration.
@@ -59,6 +61,7 @@ pub(crate) async fn attach(address: ListenAddress, on_disconnect: OnDisconnect) 
             }))
         }
     });
+
     endpoint().connect_with_connector(connector).await
 }
 
@@ -76,9 +79,12 @@ impl AsyncRead for MonitoredStream {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let (before, capacity) = (buffer.filled().len(), buffer.remaining());
+        let filled_before = buffer.filled().len();
+        let has_capacity = buffer.remaining() > 0;
         let read = ready!(Pin::new(&mut self.stream).poll_read(context, buffer));
-        if read.is_err() || (capacity > 0 && buffer.filled().len() == before) {
+
+        let is_closed = has_capacity && buffer.filled().len() == filled_before;
+        if read.is_err() || is_closed {
             (self.on_disconnect)();
         }
         Poll::Ready(read)

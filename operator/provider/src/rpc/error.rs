@@ -38,7 +38,17 @@ impl CallError {
     /// Converts the error to a diagnostic with Terraform's summary. `fatal_call` is the call during which the process
     /// exited or timed out, if known.
     pub(crate) fn diag(&self, provider: &str, call: &str, fatal_call: Option<&str>) -> ProviderDiag {
-        let detail = match self {
+        // Apply concludes from `NotAsked` that nothing changed, so the request must certainly not have been sent. A
+        // status from the plugin, even `Unimplemented`, does not prove that.
+        let fault = match self {
+            Self::AlreadyExited(_) | Self::Abandoned(_) | Self::RequestTooLarge => CallFailure::NotAsked,
+            _ => CallFailure::NotHeard,
+        };
+        call_error(fault, self.summary(), self.detail(provider, call, fatal_call))
+    }
+
+    fn detail(&self, provider: &str, call: &str, fatal_call: Option<&str>) -> String {
+        match self {
             Self::Exited(cause) => format!("Provider {provider} stopped during {call}: {cause}"),
             Self::AlreadyExited(cause) => match fatal_call {
                 Some(fatal_call) => format!(
@@ -83,14 +93,7 @@ impl CallError {
                         .map_or_else(String::new, |source| format!(": {}", error_chain(source)))
                 ),
             },
-        };
-        // Apply concludes from `NotAsked` that nothing changed, so the request must certainly not have been sent. A
-        // status from the plugin, even `Unimplemented`, does not prove that.
-        let fault = match self {
-            Self::AlreadyExited(_) | Self::Abandoned(_) | Self::RequestTooLarge => CallFailure::NotAsked,
-            _ => CallFailure::NotHeard,
-        };
-        call_error(fault, self.summary(), detail)
+        }
     }
 
     fn summary(&self) -> &'static str {

@@ -90,12 +90,14 @@ impl Plugin {
     ) -> Result<Self, Diags> {
         let name = provider.for_display();
         let cause = format!("the connection to its sidecar at {sidecar} was lost, so the result is unknown");
+
         let deadline = Instant::now() + options.launch.handshake;
         let mut delay = INITIAL_RETRY_DELAY;
         let (channel, process, notifier) = loop {
             // Each attempt has its own notifier, so that a failed connection cannot mark a later one as lost.
             let (process, notifier) = Process::sidecar();
-            let (on_close, cause) = (notifier.clone(), cause.clone());
+            let on_close = notifier.clone();
+            let cause = cause.clone();
             let on_disconnect: OnDisconnect = Arc::new(move || on_close.notify(&cause));
             let connecting = attach(sidecar.address.clone(), on_disconnect);
             let error = match tokio::time::timeout_at(deadline.into(), connecting).await {
@@ -103,6 +105,7 @@ impl Plugin {
                 Ok(Err(error)) => error_chain(&error),
                 Err(_) => "the connection timed out".to_owned(),
             };
+
             if Instant::now() + delay >= deadline {
                 let detail = format!(
                     "Failed to connect to the sidecar of provider {name} at {sidecar}: {error}. Check that \
@@ -113,6 +116,7 @@ impl Plugin {
             tokio::time::sleep(delay).await;
             delay = (delay * 2).min(MAX_RETRY_DELAY);
         };
+
         let log = PluginLog::for_sidecar(name.as_str().into(), options.launch.redact.clone());
         let client = Client::new(sidecar.protocol, channel, process, &log, options.timeouts);
         Ok(Self {
@@ -141,11 +145,13 @@ impl Plugin {
             );
             Diags::from(Diag::error("Failed to instantiate provider", detail))
         };
+
         let identity = ClientIdentity::new().map_err(|error| failed(&error))?;
         let plugin_name: Arc<str> = name.as_str().into();
         let (process, handshake, log) = Process::start(&plugin_name, binary, identity.pem(), &options.launch)
             .await
             .map_err(|error| failed(&error))?;
+
         let tls = identity
             .into_connector(handshake.certificate.into())
             .map_err(|error| failed(&error))?;
@@ -169,6 +175,7 @@ impl Plugin {
                 return Err(Diag::error("Failed to instantiate provider", detail).into());
             }
         };
+
         let client = Client::new(handshake.protocol, channel, process, &log, options.timeouts);
         Ok(Self {
             cached_schema,
@@ -239,11 +246,13 @@ impl Plugin {
             );
             return Err(vec![diagnostics::error("Failed to instantiate provider", detail)]);
         }
+
         let mut response = self.check_response("GetProviderSchema", response)?;
         let mut diags = wire::diags(std::mem::take(&mut response.diagnostics));
         if has_errors(&diags) {
             return Err(diags);
         }
+
         let request = tfplugin::get_resource_identity_schemas::Request {};
         let identities = match self.client.identity_schemas(request).await {
             Err(error) if error.is_unimplemented() => Default::default(),
@@ -253,9 +262,11 @@ impl Plugin {
         if has_errors(&diags) {
             return Err(diags);
         }
+
         for diag in diags {
             tracing::warn!(provider = %self.name, "{}: {}", diag.summary, diag.detail);
         }
+
         let invalid = |error: &dyn Error| self.provider_bug(format!("returned an invalid schema: {error}"));
         let packed: Bytes = pack(response, identities.identity_schemas)
             .map_err(|error| invalid(&error))?

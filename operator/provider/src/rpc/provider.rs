@@ -19,7 +19,7 @@ use super::{
     calls::{DiagsResult, ValueResult},
 };
 use crate::{
-    diagnostics::{not_sent, to_diags, to_function_error},
+    diagnostics::{CallResult, not_sent, to_diags, to_function_error},
     proto::{
         tfplugin,
         wire::{self, encoded_config_digest},
@@ -28,13 +28,45 @@ use crate::{
 };
 
 fn into_diags(response: DiagsResult) -> Vec<ProviderDiag> {
-    response.map_or_else(|failed| failed, wire::diags)
+    match response {
+        Ok(diags) => wire::diags(diags),
+        Err(failed) => failed,
+    }
 }
 
 /// Returns the response, or an empty one with the diagnostics of the failure.
 fn or_empty<T: Default>(result: ValueResult<T>) -> ProviderResponse<T> {
     let value = T::default();
     result.unwrap_or_else(|diags| ProviderResponse { value, diags })
+}
+
+impl Plugin {
+    /// Fails if this is an exclusive sidecar to which the run has already given another configuration.
+    async fn claim_sidecar(&self, config: &Value) -> CallResult<()> {
+        let Some(attached) = self
+            .attached
+            .as_ref()
+            .filter(|attached| attached.sidecar.is_exclusive)
+        else {
+            return Ok(());
+        };
+
+        // A configuration that cannot be encoded counts as different.
+        let loaded = self.load_schema().await?;
+        if let Some(digest) = encoded_config_digest(&loaded.schema, config)
+            && *attached.config.get_or_init(|| digest) == digest
+        {
+            return Ok(());
+        }
+
+        let detail = format!(
+            "Provider {} runs as a sidecar at {}, which supports one configuration at a time, but \
+             this run has several. Use a single provider block, or exclude the provider from \
+             spec.providers.sidecars.",
+            self.name, attached.sidecar
+        );
+        Err(vec![not_sent("Conflicting sidecar configurations", detail)])
+    }
 }
 
 #[async_trait]
@@ -48,24 +80,8 @@ impl Provider for Plugin {
     }
 
     async fn configure(&self, config: &Value, deferral_allowed: bool) -> Vec<ProviderDiag> {
-        if let Some(attached) = &self.attached
-            && attached.sidecar.is_exclusive
-        {
-            let loaded = match self.load_schema().await {
-                Ok(loaded) => loaded,
-                Err(failed) => return failed,
-            };
-            // A configuration that cannot be encoded counts as different.
-            let digest = encoded_config_digest(&loaded.schema, config);
-            if digest.is_none_or(|digest| *attached.config.get_or_init(|| digest) != digest) {
-                let detail = format!(
-                    "Provider {} runs as a sidecar at {}, which supports one configuration at a time, but \
-                     this run has several. Use a single provider block, or exclude the provider from \
-                     spec.providers.sidecars.",
-                    self.name, attached.sidecar
-                );
-                return vec![not_sent("Conflicting sidecar configurations", detail)];
-            }
+        if let Err(failed) = self.claim_sidecar(config).await {
+            return failed;
         }
         into_diags(self.try_configure(config, deferral_allowed).await)
     }

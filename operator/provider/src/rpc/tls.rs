@@ -38,6 +38,7 @@ impl ClientIdentity {
     /// Generates a key, and a certificate that Go accepts for client authentication.
     pub(crate) fn new() -> Result<Self, IdentityError> {
         let key = KeyPair::generate()?;
+
         let mut params = CertificateParams::new(vec!["localhost".to_owned()])?;
         // The plugin uses the certificate as a trust root, so it must be a CA.
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -46,6 +47,7 @@ impl ClientIdentity {
             ExtendedKeyUsagePurpose::ClientAuth,
             ExtendedKeyUsagePurpose::ServerAuth,
         ];
+
         let certificate = params.self_signed(&key)?;
         let key = PrivateKeyDer::Pkcs8(key.serialize_der().into());
         Ok(Self {
@@ -70,6 +72,7 @@ impl ClientIdentity {
             server,
             algorithms: provider.signature_verification_algorithms,
         };
+
         let mut config = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()?
             .dangerous()

@@ -20,20 +20,30 @@ const DEVICES: [&str; 4] = ["/dev/null", "/dev/zero", "/dev/random", "/dev/full"
 
 /// Strongest first. ABI 5 adds device ioctls, 3 truncation, and 2 renaming across directories, which ABI 1 always denies.
 const LEVELS: [Level; 7] = [
-    level(5, true, true),
-    level(5, true, false),
-    level(5, false, true),
-    level(5, false, false),
-    level(3, false, false),
-    level(2, false, false),
-    level(1, false, false),
+    Level {
+        scopes_signals: true,
+        scopes_sockets: true,
+        ..files_only(5)
+    },
+    Level {
+        scopes_signals: true,
+        ..files_only(5)
+    },
+    Level {
+        scopes_sockets: true,
+        ..files_only(5)
+    },
+    files_only(5),
+    files_only(3),
+    files_only(2),
+    files_only(1),
 ];
 
-const fn level(file_abi: i32, scopes_signals: bool, scopes_sockets: bool) -> Level {
+const fn files_only(file_abi: i32) -> Level {
     Level {
         file_abi,
-        scopes_signals,
-        scopes_sockets,
+        scopes_signals: false,
+        scopes_sockets: false,
     }
 }
 
@@ -89,6 +99,7 @@ fn enforce(request: &LaunchRequest, level: Level) -> Result<(), RulesetError> {
     if level.scopes_sockets {
         ruleset = ruleset.scope(Scope::AbstractUnixSocket)?;
     }
+
     let package = if request.is_user_command {
         Vec::new()
     } else {
@@ -97,8 +108,10 @@ fn enforce(request: &LaunchRequest, level: Level) -> Result<(), RulesetError> {
     let requested = request.read.iter().chain(&package).map(PathBuf::as_path);
     let readable = SYSTEM.iter().map(Path::new).chain(requested);
     let ruleset = allow(ruleset.create()?, readable, AccessFs::from_read(abi))?;
+
     let devices = DEVICES.iter().map(Path::new);
     let ruleset = allow(ruleset, devices, AccessFs::ReadFile | AccessFs::WriteFile)?;
+
     let writable = request.write.iter().map(PathBuf::as_path);
     allow(ruleset, writable, AccessFs::from_all(abi))?.restrict_self()?;
     Ok(())
@@ -117,14 +130,15 @@ fn packages(binary: &Path) -> Vec<PathBuf> {
     allowed.collect()
 }
 
+/// Adds a rule for each of the `paths` that exists.
 fn allow<'a>(
-    ruleset: RulesetCreated,
+    mut ruleset: RulesetCreated,
     paths: impl Iterator<Item = &'a Path>,
     access: BitFlags<AccessFs>,
 ) -> Result<RulesetCreated, RulesetError> {
-    paths.into_iter().try_fold(ruleset, |ruleset, path| {
+    for path in paths {
         let Ok(file) = PathFd::new(path) else {
-            return Ok(ruleset);
+            continue;
         };
         // The kernel rejects directory rights on other file types.
         let access = if path.is_dir() {
@@ -132,13 +146,22 @@ fn allow<'a>(
         } else {
             access & AccessFs::from_file(ABI::V5)
         };
-        ruleset.add_rule(PathBeneath::new(file, access))
-    })
+        ruleset = ruleset.add_rule(PathBeneath::new(file, access))?;
+    }
+    Ok(ruleset)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn level(file_abi: i32, scopes_signals: bool, scopes_sockets: bool) -> Level {
+        Level {
+            file_abi,
+            scopes_signals,
+            scopes_sockets,
+        }
+    }
     use crate::sandbox::{Sandbox, SandboxError};
 
     fn select(accepts: impl Fn(Level) -> bool) -> Option<Level> {

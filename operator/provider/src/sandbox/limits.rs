@@ -89,7 +89,11 @@ impl ProcessLimits {
             };
             rustix::process::setrlimit(resource, limit)?;
         }
-        self.user.map_or(Ok(()), |user| os::switch_user(user.get()))
+
+        match self.user {
+            Some(user) => os::switch_user(user.get()),
+            None => Ok(()),
+        }
     }
 }
 

@@ -26,7 +26,9 @@ pub(super) fn probe() -> Sandbox {
 /// Enters the sandbox. Only a best-effort request continues without a part of it.
 pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
     let required = request.mode == SandboxMode::Required;
+
     let restricted = landlock::restrict(request);
+    // Landlock restricts truncation only since ABI 3.
     let allows_truncation = restricted.as_ref().is_ok_and(|level| level.file_abi < 3);
     match restricted {
         Err(Failure::Exhausted(error)) => return Err(LaunchError::Fence(error)),
@@ -39,6 +41,7 @@ pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
             "Landlock is unavailable ({failure}): the provider's file access is not restricted"
         )),
     }
+
     // Installed last, so that the filter does not have to allow the calls above.
     let mut filtered = seccomp::apply();
     if allows_truncation {
@@ -74,7 +77,9 @@ pub(crate) fn adopt_orphans() -> io::Result<()> {
 
 /// Sets the user and group of the calling thread.
 pub(crate) fn switch_user(id: u32) -> io::Result<()> {
-    let (user, group) = (Uid::from_raw(id), Gid::from_raw(id));
+    let user = Uid::from_raw(id);
+    let group = Gid::from_raw(id);
+
     // Groups first: only root can change them.
     set_thread_groups(&[])?;
     set_thread_res_gid(group, group, group)?;

@@ -105,6 +105,7 @@ impl LaunchRequest {
         }
         arguments.extend(["--parent".into(), self.parent.to_string().into()]);
         arguments.extend(self.limits.arguments());
+
         for (flag, paths) in [
             ("--read", &self.read),
             ("--write", &self.write),
@@ -114,12 +115,14 @@ impl LaunchRequest {
                 arguments.extend([flag.into(), path.into()]);
             }
         }
+
         if self.is_user_command {
             arguments.push("--foreign".into());
         }
         if self.is_supervised {
             arguments.push("--supervise".into());
         }
+
         arguments.extend(["--".into(), self.binary.clone().into()]);
         arguments.extend(self.arguments.iter().cloned());
         arguments

@@ -143,26 +143,11 @@ pub(crate) fn deny_truncation_by_path() -> Result<(), FilterError> {
 }
 
 fn truncation_filters() -> Result<[BpfProgram; 2], BackendError> {
-    let bits = |flags: i32| u64::from(flags.cast_unsigned());
-    // Both access bits together open a file for neither reading nor writing.
-    let neither = libc::O_WRONLY | libc::O_RDWR;
-    let unchecked = |argument| {
-        let modes = [libc::O_RDONLY, neither].into_iter();
-        modes
-            .map(|mode| {
-                rule(
-                    argument,
-                    Comparison::MaskedEq(bits(neither | libc::O_TRUNC)),
-                    bits(mode | libc::O_TRUNC),
-                )
-            })
-            .collect::<Result<Vec<_>, _>>()
-    };
     let denied = [
         (libc::SYS_truncate, Vec::new()),
-        (libc::SYS_openat, unchecked(2)?),
+        (libc::SYS_openat, truncation_rules(2)?),
         #[cfg(target_arch = "x86_64")]
-        (libc::SYS_open, unchecked(1)?),
+        (libc::SYS_open, truncation_rules(1)?),
     ];
     // A filter cannot read the flags of openat2. Programs fall back to openat.
     let absent = [(libc::SYS_openat2, Vec::new())];
@@ -172,22 +157,39 @@ fn truncation_filters() -> Result<[BpfProgram; 2], BackendError> {
     ])
 }
 
+/// Matches `O_TRUNC` without write access in the flags, which are the argument at `index`.
+fn truncation_rules(index: u8) -> Result<Vec<Rule>, BackendError> {
+    let bits = |flags: i32| u64::from(flags.cast_unsigned());
+    // Both access bits together open a file for neither reading nor writing.
+    let neither = libc::O_WRONLY | libc::O_RDWR;
+    let mask = bits(neither | libc::O_TRUNC);
+
+    [libc::O_RDONLY, neither]
+        .into_iter()
+        .map(|mode| rule(index, Comparison::MaskedEq(mask), bits(mode | libc::O_TRUNC)))
+        .collect()
+}
+
 fn deny_filter() -> Result<BpfProgram, BackendError> {
+    // A call with an empty list of rules always matches.
     let mut rules: BTreeMap<i64, Vec<Rule>> = BTreeMap::new();
     for call in DENIED.iter().chain(DENIED_ON_THIS_ARCH) {
         rules.insert(*call, Vec::new());
     }
+
     for (call, allowed) in SELF_ONLY {
         let others = allowed
             .iter()
             .map(|(index, value)| rule(*index, Comparison::Ne, *value));
         rules.insert(*call, others.collect::<Result<_, _>>()?);
     }
+
     let namespaces = NAMESPACES.iter().map(|flag| {
         let flag = u64::from(flag.cast_unsigned());
         rule(0, Comparison::MaskedEq(flag), flag)
     });
     rules.insert(libc::SYS_clone, namespaces.collect::<Result<_, _>>()?);
+
     compile(rules, EPERM)
 }
 
@@ -220,15 +222,28 @@ fn enosys_filter() -> BpfProgram {
     const FAIL: u32 = 0x0005_0000;
     /// The lowest x32 call number. Other architectures have no numbers this high.
     const X32: u32 = 0x4000_0000;
-    let instruction = |code, k, (jt, jf)| sock_filter { code, jt, jf, k };
+
+    let statement = |code, k| sock_filter {
+        code,
+        jt: 0,
+        jf: 0,
+        k,
+    };
+    // Skips `count` instructions if the comparison with `k` is true.
+    let skip_if = |code, k, count| sock_filter {
+        code,
+        jt: count,
+        jf: 0,
+        k,
+    };
     let clone3 = u32::try_from(libc::SYS_clone3).unwrap_or(u32::MAX);
     vec![
         // The first word is the system call number.
-        instruction(LOAD, 0, (0, 0)),
-        instruction(AT_LEAST, X32, (2, 0)),
-        instruction(EQUAL, clone3, (1, 0)),
-        instruction(RETURN, ALLOW, (0, 0)),
-        instruction(RETURN, FAIL | libc::ENOSYS.cast_unsigned(), (0, 0)),
+        statement(LOAD, 0),
+        skip_if(AT_LEAST, X32, 2),
+        skip_if(EQUAL, clone3, 1),
+        statement(RETURN, ALLOW),
+        statement(RETURN, FAIL | libc::ENOSYS.cast_unsigned()),
     ]
 }
 

@@ -40,8 +40,10 @@ pub(crate) fn read_digest(path: &Path) -> io::Result<String> {
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) struct BinaryId {
     path: PathBuf,
+    /// The device and inode numbers.
     file: (u64, u64),
     length: u64,
+    /// Both times are in seconds and nanoseconds.
     mtime: (i64, i64),
     ctime: (i64, i64),
     /// A hash of the environment variables that may affect the schema, or empty if there are none.
@@ -72,22 +74,26 @@ impl BinaryId {
         let relevant: BTreeMap<OsString, OsString> = variables
             .filter(|(name, _)| name.to_string_lossy().contains(&pattern))
             .collect();
-        if !relevant.is_empty() {
-            let mut hash = Sha256::new();
-            for part in relevant.iter().flat_map(|(name, value)| [name, value]) {
-                hash.update(part.len().to_le_bytes());
-                hash.update(part.as_bytes());
-            }
-            let mut hash = hex::encode(hash.finalize());
-            hash.truncate(16);
-            self.variables = hash;
+        if relevant.is_empty() {
+            return self;
         }
+
+        let mut hash = Sha256::new();
+        for part in relevant.iter().flat_map(|(name, value)| [name, value]) {
+            hash.update(part.len().to_le_bytes());
+            hash.update(part.as_bytes());
+        }
+        self.variables = hex::encode(hash.finalize());
+        self.variables.truncate(16);
         self
     }
 
     /// Whether both IDs describe the same unmodified file, regardless of their variables.
     pub(super) fn is_same_file(&self, other: &Self) -> bool {
-        (&self.path, self.file, self.length) == (&other.path, other.file, other.length)
-            && (self.mtime, self.ctime) == (other.mtime, other.ctime)
+        self.path == other.path
+            && self.file == other.file
+            && self.length == other.length
+            && self.mtime == other.mtime
+            && self.ctime == other.ctime
     }
 }

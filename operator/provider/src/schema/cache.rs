@@ -96,9 +96,10 @@ impl SchemaCache {
     /// Waits until no other run is loading or requesting this schema. If that run fails or is canceled, it drops its
     /// guard and the next run makes its own request.
     pub(crate) async fn lock_request(&self, binary: &Binary, id: &BinaryId) -> OwnedMutexGuard<()> {
-        let key = self
-            .file(binary, id)
-            .map_or_else(|| RequestKey::Binary(id.clone()), RequestKey::File);
+        let key = match self.file(binary, id) {
+            Some(file) => RequestKey::File(file),
+            None => RequestKey::Binary(id.clone()),
+        };
         let lock = {
             let mut requests = self.requests.lock();
             requests.retain(|_, lock| lock.strong_count() > 0);
@@ -114,6 +115,7 @@ impl SchemaCache {
         if let Some(loaded) = self.loaded(id) {
             return Some(loaded);
         }
+
         let file = self.file(binary, id)?;
         let read = match tokio::task::spawn_blocking(move || read(&file)).await.ok()? {
             Some(read) => read,
@@ -122,6 +124,7 @@ impl SchemaCache {
                 unpack(upstream.get(digest).await?.into()).ok()?
             }
         };
+
         let loaded = Arc::new(LoadedSchema::new(read).ok()?);
         // If another run loaded the schema first, share its copy and the types that it has decoded.
         Some(self.insert_loaded(id, loaded))
@@ -150,8 +153,10 @@ impl SchemaCache {
         let Some(file) = self.file(binary, &id) else {
             return;
         };
+
         let upstream = self.upstream(binary, &id);
-        let (binary, content) = (binary.clone(), packed.clone());
+        let binary = binary.clone();
+        let content = packed.clone();
         let written = tokio::task::spawn_blocking(move || {
             let is_valid = is_unchanged(&binary, &id, &digest)?;
             if is_valid {
@@ -161,6 +166,7 @@ impl SchemaCache {
         })
         .await;
         let written = written.unwrap_or_else(|error| Err(io::Error::other(error)));
+
         match (written, upstream) {
             (Ok(true), Some((upstream, digest))) => upstream.put(digest, &packed).await,
             (Ok(_), _) => {}
@@ -180,12 +186,14 @@ impl SchemaCache {
         Some((&**upstream, hex_digest(binary)?))
     }
 
+    /// The cache file, or `None` if there is no directory or the binary has no digest.
     fn file(&self, binary: &Binary, id: &BinaryId) -> Option<PathBuf> {
         let digest = hex_digest(binary)?;
-        Some(self.directory.as_ref()?.join(match &*id.variables {
+        let name = match &*id.variables {
             "" => format!("{digest}{SUFFIX}"),
             hash => format!("{digest}.{hash}{SUFFIX}"),
-        }))
+        };
+        Some(self.directory.as_ref()?.join(name))
     }
 }
 

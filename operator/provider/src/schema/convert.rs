@@ -157,6 +157,7 @@ fn nested_block(message: v6::schema::NestedBlock) -> Result<(String, NestedBlock
             return Err(SchemaError::new("the nesting mode is not valid").inside(&message.type_name));
         }
     };
+
     let content =
         block(message.block.unwrap_or_default()).map_err(|error| error.inside(&message.type_name))?;
     let items = |count: i64| u64::try_from(count).unwrap_or(0);

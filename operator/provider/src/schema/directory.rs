@@ -3,7 +3,7 @@
 use std::{
     fs,
     io::{self, Read, Write},
-    path::Path,
+    path::{Path, PathBuf},
     time::{Duration, SystemTime},
 };
 
@@ -29,6 +29,7 @@ pub(super) fn read_file(file: &Path) -> Option<Vec<u8>> {
     // The extra byte lets `read_to_end` detect the end without reallocating.
     let mut bytes = Vec::with_capacity(length.saturating_add(1));
     (&opened).take(MAX_FILE_BYTES).read_to_end(&mut bytes).ok()?;
+
     // Errors are ignored, so that a read-only cache still works.
     let _ = opened.set_modified(SystemTime::now());
     Some(bytes)
@@ -40,12 +41,21 @@ pub(super) fn write_file(file: &Path, packed: &[u8]) -> io::Result<()> {
     fs::create_dir_all(directory)?;
     let retained = MAX_DIRECTORY_BYTES.saturating_sub(packed.len() as u64);
     evict(directory, SUFFIX, retained)?;
+
     // The name is random because replicas can have the same process ID.
     let mut temporary = tempfile::Builder::new().prefix(".").tempfile_in(directory)?;
     temporary.write_all(packed)?;
     temporary.as_file().sync_all()?;
     temporary.persist(file)?;
     Ok(())
+}
+
+/// A candidate for eviction. The least recently used file sorts first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct StoredFile {
+    used: SystemTime,
+    bytes: u64,
+    path: PathBuf,
 }
 
 /// Removes stale temporary files, and then the least recently used files with `suffix` until they fit in `max_bytes`.
@@ -62,17 +72,22 @@ pub(super) fn evict(directory: &Path, suffix: &str, max_bytes: u64) -> io::Resul
                 let _ = fs::remove_file(entry.path());
             }
         } else if name.ends_with(suffix) {
-            files.push((used, metadata.len().max(BLOCK_BYTES), entry.path()));
+            files.push(StoredFile {
+                used,
+                bytes: metadata.len().max(BLOCK_BYTES),
+                path: entry.path(),
+            });
         }
     }
-    let mut total = files.iter().map(|(_, length, _)| length).sum::<u64>();
+
+    let mut total: u64 = files.iter().map(|file| file.bytes).sum();
     files.sort();
-    for (_, length, path) in files {
+    for file in files {
         if total <= max_bytes {
             break;
         }
-        fs::remove_file(path)?;
-        total -= length;
+        fs::remove_file(file.path)?;
+        total -= file.bytes;
     }
     Ok(())
 }

@@ -63,6 +63,7 @@ impl LoadedSchema {
         if let Some(types) = cache.get(kind) {
             return Some(types.clone());
         }
+
         let (name, schema) = self.schema.resources.get_key_value(kind)?;
         let types = ResourceTypes {
             object: schema.block.ty(),
@@ -101,6 +102,7 @@ impl LoadedSchema {
         if let Some(ty) = cache.get(kind) {
             return Some(ty.clone());
         }
+
         let (name, schema) = self.schema.data_sources.get_key_value(kind)?;
         let ty = schema.block.ty();
         cache.insert(name.clone(), ty.clone());

@@ -94,11 +94,18 @@ pub(crate) fn pack(
         (Kind::Action, actions.collect()),
         (Kind::List, take(&mut response.list_resource_schemas)),
     ] {
-        for (name, schema) in BTreeMap::from_iter(types) {
-            let identity = (kind == Kind::Resource).then(|| identities.remove(&name));
-            packer.add(kind, name, schema, identity.flatten())?;
+        // Sorting makes the result deterministic.
+        let types: BTreeMap<String, v6::Schema> = types.into_iter().collect();
+        for (name, schema) in types {
+            let identity = match kind {
+                Kind::Resource => identities.remove(&name),
+                _ => None,
+            };
+            packer.add(kind, name, schema, identity)?;
         }
     }
+
+    // The head is converted here only to validate it.
     response.diagnostics.clear();
     head(response.clone())?;
     packer.index.head = Some(response);
@@ -125,12 +132,14 @@ impl Packer {
         };
         let bytes = record.encode_to_vec();
         record.convert().map_err(|error| error.inside(&name))?;
+
         let too_large = |_| SchemaError::new("the schema is too large").inside(&name);
         let unpacked = u32::try_from(bytes.len()).map_err(too_large)?;
         let packed = zstd::bulk::compress(&bytes, COMPRESSION_LEVEL).map_err(|error| {
             SchemaError::new(format!("failed to compress the schema: {error}")).inside(&name)
         })?;
         let length = u32::try_from(packed.len()).map_err(too_large)?;
+
         self.index.entries.push(Entry {
             kind: kind.into(),
             offset: u64::try_from(self.types.len()).unwrap_or(u64::MAX),
@@ -157,12 +166,14 @@ fn head(response: v6::SchemaResponse) -> Result<ProviderSchema, SchemaError> {
         .provider
         .ok_or_else(|| SchemaError::new("the response has no schema for this block").inside("provider"))?;
     let capabilities = response.server_capabilities.unwrap_or_default();
+
     let block = |name, message| schema(message, None).map_err(|error| error.inside(name));
     let meta = response.provider_meta.map(|meta| block("provider_meta", meta));
     let functions = response.functions.into_iter().map(|(name, message)| {
         let converted = function(message).map_err(|error| error.inside(&name))?;
         Ok((Arc::from(name), converted))
     });
+
     Ok(ProviderSchema {
         provider: block("provider", provider)?,
         provider_meta: meta.transpose()?,
@@ -189,6 +200,7 @@ impl PackedTypes {
         let offset = self.start.checked_add(usize::try_from(entry.offset).ok()?)?;
         let end = offset.checked_add(usize::try_from(entry.length).ok()?)?;
         let packed = self.bytes.get(offset..end)?;
+
         let unpacked = usize::try_from(entry.unpacked.min(TYPE_LIMIT)).ok()?;
         let bytes = zstd::bulk::decompress(packed, unpacked).ok()?;
         TypeRecord::decode(&*bytes).ok()
@@ -211,10 +223,13 @@ pub(crate) fn unpack(bytes: Bytes) -> Result<ProviderSchema, CorruptSchema> {
     if Sha256::digest(body).as_slice() != digest {
         return Err(CorruptSchema);
     }
+
     let mut rest = body;
     let index = Index::decode_length_delimited(&mut rest).map_err(|_| CorruptSchema)?;
     let start = bytes.len() - rest.len();
     let schema = head(index.head.unwrap_or_default()).map_err(|_| CorruptSchema)?;
+
+    // One list for each `Kind`, in the order of their numbers.
     let mut names: [Vec<Arc<str>>; 5] = Default::default();
     let mut entries = HashMap::new();
     for mut entry in index.entries {
@@ -224,11 +239,13 @@ pub(crate) fn unpack(bytes: Bytes) -> Result<ProviderSchema, CorruptSchema> {
         names.push(name.as_str().into());
         entries.insert((entry.kind, name.into()), entry);
     }
+
     let types = Arc::new(PackedTypes {
         bytes: bytes.clone(),
         start,
         entries,
     });
+
     let [resources, data_sources, ephemeral_resources, actions, lists] = names;
     let lazy = |names: Vec<Arc<str>>, kind: Kind| -> LazyMap<Schema> {
         let types = types.clone();

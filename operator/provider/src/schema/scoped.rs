@@ -31,6 +31,7 @@ impl SchemaCache {
     pub fn write_scoped(&self, scope: &str, digest: &str, packed: &[u8]) -> io::Result<()> {
         let directory = self.directory.as_ref().filter(|_| is_digest(digest));
         let directory = directory.ok_or(io::ErrorKind::InvalidInput)?.join(SUBDIRECTORY);
+
         let retained = MAX_SCOPE_BYTES.checked_sub(packed.len() as u64);
         let suffix = suffix(scope);
         fs::create_dir_all(&directory)?;

@@ -61,18 +61,11 @@ impl Sidecar {
                         .to_owned(),
                 );
             }
+
             let version = string_field(entry, "version")?;
             let version = Version::from_str(&version)
                 .map_err(|_| format!("invalid version {version:?}; expected a version such as 3.9.0"))?;
-            let namespaces = match entry.get("namespaces") {
-                None | Some(Json::Null) => Vec::new(),
-                Some(Json::Array(names)) => names
-                    .iter()
-                    .map(|name| name.as_str().map(str::to_owned))
-                    .collect::<Option<_>>()
-                    .ok_or("namespaces must contain only strings")?,
-                Some(_) => return Err("namespaces must be a list".to_owned()),
-            };
+            let namespaces = parse_namespaces(&entry["namespaces"])?;
             Ok(Self {
                 address,
                 protocol: parse_protocol(entry.get("protocol").and_then(Json::as_u64))?,
@@ -94,15 +87,19 @@ impl Sidecar {
             if entry["Protocol"].as_str().is_some_and(|kind| kind != "grpc") {
                 return Err("only the gRPC protocol is supported".to_owned());
             }
+
             let endpoint = &entry["Addr"];
-            // Older SDKs omit the version, and use protocol 5.
-            let version = entry.get("ProtocolVersion").and_then(Json::as_u64);
+            let version = match entry["ProtocolVersion"].as_u64() {
+                // Older SDKs omit the version, and use protocol 5.
+                None | Some(0) => 5,
+                Some(version) => version,
+            };
             Ok(Self {
                 address: parse_address(
                     &string_field(endpoint, "Network")?,
                     &string_field(endpoint, "String")?,
                 )?,
-                protocol: parse_protocol(version.filter(|version| *version != 0).or(Some(5)))?,
+                protocol: parse_protocol(Some(version))?,
                 version: None,
                 namespaces: Vec::new(),
                 is_exclusive: false,
@@ -120,6 +117,7 @@ fn parse_entries(
         Ok(_) => return Err("expected a JSON object whose keys are provider addresses".to_owned()),
         Err(error) => return Err(format!("invalid JSON: {error}")),
     };
+
     entries
         .iter()
         .map(|(name, entry)| {
@@ -135,6 +133,18 @@ fn string_field(object: &Json, name: &str) -> Result<String, String> {
     let text = object[name].as_str().filter(|text| !text.is_empty());
     text.map(str::to_owned)
         .ok_or_else(|| format!("{name} is missing"))
+}
+
+fn parse_namespaces(list: &Json) -> Result<Vec<String>, &'static str> {
+    match list {
+        Json::Null => Ok(Vec::new()),
+        Json::Array(names) => names
+            .iter()
+            .map(|name| name.as_str().map(str::to_owned))
+            .collect::<Option<_>>()
+            .ok_or("namespaces must contain only strings"),
+        _ => Err("namespaces must be a list"),
+    }
 }
 
 fn parse_address(network: &str, text: &str) -> Result<ListenAddress, String> {

@@ -30,6 +30,7 @@ const RUNTIME_ERRORS: [&str; 10] = [
 /// A bounded summary of the provider's standard error.
 #[derive(Default)]
 pub(super) struct ExitReport {
+    /// The kind of crash, if the provider has printed a crash report.
     crash: Option<&'static str>,
     frames: Vec<String>,
     previous_line: String,
@@ -43,6 +44,7 @@ impl ExitReport {
     pub(super) async fn read(&mut self, stream: impl AsyncRead + Unpin) {
         let mut reader = BufReader::new(stream);
         let mut chunk = Vec::new();
+        // Only the first chunk of a long line is examined.
         let mut starts_line = true;
         while let Ok(1..) = (&mut reader)
             .take(MAX_LINE_BYTES)
@@ -61,6 +63,7 @@ impl ExitReport {
         if line.is_empty() || line.starts_with('{') {
             return;
         }
+
         if is_crash(line) {
             let known = RUNTIME_ERRORS.into_iter().find(|phrase| line.contains(phrase));
             self.crash = Some(known.unwrap_or("message withheld"));
@@ -69,6 +72,7 @@ impl ExitReport {
             self.frames.extend(stack_frame(&self.previous_line, line));
         }
         line.clone_into(&mut self.previous_line);
+
         self.saw_debug_entry |= line.contains("[DEBUG]") || line.contains("[TRACE]");
         if !self.saw_debug_entry {
             if self.startup.len() == MAX_STARTUP_LINES {
@@ -80,9 +84,11 @@ impl ExitReport {
 
     /// The report for a provider that never accepted a connection, and so never received a Workspace's values.
     pub(super) fn before_serving(&self) -> String {
-        let lines = self.startup.iter().filter(|_| self.crash.is_none());
-        let output: String = lines.flat_map(|line| ["\n", line]).collect();
-        output + &self.after_serving()
+        let mut report = String::new();
+        if self.crash.is_none() {
+            report.extend(self.startup.iter().flat_map(|line| ["\n", line]));
+        }
+        report + &self.after_serving()
     }
 
     /// The report for a provider that may have received sensitive values.
@@ -101,6 +107,7 @@ fn stack_frame(call: &str, location: &str) -> Option<String> {
     let (function, _) = call.strip_suffix(')')?.rsplit_once('(')?;
     let (file, rest) = location.strip_prefix('\t')?.split_once(".go:")?;
     let line: u32 = rest.split(' ').next()?.parse().ok()?;
+
     let is_symbol = |text: &str| {
         text.chars()
             .all(|c| c.is_ascii_alphanumeric() || "./_-@+!%$*()[]".contains(c))

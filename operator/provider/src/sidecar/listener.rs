@@ -11,6 +11,8 @@ use tokio::{
 use super::restart;
 use crate::proto::{ListenAddress, address::Stream};
 
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
+
 /// The connection of a client that waits for a restart of the provider.
 pub(super) type RestartRequest = Box<dyn Stream>;
 
@@ -67,15 +69,18 @@ pub(super) async fn accept_connections(
                 accepted = listener.accept(), if connections.len() < limit => accepted,
             };
             match accepted {
-                Ok(stream) => drop(connections.spawn(forward(stream, address.clone()))),
+                Ok(stream) => {
+                    connections.spawn(forward(stream, address.clone()));
+                }
                 // The cause may be temporary, such as a lack of descriptors, and exiting could interrupt an apply.
                 Err(error) => {
                     tracing::warn!(%error, "failed to accept a sidecar connection");
-                    tokio::time::sleep(Duration::from_millis(100)).await;
+                    tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
                 }
             }
         }
     };
+
     tokio::select! {
         request = accept => Some(request),
         () = stop => None,
@@ -83,12 +88,14 @@ pub(super) async fn accept_connections(
 }
 
 /// Copies bytes in both directions until either side closes. Waiting for both would let a hung provider occupy the
-/// connection slots of clients that have left.
+/// connection slots of clients that have left. If the client requests a restart instead, returns its connection.
 async fn forward(client: Box<dyn Stream>, address: ListenAddress) -> Option<RestartRequest> {
     // The client sees a failure as a closed connection.
     let provider = address.connect().await.ok()?;
     let (mut from_client, mut to_client) = split(client);
     let (mut from_provider, mut to_provider) = split(provider);
+
+    // The first bytes are held back for as long as they could be a restart request.
     let mut preface = Vec::new();
     let requests = async {
         while preface.len() < restart::REQUEST.len() && restart::REQUEST.starts_with(&preface) {
@@ -100,10 +107,12 @@ async fn forward(client: Box<dyn Stream>, address: ListenAddress) -> Option<Rest
         }
         io::Result::Ok(())
     };
+
     tokio::select! {
         _ = requests => {}
         _ = copy(&mut from_provider, &mut to_client) => {}
     }
+
     (preface == *restart::REQUEST).then(|| from_client.unsplit(to_client))
 }
 

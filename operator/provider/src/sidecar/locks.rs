@@ -35,6 +35,7 @@ impl SidecarLocks {
             .filter(|sidecar| sidecar.is_exclusive)
             .map(|sidecar| (sidecar.to_string(), sidecar))
             .collect();
+
         let mut guards = Vec::new();
         for (address, sidecar) in sidecars {
             let lock = self.locks.lock().entry(address).or_default().clone();

@@ -122,9 +122,11 @@ async fn serve_and_report(
     let Some(stderr) = stderr else {
         return run.await;
     };
+
     let mut report = ExitReport::default();
     let result = {
-        let (mut run, mut read) = (pin!(run), pin!(report.read(stderr)));
+        let mut run = pin!(run);
+        let mut read = pin!(report.read(stderr));
         tokio::select! {
             () = &mut read => run.await,
             result = &mut run => {
@@ -133,6 +135,7 @@ async fn serve_and_report(
             }
         }
     };
+
     match result {
         Ok(Some(RelayOutcome::Ended(status))) => {
             Ok(Some(RelayOutcome::Ended(status + &report.after_serving())))
@@ -162,6 +165,7 @@ async fn spawn(
         };
         command.args(&launcher.arguments).args(request.arguments());
     }
+
     command
         .args(arguments)
         .stdin(Stdio::null())
@@ -175,6 +179,7 @@ async fn spawn(
         .env_remove(handshake::CLIENT_CERTIFICATE)
         .process_group(0)
         .kill_on_drop(true);
+
     child::spawn(command)
         .await
         .map_err(|error| executable::explain(path, std::env::var_os("PATH").as_deref(), error))
@@ -192,6 +197,7 @@ async fn read_handshake(child: &mut Child) -> io::Result<(ListenAddress, BufRead
     Ok((address, stdout))
 }
 
+/// Forwards connections to the provider at `address`. Returns `None` if the provider was killed for a restart.
 async fn serve(
     listen: &ListenAddress,
     listener: Listener,
@@ -208,15 +214,19 @@ async fn serve(
         if let ListenAddress::Unix(path) = listen {
             let _ = std::fs::remove_file(path);
         }
+
+        // A stop waits for the open connections, but a restart does not.
         while request.is_none() && connections.join_next().await.is_some() {}
         request.is_some()
     };
+
     // Discard further output, because a full pipe would block the provider.
     let drain = async {
         let mut buffer = [0; 4096];
         while stdout.read(&mut buffer).await.is_ok_and(|count| count > 0) {}
         std::future::pending::<()>().await
     };
+
     let restarts = tokio::select! {
         restarts = serve => restarts,
         () = drain => false,

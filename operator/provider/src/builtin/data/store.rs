@@ -16,9 +16,12 @@ pub(super) const OUTPUTS: [&str; 2] = ["output", "sensitive_output"];
 pub(super) fn block() -> NestedBlock {
     let argument = |ty| attribute(ty, |it| it.optional = true);
     let output = attribute(Type::Dynamic, |it| it.computed = true);
-    let (mut input, mut sensitive_output) = (argument(Type::Dynamic), output.clone());
+
+    let mut input = argument(Type::Dynamic);
     input.write_only = true;
+    let mut sensitive_output = output.clone();
     sensitive_output.sensitive = true;
+
     let attributes = [
         ("input", input),
         ("output", output),
@@ -40,31 +43,37 @@ pub(super) fn plan(prior: &Value, config: &Value) -> Result<(Value, bool), Provi
     if config.as_entries().is_none() {
         return Ok((config.clone(), false));
     }
-    let (is_sensitive, replaces) = (flag(config, "sensitive")?, flag(config, "replace")?);
-    let (input, version) = (get(config, "input"), get(config, "version"));
+
+    let is_sensitive = flag(config, "sensitive")?;
+    let replaces = flag(config, "replace")?;
+    let value = planned_value(prior, config);
+    let forces_replacement = replaces && !value.is_known();
+
+    let null = || Some(Value::null(Type::Dynamic));
+    let (used, unused) = match is_sensitive {
+        true => ("sensitive_output", "output"),
+        false => ("output", "sensitive_output"),
+    };
+    let changes = [("input", null()), (used, Some(value)), (unused, null())];
+    Ok((with_attributes(config, changes), forces_replacement))
+}
+
+/// The saved value if it stays, or else an unknown one. With a `version`, it stays until the version changes. Without
+/// one, it stays until the input changes.
+fn planned_value(prior: &Value, config: &Value) -> Value {
+    let input = get(config, "input");
+    let version = get(config, "version");
+    let is_pinned = !version.is_null() && version == get(prior, "version");
     let saved = OUTPUTS
         .iter()
         .map(|name| get(prior, name))
         .find(|value| !value.is_null());
-    let is_pinned = !version.is_null() && version == get(prior, "version");
-    let value = match saved {
-        Some(saved) if is_pinned || version.is_null() && saved == input => saved,
+
+    match saved {
+        Some(saved) if is_pinned || (version.is_null() && saved == input) => saved,
         None if is_pinned || input.is_null() => Value::null(input.ty()),
         _ => Value::unknown(input.ty()),
-    };
-    let only_if = |is_used: bool| {
-        Some(if is_used {
-            value.clone()
-        } else {
-            Value::null(Type::Dynamic)
-        })
-    };
-    let changes = [
-        ("input", Some(Value::null(Type::Dynamic))),
-        ("output", only_if(!is_sensitive)),
-        ("sensitive_output", only_if(is_sensitive)),
-    ];
-    Ok((with_attributes(config, changes), replaces && !value.is_known()))
+    }
 }
 
 /// Saves the input as it is during the apply, if the plan left an output unknown.
@@ -78,6 +87,7 @@ fn flag(config: &Value, name: &str) -> Result<bool, ProviderDiag> {
     if value.is_known() {
         return Ok(value.as_bool() == Some(true));
     }
+
     let detail = format!("store.{name} depends on a result of the apply. Use a constant or a variable.");
     Err(ProviderDiag {
         path: Some(Path::root().attr("store").attr(name)),

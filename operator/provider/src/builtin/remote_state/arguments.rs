@@ -3,9 +3,19 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_port::{ProviderDiag, SecretString};
-use ashlar_value::{Type, Value, convert};
+use ashlar_value::{Path, Type, Value, convert};
 
-use super::{INVALID, attribute_error};
+use crate::builtin::common::error;
+
+pub(super) const INVALID: &str = "Invalid backend configuration";
+
+/// An error about the argument `name` of the data source itself.
+pub(super) fn attribute_error(name: &str, summary: &str, detail: impl Into<String>) -> ProviderDiag {
+    ProviderDiag {
+        path: Some(Path::root().attr(name)),
+        ..error(summary, detail)
+    }
+}
 
 /// The arguments that have not been read yet. A null argument counts as absent.
 pub(super) struct Arguments<'a> {
@@ -27,21 +37,26 @@ impl<'a> Arguments<'a> {
     }
 
     pub(super) fn error(&self, name: &str, problem: &str) -> ProviderDiag {
-        let (name, backend) = (format!("{}{name}", self.prefix), self.backend);
+        let name = format!("{}{name}", self.prefix);
+        let backend = self.backend;
         let detail = format!("The argument {name:?} of backend {backend:?} {problem}.");
         attribute_error("config", INVALID, detail)
     }
 
+    /// Removes and decodes an argument. `expected` describes its type, for the error if `decode` returns `None`.
     fn take<T>(
         &mut self,
         name: &str,
         expected: &str,
         decode: impl Fn(&Value) -> Option<T>,
     ) -> Result<Option<T>, ProviderDiag> {
-        let value = self.remaining.remove(name);
-        value
-            .map(|value| decode(&value).ok_or_else(|| self.error(name, &format!("must be {expected}"))))
-            .transpose()
+        let Some(value) = self.remaining.remove(name) else {
+            return Ok(None);
+        };
+        match decode(&value) {
+            Some(decoded) => Ok(Some(decoded)),
+            None => Err(self.error(name, &format!("must be {expected}"))),
+        }
     }
 
     pub(super) fn string_allowing_empty(&mut self, name: &str) -> Result<Option<String>, ProviderDiag> {
@@ -115,6 +130,7 @@ impl<'a> Arguments<'a> {
         let Some(value) = self.take(name, "an object", as_object)? else {
             return Ok(None);
         };
+
         let mut nested = Self::new(self.backend, &value);
         nested.prefix = format!("{}{name}.", self.prefix);
         let decoded = decode(&mut nested)?;
@@ -136,6 +152,7 @@ impl<'a> Arguments<'a> {
         Ok(())
     }
 
+    /// Fails if an argument has not been read.
     pub(super) fn finish(self) -> Result<(), ProviderDiag> {
         match self.remaining.keys().next() {
             Some(name) => Err(self.error(name, "does not exist. Check its spelling, or remove it")),

@@ -46,11 +46,13 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<A
     if dialect == Dialect::OpenTofu {
         arguments.ignore(&["timeout_seconds"]);
     }
+
     let mut backend = AzureBackend::default();
     backend.account = arguments.required("storage_account_name")?;
     backend.container = arguments.required("container_name")?;
     backend.key = arguments.required("key")?;
     backend.resource_group = arguments.string("resource_group_name")?;
+
     backend.settings = arguments.secrets(&STRINGS)?;
     for name in BOOLS {
         if let Some(value) = arguments.bool(name)? {
@@ -59,5 +61,6 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<A
                 .insert(name.to_owned(), SecretString(value.to_string()));
         }
     }
+
     arguments.finish().map(|()| backend)
 }

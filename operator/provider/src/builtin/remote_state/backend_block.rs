@@ -1,10 +1,15 @@
-//! Decodes the arguments of a `backend` block, which are those of `terraform_remote_state`.
+//! Decodes the arguments of any backend. A `backend` block has the same ones as `terraform_remote_state`.
 
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
-use ashlar_port::BackendLocation;
+use ashlar_port::{BackendLocation, ObjectBackend, ProviderDiag, RemoteStateLocation};
 use ashlar_syntax::parse_expression;
 use ashlar_value::{Dialect, Value};
+
+use super::{
+    arguments::{Arguments, INVALID, attribute_error},
+    azure, basic, gcs, hcp, http, s3,
+};
 
 /// The arguments of all backends whose type is a collection or an object.
 const COLLECTIONS: [&str; 16] = [
@@ -42,7 +47,35 @@ pub fn decode_backend(kind: &str, arguments: &Value, dialect: Dialect) -> Result
                 .ok_or_else(|| invalid("must be an HCL constant, such as [\"a\"] or { name = \"a\" }"))?;
         }
     }
-    super::decode(kind, &Value::object_of(entries), dialect).map_err(|diag| diag.detail)
+
+    decode(kind, &Value::object_of(entries), dialect).map_err(|diag| diag.detail)
+}
+
+/// Passes known, unmarked `values` to the decoder of their backend.
+pub(super) fn decode(
+    backend: &str,
+    values: &Value,
+    dialect: Dialect,
+) -> Result<BackendLocation, ProviderDiag> {
+    let arguments = Arguments::new(backend, values);
+    let object = |backend| BackendLocation::Object(Box::new(backend));
+    Ok(match backend {
+        "local" => BackendLocation::Basic(basic::decode_local(values)?),
+        "kubernetes" => BackendLocation::Basic(basic::decode_kubernetes(values)?),
+        "http" => BackendLocation::Basic(RemoteStateLocation::Http(http::decode(arguments)?.into())),
+        "s3" => object(ObjectBackend::S3(s3::decode(arguments, dialect)?.into())),
+        "gcs" => object(ObjectBackend::Gcs(gcs::decode(arguments, dialect)?.into())),
+        "azurerm" => object(ObjectBackend::Azure(azure::decode(arguments, dialect)?.into())),
+        "remote" => BackendLocation::Hcp(hcp::decode_remote(arguments)?.into()),
+        "cloud" => BackendLocation::Hcp(hcp::decode_cloud(arguments)?.into()),
+        other => {
+            let detail = format!(
+                "Ashlar does not support backend {other:?}. Use \"s3\", \"gcs\", \"azurerm\", \"http\", \
+                 \"remote\", \"kubernetes\" or \"local\"."
+            );
+            return Err(attribute_error("backend", INVALID, detail));
+        }
+    })
 }
 
 fn parse_constant(text: &str) -> Option<Value> {
@@ -52,6 +85,7 @@ fn parse_constant(text: &str) -> Option<Value> {
     if syntax.has_errors() {
         return None;
     }
+
     let (value, diags) = evaluate_constant(&expression);
     (!diags.has_errors()).then_some(value)
 }

@@ -7,6 +7,7 @@ use super::arguments::Arguments;
 pub(super) fn decode_remote(mut arguments: Arguments<'_>) -> Result<HcpBackend, ProviderDiag> {
     let mut backend = connection(&mut arguments)?;
     backend.organization = Some(arguments.required("organization")?);
+
     let selectors = arguments.object("workspaces", |block| {
         Ok((block.string("name")?, block.string("prefix")?))
     })?;
@@ -15,6 +16,7 @@ pub(super) fn decode_remote(mut arguments: Arguments<'_>) -> Result<HcpBackend, 
         Some((None, Some(prefix))) => HcpWorkspaces::Prefix(prefix),
         _ => return Err(arguments.error("workspaces", "must have exactly one of name and prefix")),
     };
+
     arguments.finish().map(|()| backend)
 }
 
@@ -22,6 +24,7 @@ pub(super) fn decode_cloud(mut arguments: Arguments<'_>) -> Result<HcpBackend, P
     let mut backend = connection(&mut arguments)?;
     backend.is_cloud = true;
     backend.organization = arguments.string("organization")?;
+
     let selectors = arguments.object("workspaces", |block| {
         let workspaces = match (block.string("name")?, tags(block)?) {
             (Some(_), Some(_)) => return Err(block.error("tags", "conflicts with name. Remove one of them")),
@@ -30,7 +33,10 @@ pub(super) fn decode_cloud(mut arguments: Arguments<'_>) -> Result<HcpBackend, P
         };
         Ok((workspaces, block.string("project")?))
     })?;
-    (backend.workspaces, backend.project) = selectors.unwrap_or_default();
+    let (workspaces, project) = selectors.unwrap_or_default();
+    backend.workspaces = workspaces;
+    backend.project = project;
+
     arguments.finish().map(|()| backend)
 }
 

@@ -25,6 +25,7 @@ pub(super) fn decode(mut arguments: Arguments<'_>) -> Result<HttpBackend, Provid
         &["client_certificate_pem", "client_private_key_pem"],
         "Authenticate with username and password instead",
     )?;
+
     let headers = arguments.map("headers")?.into_iter();
     let backend = HttpBackend {
         address: arguments.secret("address")?,

@@ -8,33 +8,34 @@
 mod arguments;
 mod azure;
 mod backend_block;
+mod basic;
 mod gcs;
 mod hcp;
 mod http;
 mod s3;
 
-use std::collections::BTreeMap;
+use ashlar_port::{BackendLocation, Deferred, ProviderDiag, ProviderResponse, RemoteStateReader};
+use ashlar_value::{Dialect, Type, Value};
 
-use ashlar_port::{
-    BackendLocation, ClusterAccess, Deferred, ObjectBackend, ProviderDiag, ProviderResponse,
-    RemoteStateLocation, RemoteStateReader,
-};
-use ashlar_value::{Data, Dialect, Path, Type, Value, convert};
-
-use self::arguments::Arguments;
 pub use self::backend_block::decode_backend;
-use super::common::{error, failure, get};
+use self::{
+    arguments::{INVALID, attribute_error},
+    backend_block::decode,
+};
+use super::common::{failure, get};
 
-const INVALID: &str = "Invalid backend configuration";
 const DEFAULT_WORKSPACE: &str = "default";
 
 /// Validates the arguments that are already known, without reading the state.
 pub(super) fn validate(config: &Value, dialect: Dialect) -> Vec<ProviderDiag> {
     let is_final = get(config, "backend").is_known() && get(config, "config").is_wholly_known();
-    let backend = object_argument(config, "config", INVALID)
-        .and_then(|_| is_final.then(|| location(config, dialect)).transpose());
-    let defaults = object_argument(config, "defaults", "Invalid default values");
-    backend.err().into_iter().chain(defaults.err()).collect()
+    let backend_error = if is_final {
+        location(config, dialect).err()
+    } else {
+        object_argument(config, "config", INVALID).err()
+    };
+    let defaults_error = object_argument(config, "defaults", "Invalid default values").err();
+    backend_error.into_iter().chain(defaults_error).collect()
 }
 
 /// Returns an argument that must be an object or a map. A value whose type is not known yet is accepted.
@@ -49,134 +50,11 @@ fn object_argument(config: &Value, name: &str, summary: &str) -> Result<Value, P
     }
 }
 
-fn attribute_error(name: &str, summary: &str, detail: impl Into<String>) -> ProviderDiag {
-    ProviderDiag {
-        path: Some(Path::root().attr(name)),
-        ..error(summary, detail)
-    }
-}
-
 /// Decodes the location of the state from the `backend` and `config` arguments.
 fn location(config: &Value, dialect: Dialect) -> Result<BackendLocation, ProviderDiag> {
     let backend = get(config, "backend");
     let arguments = object_argument(config, "config", INVALID)?;
     decode(backend.as_str().map_or("", |name| &**name), &arguments, dialect)
-}
-
-fn decode(backend: &str, values: &Value, dialect: Dialect) -> Result<BackendLocation, ProviderDiag> {
-    let arguments = Arguments::new(backend, values);
-    let object = |backend| BackendLocation::Object(Box::new(backend));
-    Ok(match backend {
-        "local" | "kubernetes" => BackendLocation::Basic(decode_local_or_kubernetes(backend, values)?),
-        "http" => BackendLocation::Basic(RemoteStateLocation::Http(http::decode(arguments)?.into())),
-        "s3" => object(ObjectBackend::S3(s3::decode(arguments, dialect)?.into())),
-        "gcs" => object(ObjectBackend::Gcs(gcs::decode(arguments, dialect)?.into())),
-        "azurerm" => object(ObjectBackend::Azure(azure::decode(arguments, dialect)?.into())),
-        "remote" => BackendLocation::Hcp(hcp::decode_remote(arguments)?.into()),
-        "cloud" => BackendLocation::Hcp(hcp::decode_cloud(arguments)?.into()),
-        other => {
-            let detail = format!(
-                "Ashlar does not support backend {other:?}. Use \"s3\", \"gcs\", \"azurerm\", \"http\", \
-                 \"remote\", \"kubernetes\" or \"local\"."
-            );
-            return Err(attribute_error("backend", INVALID, detail));
-        }
-    })
-}
-
-fn decode_local_or_kubernetes(backend: &str, arguments: &Value) -> Result<RemoteStateLocation, ProviderDiag> {
-    let supported: &[&str] = match backend {
-        "local" => &["path", "workspace_dir"],
-        _ => &["secret_suffix", "namespace", "config_path", "config_context"],
-    };
-    let mut strings: BTreeMap<&str, String> = BTreeMap::new();
-    let mut access = ClusterAccess::default();
-    for (name, value) in arguments.as_entries().into_iter().flatten() {
-        if backend == "kubernetes" && decode_non_string_argument(name, value, &mut access)? {
-            continue;
-        }
-        let Some(name) = supported.iter().copied().find(|supported| *supported == &**name) else {
-            if value.is_null() {
-                continue;
-            }
-            let detail = format!(
-                "The argument {:?} is not supported for backend {backend:?}. Supported arguments: {}.",
-                &**name,
-                supported.join(", ")
-            );
-            return Err(attribute_error("config", INVALID, detail));
-        };
-        match value.as_str() {
-            Some(text) if !text.is_empty() => {
-                strings.insert(name, text.to_string());
-            }
-            _ if value.is_null() => {}
-            Some(_) if backend == "local" => {
-                let noun = match name {
-                    "path" => "state file",
-                    _ => "workspace directory",
-                };
-                let summary = format!("Invalid local {noun} path");
-                let detail =
-                    format!("Set {name:?} to the location of the {noun}, or omit it to use the default.");
-                return Err(attribute_error(name, &summary, detail));
-            }
-            _ => {
-                let detail =
-                    format!("The argument {name:?} of backend {backend:?} must be a non-empty string.");
-                return Err(attribute_error("config", INVALID, detail));
-            }
-        }
-    }
-    if backend == "local" {
-        return Ok(RemoteStateLocation::Local {
-            path: strings.remove("path"),
-            workspace_folder: strings.remove("workspace_dir"),
-        });
-    }
-    let Some(suffix) = strings.remove("secret_suffix") else {
-        let detail = "The argument \"secret_suffix\" is required. Set it to the last part of the state Secret's \
-             name.";
-        return Err(attribute_error("config", INVALID, detail));
-    };
-    access.config_path = strings.remove("config_path");
-    access.context = strings.remove("config_context");
-    Ok(RemoteStateLocation::Kubernetes {
-        namespace: strings.remove("namespace"),
-        suffix,
-        access,
-    })
-}
-
-/// Decodes a `kubernetes` backend argument that is not a string. Returns false for all other arguments.
-fn decode_non_string_argument(
-    name: &str,
-    value: &Value,
-    access: &mut ClusterAccess,
-) -> Result<bool, ProviderDiag> {
-    let wrong_type = |expected: &str| {
-        let detail = format!("The argument {name:?} of backend \"kubernetes\" must be {expected}.");
-        attribute_error("config", INVALID, detail)
-    };
-    match name {
-        // `labels` affects only writes, and Terraform also ignores `load_config_file`.
-        "labels" | "load_config_file" => {}
-        "config_paths" | "in_cluster_config" if value.is_null() => {}
-        "in_cluster_config" => {
-            let flag = convert(value, &Type::Bool).ok().and_then(|value| value.as_bool());
-            access.in_cluster = Some(flag.ok_or_else(|| wrong_type("true or false"))?)
-        }
-        "config_paths" => {
-            let (Data::List(_, items) | Data::Tuple(items)) = value.data() else {
-                return Err(wrong_type("a list of strings"));
-            };
-            let text = |item: &Value| item.as_str().map(|text| text.to_string());
-            let strings: Option<Vec<String>> = items.iter().map(text).collect();
-            access.config_paths = strings.ok_or_else(|| wrong_type("a list of strings"))?;
-        }
-        _ => return Ok(false),
-    }
-    Ok(true)
 }
 
 pub(super) async fn read(
@@ -198,6 +76,7 @@ async fn try_read(
     let location = location(config, dialect)?;
     let workspace = get(config, "workspace");
     let workspace = workspace.as_str().map_or(DEFAULT_WORKSPACE, |name| &**name);
+
     let stored = match &location {
         BackendLocation::Basic(location) => states.outputs(location, workspace).await,
         BackendLocation::Object(backend) => states.object_outputs(backend, workspace).await,
@@ -213,9 +92,11 @@ async fn try_read(
         let summary = "Unable to find remote state";
         return Err(attribute_error("workspace", summary, detail));
     };
+
     let defaults = get(config, "defaults");
     let mut outputs = defaults.as_entries().cloned().unwrap_or_default();
     outputs.extend(stored);
+
     let mut read = config.as_entries().cloned().unwrap_or_default();
     read.insert("outputs".into(), Value::object_of(outputs));
     Ok(Value::object_of(read))
@@ -223,8 +104,9 @@ async fn try_read(
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
+    use std::{collections::BTreeMap, sync::Arc};
 
+    use ashlar_port::{ClusterAccess, RemoteStateLocation};
     use async_trait::async_trait;
 
     use super::*;

@@ -1,6 +1,8 @@
 //! Decodes the `config` of the `s3` backend.
 
-use ashlar_port::{AccessKey, AssumeRole, ProviderDiag, S3Backend, S3Storage, WebIdentityToken};
+use ashlar_port::{
+    AccessKey, AssumeRole, ProviderDiag, S3Backend, S3Storage, SecretString, WebIdentityToken,
+};
 use ashlar_value::Dialect;
 
 use super::arguments::Arguments;
@@ -19,6 +21,14 @@ const IGNORED: [&str; 8] = [
 const WEB_IDENTITY: &str = "assume_role_with_web_identity";
 const ONE_TOKEN: &str = "or web_identity_token_file must be set, but not both";
 
+/// The `endpoints` object. Each entry takes precedence over the older top-level argument for the same service.
+#[derive(Default)]
+struct Endpoints {
+    s3: Option<SecretString>,
+    sts: Option<SecretString>,
+    dynamodb: Option<SecretString>,
+}
+
 pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S3Storage, ProviderDiag> {
     arguments.ignore(&IGNORED);
     arguments.unsupported(
@@ -29,18 +39,41 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S
         &["http_proxy", "https_proxy", "no_proxy"],
         "Requests use the proxy settings of the operator or the CLI, so remove the argument",
     )?;
-    let endpoints = arguments.object("endpoints", |endpoints| {
-        endpoints.ignore(&["iam", "sso"]);
-        Ok((
-            endpoints.secret("s3")?,
-            endpoints.secret("sts")?,
-            endpoints.secret("dynamodb")?,
-        ))
-    })?;
-    let (s3_endpoint, sts_endpoint, dynamodb_endpoint) = endpoints.unwrap_or_default();
+
+    let endpoints = arguments.object("endpoints", endpoints)?.unwrap_or_default();
+    let backend = decode_location(&mut arguments, &endpoints)?;
+    check_paths(&arguments, &backend, dialect)?;
+
+    let mut storage = S3Storage::from(backend);
+    storage.acl = arguments.string("acl")?;
+    storage.kms_key_id = arguments.string("kms_key_id")?;
+    storage.skip_checksum = arguments.bool("skip_s3_checksum")?.unwrap_or(false);
+    storage.use_lockfile = arguments.bool("use_lockfile")?.unwrap_or(false);
+    storage.dynamodb_table = arguments.string("dynamodb_table")?;
+    storage.dynamodb_endpoint = endpoints.dynamodb.or(arguments.secret("dynamodb_endpoint")?);
+
+    match dialect {
+        Dialect::Terraform => decode_terraform(&mut arguments, &mut storage)?,
+        Dialect::OpenTofu => decode_opentofu(&mut arguments, &mut storage)?,
+    }
+    arguments.finish().map(|()| storage)
+}
+
+fn endpoints(arguments: &mut Arguments<'_>) -> Result<Endpoints, ProviderDiag> {
+    arguments.ignore(&["iam", "sso"]);
+    Ok(Endpoints {
+        s3: arguments.secret("s3")?,
+        sts: arguments.secret("sts")?,
+        dynamodb: arguments.secret("dynamodb")?,
+    })
+}
+
+/// The arguments that locate the state and give access to it.
+fn decode_location(arguments: &mut Arguments<'_>, endpoints: &Endpoints) -> Result<S3Backend, ProviderDiag> {
     let mut shared_credentials_files = arguments.list("shared_credentials_files")?;
     shared_credentials_files.extend(arguments.string("shared_credentials_file")?);
-    let backend = S3Backend {
+
+    Ok(S3Backend {
         bucket: arguments.required("bucket")?,
         key: arguments.required("key")?,
         workspace_key_prefix: arguments
@@ -48,15 +81,15 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S
             .unwrap_or_else(|| "env:".to_owned()),
         region: arguments.string("region")?,
         sts_region: arguments.string("sts_region")?,
-        s3_endpoint: s3_endpoint.or(arguments.secret("endpoint")?),
-        sts_endpoint: sts_endpoint.or(arguments.secret("sts_endpoint")?),
+        s3_endpoint: endpoints.s3.clone().or(arguments.secret("endpoint")?),
+        sts_endpoint: endpoints.sts.clone().or(arguments.secret("sts_endpoint")?),
         use_path_style: arguments
             .bool("use_path_style")?
             .or(arguments.bool("force_path_style")?)
             .unwrap_or(false),
         use_fips_endpoint: arguments.bool("use_fips_endpoint")?,
         use_dualstack_endpoint: arguments.bool("use_dualstack_endpoint")?,
-        access_key: access_key(&mut arguments)?,
+        access_key: access_key(arguments)?,
         profile: arguments.string("profile")?,
         shared_config_files: arguments.list("shared_config_files")?,
         shared_credentials_files,
@@ -68,7 +101,11 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S
         sse_customer_key: arguments.secret("sse_customer_key")?,
         custom_ca_bundle: arguments.string("custom_ca_bundle")?,
         retries: arguments.count("max_retries")?,
-    };
+    })
+}
+
+/// Rejects a leading or trailing slash in a path. Terraform also rejects a repeated slash in `key`.
+fn check_paths(arguments: &Arguments<'_>, backend: &S3Backend, dialect: Dialect) -> Result<(), ProviderDiag> {
     for (name, path) in [
         ("key", &backend.key),
         ("workspace_key_prefix", &backend.workspace_key_prefix),
@@ -82,25 +119,17 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S
             });
         }
     }
-    let mut storage = S3Storage::from(backend);
-    storage.acl = arguments.string("acl")?;
-    storage.kms_key_id = arguments.string("kms_key_id")?;
-    storage.skip_checksum = arguments.bool("skip_s3_checksum")?.unwrap_or(false);
-    storage.use_lockfile = arguments.bool("use_lockfile")?.unwrap_or(false);
-    storage.dynamodb_table = arguments.string("dynamodb_table")?;
-    storage.dynamodb_endpoint = dynamodb_endpoint.or(arguments.secret("dynamodb_endpoint")?);
-    match dialect {
-        Dialect::Terraform => {
-            arguments.unsupported(
-                &["role_arn", "session_name", "external_id"],
-                "Move it into the assume_role object",
-            )?;
-            arguments.unsupported(&["state_tags", "lock_tags"], "Select the OpenTofu dialect")?;
-            storage.backend.web_identity = arguments.object(WEB_IDENTITY, web_identity)?;
-        }
-        Dialect::OpenTofu => decode_opentofu(&mut arguments, &mut storage)?,
-    }
-    arguments.finish().map(|()| storage)
+    Ok(())
+}
+
+fn decode_terraform(arguments: &mut Arguments<'_>, storage: &mut S3Storage) -> Result<(), ProviderDiag> {
+    arguments.unsupported(
+        &["role_arn", "session_name", "external_id"],
+        "Move it into the assume_role object",
+    )?;
+    arguments.unsupported(&["state_tags", "lock_tags"], "Select the OpenTofu dialect")?;
+    storage.backend.web_identity = arguments.object(WEB_IDENTITY, web_identity)?;
+    Ok(())
 }
 
 fn decode_opentofu(arguments: &mut Arguments<'_>, storage: &mut S3Storage) -> Result<(), ProviderDiag> {
@@ -110,6 +139,8 @@ fn decode_opentofu(arguments: &mut Arguments<'_>, storage: &mut S3Storage) -> Re
         let arn = arguments.string("role_arn")?.unwrap_or_default();
         Ok((role(arn, arguments)?, web_identity_token(arguments)?))
     })?;
+
+    // OpenTofu still accepts the arguments of `assume_role` at the top level.
     let role = AssumeRole {
         role_arn: arguments.string("role_arn")?.unwrap_or_default(),
         session_name: arguments.string("session_name")?,

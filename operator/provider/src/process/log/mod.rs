@@ -33,6 +33,7 @@ const LAST_LINE_WIDTH: usize = 1000;
 pub(crate) struct PluginLog {
     name: Arc<str>,
     redact: Redactor,
+    /// The first lines of the most recent crash report.
     panic: Arc<Mutex<VecDeque<String>>>,
     last_line: Arc<Mutex<Option<String>>>,
     limiter: Arc<Mutex<RateLimiter>>,
@@ -107,17 +108,21 @@ impl PluginLog {
     pub(crate) fn line(&self, line: &str) {
         let span = self.span.lock().clone();
         let _span = span.enter();
+
         let line = line.get(..line.floor_char_boundary(LINE_LIMIT)).unwrap_or(line);
         let line = line.trim_end();
         if line.is_empty() || entry_level(line).is_some_and(|level| !is_enabled(self.level(level))) {
             return;
         }
+
         let cost = line.len() as u64 + LINE_OVERHEAD;
         match self.limiter.lock().spend(cost, Instant::now()) {
-            None if !is_crash(line) => return,
-            None => {}
-            Some(count) => self.report_dropped(count),
+            Some(dropped) => self.report_dropped(dropped),
+            // The start of a crash report is exempt from the rate limit.
+            None if is_crash(line) => {}
+            None => return,
         }
+
         match parse_entry(line) {
             Some(entry) => self.event(&entry),
             None => {
@@ -144,6 +149,7 @@ impl PluginLog {
     fn event(&self, entry: &Map<String, Value>) {
         let text = |key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default();
         let message = (self.redact)(text("@message"));
+
         let mut fields = String::new();
         for (key, value) in entry.iter().filter(|(key, _)| !key.starts_with('@')) {
             let value = match value {
@@ -152,7 +158,9 @@ impl PluginLog {
             };
             fields.push_str(&format!(" {key}={value:?}"));
         }
-        let (provider, module) = (&self.name, text("@module"));
+
+        let provider = &self.name;
+        let module = text("@module");
         match self.level(text("@level")) {
             Level::ERROR => tracing::error!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
             Level::WARN => tracing::warn!(target: "ashlar::plugin", %provider, module, "{message}{fields}"),
@@ -228,6 +236,7 @@ impl RateLimiter {
             self.available = BURST_BYTES.min(self.available.saturating_add(refill));
             self.since = now;
         }
+
         let Some(available) = self.available.checked_sub(cost) else {
             self.dropped += 1;
             return None;

@@ -25,7 +25,9 @@ pub(super) async fn read_lines(
 ) -> io::Result<()> {
     rustix::io::ioctl_fionbio(&pipe, true)?;
     let mut pipe = File::from(pipe);
-    let (mut buffer, mut line) = (vec![0; CAPACITY], Vec::new());
+    let mut buffer = vec![0; CAPACITY];
+    let mut line = Vec::new();
+
     loop {
         let length = match pipe.read(&mut buffer) {
             Ok(0) => break,
@@ -39,6 +41,8 @@ pub(super) async fn read_lines(
             Err(error) => return Err(error),
         };
         split(&buffer[..length], &mut line, limit, &mut on_line)?;
+
+        // Pause so that lines accumulate, unless the pipe is filling quickly.
         if length < CAPACITY / 2 {
             tokio::time::sleep(PAUSE).await;
         } else {

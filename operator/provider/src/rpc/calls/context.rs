@@ -46,7 +46,8 @@ impl<'a> Call<'a> {
     }
 
     pub(super) async fn encode_config(&self, block: BlockType<'_>, config: &Value) -> CallResult<Encoded> {
-        self.encode(config, &self.config_type(block).await?.1)
+        let (_, ty) = self.config_type(block).await?;
+        self.encode(config, &ty)
     }
 
     pub(super) fn encode_meta(&self, meta: Option<&Value>, loaded: &LoadedSchema) -> CallResult<Encoded> {
@@ -79,14 +80,17 @@ impl<'a> Call<'a> {
     }
 
     pub(super) fn decode_error(&self, error: &WireError) -> Vec<ProviderDiag> {
-        let (call, problem) = (self.name, describe(error));
+        let call = self.name;
+        let problem = describe(error);
         self.plugin.provider_bug(format!(
             "responded to {call} with a value that does not match its schema ({problem})"
         ))
     }
 
     fn encode_error(&self, error: &WireError) -> Vec<ProviderDiag> {
-        let (call, provider, problem) = (self.name, &self.plugin.name, describe(error));
+        let call = self.name;
+        let provider = &self.plugin.name;
+        let problem = describe(error);
         let detail = format!(
             "A value in the {call} request does not match the schema of provider {provider} ({problem})."
         );
@@ -94,8 +98,13 @@ impl<'a> Call<'a> {
     }
 
     fn ok_or_report<T>(&mut self, decoded: Result<T, WireError>) -> Option<T> {
-        let report = |error| self.diags.extend(self.decode_error(&error));
-        decoded.map_err(report).ok()
+        match decoded {
+            Ok(value) => Some(value),
+            Err(error) => {
+                self.diags.extend(self.decode_error(&error));
+                None
+            }
+        }
     }
 }
 

@@ -24,8 +24,10 @@ impl Plugin {
             config: call.encode(config, &ty)?,
             client_capabilities: capabilities(deferral_allowed),
         };
+
         let response = call.check(self.client.open_ephemeral(request).await)?;
         call.diags = wire::diags(response.diagnostics);
+
         let value = OpenedResource {
             result: call.decode(response.result, &ty),
             private: response.private.unwrap_or_default(),
@@ -48,6 +50,7 @@ impl Plugin {
             type_name: kind.to_owned(),
             private: Some(private.to_vec()),
         };
+
         let response = call.check(self.client.renew_ephemeral(request).await)?;
         let value = RenewedResource {
             // The previous private data remains valid unless the provider replaces it.
@@ -76,6 +79,7 @@ impl Plugin {
             // Terraform never allows a provider to defer an action.
             client_capabilities: capabilities(false),
         };
+
         let response = call.check(self.client.plan_action(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         call.finish(wire::deferred(response.deferred))
@@ -93,6 +97,7 @@ impl Plugin {
             config: call.encode_config(BlockType::Action(kind), config).await?,
             client_capabilities: capabilities(false),
         };
+
         let redacted = |text: &str| on_progress(&(self.redact)(text));
         let completion = call.check(self.client.invoke_action(request, &redacted).await)?;
         let problem = "closed the InvokeAction stream without reporting the result of the action";

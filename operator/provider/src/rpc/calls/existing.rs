@@ -43,6 +43,7 @@ impl Plugin {
                 json_state(input.json)
             }),
         };
+
         let response = call.check(self.client.upgrade_state(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let value = call.decode(response.upgraded_state, &types.object);
@@ -60,6 +61,7 @@ impl Plugin {
             version: input.version,
             raw_identity: Some(json_state(input.json)),
         };
+
         let response = call.check(self.client.upgrade_identity(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let value = call.decode_identity(response.upgraded_identity, &types);
@@ -79,6 +81,7 @@ impl Plugin {
             source_identity: input.identity.map(|(_, json)| json_state(json)),
             source_identity_schema_version: input.identity.map_or(0, |(version, _)| version),
         };
+
         let response = call.check(self.client.move_state(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let moved = call.decode(response.target_state, &types.object);
@@ -96,6 +99,7 @@ impl Plugin {
     ) -> ValueResult<(Vec<ImportedObject>, Option<Deferred>)> {
         let mut call = Call::new(self, "ImportResourceState");
         let (loaded, types) = call.resource_types(input.kind).await?;
+
         let (id, identity) = match input.of {
             ImportKey::Id(id) => (id.to_owned(), None),
             ImportKey::Identity(identity) => (String::new(), Some(identity)),
@@ -106,8 +110,10 @@ impl Plugin {
             client_capabilities: capabilities(input.deferral_allowed),
             identity: call.encode_identity(identity, &types)?,
         };
+
         let response = call.check(self.client.import(request).await)?;
         call.diags = wire::diags(response.diagnostics);
+
         let mut objects = Vec::new();
         for object in response.imported_resources {
             // An import can return objects of other types, so each is decoded with its own schema.
@@ -126,6 +132,7 @@ impl Plugin {
                 identity: call.decode_identity(object.identity, &types),
             });
         }
+
         let value = (objects, wire::deferred(response.deferred));
         call.finish(value)
     }
@@ -137,6 +144,7 @@ impl Plugin {
             type_name: kind.to_owned(),
             state: call.encode(state, &types.object)?,
         };
+
         let response = call.check(self.client.generate_config(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let value = call.decode(response.config, &types.object);

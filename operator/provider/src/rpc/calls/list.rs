@@ -35,16 +35,19 @@ impl Plugin {
                 input.kind
             )));
         }
+
         // Terraform also reads no results if the limit is zero.
         if input.limit == 0 {
             return Ok(ProviderResponse::ok(Vec::new()));
         }
+
         let request = tfplugin::list_resource::Request {
             type_name: input.kind.to_owned(),
             config,
             include_resource_object: input.with_objects,
             limit: i64::try_from(input.limit).unwrap_or(i64::MAX),
         };
+
         let mut list = ListCollector {
             call: &call,
             input,
@@ -56,8 +59,13 @@ impl Plugin {
             failure: None,
         };
         let result = self.client.list(request, |event| list.add(event)).await;
-        let (value, mut diags) = (list.objects, wire::diags(list.diags));
-        diags.extend(list.failure.into_iter().chain(call.check(result).err()).flatten());
+
+        let value = list.objects;
+        let mut diags = wire::diags(list.diags);
+        diags.extend(list.failure.into_iter().flatten());
+        if let Err(errors) = call.check(result) {
+            diags.extend(errors);
+        }
         Ok(ProviderResponse { value, diags })
     }
 }
@@ -87,18 +95,19 @@ impl ListCollector<'_> {
                 MAX_BYTES >> 20
             )));
         }
+
         let has_error = event
             .diagnostic
             .iter()
             .any(|diag| diag.severity() != Severity::Warning);
-        let capacity = MAX_DIAGNOSTICS.saturating_sub(self.diags.len());
-        // Errors are exempt from the limit, so that warnings cannot displace them.
-        let diags = event.diagnostic.into_iter();
-        self.diags
-            .extend(diags.take(if has_error { usize::MAX } else { capacity }));
         if has_error {
+            // Errors are exempt from the limit, so that warnings cannot displace them.
+            self.diags.extend(event.diagnostic);
             return ControlFlow::Break(());
         }
+        let capacity = MAX_DIAGNOSTICS.saturating_sub(self.diags.len());
+        self.diags.extend(event.diagnostic.into_iter().take(capacity));
+
         let identity = self.types.identity.as_ref();
         let identity = match wire::decode_identity(event.identity, identity) {
             Ok(Some(identity)) => identity,
@@ -113,12 +122,14 @@ impl ListCollector<'_> {
             }
             Err(error) => return self.fail(self.call.decode_error(&error)),
         };
+
         let encoded = event.resource_object.filter(|_| self.input.with_objects);
         let object = match encoded.map(|encoded| wire::decode(Some(encoded), &self.types.object)) {
             None => None,
             Some(Ok(object)) => self.call.plugin.report_secrets(self.block, Some(object)),
             Some(Err(error)) => return self.fail(self.call.decode_error(&error)),
         };
+
         let display_name =
             (self.call.plugin.redact)(&wire::truncate(event.display_name, wire::MAX_SUMMARY_BYTES));
         self.objects.push(ListedObject {
@@ -126,6 +137,7 @@ impl ListCollector<'_> {
             display_name,
             object,
         });
+
         if u64::try_from(self.objects.len()).is_ok_and(|count| count >= self.input.limit) {
             return ControlFlow::Break(());
         }

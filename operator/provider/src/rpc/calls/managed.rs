@@ -22,6 +22,7 @@ impl Plugin {
             client_capabilities: capabilities(input.deferral_allowed),
             current_identity: call.encode_identity(input.identity, &types)?,
         };
+
         let response = call.check(self.client.read(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let read = call.decode(response.new_state, &types.object);
@@ -37,6 +38,7 @@ impl Plugin {
     pub(crate) async fn try_plan(&self, input: &PlanRequest<'_>) -> ValueResult<PlannedObject> {
         let mut call = Call::new(self, "PlanResourceChange");
         let (loaded, types) = call.resource_types(input.kind).await?;
+        // A provider is asked to plan a deletion only if it has declared that it can.
         if input.proposed.is_null() && !loaded.schema.plan_destroy {
             return Ok(ProviderResponse::ok(PlannedObject {
                 state: Some(input.proposed.clone()),
@@ -44,6 +46,7 @@ impl Plugin {
                 ..PlannedObject::default()
             }));
         }
+
         let request = tfplugin::plan_resource_change::Request {
             type_name: input.kind.to_owned(),
             prior_state: call.encode(input.prior, &types.object)?,
@@ -54,6 +57,7 @@ impl Plugin {
             client_capabilities: capabilities(input.deferral_allowed),
             prior_identity: call.encode_identity(input.identity, &types)?,
         };
+
         let response = call.check(self.client.plan(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let planned = call.decode(response.planned_state, &types.object);
@@ -80,6 +84,7 @@ impl Plugin {
             provider_meta: call.encode_meta(input.meta, loaded)?,
             planned_identity: call.encode_identity(input.identity, &types)?,
         };
+
         let response = call.check(self.client.apply(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let applied = call.decode(response.new_state, &types.object);

@@ -38,8 +38,10 @@ impl Plugin {
     pub(crate) async fn try_validate(&self, block: BlockType<'_>, config: &Value) -> DiagsResult {
         let call = Call::new(self, validation_call(block));
         let config = call.encode_config(block, config).await?;
-        let type_name = block.labels().1.to_owned();
+        let (_, type_name) = block.labels();
+        let type_name = type_name.to_owned();
         let client = &self.client;
+
         Ok(match block {
             BlockType::Provider => {
                 let request = tfplugin::validate_provider_config::Request { config };
@@ -94,6 +96,7 @@ impl Plugin {
             provider_meta: call.encode_meta(input.meta, loaded)?,
             client_capabilities: capabilities(input.deferral_allowed),
         };
+
         let response = call.check(self.client.read_data(request).await)?;
         call.diags = wire::diags(response.diagnostics);
         let state = call.decode(response.state, &ty);
@@ -111,6 +114,7 @@ impl Plugin {
         let loaded = self.load_schema().await.map_err(mark_not_sent)?;
         let signature = loaded.schema.functions.get(name);
         let signature = signature.ok_or_else(|| unknown_type(("function", name)))?;
+
         let arguments = args.iter().enumerate().filter_map(|(index, value)| {
             let param = signature.param(index)?;
             call.encode(value, &param.ty).transpose()
@@ -119,6 +123,7 @@ impl Plugin {
             name: name.to_owned(),
             arguments: arguments.collect::<CallResult<_>>()?,
         };
+
         let response = call.check(self.client.call_function(request).await)?;
         if let Some(error) = response.error {
             return Ok(Err(ProviderFunctionError {

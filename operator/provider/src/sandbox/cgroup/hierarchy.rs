@@ -5,7 +5,9 @@ use std::{
     path::{Component, Path, PathBuf},
 };
 
-use super::LEAF;
+/// The child cgroup for the container's own processes. In version 2, a cgroup that delegates controllers to its
+/// children cannot contain processes.
+pub(super) const LEAF: &str = "ashlar-operator";
 
 /// The cgroup interface version, which can differ between the controllers of one host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,36 +34,61 @@ impl Hierarchy {
     }
 
     fn find(controller: &str, groups: &str, mounts: &str) -> Option<Self> {
-        let has = |list: &str| list.split(',').any(|name| name == controller);
-        let mut groups = groups
+        let (version, path) = find_group(controller, groups)?;
+        let mut parent = mounts
             .lines()
-            .filter_map(|line| line.split_once(':')?.1.split_once(':'));
-        let (version, path) = match groups.clone().find(|(controllers, _)| has(controllers)) {
-            Some((_, path)) => (Version::V1, path),
-            None => (
-                Version::V2,
-                groups.find(|(controllers, _)| controllers.is_empty())?.1,
-            ),
-        };
-        let mut parent = mounts.lines().find_map(|line| {
-            let (fields, kind) = line.split_once(" - ")?;
-            let is_match = match version {
-                Version::V1 => kind.starts_with("cgroup ") && has(kind.rsplit(' ').next()?),
-                Version::V2 => kind.starts_with("cgroup2 "),
-            };
-            let mut fields = fields.split(' ').skip(3);
-            let (root, mount_point) = (fields.next()?, fields.next()?);
-            let relative = Path::new(path).strip_prefix(root).ok()?;
-            let is_inside = relative
-                .components()
-                .all(|part| matches!(part, Component::Normal(_)));
-            (is_match && is_inside).then(|| Path::new(mount_point).join(relative))
-        })?;
+            .find_map(|line| directory_in_mount(line, controller, version, path))?;
+
+        // This process may already have moved into the leaf.
         if parent.ends_with(LEAF) {
             parent.pop();
         }
         Some(Self { parent, version })
     }
+}
+
+/// Finds the cgroup among lines of the form `ID:CONTROLLERS:PATH`. The line for version 2 lists no controllers.
+fn find_group<'a>(controller: &str, groups: &'a str) -> Option<(Version, &'a str)> {
+    let mut groups = groups.lines().filter_map(|line| {
+        let (_id, rest) = line.split_once(':')?;
+        rest.split_once(':')
+    });
+
+    if let Some((_, path)) = groups
+        .clone()
+        .find(|(controllers, _)| lists(controllers, controller))
+    {
+        return Some((Version::V1, path));
+    }
+    let (_, path) = groups.find(|(controllers, _)| controllers.is_empty())?;
+    Some((Version::V2, path))
+}
+
+/// The directory of the cgroup at `path`, if this line of `mountinfo` mounts it.
+fn directory_in_mount(line: &str, controller: &str, version: Version, path: &str) -> Option<PathBuf> {
+    // The line is `ID PARENT DEVICE ROOT MOUNT_POINT ... - TYPE SOURCE OPTIONS`.
+    let (fields, kind) = line.split_once(" - ")?;
+    let is_match = match version {
+        Version::V1 => kind.starts_with("cgroup ") && lists(kind.rsplit(' ').next()?, controller),
+        Version::V2 => kind.starts_with("cgroup2 "),
+    };
+    if !is_match {
+        return None;
+    }
+
+    let mut fields = fields.split(' ').skip(3);
+    let root = fields.next()?;
+    let mount_point = fields.next()?;
+    let relative = Path::new(path).strip_prefix(root).ok()?;
+    let is_inside = relative
+        .components()
+        .all(|part| matches!(part, Component::Normal(_)));
+    is_inside.then(|| Path::new(mount_point).join(relative))
+}
+
+/// Whether a comma-separated list contains `controller`.
+fn lists(list: &str, controller: &str) -> bool {
+    list.split(',').any(|name| name == controller)
 }
 
 #[cfg(test)]

@@ -13,14 +13,11 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use self::hierarchy::{Hierarchy, Version};
+use self::hierarchy::{Hierarchy, LEAF, Version};
 pub(crate) use self::usage::{MemoryCgroup, MemoryUsage};
 
 /// The period of the CPU quota. This is the kernel's default.
 const CPU_PERIOD_MICROS: u64 = 100_000;
-/// The child cgroup for the container's own processes. In version 2, a cgroup that delegates controllers to its
-/// children cannot contain processes.
-const LEAF: &str = "ashlar-operator";
 const PROCESSES: &str = "cgroup.procs";
 
 /// Limits for one program together with its descendants. If none is set, no cgroup is created.
@@ -60,12 +57,13 @@ impl Limit {
             (Limit::Pids(tasks), _) => ("pids.max", tasks.to_string()),
         };
         write(&directory.join(file), &value)?;
+
+        // If the kernel accounts for swap, prevent the program from using it to exceed the limit.
         let (swap, value) = match (self, version) {
             (Limit::Memory(_), Version::V1) => ("memory.memsw.limit_in_bytes", &*value),
             (Limit::Memory(_), Version::V2) => ("memory.swap.max", "0"),
             _ => return Ok(()),
         };
-        // If the kernel accounts for swap, prevent the program from using it to exceed the limit.
         let swap = directory.join(swap);
         if swap.exists() {
             write(&swap, value)?;
@@ -93,6 +91,7 @@ impl CgroupLimits {
                 delegate(&parent, limit.controller())?;
             }
         }
+
         Cgroup::create(self).map(drop)
     }
 }

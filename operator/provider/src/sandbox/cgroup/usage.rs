@@ -10,11 +10,24 @@ use super::hierarchy::Hierarchy;
 /// Version 1 reports a missing limit as a number near `i64::MAX`.
 const UNLIMITED: u64 = 1 << 62;
 
-/// The limit file, the usage file and the prefix of recursive `memory.stat` counters, for versions 2 and 1.
-const INTERFACES: [(&str, &str, &str); 2] = [
-    ("memory.max", "memory.current", ""),
-    ("memory.limit_in_bytes", "memory.usage_in_bytes", "total_"),
-];
+/// The names that differ between the two versions.
+struct Interface {
+    limit_file: &'static str,
+    usage_file: &'static str,
+    /// The prefix of the `memory.stat` counters that include descendants.
+    stat_prefix: &'static str,
+}
+
+const V2: Interface = Interface {
+    limit_file: "memory.max",
+    usage_file: "memory.current",
+    stat_prefix: "",
+};
+const V1: Interface = Interface {
+    limit_file: "memory.limit_in_bytes",
+    usage_file: "memory.usage_in_bytes",
+    stat_prefix: "total_",
+};
 
 /// The memory of a cgroup that has a limit, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,21 +55,30 @@ impl MemoryCgroup {
 }
 
 fn read_usage(directory: &Path) -> Option<MemoryUsage> {
-    let read = |name: &str| fs::read_to_string(directory.join(name)).ok();
-    let number = |name: &str| read(name)?.trim().parse::<u64>().ok();
-    INTERFACES.iter().find_map(|(limit, usage, prefix)| {
-        let (limit, usage) = (number(limit)?, number(usage)?);
+    V2.read(directory).or_else(|| V1.read(directory))
+}
+
+impl Interface {
+    fn read(&self, directory: &Path) -> Option<MemoryUsage> {
+        let read = |name: &str| fs::read_to_string(directory.join(name)).ok();
+        let number = |name: &str| read(name)?.trim().parse::<u64>().ok();
+        let limit = number(self.limit_file)?;
+        let usage = number(self.usage_file)?;
+
         let stat = read("memory.stat").unwrap_or_default();
         let counter = |name: &str| {
             let mut lines = stat.lines().filter_map(|line| line.split_once(' '));
-            lines.find(|(key, _)| *key == name)?.1.parse::<u64>().ok()
+            let (_, value) = lines.find(|(key, _)| *key == name)?;
+            value.parse::<u64>().ok()
         };
+
         // In version 1 this includes the limits of ancestors that are not mounted, such as the Pod's.
         let limit = limit.min(counter("hierarchical_memory_limit").unwrap_or(limit));
-        let cache = ["active_file", "inactive_file"].map(|name| counter(&format!("{prefix}{name}")));
+        let cache =
+            ["active_file", "inactive_file"].map(|name| counter(&format!("{}{name}", self.stat_prefix)));
         let used = usage.saturating_sub(cache.into_iter().flatten().sum());
         (limit < UNLIMITED).then_some(MemoryUsage { limit, used })
-    })
+    }
 }
 
 #[cfg(test)]
