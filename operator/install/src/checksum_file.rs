@@ -25,31 +25,45 @@ pub enum ChecksumFileError {
 
 /// Checks that the entry for `file` equals the checksum that the registry reported.
 pub(crate) fn check(list: &[u8], file: &str, reported: &str) -> Result<(), ChecksumFileError> {
-    match entries(list).find_map(|(sum, name)| (name? == file.as_bytes()).then_some(sum)) {
-        Some(Some(sum)) if sum.eq_ignore_ascii_case(reported) => Ok(()),
-        Some(Some(sum)) => Err(ChecksumFileError::Contradiction {
+    let Some(entry) = entries(list).find(|entry| entry.file == Some(file.as_bytes())) else {
+        return Err(ChecksumFileError::Missing(file.to_owned()));
+    };
+    match entry.sum {
+        Some(sum) if sum.eq_ignore_ascii_case(reported) => Ok(()),
+        Some(sum) => Err(ChecksumFileError::Contradiction {
             listed: sum.to_owned(),
             told: reported.to_owned(),
         }),
-        Some(None) => Err(ChecksumFileError::Malformed(file.to_owned())),
-        None => Err(ChecksumFileError::Missing(file.to_owned())),
+        None => Err(ChecksumFileError::Malformed(file.to_owned())),
     }
 }
 
 /// Returns the `zh:` hashes of all entries, or an empty set if any line is malformed.
 pub(crate) fn hashes(list: &[u8]) -> Hashes {
-    let hashes = entries(list).map(|(sum, name)| name.and(sum).map(hash::zh_from_hex));
+    let hashes = entries(list).map(|entry| match (entry.sum, entry.file) {
+        (Some(sum), Some(_)) => Some(hash::zh_from_hex(sum)),
+        _ => None,
+    });
     hashes.collect::<Option<_>>().unwrap_or_default()
 }
 
-/// The checksum, if it is valid, and the file name of each line that is not blank.
-fn entries(list: &[u8]) -> impl Iterator<Item = (Option<&str>, Option<&[u8]>)> {
+/// A line that is not blank.
+struct Entry<'a> {
+    /// `None` if the first word is not a SHA-256 hash.
+    sum: Option<&'a str>,
+    file: Option<&'a [u8]>,
+}
+
+fn entries(list: &[u8]) -> impl Iterator<Item = Entry<'_>> {
     list.split(|byte| *byte == b'\n').filter_map(|line| {
         let mut words = line
             .split(u8::is_ascii_whitespace)
             .filter(|word| !word.is_empty());
         let sum = str::from_utf8(words.next()?).ok();
-        Some((sum.filter(|sum| hash::is_sha256_hex(sum)), words.next()))
+        Some(Entry {
+            sum: sum.filter(|sum| hash::is_sha256_hex(sum)),
+            file: words.next(),
+        })
     })
 }
 

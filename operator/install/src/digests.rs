@@ -7,7 +7,10 @@ use std::{
     collections::HashMap,
     fs::{self, File},
     io,
-    os::unix::fs::{MetadataExt, OpenOptionsExt},
+    os::unix::{
+        ffi::OsStrExt,
+        fs::{MetadataExt, OpenOptionsExt},
+    },
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -118,6 +121,7 @@ impl Digests {
                     is_volatile: false,
                 });
             }
+
             let cached = CachedDigest::compute_with(file, hash::file_sha256)?;
             self.persist(&path, &cached);
             Ok(cached)
@@ -133,6 +137,7 @@ impl Digests {
             .entry(&path.canonicalize()?)
             .blake3
             .get_or_load(file, compute)?;
+
         if fingerprint(&file.metadata()?) != before {
             return Err(io::Error::other("the file changed while it was read"));
         }
@@ -170,6 +175,7 @@ impl Digests {
     }
 }
 
+/// The metadata that changes whenever the file is written or replaced.
 fn fingerprint(metadata: &fs::Metadata) -> String {
     format!(
         "{}:{} {} {}.{} {}.{}",
@@ -184,7 +190,6 @@ fn fingerprint(metadata: &fs::Metadata) -> String {
 }
 
 fn record_name(path: &Path) -> String {
-    use std::os::unix::ffi::OsStrExt;
     format!(
         "{}.digest",
         hex::encode(Sha256::digest(path.as_os_str().as_bytes()))
@@ -192,24 +197,32 @@ fn record_name(path: &Path) -> String {
 }
 
 /// Returns the stored digest if the record is intact and matches the path and fingerprint.
+///
+/// A record has four lines: the digest, the fingerprint, the path, and a checksum of those three.
 fn read_record(record: &Path, path: &Path, fingerprint: &str) -> Option<String> {
     if fs::metadata(record).ok()?.len() > MAX_RECORD_BYTES {
         return None;
     }
+
     let text = fs::read_to_string(record).ok()?;
     let (text, checksum) = text.trim_end().rsplit_once('\n')?;
     let mut lines = text.splitn(3, '\n');
-    let (digest, recorded_fingerprint, recorded_path) = (lines.next()?, lines.next()?, lines.next()?);
+    let digest = lines.next()?;
+    let recorded_fingerprint = lines.next()?;
+    let recorded_path = lines.next()?;
+
     let is_intact = checksum == hex::encode(Sha256::digest(text));
-    (is_intact && recorded_fingerprint == fingerprint && Path::new(recorded_path) == path)
-        .then(|| digest.to_owned())
+    let is_current = recorded_fingerprint == fingerprint && Path::new(recorded_path) == path;
+    (is_intact && is_current).then(|| digest.to_owned())
 }
 
 fn write_record(record: &Path, path: &Path, fingerprint: &str, digest: &str) -> io::Result<()> {
     let dir = record.parent().ok_or(io::ErrorKind::NotFound)?;
     fs::create_dir_all(dir)?;
+
     let text = format!("{digest}\n{fingerprint}\n{}", path.display());
     let checksum = hex::encode(Sha256::digest(&text));
+
     let temp = record.with_extension(format!("{}.new", std::process::id()));
     let mut options = fs::OpenOptions::new();
     let mut file = options

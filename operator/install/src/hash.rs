@@ -23,32 +23,31 @@ pub type Hashes = BTreeSet<String>;
 /// Computes the `h1:` hash of a directory. `digest` returns the hexadecimal SHA-256 of a file.
 pub(crate) fn dir_h1(dir: &Path, mut digest: impl FnMut(&Path) -> io::Result<String>) -> io::Result<String> {
     let root = fs::canonicalize(dir)?;
-    h1(walkdir::WalkDir::new(&root)
-        .min_depth(1)
-        .into_iter()
-        .map(|entry| {
-            let entry = entry?;
-            if entry.file_type().is_dir() {
-                return Ok(None);
-            }
-            let name = entry.path().strip_prefix(&root).ok().and_then(Path::to_str);
-            let name = name.ok_or_else(|| io::Error::other("a file name is not valid UTF-8"))?;
-            Ok(Some((name.to_owned(), digest(entry.path())?)))
-        }))
+
+    let mut files = BTreeMap::new();
+    for entry in walkdir::WalkDir::new(&root).min_depth(1) {
+        let entry = entry?;
+        if entry.file_type().is_dir() {
+            continue;
+        }
+        let name = entry.path().strip_prefix(&root).ok().and_then(Path::to_str);
+        let name = name.ok_or_else(|| io::Error::other("a file name is not valid UTF-8"))?;
+        files.insert(name.to_owned(), digest(entry.path())?);
+    }
+    listing_h1(files.iter())
 }
 
 /// Computes the `h1:` hash of a zip archive without unpacking it to disk.
 pub(crate) fn archive_h1(archive: &File) -> io::Result<String> {
     let mut zip = zip::ZipArchive::new(io::BufReader::new(archive))?;
-    h1((0..zip.len()).map(|index| match zip.by_index(index)? {
-        entry if entry.is_file() => Ok(Some((entry.name().to_owned(), sha256(entry)?))),
-        _ => Ok(None),
-    }))
-}
 
-/// Hashes the name and digest of each entry. `None` represents an entry that is not a file.
-fn h1(entries: impl Iterator<Item = io::Result<Option<(String, String)>>>) -> io::Result<String> {
-    let files: BTreeMap<_, _> = entries.filter_map(Result::transpose).collect::<Result<_, _>>()?;
+    let mut files = BTreeMap::new();
+    for index in 0..zip.len() {
+        let entry = zip.by_index(index)?;
+        if entry.is_file() {
+            files.insert(entry.name().to_owned(), sha256(entry)?);
+        }
+    }
     listing_h1(files.iter())
 }
 
@@ -60,7 +59,7 @@ pub(crate) fn listing_h1<'a>(files: impl Iterator<Item = (&'a String, &'a String
     let mut listing = Sha256::new();
     for (name, sum) in files {
         if name.contains('\n') {
-            let name = String::from_iter(name.chars().take(200));
+            let name: String = name.chars().take(200).collect();
             let problem =
                 format!("the package cannot be hashed, because the file name {name:?} contains a newline");
             return Err(io::Error::new(io::ErrorKind::InvalidData, problem));

@@ -30,6 +30,7 @@
 //! - A package enters the cache atomically, and only after its checksum matches.
 //! - A failing method is an error. The next method is not tried, because it might supply a different package.
 //! - Cache space is reserved before unpacking, and no file may exceed its declared size.
+//! - Size limits apply to the bytes received, and addresses are checked after name resolution.
 
 mod cache;
 mod checksum_file;

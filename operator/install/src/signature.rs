@@ -52,6 +52,7 @@ pub(crate) fn check(list: &[u8], signature: &[u8], keys: &[String]) -> Result<St
     } else {
         DetachedSignature::from_bytes(signature).map_err(malformed)?
     };
+
     let signs_document = matches!(
         parsed.signature.typ(),
         Some(SignatureType::Binary | SignatureType::Text)
@@ -60,6 +61,7 @@ pub(crate) fn check(list: &[u8], signature: &[u8], keys: &[String]) -> Result<St
         let why = "it is not a document signature".to_owned();
         return Err(SignatureError::Malformed(why));
     }
+
     for armored in keys {
         if armored.len() > MAX_KEY_BYTES {
             return Err(SignatureError::Key("the key exceeds the size limit".to_owned()));
@@ -68,8 +70,8 @@ pub(crate) fn check(list: &[u8], signature: &[u8], keys: &[String]) -> Result<St
         let (parsed_keys, _) = SignedPublicKey::from_armor_many(armored.as_bytes()).map_err(unreadable)?;
         for key in parsed_keys {
             let key = key.map_err(unreadable)?;
-            if let Some(verdict) = verify_with_key(list, &parsed, &key) {
-                return verdict;
+            if let Some(result) = verify_with_key(list, &parsed, &key) {
+                return result;
             }
         }
     }
@@ -90,6 +92,7 @@ fn verify_with_key(
         let subkey = key.public_subkeys.iter().find(is_issuer)?;
         check_signing_subkey(key, subkey).and_then(|()| signature.verify(&subkey.key, list))
     };
+
     let mut revocations = key.details.revocation_signatures.iter();
     let is_revoked = revocations.any(|revocation| revocation.verify_key(&key.primary_key).is_ok());
     Some(match signed {
@@ -114,6 +117,7 @@ fn check_signing_subkey(key: &SignedPublicKey, subkey: &SignedPublicSubKey) -> p
         let error = std::io::Error::other(why.to_owned());
         Err(pgp::errors::Error::from(error))
     };
+
     let mut can_sign = false;
     for binding in &subkey.signatures {
         match binding.typ() {
@@ -135,6 +139,7 @@ fn check_signing_subkey(key: &SignedPublicKey, subkey: &SignedPublicSubKey) -> p
             _ => {}
         }
     }
+
     if can_sign {
         Ok(())
     } else {

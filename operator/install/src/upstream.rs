@@ -85,10 +85,12 @@ impl PackageManifest {
         let Ok(root) = dir.canonicalize() else {
             return false;
         };
+
         let verified_sha256 = |path: &Path| {
             let name = path.strip_prefix(&root).ok().and_then(Path::to_str);
             let expected = name.and_then(|name| self.files.get(name));
             let expected = expected.ok_or(io::ErrorKind::NotFound)?;
+
             let metadata = path.metadata()?;
             let is_executable = metadata.permissions().mode() & 0o111 != 0;
             // Opening a FIFO would block. The permissions decide which file is the provider's binary.
@@ -102,6 +104,7 @@ impl PackageManifest {
                 // This also fails on a volume that is mounted with `noexec`.
                 rustix::fs::access(path, rustix::fs::Access::EXEC_OK)?;
             }
+
             let file = File::open(path)?;
             // This records the metadata before the file is read, so that a concurrent write invalidates the digest.
             let digest = CachedDigest::assume(&file, expected.sha256.clone())?;
@@ -111,7 +114,11 @@ impl PackageManifest {
             digests.insert(path, &digest);
             Ok(digest.digest)
         };
-        hash::dir_h1(&root, verified_sha256).is_ok_and(|found| self.h1().is_ok_and(|listed| listed == found))
+
+        let Ok(found) = hash::dir_h1(&root, verified_sha256) else {
+            return false;
+        };
+        self.h1().is_ok_and(|listed| listed == found)
     }
 }
 

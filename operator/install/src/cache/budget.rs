@@ -52,15 +52,18 @@ impl UnpackBudget {
         let mut state = self.state.lock();
         let ticket = state.next_ticket;
         state.next_ticket += 1;
+
         let must_wait =
             |state: &mut State| state.current_ticket != ticket || state.reserved + bytes > self.limit;
         self.changed.wait_while(&mut state, must_wait);
+
         state.current_ticket += 1;
         let result = make_space(state.reserved + bytes);
         if result.is_ok() {
             state.reserved += bytes;
         }
         drop(state);
+
         self.changed.notify_all();
         result.map(|()| Reservation {
             budget: self.clone(),

@@ -145,6 +145,8 @@ impl Cache {
         if !dir.is_dir() {
             return Ok(None);
         }
+
+        // The marker is `SIZE H1`.
         let h1 = read_marker(&dir).split_whitespace().nth(1).map(str::to_owned);
         let in_use = InUse(Arc::new(in_use));
         Ok(Some(CachedPackage {
@@ -169,6 +171,7 @@ impl Cache {
         let zip = ProviderZip::open(archive)?;
         self.stage(archive_hash, zip.size(), |files| {
             zip.extract(files)?;
+
             let root = files.canonicalize().map_err(write_error)?;
             let mut file_digests = Vec::new();
             let digest = |path: &Path| {
@@ -192,16 +195,22 @@ impl Cache {
         let write_error = |error| self.write_error(error);
         let h1 = manifest.h1().map_err(write_error)?;
         let name = hash::zh_from_hex(&hex::encode(Sha256::digest(&h1)));
+
         if let Some(cached) = self.find(&name).map_err(write_error)? {
-            if hash::dir_h1(&cached.dir, |path| digests.sha256(path)).is_ok_and(|found| found == h1) {
+            let found = hash::dir_h1(&cached.dir, |path| digests.sha256(path));
+            if found.is_ok_and(|found| found == h1) {
                 return Ok(cached);
             }
             self.discard(&cached).map_err(write_error)?;
         }
+
         let sizes = manifest.files.values().map(|file| size_on_disk(file.size));
-        let staged = self.stage(&name, sizes.fold(0, u64::saturating_add), |files| {
-            Ok((h1, receive::write_files(manifest, content, files)?))
+        let size = sizes.fold(0, u64::saturating_add);
+        let staged = self.stage(&name, size, |files| {
+            let file_digests = receive::write_files(manifest, content, files)?;
+            Ok((h1, file_digests))
         })?;
+
         let cached = self.commit(staged)?;
         cached.share_digests(digests);
         Ok(cached)
@@ -218,6 +227,7 @@ impl Cache {
         let target = self
             .entry_path(name)
             .ok_or_else(|| write_error(io::Error::other(format!("{name:?} is not a SHA-256 hash"))))?;
+
         let limit = self.budget.limit();
         if size > limit {
             return Err(UnpackError::Large {
@@ -225,6 +235,7 @@ impl Cache {
                 most: limit,
             });
         }
+
         let reservation = self.budget.reserve(size, |total| self.evict_for(size, total))?;
         let staging = self.staging_dir().map_err(write_error)?;
         let files = staging.path().join("files");
@@ -243,24 +254,31 @@ impl Cache {
 
     /// Atomically moves a staged package into the cache.
     pub(crate) fn commit(&self, staged: StagedPackage) -> Result<CachedPackage, UnpackError> {
-        let (target, size, h1) = (staged.target, staged.size, staged.h1);
+        let target = staged.target;
+        let size = staged.size;
+        let h1 = staged.h1;
+
         let attempt = || {
             let marker = self.store.lock(&target)?;
             // Write the marker first, because an entry without one counts as corrupt. Concurrent writers write the same
             // text.
             marker.write_all_at(format!("{size} {h1}").as_bytes(), 0)?;
             marker.sync_all()?;
+
             match fs::rename(&staged.files, &target) {
                 // A concurrent install committed the same package first.
                 Err(_) if target.is_dir() => {}
                 renamed => renamed?,
             }
+
             // Remove the staging directory before its reservation is released.
             drop(staged.staging);
             Ok(marker)
         };
+
         let marker = staged.reservation.release_after(attempt);
         let marker = marker.map_err(|error: io::Error| self.write_error(error))?;
+
         self.clean();
         Ok(CachedPackage {
             dir: target,
@@ -274,6 +292,7 @@ impl Cache {
     fn evict_for(&self, needed: u64, reserved: u64) -> Result<(), UnpackError> {
         let retained = self.store.evict_for(reserved, self.max_bytes);
         let retained = retained.map_err(|error| self.write_error(error))?;
+
         let occupied = retained.saturating_add(reserved.saturating_sub(needed));
         if occupied.saturating_add(needed) > self.max_bytes {
             return Err(UnpackError::Full {

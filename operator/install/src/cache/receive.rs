@@ -52,7 +52,9 @@ fn write_file(
         .mode(if expected.is_executable { 0o755 } else { 0o644 })
         .open(path)
         .map_err(write_error)?;
-    let (mut buffer, mut hasher) = (vec![0; BUFFER_BYTES], blake3::Hasher::new());
+
+    let mut buffer = vec![0; BUFFER_BYTES];
+    let mut hasher = blake3::Hasher::new();
     while hasher.count() < expected.size {
         let remaining = usize::try_from(expected.size - hasher.count()).unwrap_or(usize::MAX);
         let chunk = &mut buffer[..remaining.min(BUFFER_BYTES)];
@@ -60,6 +62,7 @@ fn write_file(
         hasher.update(chunk);
         file.write_all(chunk).map_err(write_error)?;
     }
+
     if hasher.finalize().to_string() != expected.blake3 {
         return Err(UnpackError::Read(io::Error::other(
             "a file does not match its digest",

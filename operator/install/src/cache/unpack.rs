@@ -87,9 +87,15 @@ pub(super) fn size_on_disk(bytes: u64) -> u64 {
 /// An archive whose entries have been validated.
 pub(crate) struct ProviderZip<'a> {
     archive: ZipArchive<io::BufReader<&'a File>>,
-    /// The relative path of each entry, and its declared size if it is a file.
-    entries: Vec<(PathBuf, Option<u64>)>,
+    entries: Vec<ZipEntry>,
     size: u64,
+}
+
+struct ZipEntry {
+    /// Relative to the package.
+    path: PathBuf,
+    /// The declared size of a file, or `None` for a directory.
+    bytes: Option<u64>,
 }
 
 impl<'a> ProviderZip<'a> {
@@ -99,23 +105,26 @@ impl<'a> ProviderZip<'a> {
             ..Limits::default()
         };
         check_zip(&mut file, &limits).map_err(|error| zip_error(io::Error::other(error.to_string())))?;
+
         file.rewind().map_err(UnpackError::Read)?;
         let mut archive = ZipArchive::new(io::BufReader::new(file)).map_err(UnpackError::Zip)?;
         if archive.len() > MAX_ENTRIES {
             return Err(UnpackError::Many);
         }
+
         let mut dirs = BTreeSet::new();
         let mut entries = Vec::new();
-        let (mut files, mut size) = (0, 0u64);
+        let mut files = 0;
+        let mut size = 0_u64;
         for index in 0..archive.len() {
             let entry = archive.by_index_raw(index).map_err(UnpackError::Zip)?;
-            let relative = entry
-                .enclosed_name()
-                .filter(|path| path.components().count() <= MAX_PATH_DEPTH);
-            let (Some(path), true) = (relative, entry.is_dir() || entry.is_file()) else {
-                return Err(UnpackError::Entry(truncated(entry.name())));
+            let is_supported = entry.is_dir() || entry.is_file();
+            let path = match entry.enclosed_name() {
+                Some(path) if is_supported && path.components().count() <= MAX_PATH_DEPTH => path,
+                _ => return Err(UnpackError::Entry(truncated(entry.name()))),
             };
             let bytes = entry.is_file().then(|| entry.size());
+
             // Count every implied parent directory, and the entry itself if it is a directory.
             let file_count = usize::from(bytes.is_some());
             dirs.extend(path.ancestors().skip(file_count).map(Path::to_owned));
@@ -124,9 +133,11 @@ impl<'a> ProviderZip<'a> {
             if dirs.len() + files > MAX_ENTRIES + 1 {
                 return Err(UnpackError::Many);
             }
+
             size = size.saturating_add(bytes.map_or(0, size_on_disk));
-            entries.push((path, bytes));
+            entries.push(ZipEntry { path, bytes });
         }
+
         let dirs = dirs.len().saturating_sub(1);
         size = size.saturating_add(BLOCK_BYTES * dirs as u64);
         Ok(Self {
@@ -143,24 +154,34 @@ impl<'a> ProviderZip<'a> {
 
     /// Extracts into an existing, empty directory. After an error, the caller must remove the partial output.
     pub(crate) fn extract(mut self, target: &Path) -> Result<(), UnpackError> {
-        for (index, (relative, bytes)) in self.entries.iter().enumerate() {
+        for (
+            index,
+            ZipEntry {
+                path: relative,
+                bytes,
+            },
+        ) in self.entries.iter().enumerate()
+        {
             let path = target.join(relative);
             let write_error = |error| UnpackError::Write(path.clone(), error);
             let Some(bytes) = *bytes else {
                 fs::create_dir_all(&path).map_err(write_error)?;
                 continue;
             };
+
             let entry = self.archive.by_index(index).map_err(UnpackError::Zip)?;
             if let Some(parent) = path.parent() {
                 fs::create_dir_all(parent).map_err(write_error)?;
             }
-            let mode = entry.unix_mode().unwrap_or(0o755) & 0o755 | 0o400;
+            // The owner can always read the file, and only the owner can write it.
+            let mode = (entry.unix_mode().unwrap_or(0o755) & 0o755) | 0o400;
             let mut output = fs::OpenOptions::new()
                 .write(true)
                 .create_new(true)
                 .mode(mode)
                 .open(&path)
                 .map_err(write_error)?;
+
             let name = truncated(entry.name());
             // The reservation covers only the declared size, which is untrusted.
             let mut bounded = entry.take(bytes);
@@ -169,9 +190,12 @@ impl<'a> ProviderZip<'a> {
             buffered
                 .into_inner()
                 .map_err(|error| write_error(error.into_error()))?;
-            if bounded.into_inner().read(&mut [0]).map_err(zip_error)? > 0 {
+
+            let has_more_data = bounded.into_inner().read(&mut [0]).map_err(zip_error)? > 0;
+            if has_more_data {
                 return Err(UnpackError::Larger(name));
             }
+
             // Sync before the rename, so that a cache entry is complete even after a power failure.
             output.sync_all().map_err(write_error)?;
         }

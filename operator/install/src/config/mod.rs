@@ -67,6 +67,7 @@ impl CliConfig {
             hcl1::parse(text).map_err(|error| format!("{name} line {}: {}", error.line, error.message))
         };
         let node = node.map_err(ConfigError::Syntax)?;
+
         decode_config(&node, variables).map_err(|what| ConfigError::Block {
             name: name.to_owned(),
             what,
@@ -78,6 +79,7 @@ impl CliConfig {
         if !text.trim_start().starts_with(['[', '{']) {
             return Self::parse(name, text, variables);
         }
+
         let methods: Node = serde_json::from_str(text)
             .map_err(|error| ConfigError::Syntax(format!("{name} line {}: invalid JSON", error.line())))?;
         let node = Node::Object(vec![("provider_installation".to_owned(), methods)]);
@@ -90,9 +92,11 @@ impl CliConfig {
     /// Combines two configurations. `self` takes precedence.
     pub fn merge(mut self, other: Self) -> Result<Self, ConfigError> {
         if self.installation.is_some() && other.installation.is_some() {
-            return Err(ConfigError::Syntax(
-                "Several CLI configuration files have a provider_installation block. Merge them into one block".to_owned()));
+            let message = "Several CLI configuration files have a provider_installation block. Merge them into \
+                           one block";
+            return Err(ConfigError::Syntax(message.to_owned()));
         }
+
         self.installation = self.installation.or(other.installation);
         self.plugin_cache = self.plugin_cache.or(other.plugin_cache);
         for (host, token) in other.tokens {
@@ -111,22 +115,27 @@ fn decode_config(node: &Node, variables: Variables<'_>) -> Result<CliConfig, Str
         has_helper: node.get_all("credentials_helper").next().is_some(),
         ..CliConfig::default()
     };
+
     let path = node.get_all("plugin_cache_dir").last().and_then(Node::as_text);
-    config.plugin_cache = path
-        .filter(|path| !path.is_empty())
-        .map(|path| expand_variables(path, variables).0.into());
+    if let Some(path) = path.filter(|path| !path.is_empty()) {
+        let (expanded, _) = expand_variables(path, variables);
+        config.plugin_cache = Some(expanded.into());
+    }
+
     for (host, body) in node.get_all("credentials").flat_map(Node::entries) {
         let token = body.get_all("token").last().and_then(Node::as_text);
         if let Some(token) = token.filter(|token| !token.is_empty()) {
             config.tokens.insert(host.to_lowercase(), token.to_owned());
         }
     }
+
     for (host, body) in node.get_all("host").flat_map(Node::entries) {
         let services = body.get_all("services").flat_map(Node::entries);
         let services =
             services.filter_map(|(id, address)| Some((id.to_owned(), address.as_text()?.to_owned())));
         config.services.insert(host.to_lowercase(), services.collect());
     }
+
     let mut blocks = node
         .entries()
         .filter(|(name, _)| *name == "provider_installation")
@@ -161,6 +170,7 @@ fn decode_installation(block: &Node, variables: Variables<'_>) -> Result<Install
             decode_overrides(body, variables, &mut installation)?;
             continue;
         }
+
         for body in body.flatten_lists() {
             installation.methods.push(decode_method(kind, body)?);
         }
@@ -180,6 +190,7 @@ fn decode_overrides(
         let path = path.as_text().ok_or_else(|| {
             format!("provider_installation.dev_overrides: the path for {source} must be a string")
         })?;
+
         let (path, unset) = expand_variables(path, variables);
         if let Some(name) = unset {
             return Err(format!(
@@ -194,6 +205,7 @@ fn decode_overrides(
 
 fn decode_method(kind: &str, body: &Node) -> Result<Method, String> {
     let path = format!("provider_installation.{kind}");
+    // The spellings of the method's one required argument.
     let arguments: &[&str] = match kind {
         "direct" => &[],
         "filesystem_mirror" => &["path"],
@@ -206,10 +218,12 @@ fn decode_method(kind: &str, body: &Node) -> Result<Method, String> {
             ));
         }
     };
+
     let is_known = |name: &str| arguments.contains(&name) || matches!(name, "include" | "exclude");
     if let Some((unknown, _)) = body.entries().find(|(name, _)| !is_known(name)) {
         return Err(format!("{path}: unsupported argument {unknown:?}"));
     }
+
     let patterns = |name: &str| -> Result<Vec<Pattern>, String> {
         body.get_all(name)
             .map(|pattern| {
@@ -220,7 +234,9 @@ fn decode_method(kind: &str, body: &Node) -> Result<Method, String> {
             })
             .collect()
     };
-    let (include, exclude) = (patterns("include")?, patterns("exclude")?);
+    let include = patterns("include")?;
+    let exclude = patterns("exclude")?;
+
     let argument = arguments
         .iter()
         .find_map(|name| body.get_all(name).last()?.as_text())
@@ -229,6 +245,7 @@ fn decode_method(kind: &str, body: &Node) -> Result<Method, String> {
         let name = arguments.first().copied().unwrap_or_default();
         argument.ok_or_else(|| format!("{path}: the argument {name:?} is required"))
     };
+
     let location = match kind {
         "filesystem_mirror" => Location::Filesystem(required()?.into()),
         "network_mirror" => Location::Network(parse_mirror_url(required()?)?),
@@ -261,7 +278,8 @@ fn parse_mirror_url(url: &str) -> Result<String, String> {
 
 /// Expands `$NAME` and `${NAME}`. Also returns the name of the first unset variable.
 fn expand_variables(text: &str, variables: Variables<'_>) -> (String, Option<String>) {
-    let (mut out, mut unset) = (String::new(), None);
+    let mut out = String::new();
+    let mut unset = None;
     let mut rest = text;
     while let Some((before, after)) = rest.split_once('$') {
         out.push_str(before);
@@ -270,6 +288,7 @@ fn expand_variables(text: &str, variables: Variables<'_>) -> (String, Option<Str
             Some(braced) => braced,
             None => after.split_at(after.find(|c| !is_name_char(c)).unwrap_or(after.len())),
         };
+
         rest = next;
         match variables(name) {
             Some(value) => out.push_str(&value),

@@ -70,5 +70,6 @@ pub(super) fn prerelease_hint(versions: &[Version]) -> String {
 /// Formats an error and its causes on one line.
 pub(super) fn chain(error: &dyn std::error::Error) -> String {
     let causes = std::iter::successors(Some(error), |&error| error.source());
-    Vec::from_iter(causes.map(ToString::to_string)).join(": ")
+    let messages: Vec<String> = causes.map(ToString::to_string).collect();
+    messages.join(": ")
 }

@@ -300,6 +300,7 @@ impl From<InstallError> for Diag {
             | InstallError::Lay(_)
             | InstallError::Override { .. } => "Failed to install provider",
         };
+
         let mut detail = error.with_causes();
         if let Some(first) = detail.get(..1) {
             let first = first.to_uppercase();

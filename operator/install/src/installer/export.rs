@@ -38,7 +38,8 @@ impl ExportedPackage {
 
     /// The path and size of each file, in the order in which the receiver expects them.
     pub fn files(&self) -> Vec<(PathBuf, u64)> {
-        let (dir, files) = (&self.installed.folder, self.manifest.files.iter());
+        let dir = &self.installed.folder;
+        let files = self.manifest.files.iter();
         files.map(|(name, file)| (dir.join(name), file.size)).collect()
     }
 }
@@ -61,8 +62,12 @@ impl Installer {
         is_allowed: impl Fn(&Provider) -> bool,
     ) -> Result<Vec<String>, CacheMiss> {
         let accepted = self.accept(query, is_allowed).ok_or(CacheMiss::Declined)?;
-        let (installer, provider, platform) = (&accepted.installer, &accepted.provider, &accepted.platform);
-        let listed = installer.list_versions(accepted.method_index, accepted.method, provider, platform);
+        let listed = accepted.installer.list_versions(
+            accepted.method_index,
+            accepted.method,
+            &accepted.provider,
+            &accepted.platform,
+        );
         let listed = listed.await.map_err(into_miss)?;
         Ok(listed.versions.keys().map(ToString::to_string).collect())
     }
@@ -78,9 +83,13 @@ impl Installer {
             .ok_or(CacheMiss::Declined)?;
         let version = query.version.parse().ok().ok_or(CacheMiss::Declined)?;
         let request = PackageRequest::new(&accepted.provider, &version, &accepted.platform, &query.locked);
-        let (installer, location) = (accepted.installer, &accepted.method.location);
-        let installed = installer.install_directly(location, &request).await;
+
+        let installer = accepted.installer;
+        let installed = installer
+            .install_directly(&accepted.method.location, &request)
+            .await;
         let installed = installed.map_err(into_miss)?;
+
         let exported = run_blocking(move || {
             let manifest = installer.manifest(&installed);
             let manifest = manifest.map_err(|error| MirrorError::Read(installed.folder.clone(), error))?;
@@ -89,31 +98,28 @@ impl Installer {
         exported.await.map_err(into_miss)
     }
 
+    /// Returns `None` unless the query names one of this installer's methods, and a provider that may use it.
     fn accept(&self, query: &ProviderQuery, is_allowed: impl Fn(&Provider) -> bool) -> Option<Accepted<'_>> {
         let provider: Provider = query.provider.parse().ok()?;
         let registry: PublicRegistry = query.public_registry.parse().ok()?;
         let installer = self.clone().with_public_registry(registry);
-        let mut methods = self.0.installation.methods.iter().enumerate();
+
+        let mut methods = self.inner.installation.methods.iter().enumerate();
         let (method_index, method) = methods.find(|(_, method)| {
             method.serves(&provider) && method.location.describe(&provider) == query.location
         })?;
+
         let is_acceptable = if method.location == Location::Direct {
-            // A lock file can select OpenTofu's registry, unless the methods exclude it.
-            let may_use_registry = registry == self.public_registry()
-                || opentofu_address(&provider).is_none_or(|address| {
-                    registry == PublicRegistry::OpenTofu && self.uses_registry_for(&address)
-                });
-            is_allowed(&provider)
-                && may_use_registry
-                && (self.0.requires_signatures || !query.requires_signatures)
+            let meets_signature_policy = self.inner.requires_signatures || !query.requires_signatures;
+            is_allowed(&provider) && self.may_use_registry(registry, &provider) && meets_signature_policy
         } else {
             // For a lock entry from OpenTofu, mirrors are also searched under that address.
             let original = Provider {
                 host: Provider::DEFAULT_HOST.into(),
                 ..provider.clone()
             };
-            is_allowed(&provider)
-                || (opentofu_address(&original).as_ref() == Some(&provider) && is_allowed(&original))
+            let is_opentofu_address = opentofu_address(&original).as_ref() == Some(&provider);
+            is_allowed(&provider) || (is_opentofu_address && is_allowed(&original))
         };
         is_acceptable.then_some(Accepted {
             installer,
@@ -124,12 +130,24 @@ impl Installer {
         })
     }
 
+    /// A lock file can select OpenTofu's registry, unless the methods exclude it.
+    fn may_use_registry(&self, registry: PublicRegistry, provider: &Provider) -> bool {
+        if registry == self.public_registry() {
+            return true;
+        }
+        match opentofu_address(provider) {
+            Some(address) => registry == PublicRegistry::OpenTofu && self.uses_registry_for(&address),
+            // The choice of a public registry does not affect a provider on another host.
+            None => true,
+        }
+    }
+
     fn manifest(&self, installed: &Installed) -> io::Result<PackageManifest> {
         let root = installed.folder.canonicalize()?;
         let mut files = BTreeMap::new();
         let describe = |path: &Path| {
             let file = File::open(path)?;
-            let (sha256, blake3) = self.0.digests.sha256_and_blake3(&file, path)?;
+            let (sha256, blake3) = self.inner.digests.sha256_and_blake3(&file, path)?;
             let metadata = file.metadata()?;
             let name = path.strip_prefix(&root).map_err(io::Error::other)?;
             let entry = FileManifest {
@@ -141,6 +159,7 @@ impl Installer {
             files.insert(name.to_string_lossy().into_owned(), entry);
             Ok(sha256)
         };
+
         if !installed.hashes.contains(&hash::dir_h1(&root, describe)?) {
             return Err(io::Error::other("the package changed after it was verified"));
         }

@@ -41,18 +41,26 @@ impl Installer {
     ) -> Result<Installed> {
         let request = self.request_at(location, request);
         let mutex = self.package_lock(location, &request);
-        let (turns, tenant, mut turn) = (&self.0.download_turns, self.3.as_deref(), None);
+        let turns = &self.inner.download_turns;
+        let tenant = self.tenant.as_deref();
+
+        let mut turn = None;
         loop {
             // A concurrent install of the same package waits here, and then finds it in the cache.
             let guard = mutex.lock().await;
-            let (installer, source, lookup) = (self.clone(), location.clone(), request.clone());
-            if let Some(installed) = run_blocking(move || Ok(installer.find_cached(&source, &lookup))).await?
-            {
+            let installer = self.clone();
+            let source = location.clone();
+            let lookup = request.clone();
+            let cached = run_blocking(move || Ok(installer.find_cached(&source, &lookup))).await?;
+            if let Some(installed) = cached {
                 return Ok(installed);
             }
+
             if let Some(_turn) = turn.or_else(|| turns.try_take(tenant)) {
-                return Ok(self.fetch(location, &request).await?.0);
+                let (installed, _) = self.fetch(location, &request).await?;
+                return Ok(installed);
             }
+
             // Another tenant may need the same package, and get a turn sooner.
             drop(guard);
             turn = Some(turns.take(tenant).await);
@@ -82,19 +90,26 @@ impl Installer {
     ) -> Result<PathBuf> {
         let requested = self.request_at(location, request);
         let (_, archive) = self.fetch(location, &requested).await?;
-        let (dir, request) = (dir.to_owned(), request.clone());
+
+        let dir = dir.to_owned();
+        let request = request.clone();
         run_blocking(move || {
             // Capture the whole struct, so that the slot is held for as long as the file.
             let mut archive = archive;
-            let (provider, version, platform) = (&request.provider, &request.version, &request.platform);
-            let path = write_archive(&dir, provider, version, platform, &mut archive.file)?;
+            let path = write_archive(
+                &dir,
+                &request.provider,
+                &request.version,
+                &request.platform,
+                &mut archive.file,
+            )?;
             Ok(path)
         })
         .await
     }
 
     fn needs_signature(&self, location: &Location) -> bool {
-        self.0.requires_signatures && *location == Location::Direct
+        self.inner.requires_signatures && *location == Location::Direct
     }
 
     pub(super) fn package_lock(
@@ -103,7 +118,7 @@ impl Installer {
         request: &PackageRequest,
     ) -> Arc<tokio::sync::Mutex<()>> {
         let key = IndexKey::new(location, request).0.join("\n");
-        let mut package_locks = self.0.package_locks.lock();
+        let mut package_locks = self.inner.package_locks.lock();
         package_locks.retain(|_, mutex| mutex.strong_count() > 0);
         let existing = package_locks.get(&key).and_then(Weak::upgrade);
         let mutex = existing.unwrap_or_default();
@@ -116,17 +131,20 @@ impl Installer {
         if let Some(installed) = self.find_in_plugin_cache(request) {
             return Some(installed);
         }
-        let cache = &self.0.cache;
+
+        let cache = &self.inner.cache;
         let entry = cache.read_index(&IndexKey::new(location, request).parts());
         let entry = entry.filter(|entry| entry.key.is_some() || !self.needs_signature(location))?;
         // Treat an unreadable cache as a miss.
         let cached = cache.find(&entry.archive).ok()??;
+
         let h1 = self.h1(&cached.dir).ok()?;
         if cached.h1.as_deref() != Some(&*h1) {
             tracing::warn!(folder = %cached.dir.display(), "cached provider package is corrupt; replacing it");
             let _ = cache.discard(&cached);
             return None;
         }
+
         let hashes = Hashes::from([h1, entry.archive]);
         request.check(&hashes).ok()?;
         Some(request.installed(cached.dir, hashes, entry.trusted_hashes, Some(cached.in_use)))
@@ -134,10 +152,12 @@ impl Installer {
 
     /// Downloads, verifies and caches a package. Also returns its archive.
     async fn fetch(&self, location: &Location, request: &PackageRequest) -> Result<(Installed, Archive)> {
-        let (provider, version) = (&request.provider, &request.version);
+        let provider = &request.provider;
+        let version = &request.version;
         let client = self.metadata_client(provider)?;
         let remote = Remote::open(&client, location, provider).await?;
         let PackageMetadata { package, expected } = remote.metadata(version, &request.platform).await?;
+
         if self.needs_signature(location) && expected.key().is_none() {
             return Err(InstallError::Signature {
                 provider: provider.clone(),
@@ -145,16 +165,18 @@ impl Installer {
                 error: SignatureError::Required,
             });
         }
+
         let origin = location.describe(provider);
-        let notify = |event| (self.0.listener)(event);
-        let permit = self.0.download_slots.clone().acquire_owned().await;
+        let notify = |event| (self.inner.listener)(event);
+        let permit = self.inner.download_slots.clone().acquire_owned().await;
         let permit = permit.map_err(|error| InstallError::Broken(error.to_string()))?;
         notify(InstallEvent::Fetching(provider.clone(), version.clone(), origin));
-        let cache_error = |error| request.cache_error(self.0.cache.write_error(error));
+        let cache_error = |error| request.cache_error(self.inner.cache.write_error(error));
         let mut archive = Archive {
-            file: self.0.cache.temp_file().map_err(cache_error)?,
+            file: self.inner.cache.temp_file().map_err(cache_error)?,
             _permit: permit,
         };
+
         let started = Instant::now();
         let client = self.download_client(provider)?;
         let saved = package.save(client, &mut archive.file).await;
@@ -164,7 +186,10 @@ impl Installer {
             fault,
         })?;
         tracing::debug!(%provider, %version, seconds = started.elapsed().as_secs_f64(), "downloaded provider");
-        let (installer, location, request) = (self.clone(), location.clone(), request.clone());
+
+        let installer = self.clone();
+        let location = location.clone();
+        let request = request.clone();
         let key = expected.key();
         // The task owns the archive, so the slot is held until unpacking ends even if the caller is canceled.
         let result = run_blocking(move || {
@@ -183,7 +208,7 @@ impl Installer {
         location: &Location,
         request: &PackageRequest,
     ) -> Result<Installed> {
-        let cache_error = |error| request.cache_error(self.0.cache.write_error(error));
+        let cache_error = |error| request.cache_error(self.inner.cache.write_error(error));
         let archive = hash::archive_zh(file).map_err(cache_error)?;
         let mismatch = |expected| InstallError::Checksum {
             provider: request.provider.clone(),
@@ -192,10 +217,12 @@ impl Installer {
             found: archive.clone(),
             wanted: expected,
         };
+
         // Check `zh:` hashes before unpacking. An `h1:` hash needs the files, so it is checked before the commit.
         expected.verify_archive(&archive).map_err(mismatch)?;
         request.check_archive(&archive)?;
-        let cache = &self.0.cache;
+
+        let cache = &self.inner.cache;
         let verify = |h1: &str| {
             let hashes = Hashes::from([h1.to_owned(), archive.clone()]);
             expected.verify(&hashes).map_err(mismatch)?;
@@ -208,9 +235,10 @@ impl Installer {
                 .map_err(|error| request.cache_error(error))?;
             let hashes = verify(&staged.h1)?;
             let cached = cache.commit(staged).map_err(|error| request.cache_error(error))?;
-            cached.share_digests(&self.0.digests);
+            cached.share_digests(&self.inner.digests);
             Ok::<_, InstallError>((cached, hashes))
         };
+
         let (cached, hashes) = match cache.find(&archive).map_err(cache_error)? {
             None => unpack()?,
             Some(cached) => {
@@ -224,6 +252,7 @@ impl Installer {
                 }
             }
         };
+
         let entry = IndexEntry {
             archive,
             trusted_hashes: expected.trusted_hashes(),

@@ -74,7 +74,7 @@ impl Installer {
     /// Obtains versions and packages from `cache`. A method is used directly only if the cache cannot act for it.
     #[must_use]
     pub fn with_upstream(mut self, cache: Arc<dyn UpstreamCache>) -> Self {
-        self.2 = Some(Arc::new(Upstream {
+        self.upstream = Some(Arc::new(Upstream {
             cache,
             outage: Mutex::default(),
             failure: OnceLock::new(),
@@ -84,7 +84,7 @@ impl Installer {
 
     /// Why this installer had to continue without its upstream cache, if it did.
     pub fn upstream_failure(&self) -> Option<&str> {
-        self.2.as_ref()?.failure.get().map(String::as_str)
+        self.upstream.as_ref()?.failure.get().map(String::as_str)
     }
 
     pub(super) async fn import_versions(
@@ -94,14 +94,16 @@ impl Installer {
         method: &Method,
         provider: &Provider,
     ) -> Result<Arc<VersionList>> {
-        let (location, platform) = (&method.location, &Platform::current());
+        let location = &method.location;
+        let platform = &Platform::current();
         let query = &self.query(location, provider, platform);
         let ask = || async move {
             let listed = upstream.cache.versions(query).await?;
             let versions = listed.iter().filter_map(|text| text.parse::<Version>().ok());
-            Ok(Arc::new(VersionList::from_iter(versions)))
+            Ok(Arc::new(versions.collect::<VersionList>()))
         };
         let directly = || self.list_versions(method_index, method, provider, platform);
+
         let subject = Subject {
             location,
             provider,
@@ -111,6 +113,7 @@ impl Installer {
         if location.is_remote() {
             return Ok(listed);
         }
+
         // The image can have further packages in the same directory.
         let local = Box::pin(directly()).await?;
         let versions = listed.versions.keys().chain(local.versions.keys());
@@ -132,15 +135,19 @@ impl Installer {
             if let Some(dir) = self.unpacked_dir(location, request) {
                 // The connection closes here, so that the cache does not wait while the files are verified.
                 let (manifest, _) = upstream.cache.package(query).await?;
-                let (installer, request) = (self.clone(), request.clone());
+                let installer = self.clone();
+                let request = request.clone();
                 if let Some(installed) = blocking(move || installer.adopt(&request, manifest, dir)).await? {
                     return Ok(installed);
                 }
             }
+
             let (manifest, content) = upstream.cache.package(query).await?;
-            let (installer, request) = (self.clone(), request.clone());
+            let installer = self.clone();
+            let request = request.clone();
             blocking(move || installer.receive(&request, manifest, content)).await
         };
+
         let subject = Subject {
             location,
             provider: &request.provider,
@@ -156,7 +163,7 @@ impl Installer {
             platform: platform.to_string(),
             location: location.describe(provider),
             public_registry: self.public_registry().to_string(),
-            requires_signatures: self.0.requires_signatures,
+            requires_signatures: self.inner.requires_signatures,
         }
     }
 
@@ -175,7 +182,7 @@ impl Installer {
         dir: PathBuf,
     ) -> Result<Option<Installed>, CacheMiss> {
         let request = check_manifest(request, &manifest)?;
-        let is_identical = manifest.describes(&dir, &self.0.digests);
+        let is_identical = manifest.describes(&dir, &self.inner.digests);
         Ok(is_identical.then(|| request.installed(dir, manifest.hashes, manifest.trusted_hashes, None)))
     }
 
@@ -186,7 +193,7 @@ impl Installer {
         content: Box<dyn Read + Send>,
     ) -> Result<Installed, CacheMiss> {
         let request = check_manifest(request, &manifest)?;
-        let cached = self.0.cache.receive(&manifest, content, &self.0.digests);
+        let cached = self.inner.cache.receive(&manifest, content, &self.inner.digests);
         let cached = cached.map_err(|error| match error {
             UnpackError::Read(error) => CacheMiss::Unreachable(format!("the transfer failed: {error}")),
             error => CacheMiss::Failed(request.cache_error(error).with_causes()),
@@ -207,12 +214,13 @@ impl Installer {
             Ok(found) => return Ok(found),
             Err(miss) => miss,
         };
+
+        // A filesystem mirror may exist only in the cache's container.
         let is_mounted = subject.location.mirror_dir().is_some_and(|dir| dir.is_dir());
+        let can_fall_back = is_mounted || subject.location.is_remote();
         let error = match &miss {
             CacheMiss::Declined => return directly.await,
-            CacheMiss::Failed(reason) | CacheMiss::Unreachable(reason)
-                if is_mounted || subject.location.is_remote() =>
-            {
+            CacheMiss::Failed(reason) | CacheMiss::Unreachable(reason) if can_fall_back => {
                 tracing::warn!(provider = %subject.provider, reason, "continuing without the provider cache");
                 upstream.failure.get_or_init(|| reason.clone());
                 match directly.await {
@@ -223,6 +231,7 @@ impl Installer {
                     result => return result,
                 }
             }
+            // This container's copy of the mirror can have further packages.
             _ if is_mounted => match directly.await {
                 Err(error) if error.is_not_found() => self.miss_error(subject, &miss),
                 result => return result,
@@ -232,13 +241,13 @@ impl Installer {
         if !matches!(miss, CacheMiss::Unreachable(_)) {
             return Err(error);
         }
-        upstream
-            .retry(CACHE_WAIT_WITHOUT_FALLBACK, &ask)
-            .await
-            .map_err(|miss| match miss {
-                CacheMiss::Unreachable(_) | CacheMiss::Declined => error,
-                miss => self.miss_error(subject, &miss),
-            })
+
+        // Only the cache can supply the result, so wait longer for it to return.
+        match upstream.retry(CACHE_WAIT_WITHOUT_FALLBACK, &ask).await {
+            Ok(found) => Ok(found),
+            Err(CacheMiss::Unreachable(_) | CacheMiss::Declined) => Err(error),
+            Err(miss) => Err(self.miss_error(subject, &miss)),
+        }
     }
 
     fn miss_error(&self, subject: &Subject<'_>, miss: &CacheMiss) -> InstallError {
@@ -264,10 +273,12 @@ impl Installer {
 
 /// Checks a manifest against the locked hashes. Returns the request with the address that supplied the package.
 fn check_manifest(request: &PackageRequest, manifest: &PackageManifest) -> Result<PackageRequest, CacheMiss> {
-    let provider = manifest.provider.parse().ok();
-    let provider = provider.filter(|_| manifest.h1().is_ok_and(|h1| manifest.hashes.contains(&h1)));
-    let provider =
-        provider.ok_or_else(|| CacheMiss::Failed("the package's manifest is invalid".to_owned()))?;
+    let invalid = || CacheMiss::Failed("the package's manifest is invalid".to_owned());
+    let provider: Provider = manifest.provider.parse().map_err(|_| invalid())?;
+    if !manifest.h1().is_ok_and(|h1| manifest.hashes.contains(&h1)) {
+        return Err(invalid());
+    }
+
     let request = request.published_as(provider);
     request.check(&manifest.hashes).map_err(|_| CacheMiss::Locked)?;
     Ok(request)

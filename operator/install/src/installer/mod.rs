@@ -56,9 +56,14 @@ type Listener = dyn Fn(InstallEvent) + Send + Sync;
 
 /// Installs providers. It is cheap to clone, and all runs of a process should share one.
 #[derive(Clone)]
-pub struct Installer(Arc<Inner>, PublicRegistry, Option<Arc<Upstream>>, Option<Tenant>);
-
-type Tenant = Arc<str>;
+pub struct Installer {
+    /// All clones share this part. The other fields can differ between them.
+    inner: Arc<Inner>,
+    /// The registry for providers on the default host.
+    public_registry: PublicRegistry,
+    upstream: Option<Arc<Upstream>>,
+    tenant: Option<Arc<str>>,
+}
 
 struct Inner {
     installation: Installation,
@@ -122,7 +127,12 @@ impl Installer {
             download_turns: DownloadTurns::default(),
             package_locks: Mutex::default(),
         };
-        Self(Arc::new(inner), PublicRegistry::default(), None, None)
+        Self {
+            inner: Arc::new(inner),
+            public_registry: PublicRegistry::default(),
+            upstream: None,
+            tenant: None,
+        }
     }
 
     /// Creates an installer with only filesystem mirrors, in order of precedence.
@@ -159,12 +169,13 @@ impl Installer {
     /// download while those hang.
     #[must_use]
     pub fn with_tenant(mut self, tenant: &str) -> Self {
-        self.3 = Some(tenant.into());
+        self.tenant = Some(tenant.into());
         self
     }
 
+    /// Changes the shared part. This has no effect once the installer has been cloned.
     fn configure(mut self, change: impl FnOnce(&mut Inner)) -> Self {
-        if let Some(inner) = Arc::get_mut(&mut self.0) {
+        if let Some(inner) = Arc::get_mut(&mut self.inner) {
             change(inner);
         }
         self
@@ -172,18 +183,18 @@ impl Installer {
 
     /// The cache of file digests.
     pub fn digests(&self) -> &Digests {
-        &self.0.digests
+        &self.inner.digests
     }
 
     /// The filesystem mirrors, in order of precedence.
     pub fn mirror_dirs(&self) -> Vec<PathBuf> {
-        let methods = self.0.installation.methods.iter();
+        let methods = self.inner.installation.methods.iter();
         methods.filter_map(Method::mirror_dir).collect()
     }
 
     /// The directories of the development overrides, which ignore version constraints.
     pub fn overrides(&self) -> &BTreeMap<Provider, PathBuf> {
-        &self.0.installation.overrides
+        &self.inner.installation.overrides
     }
 
     /// Describes the locations that are searched for a provider, for use in messages.
@@ -194,14 +205,16 @@ impl Installer {
     }
 
     fn methods<'a>(&'a self, provider: &'a Provider) -> impl Iterator<Item = (usize, &'a Method)> {
-        let methods = self.0.installation.methods.iter().enumerate();
+        let methods = self.inner.installation.methods.iter().enumerate();
         methods.filter(|(_, method)| method.serves(provider))
     }
 
     /// Loads the development override of a provider, if it has one.
     pub async fn load_override(&self, provider: &Provider) -> Option<Result<Installed>> {
-        let dir = self.0.installation.overrides.get(provider)?.clone();
-        let (installer, provider) = (self.clone(), provider.clone());
+        let dir = self.inner.installation.overrides.get(provider)?.clone();
+        let installer = self.clone();
+        let provider = provider.clone();
+
         let task = run_blocking(move || {
             let override_error = |error: MirrorError| InstallError::Override {
                 provider: provider.clone(),
@@ -209,6 +222,7 @@ impl Installer {
                 error: Box::new(error),
             };
             find_binary(&dir, &provider.name).map_err(override_error)?;
+
             let unreadable = |error| override_error(MirrorError::Read(dir.clone(), error));
             let h1 = installer.h1(&dir).map_err(unreadable)?;
             Ok(Installed {
@@ -224,7 +238,7 @@ impl Installer {
     }
 
     fn download_client(&self, provider: &Provider) -> Result<&Client> {
-        self.0.client.as_ref().ok_or_else(|| self.not_found(provider))
+        self.inner.client.as_ref().ok_or_else(|| self.not_found(provider))
     }
 
     fn metadata_client(&self, provider: &Provider) -> Result<Client> {
@@ -275,7 +289,7 @@ impl Installer {
     }
 
     async fn install_from(&self, location: &Location, request: &PackageRequest) -> Result<Installed> {
-        match &self.2 {
+        match &self.upstream {
             Some(upstream) => Box::pin(self.import_package(upstream, location, request)).await,
             None => self.install_directly(location, request).await,
         }
@@ -291,14 +305,17 @@ impl Installer {
     fn mirrors(&self, dir: &Path) -> Mirrors {
         Mirrors {
             folders: vec![dir.to_owned()],
-            cache: self.0.cache.clone(),
+            cache: self.inner.cache.clone(),
         }
     }
 
     async fn install_from_dir(&self, dir: &Path, request: &PackageRequest) -> Result<Installed> {
         let lock = self.package_lock(&Location::Filesystem(dir.to_owned()), request);
         let guard = lock.lock_owned().await;
-        let (installer, mirrors, request) = (self.clone(), self.mirrors(dir), request.clone());
+
+        let installer = self.clone();
+        let mirrors = self.mirrors(dir);
+        let request = request.clone();
         let origin = dir.display().to_string();
         run_blocking(move || {
             // The task owns the lock, because unpacking continues if the caller is canceled.
@@ -307,7 +324,7 @@ impl Installer {
             let package = packages
                 .remove(&request.version)
                 .ok_or_else(|| request.not_found(format!("the directory {origin}")))?;
-            let files = mirrors.open(&package, &installer.0.digests)?;
+            let files = mirrors.open(&package, &installer.inner.digests)?;
             request.check(&files.hashes)?;
             Ok(request.installed(files.dir, files.hashes, Hashes::new(), files.in_use))
         })
@@ -315,7 +332,7 @@ impl Installer {
     }
 
     fn h1(&self, dir: &Path) -> std::io::Result<String> {
-        hash::dir_h1(dir, |path| self.0.digests.sha256(path))
+        hash::dir_h1(dir, |path| self.inner.digests.sha256(path))
     }
 }
 

@@ -7,7 +7,7 @@ use crate::{cache::CachedPackage, hash::Hashes, mirror::provider_dir};
 
 impl Installer {
     fn plugin_cache_path(&self, request: &PackageRequest) -> Option<PathBuf> {
-        let dir = provider_dir(self.0.plugin_cache.as_ref()?, &request.provider);
+        let dir = provider_dir(self.inner.plugin_cache.as_ref()?, &request.provider);
         Some(dir.join(format!("{}/{}", request.version, request.platform)))
     }
 
@@ -26,6 +26,7 @@ impl Installer {
         let Some(target) = self.plugin_cache_path(request).filter(|target| !target.exists()) else {
             return;
         };
+
         let attempt = || {
             let parent = target.parent().unwrap_or(&target);
             std::fs::create_dir_all(parent)?;

@@ -20,12 +20,15 @@ impl Installer {
     /// Selects the registry for providers on the default host. [`Installed::provider`] has the host that was used.
     #[must_use]
     pub fn with_public_registry(self, registry: PublicRegistry) -> Self {
-        Self(self.0, registry, self.2, self.3)
+        Self {
+            public_registry: registry,
+            ..self
+        }
     }
 
     /// The registry for providers on the default host.
     pub fn public_registry(&self) -> PublicRegistry {
-        self.1
+        self.public_registry
     }
 
     /// Whether a `direct` method applies to this address.
@@ -50,9 +53,9 @@ impl Installer {
 
     /// The address to request from a location.
     pub(super) fn address_at(&self, location: &Location, provider: &Provider) -> Provider {
-        match (location, &self.0.client) {
+        match (location, &self.inner.client) {
             (Location::Direct, Some(client)) => Provider {
-                host: client.registry_host(&provider.host, self.1).into(),
+                host: client.registry_host(&provider.host, self.public_registry).into(),
                 ..provider.clone()
             },
             _ => provider.clone(),

@@ -58,6 +58,7 @@ impl PackageRequest {
         }
     }
 
+    /// Fails unless the package has one of the locked hashes, or none is locked.
     pub(crate) fn check(&self, hashes: &Hashes) -> Result<()> {
         if self.locked.is_empty() || !self.locked.is_disjoint(hashes) {
             return Ok(());

@@ -1,6 +1,7 @@
 //! Prevents the hanging downloads of one tenant from taking every download slot.
 //!
-//! The slots bound the disk space, so they cannot be exceeded. Each tenant has one turn, and all tenants share one more.
+//! The slots bound the disk space, so they cannot be exceeded. A *turn* is the right to use one slot. Each tenant has one
+//! turn, and all tenants share one more.
 
 use std::{
     collections::BTreeMap,
@@ -35,6 +36,7 @@ impl DownloadTurns {
         let Some(tenant) = tenant else {
             return Arc::default();
         };
+
         let mut all = self.by_tenant.lock();
         all.retain(|_, turn| turn.strong_count() > 0);
         let turn = all.get(tenant).and_then(Weak::upgrade).unwrap_or_default();

@@ -33,7 +33,7 @@ impl Installer {
     pub async fn versions(&self, provider: &Provider) -> Result<Vec<Version>> {
         let mut replies = Vec::new();
         for (index, method) in self.methods(provider) {
-            let listed = match &self.2 {
+            let listed = match &self.upstream {
                 Some(upstream) => Box::pin(self.import_versions(upstream, index, method, provider)).await,
                 None => {
                     self.list_versions(index, method, provider, &Platform::current())
@@ -45,10 +45,14 @@ impl Installer {
                 reply => replies.push(reply),
             }
         }
-        let versions = BTreeSet::from_iter(replies.iter().flatten().flat_map(|list| list.versions.keys()));
+
+        let listed = replies.iter().flatten().flat_map(|list| list.versions.keys());
+        let versions: BTreeSet<&Version> = listed.collect();
         if !versions.is_empty() {
             return Ok(versions.into_iter().cloned().collect());
         }
+
+        // A registry's answer that it does not know the provider is the most specific error.
         let mut errors = replies.into_iter().filter_map(Result::err);
         let unknown = errors.rfind(|error| matches!(error, InstallError::Unknown { .. }));
         Err(unknown.unwrap_or_else(|| self.not_found(provider)))
@@ -73,6 +77,7 @@ impl Installer {
         })
     }
 
+    /// The error for a provider that no method has. If all of its methods are filesystem mirrors, it advises on those.
     pub(super) fn not_found(&self, provider: &Provider) -> InstallError {
         let dirs = self.methods(provider).map(|(_, method)| method.mirror_dir());
         match dirs.collect() {
@@ -96,26 +101,31 @@ impl Installer {
         platform: &Platform,
     ) -> Result<Arc<VersionList>> {
         if let Location::Filesystem(dir) = &method.location {
-            let (mirrors, provider, platform) = (self.mirrors(dir), provider.clone(), platform.clone());
+            let mirrors = self.mirrors(dir);
+            let provider = provider.clone();
+            let platform = platform.clone();
             let packages = run_blocking(move || Ok(mirrors.packages_for(&provider, &platform)?)).await?;
             return Ok(Arc::new(packages.into_keys().collect()));
         }
+
         let provider = &self.address_at(&method.location, provider);
         let key = (method_index, provider.clone());
-        if let Some((fetched_at, listed)) = self.0.version_lists.lock().get(&key)
+        if let Some((fetched_at, listed)) = self.inner.version_lists.lock().get(&key)
             && fetched_at.elapsed() < VERSION_LIST_TTL
         {
             return Ok(listed.clone());
         }
-        let (client, location) = (self.metadata_client(provider)?, &method.location);
-        let remote = Remote::open(&client, location, provider).await?;
+
+        let client = self.metadata_client(provider)?;
+        let remote = Remote::open(&client, &method.location, provider).await?;
         let listed = remote.versions().await?;
         for warning in listed.warnings.iter().take(MAX_WARNINGS) {
             let warning = warning.chars().take(MAX_WARNING_CHARS).collect();
-            (self.0.listener)(InstallEvent::Warning(provider.clone(), warning));
+            (self.inner.listener)(InstallEvent::Warning(provider.clone(), warning));
         }
+
         let listed = Arc::new(listed);
-        let mut version_lists = self.0.version_lists.lock();
+        let mut version_lists = self.inner.version_lists.lock();
         // Bound the cache, because tenants can request arbitrary providers.
         version_lists.retain(|_, (fetched_at, _)| fetched_at.elapsed() < VERSION_LIST_TTL);
         if version_lists.len() >= MAX_CACHED_LISTS {

@@ -35,11 +35,14 @@ impl FromStr for Pattern {
             text: text.chars().take(200).collect(),
             reason,
         };
-        let components = match *Vec::from_iter(text.splitn(4, '/')) {
+
+        let parts: Vec<&str> = text.splitn(4, '/').collect();
+        let components = match *parts {
             [namespace, name] => [Provider::DEFAULT_HOST, namespace, name],
             [host, namespace, name] => [host, namespace, name],
             _ => return Err(invalid("expected NAMESPACE/TYPE or HOST/NAMESPACE/TYPE")),
         };
+        // The number of components before the first wildcard.
         let literals = match components {
             ["*", "*", "*"] => 0,
             ["*", _, _] => return Err(invalid("if the host is *, the namespace and type must also be *")),
@@ -48,6 +51,7 @@ impl FromStr for Pattern {
             [_, _, "*"] => 2,
             _ => 3,
         };
+
         // Parsing an address that the pattern covers validates and normalizes the literals.
         let covered = components.join("/").replacen("*", "any", 3 - literals).parse();
         let covered = covered.map_err(|_| invalid("each component must be a valid name or *"))?;

@@ -27,15 +27,22 @@ impl Template {
     pub fn parse(text: &str, include: &[Pattern]) -> Result<Self, String> {
         let template = Self(text.to_owned());
         let expr = template.expression()?;
-        let roots = Vec::from_iter(traversals(&expr).into_iter().map(|found| &*found.root.name));
+
+        let roots: Vec<&str> = traversals(&expr)
+            .into_iter()
+            .map(|found| &*found.root.name)
+            .collect();
         if let Some(root) = roots.iter().find(|root| !VARIABLES.contains(root)) {
             return Err(format!(
                 "expected hostname, namespace or type as a variable in the repository template, but found {root:?}"
             ));
         }
+
         for (index, name) in VARIABLES.iter().enumerate() {
-            let literals =
-                BTreeSet::from_iter(include.iter().filter_map(|pattern| pattern.prefix.get(index)));
+            let literals: BTreeSet<_> = include
+                .iter()
+                .filter_map(|pattern| pattern.prefix.get(index))
+                .collect();
             if literals.len() != 1 && !roots.contains(name) {
                 return Err(format!(
                     "different providers would share a repository: add ${{{name}}} to the repository template, or \
@@ -43,6 +50,7 @@ impl Template {
                 ));
             }
         }
+
         if !template.repository(&Provider::implied("sample"))?.contains('/') {
             return Err(format!(
                 "the repository template {text:?} must produce an address of the form HOST/REPOSITORY"
@@ -55,7 +63,8 @@ impl Template {
     pub fn repository(&self, provider: &Provider) -> Result<String, String> {
         let text = &self.0;
         let values = [&provider.host, &provider.namespace, &provider.name].map(Value::string);
-        let locals = Vec::from_iter(VARIABLES.map(Arc::from).into_iter().zip(values));
+        let locals: Vec<_> = VARIABLES.map(Arc::from).into_iter().zip(values).collect();
+
         let (value, diags) = evaluate_with(&self.expression()?, &MapScope::empty(), &locals);
         match (diags.iter().find(|diag| diag.is_error()), value.as_str()) {
             (None, Some(address)) => Ok(address.to_string()),
@@ -67,11 +76,17 @@ impl Template {
     }
 
     fn expression(&self) -> Result<Expr, String> {
-        let (text, mut sources) = (&*self.0, Sources::new());
+        let text = &*self.0;
+        let mut sources = Sources::new();
         let file = sources.add("repository_template", text);
+
         let (expr, diags) = parse_template(&sources, file);
-        let describe = |diag| format!("failed to parse the repository template {text:?}: {diag}");
-        diags.into_iter().next().map(describe).map_or(Ok(expr), Err)
+        match diags.into_iter().next() {
+            Some(diag) => Err(format!(
+                "failed to parse the repository template {text:?}: {diag}"
+            )),
+            None => Ok(expr),
+        }
     }
 }
 

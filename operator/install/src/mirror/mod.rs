@@ -86,6 +86,7 @@ impl Mirrors {
                 Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
                 Err(error) => return Err(unreadable(error)),
             };
+
             let mut zips = Vec::new();
             for entry in entries {
                 let entry = entry.map_err(unreadable)?;
@@ -102,10 +103,13 @@ impl Mirrors {
                     zips.push((version, entry.path()));
                 }
             }
+
+            // Archives are added last, so that the unpacked layout takes precedence.
             for (version, zip) in zips {
                 layouts.entry(version).or_insert(Layout::Zip(zip));
             }
         }
+
         let package = |(version, layout): (Version, Layout)| (version.clone(), Package { version, layout });
         Ok(layouts.into_iter().map(package).collect())
     }
@@ -119,6 +123,7 @@ impl Mirrors {
                 folders: self.folders.clone(),
             });
         }
+
         let is_allowed = |package: &&Package| constraints.allow_provider(&package.version);
         match packages.values().rfind(is_allowed) {
             Some(package) => Ok(package.clone()),
@@ -153,6 +158,7 @@ impl Mirrors {
                 (cached.dir, Some(cached.in_use))
             }
         };
+
         let unreadable = |error| MirrorError::Read(dir.clone(), error);
         hashes.insert(hash::dir_h1(&dir, |path| digests.sha256(path)).map_err(unreadable)?);
         Ok(PackageFiles { dir, hashes, in_use })
@@ -169,6 +175,8 @@ pub fn providers_in(dir: &Path) -> Vec<Provider> {
             .filter(|path| path.is_dir())
             .collect()
     };
+
+    // Three levels down: the host, the namespace and the type.
     let provider_dirs = subdirs(subdirs(subdirs(vec![dir.to_owned()])));
     provider_dirs
         .into_iter()
@@ -193,6 +201,7 @@ pub(crate) fn parse_archive_name(file: &str, name: &str) -> Option<(Version, Pla
 pub(crate) fn find_binary(dir: &Path, name: &str) -> Result<PathBuf, MirrorError> {
     let prefix = format!("terraform-provider-{name}");
     let unreadable = |error| MirrorError::Read(dir.to_owned(), error);
+
     let mut candidates = Vec::new();
     for entry in fs::read_dir(dir).map_err(unreadable)? {
         let entry = entry.map_err(unreadable)?;
@@ -204,6 +213,7 @@ pub(crate) fn find_binary(dir: &Path, name: &str) -> Result<PathBuf, MirrorError
         if !has_prefix {
             continue;
         }
+
         let path = entry.path();
         // Follow symbolic links, which mirrors often contain.
         let metadata = fs::metadata(&path).map_err(unreadable)?;
@@ -211,6 +221,7 @@ pub(crate) fn find_binary(dir: &Path, name: &str) -> Result<PathBuf, MirrorError
             candidates.push(path);
         }
     }
+
     // A name such as `terraform-provider-TYPE.sig` is only a last resort.
     let with_extension = format!("{prefix}.");
     let rank = |path: &PathBuf| {

@@ -36,6 +36,7 @@ pub(crate) fn write_archive(
 pub fn write_index(mirror: &Path, provider: &Provider) -> Result<(), MirrorWriteError> {
     let dir = provider_dir(mirror, provider);
     let unreadable = |error| MirrorWriteError::Read(dir.clone(), error);
+
     // A version starts with a digit, so the index is written after the documents that it refers to.
     let mut documents = BTreeMap::from([("index".to_owned(), json!({ "versions": {} }))]);
     for entry in fs::read_dir(&dir).map_err(unreadable)? {
@@ -49,13 +50,14 @@ pub fn write_index(mirror: &Path, provider: &Provider) -> Result<(), MirrorWrite
             documents.entry("index".to_owned()).or_default()["versions"][version.to_string()] = json!({});
         }
     }
-    documents.into_iter().try_for_each(|(stem, mut document)| {
+
+    for (stem, mut document) in documents {
         document.sort_all_objects();
         write_file(&dir, &format!("{stem}.json"), |file| {
             file.write_all(format!("{document:#}").as_bytes())
-        })
-        .map(drop)
-    })
+        })?;
+    }
+    Ok(())
 }
 
 /// Writes a file atomically. It is world-readable, so that a web server can serve it.

@@ -64,16 +64,21 @@ impl ExpectedHashes {
             Self::Registry { archive, .. } => return Err(archive.clone()),
             Self::Mirror(listed) => listed,
         };
+        if listed.is_empty() {
+            return Ok(());
+        }
+
         let supported: Vec<&str> = listed
             .iter()
             .map(String::as_str)
             .filter(|hash| hash::is_supported(hash))
             .collect();
-        match supported.is_empty() {
-            true if listed.is_empty() => Ok(()),
-            true => Err("a checksum with a supported scheme (h1: or zh:)".to_owned()),
-            false if supported.iter().any(|hash| hashes.contains(*hash)) => Ok(()),
-            false => Err(supported.join(" or ")),
+        if supported.is_empty() {
+            Err("a checksum with a supported scheme (h1: or zh:)".to_owned())
+        } else if supported.iter().any(|hash| hashes.contains(*hash)) {
+            Ok(())
+        } else {
+            Err(supported.join(" or "))
         }
     }
 

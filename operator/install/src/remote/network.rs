@@ -44,6 +44,7 @@ fn parse_archive(body: &[u8], platform: &Platform) -> Result<Option<(String, Has
     let Some(archive) = response.archives.remove(&platform.to_string()) else {
         return Ok(None);
     };
+
     let hashes: Hashes = archive.hashes.unwrap_or_default().into_iter().collect();
     if let Some(invalid) = hashes.iter().find(|hash| !hash.contains(':')) {
         let invalid: String = invalid.chars().take(100).collect();
@@ -74,12 +75,14 @@ impl NetworkMirror<'_> {
             let text = format!("{url} is not encrypted; the mirror URL must start with https://");
             return Err(self.query.invalid(text));
         }
+
         let mut reply = self.query.get(&url, JSON).await?;
         if reply.status() == 404 {
             return Ok(None);
         }
         if reply.is_success() && reply.content_type() != Some(JSON) {
-            let (address, kind) = (reply.address(), reply.content_type().unwrap_or_default());
+            let address = reply.address();
+            let kind = reply.content_type().unwrap_or_default();
             let reason = format!("{address} has content type {kind:?}; expected {JSON}");
             return Err(self.query.invalid(reason));
         }
@@ -100,6 +103,7 @@ impl NetworkMirror<'_> {
         let (reply, body) = document.ok_or_else(no_package)?;
         let archive = parse_archive(&body, platform).map_err(|reason| self.query.invalid(reason))?;
         let (url, hashes) = archive.ok_or_else(no_package)?;
+
         let package = reply
             .resolve_url(&url)
             .map_err(|error| self.query.failed(error))?;

@@ -60,19 +60,23 @@ impl Document {
     /// Decodes a document that must have the given media and artifact types.
     fn parse(json: &[u8], media: &str, artifact: &str) -> Result<Self, String> {
         let document: Self = serde_json::from_slice(json).map_err(|error| error.to_string())?;
-        let wrong_media = Some(&*document.media_type).filter(|kind| *kind != media);
-        let wrong_artifact = Some(&*document.artifact_type).filter(|kind| *kind != artifact);
-        Err(match (wrong_media, wrong_artifact) {
-            (None, None) => return Ok(document),
-            (None, Some("")) => "the manifest has no artifact type and may be a container image".into(),
-            (None, Some(MODULE)) => "expected a provider, but found the artifact type of a module".into(),
-            (None, Some(kind)) => format!("the artifact type is {kind:?}; expected {artifact}"),
-            (Some(INDEX), _) => "expected a package manifest, but found an index".into(),
-            (Some(MANIFEST), _) => {
-                "expected an index of platform packages, but found a single image manifest".into()
-            }
-            (Some(kind), _) => format!("the media type is {kind:?}; expected {media}"),
-        })
+        if document.media_type != media {
+            return Err(match &*document.media_type {
+                INDEX => "expected a package manifest, but found an index".into(),
+                MANIFEST => {
+                    "expected an index of platform packages, but found a single image manifest".into()
+                }
+                kind => format!("the media type is {kind:?}; expected {media}"),
+            });
+        }
+        if document.artifact_type != artifact {
+            return Err(match &*document.artifact_type {
+                "" => "the manifest has no artifact type and may be a container image".into(),
+                MODULE => "expected a provider, but found the artifact type of a module".into(),
+                kind => format!("the artifact type is {kind:?}; expected {artifact}"),
+            });
+        }
+        Ok(document)
     }
 }
 
@@ -83,24 +87,30 @@ fn target(index: &[u8], platform: &Platform) -> Result<Option<String>, String> {
     if packages.is_empty() {
         return Err(format!("the index has no package with artifact type {TARGET}"));
     }
+
     let wanted = EntryPlatform {
         os: platform.os.clone(),
         architecture: platform.arch.clone(),
         os_version: String::new(),
     };
-    let digests = packages
-        .into_iter()
-        .filter_map(|entry| match (entry.platform, &*entry.media_type) {
-            (Some(found), MANIFEST) => (found == wanted).then_some(Ok(entry.digest)),
-            (Some(_), kind) => Some(Err(format!(
-                "an index entry has the unsupported media type {kind:?}"
-            ))),
-            (None, _) => Some(Err("an index entry does not specify its platform".to_owned())),
-        });
-    match &*digests.collect::<Result<Vec<_>, _>>()? {
-        [_, _, ..] => Err(format!("the index has several packages for {platform}")),
-        digests => Ok(digests.first().cloned()),
+    let mut digests = Vec::new();
+    for entry in packages {
+        let found = entry
+            .platform
+            .ok_or("an index entry does not specify its platform")?;
+        if entry.media_type != MANIFEST {
+            let kind = entry.media_type;
+            return Err(format!("an index entry has the unsupported media type {kind:?}"));
+        }
+        if found == wanted {
+            digests.push(entry.digest);
+        }
     }
+
+    if digests.len() > 1 {
+        return Err(format!("the index has several packages for {platform}"));
+    }
+    Ok(digests.pop())
 }
 
 /// Returns the digest of the manifest's only zip layer.
@@ -138,6 +148,7 @@ impl<'a> OciMirror<'a> {
             FetchErrorKind::Absent => self.query.not_found(),
             _ => self.query.failed(error),
         };
+
         let mut session = self.query.client.repository(repository).map_err(query_error)?;
         let tags = session.tags().await.map_err(query_error)?;
         // A tag cannot contain `+`, so `_` replaces it.
@@ -153,12 +164,14 @@ impl<'a> OciMirror<'a> {
             _ => self.query.failed(error),
         };
         let invalid_response = |reason: String| self.query.invalid(reason);
+
         let mut session = self.query.client.repository(repository).map_err(query_error)?;
         let tag = version.to_string().replace('+', "_");
         let index = session.manifest(&tag, INDEX).await.map_err(query_error)?;
         let digest = target(&index, platform)
             .map_err(invalid_response)?
             .ok_or_else(no_package)?;
+
         let manifest = session.manifest(&digest, MANIFEST).await.map_err(query_error)?;
         let layer = archive_digest(&manifest).map_err(invalid_response)?;
         let sum = layer

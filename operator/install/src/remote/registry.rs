@@ -57,15 +57,16 @@ struct DownloadResponse {
 
 impl DownloadResponse {
     fn parse(body: &[u8], platform: &Platform) -> Result<Self, String> {
-        match serde_json::from_slice(body).map_err(|error| error.to_string())? {
-            Self { shasum, .. } if !hash::is_sha256_hex(&shasum) => {
-                Err("the shasum field is not a SHA-256 hash".to_owned())
-            }
-            Self { os, arch, .. } if os != platform.os || arch != platform.arch => {
-                Err(format!("the package is for {os}_{arch}, not for {platform}"))
-            }
-            response => Ok(response),
+        let response: Self = serde_json::from_slice(body).map_err(|error| error.to_string())?;
+        if !hash::is_sha256_hex(&response.shasum) {
+            return Err("the shasum field is not a SHA-256 hash".to_owned());
         }
+
+        let Self { os, arch, .. } = &response;
+        if *os != platform.os || *arch != platform.arch {
+            return Err(format!("the package is for {os}_{arch}, not for {platform}"));
+        }
+        Ok(response)
     }
 }
 
@@ -154,13 +155,15 @@ impl<'a> Registry<'a> {
 
     /// Returns the location and hashes of a package, after verifying its checksum file.
     pub(crate) async fn metadata(&self, version: &Version, platform: &Platform) -> Result<PackageMetadata> {
-        let (query, Platform { os, arch }) = (&self.query, platform);
+        let query = &self.query;
+        let Platform { os, arch } = platform;
         let mut reply = self.get(&format!("{version}/download/{os}/{arch}")).await?;
         if reply.status() == 404 {
             return Err(query.no_package(version, platform));
         }
         let body = query.read(&mut reply, MAX_RESPONSE_BYTES).await?;
         let response = DownloadResponse::parse(&body, platform).map_err(|reason| query.invalid(reason))?;
+
         if let Some(protocols) = response.protocols.filter(|listed| !supports_protocol(listed)) {
             return Err(InstallError::Protocol {
                 provider: query.provider.clone(),
@@ -170,27 +173,29 @@ impl<'a> Registry<'a> {
                 constraints: String::new(),
             });
         }
+
         let resolve = |url: &str| reply.resolve_url(url).map_err(|error| query.failed(error));
         let package = PackageLocation::Http(resolve(&response.download_url)?);
         let sums = self.download(&resolve(&response.shasums_url)?).await?;
+
         let keys = response.signing_keys.and_then(|keys| keys.gpg_public_keys);
-        let keys = Vec::from_iter(keys.into_iter().flatten().map(|key| key.ascii_armor));
-        let verdict = match (&*keys, response.shasums_signature_url) {
-            ([], _) if &*query.provider.host == PublicRegistry::OpenTofu.host() => Ok(None),
-            (_, Some(url)) => {
-                signature::check(&sums, &self.download(&resolve(&url)?).await?, &keys).map(Some)
-            }
-            (_, None) => return Err(query.invalid("the shasums_signature_url field is missing")),
+        let keys: Vec<String> = keys.into_iter().flatten().map(|key| key.ascii_armor).collect();
+        let may_be_unsigned = keys.is_empty() && &*query.provider.host == PublicRegistry::OpenTofu.host();
+        let key = if may_be_unsigned {
+            None
+        } else {
+            let url = response.shasums_signature_url;
+            let url = url.ok_or_else(|| query.invalid("the shasums_signature_url field is missing"))?;
+            let signature = self.download(&resolve(&url)?).await?;
+            let key =
+                signature::check(&sums, &signature, &keys).map_err(|error| InstallError::Signature {
+                    provider: query.provider.clone(),
+                    version: version.clone(),
+                    error,
+                })?;
+            Some(key)
         };
-        let expected = ExpectedHashes::Registry {
-            key: verdict.map_err(|error| InstallError::Signature {
-                provider: query.provider.clone(),
-                version: version.clone(),
-                error,
-            })?,
-            archive: hash::zh_from_hex(&response.shasum),
-            all_platforms: checksum_file::hashes(&sums),
-        };
+
         checksum_file::check(&sums, &response.filename, &response.shasum).map_err(|error| {
             InstallError::Sums {
                 provider: query.provider.clone(),
@@ -198,6 +203,11 @@ impl<'a> Registry<'a> {
                 error,
             }
         })?;
+        let expected = ExpectedHashes::Registry {
+            key,
+            archive: hash::zh_from_hex(&response.shasum),
+            all_platforms: checksum_file::hashes(&sums),
+        };
         Ok(PackageMetadata { package, expected })
     }
 

@@ -73,6 +73,7 @@ impl<'a> Parser<'a> {
             let rest = self.rest();
             let spaces = rest.len() - rest.trim_start().len();
             self.offset += spaces;
+
             let rest = self.rest();
             if rest.starts_with('#') || rest.starts_with("//") {
                 self.offset += rest.find('\n').unwrap_or(rest.len());
@@ -92,6 +93,7 @@ impl<'a> Parser<'a> {
         if depth > MAX_DEPTH {
             return Err(self.error("blocks are nested too deeply"));
         }
+
         let mut items = Vec::new();
         loop {
             self.skip_trivia()?;
@@ -119,10 +121,10 @@ impl<'a> Parser<'a> {
                     self.next();
                     self.skip_trivia()?;
                     let value = self.value(depth + 1)?;
-                    let (Some(name), true) = (names.pop(), names.is_empty()) else {
+                    if names.len() > 1 {
                         return Err(self.error("expected a block after the labels, but found a value"));
-                    };
-                    return Ok((name, value));
+                    }
+                    return Ok((names.remove(0), value));
                 }
                 Some('{') => {
                     self.next();
@@ -178,8 +180,10 @@ impl<'a> Parser<'a> {
             Some(first) if first.is_ascii_digit() || matches!(first, '-' | '.') => {
                 // Include `+` for the sign of an exponent.
                 let word = self.take_while(|c| c.is_alphanumeric() || matches!(c, '_' | '-' | '.' | '+'));
-                let number = is_number(word).then(|| Node::Text(word.to_owned()));
-                number.ok_or_else(|| self.error("invalid number"))
+                if !is_number(word) {
+                    return Err(self.error("invalid number"));
+                }
+                Ok(Node::Text(word.to_owned()))
             }
             _ => match self.word() {
                 "true" => Ok(Node::Bool(true)),
@@ -193,6 +197,7 @@ impl<'a> Parser<'a> {
         if depth > MAX_DEPTH {
             return Err(self.error("lists are nested too deeply"));
         }
+
         let mut values = Vec::new();
         loop {
             self.skip_trivia()?;

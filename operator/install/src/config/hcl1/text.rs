@@ -9,6 +9,7 @@ impl<'a> Parser<'a> {
         let mut bytes = Vec::new();
         while !self.eat("\"") {
             let rest = self.rest();
+            // The number of bytes to copy unchanged.
             let verbatim = match rest.as_bytes() {
                 [] | [b'\n', ..] => return Err(self.error("unterminated string")),
                 [b'\\', sequence @ ..] => {
@@ -17,15 +18,19 @@ impl<'a> Parser<'a> {
                     self.offset += 1 + length;
                     continue;
                 }
-                [b'$', b'{', ..] => interpolation_length(rest).ok_or_else(|| {
-                    self.offset = self.text.len();
-                    self.error("unterminated ${ in a string")
-                })?,
+                [b'$', b'{', ..] => {
+                    let Some(length) = interpolation_length(rest) else {
+                        self.offset = self.text.len();
+                        return Err(self.error("unterminated ${ in a string"));
+                    };
+                    length
+                }
                 _ => rest.ceil_char_boundary(1),
             };
             bytes.extend(rest.bytes().take(verbatim));
             self.offset += verbatim;
         }
+
         String::from_utf8(bytes)
             .map_err(|_| self.error("the escape sequences in the string are not valid UTF-8"))
     }
@@ -41,6 +46,7 @@ impl<'a> Parser<'a> {
         if !self.eat("\n") {
             return Err(self.error("expected a newline after the heredoc delimiter"));
         }
+
         let start = self.offset;
         for line in self.rest().split_inclusive('\n') {
             let before = self.offset;
@@ -81,21 +87,53 @@ fn interpolation_length(text: &str) -> Option<usize> {
 
 /// Returns the length and value of the escape sequence that follows a backslash.
 fn unescape(sequence: &[u8]) -> Result<(usize, Vec<u8>), &'static str> {
-    let number = |start: usize, end: usize, radix: u32| {
-        let mut digits = sequence.get(start..end)?.iter();
-        digits.try_fold(0, |sum, digit| {
-            Some(sum * radix + char::from(*digit).to_digit(radix)?)
-        })
-    };
-    let byte = |start, radix| Some((3, vec![u8::try_from(number(start, 3, radix)?).ok()?]));
-    let scalar = |end| Some((end, char::from_u32(number(1, end, 16)?)?.to_string().into_bytes()));
     match sequence.first() {
-        Some(b'u') => scalar(5).ok_or("invalid Unicode escape sequence"),
-        Some(b'U') => scalar(9).ok_or("invalid Unicode escape sequence"),
-        Some(b'x') => byte(1, 16).ok_or("invalid byte escape sequence"),
-        Some(b'0'..=b'7') => byte(0, 8).ok_or("invalid byte escape sequence"),
-        letter => std::iter::zip(b"\"\\abtnvfr", b"\"\\\x07\x08\t\n\x0b\x0c\r")
-            .find_map(|(name, value)| (letter? == name).then(|| (1, vec![*value])))
-            .ok_or("invalid escape sequence"),
+        // `\uXXXX` and `\UXXXXXXXX`.
+        Some(b'u') => unicode_escape(sequence, 5).ok_or("invalid Unicode escape sequence"),
+        Some(b'U') => unicode_escape(sequence, 9).ok_or("invalid Unicode escape sequence"),
+        // `\xXX`, and three octal digits.
+        Some(b'x') => byte_escape(sequence, 1, 16).ok_or("invalid byte escape sequence"),
+        Some(b'0'..=b'7') => byte_escape(sequence, 0, 8).ok_or("invalid byte escape sequence"),
+        letter => {
+            let value = letter
+                .copied()
+                .and_then(letter_escape)
+                .ok_or("invalid escape sequence")?;
+            Ok((1, vec![value]))
+        }
     }
+}
+
+/// A sequence of `length` bytes: a letter, and then the hexadecimal digits of a character.
+fn unicode_escape(sequence: &[u8], length: usize) -> Option<(usize, Vec<u8>)> {
+    let character = char::from_u32(parse_digits(sequence.get(1..length)?, 16)?)?;
+    Some((length, character.to_string().into_bytes()))
+}
+
+/// A sequence of three bytes, whose digits begin at `start`.
+fn byte_escape(sequence: &[u8], start: usize, radix: u32) -> Option<(usize, Vec<u8>)> {
+    const LENGTH: usize = 3;
+    let value = parse_digits(sequence.get(start..LENGTH)?, radix)?;
+    Some((LENGTH, vec![u8::try_from(value).ok()?]))
+}
+
+fn letter_escape(letter: u8) -> Option<u8> {
+    Some(match letter {
+        b'"' | b'\\' => letter,
+        b'a' => 0x07,
+        b'b' => 0x08,
+        b't' => b'\t',
+        b'n' => b'\n',
+        b'v' => 0x0b,
+        b'f' => 0x0c,
+        b'r' => b'\r',
+        _ => return None,
+    })
+}
+
+/// Unlike `from_str_radix`, this accepts no sign.
+fn parse_digits(digits: &[u8], radix: u32) -> Option<u32> {
+    digits.iter().try_fold(0, |sum, digit| {
+        Some(sum * radix + char::from(*digit).to_digit(radix)?)
+    })
 }
