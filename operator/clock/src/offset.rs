@@ -9,7 +9,7 @@ use tokio::time::{Instant, timeout};
 /// The offset of this process.
 pub(crate) static OFFSET: LazyLock<Offset> = LazyLock::new(Offset::default);
 
-/// It starts at zero, and never decreases.
+/// The time by which the clock is ahead. It starts at zero, and never decreases.
 #[derive(Default)]
 pub(crate) struct Offset(watch::Sender<Duration>);
 
@@ -41,6 +41,7 @@ impl Offset {
         let mut advances = self.subscribe();
         loop {
             let remaining = deadline.saturating_duration_since(self.instant());
+            // A timeout means that the deadline has passed. After an advance, the remaining time is computed again.
             if timeout(remaining, advances.changed()).await.is_err() {
                 return;
             }

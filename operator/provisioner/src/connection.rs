@@ -8,6 +8,7 @@ use ashlar_value::Value;
 
 use crate::argument::string;
 
+const DEFAULT_PORT: u16 = 22;
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The settings of an SSH connection.
@@ -51,30 +52,13 @@ impl Connection {
                     .to_owned(),
             );
         }
-        let get = |name| string(block, name).filter(|text| !text.is_empty());
-        match get("type").as_deref() {
-            None | Some("ssh") => {}
-            Some("winrm") => return Err("Connection type \"winrm\" is not supported. Use \"ssh\".".into()),
-            Some(other) => return Err(format!("Unknown connection type {other:?}. Use \"ssh\".")),
-        }
-        if get("proxy_host").is_some() {
-            let reason = "The proxy_host argument is not supported. Use bastion_host instead.";
-            return Err(reason.to_owned());
-        }
-        match get("target_platform").as_deref() {
-            None | Some("unix") => {}
-            Some("windows") => {
-                return Err(
-                    "The target_platform \"windows\" is not supported. Only \"unix\" is supported."
-                        .to_owned(),
-                );
-            }
-            Some(other) => return Err(format!("Unknown target_platform {other:?}. Use \"unix\".")),
-        }
+        check_supported(block)?;
+
+        let get = |name| non_empty(block, name);
         let host = get("host").ok_or("The connection's host argument must not be empty.")?;
         let target = Endpoint {
             host: strip_brackets(&host),
-            port: port(block, "port")?.unwrap_or(22),
+            port: port(block, "port")?.unwrap_or(DEFAULT_PORT),
             user: get("user").unwrap_or_else(|| "root".to_owned()),
             password: get("password"),
             private_key: get("private_key"),
@@ -93,6 +77,7 @@ impl Connection {
                 host_key: get("bastion_host_key"),
             }),
         };
+
         Ok(Self {
             target,
             bastion,
@@ -103,6 +88,32 @@ impl Connection {
                 .and_then(|text| duration(&text))
                 .unwrap_or(DEFAULT_TIMEOUT),
         })
+    }
+}
+
+fn non_empty(block: &Value, name: &str) -> Option<String> {
+    string(block, name).filter(|text| !text.is_empty())
+}
+
+/// Rejects WinRM, proxies and Windows hosts.
+fn check_supported(block: &Value) -> Result<(), String> {
+    match non_empty(block, "type").as_deref() {
+        None | Some("ssh") => {}
+        Some("winrm") => return Err("Connection type \"winrm\" is not supported. Use \"ssh\".".into()),
+        Some(other) => return Err(format!("Unknown connection type {other:?}. Use \"ssh\".")),
+    }
+
+    if non_empty(block, "proxy_host").is_some() {
+        let reason = "The proxy_host argument is not supported. Use bastion_host instead.";
+        return Err(reason.to_owned());
+    }
+
+    match non_empty(block, "target_platform").as_deref() {
+        None | Some("unix") => Ok(()),
+        Some("windows") => {
+            Err("The target_platform \"windows\" is not supported. Only \"unix\" is supported.".to_owned())
+        }
+        Some(other) => Err(format!("Unknown target_platform {other:?}. Use \"unix\".")),
     }
 }
 
@@ -128,8 +139,14 @@ fn port(block: &Value, name: &str) -> Result<Option<u16>, String> {
 
 /// Parses a non-negative duration of at most `i64::MAX` nanoseconds, such as `1h30m`, `1.5s` or `300ms`.
 fn duration(text: &str) -> Option<Duration> {
+    const GREEK_MU: char = '\u{3bc}';
+    // The shared parser also accepts a minus sign, and this letter in place of the micro sign.
+    if text.contains(['-', GREEK_MU]) {
+        return None;
+    }
+
     let nanoseconds = i64::try_from(ashlar_value::parse_duration(text)?).ok()?;
-    (!text.contains(['-', '\u{3bc}'])).then(|| Duration::from_nanos(nanoseconds.unsigned_abs()))
+    Some(Duration::from_nanos(nanoseconds.unsigned_abs()))
 }
 
 #[cfg(test)]

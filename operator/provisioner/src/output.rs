@@ -34,11 +34,8 @@ impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
     }
 
     pub(crate) fn push(&mut self, bytes: &[u8]) {
-        let excess = (self.tail.len() + bytes.len()).saturating_sub(TAIL_BYTES);
-        self.is_truncated |= excess > 0;
-        self.tail.drain(..excess.min(self.tail.len()));
-        self.tail
-            .extend(bytes.iter().skip(bytes.len().saturating_sub(TAIL_BYTES)));
+        self.push_to_tail(bytes);
+
         for byte in bytes {
             match byte {
                 b'\n' => self.emit_line(),
@@ -48,6 +45,16 @@ impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
                 self.emit_piece();
             }
         }
+    }
+
+    /// Appends to the tail, and drops what exceeds [`TAIL_BYTES`] from its start.
+    fn push_to_tail(&mut self, bytes: &[u8]) {
+        let excess = (self.tail.len() + bytes.len()).saturating_sub(TAIL_BYTES);
+        self.is_truncated |= excess > 0;
+        self.tail.drain(..excess.min(self.tail.len()));
+
+        let skipped = bytes.len().saturating_sub(TAIL_BYTES);
+        self.tail.extend(bytes.iter().skip(skipped));
     }
 
     fn emit_line(&mut self) {
@@ -61,6 +68,8 @@ impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
     fn emit_piece(&mut self) {
         let line = String::from_utf8_lossy(&self.line).into_owned();
         let redacted = (self.redact)(&line);
+
+        // Try eight positions, going back from the length limit.
         let offsets = (0..OVERLAP)
             .step_by(OVERLAP / 8)
             .map(|back| MAX_LINE_BYTES - back);
@@ -70,6 +79,7 @@ impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
             let is_safe = redacted.strip_prefix(&*first)? == (self.redact)(rest);
             is_safe.then(|| (first, rest.to_owned()))
         });
+
         match split {
             Some((first, rest)) => {
                 (self.on_line)(&first);
@@ -87,6 +97,7 @@ impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
         if !self.line.is_empty() {
             self.emit_line();
         }
+
         let tail: Vec<u8> = self.tail.into();
         let tail = String::from_utf8_lossy(&tail);
         let complete_lines = match (self.is_truncated, tail.split_once('\n')) {

@@ -23,6 +23,7 @@ impl ProvisionerRunner {
             LocalExecPolicy::Fenced => launch.fence = SandboxMode::Required,
             LocalExecPolicy::Refused(reason) => return Err(reason.to_owned()),
         }
+
         let config = request.config;
         let command = string(config, "command").unwrap_or_default();
         let mut argv = strings(config, "interpreter");
@@ -30,6 +31,7 @@ impl ProvisionerRunner {
             argv = vec!["/bin/sh".to_owned(), "-c".to_owned()];
         }
         argv.push(command.clone());
+
         let redact = &self.launch.redact;
         let emit = |line: &str| (request.hearer)(&redact(line));
         if flag(config, "quiet") {
@@ -37,12 +39,14 @@ impl ProvisionerRunner {
         } else {
             emit(&format!("Executing: {}", quoted(&argv)));
         }
+
         let program = program(config, argv, self);
         let mut output = LineBuffer::new(|text| redact(text), request.hearer);
         let outcome = program
             .run(&launch, |bytes| output.push(bytes), self.stop_requested())
             .await;
         let tail = output.finish();
+
         let cause = match outcome {
             Ok(ProgramOutcome::Exited(status)) if status.success() => return Ok(()),
             Ok(ProgramOutcome::Exited(status)) => status.to_string(),

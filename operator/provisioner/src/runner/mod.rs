@@ -80,6 +80,7 @@ impl Provisioners for ProvisionerRunner {
             let detail = "Found an empty command. Set the command that local-exec should run.";
             return vec![self.error("Invalid local-exec provisioner command", detail)];
         }
+
         let result = match request.kind {
             "local-exec" => self.local_exec(&request).await,
             "remote-exec" => self.until_stopped(self.remote_exec(&request)).await,
@@ -88,6 +89,7 @@ impl Provisioners for ProvisionerRunner {
                 "Unknown provisioner {kind:?}. Use local-exec, remote-exec or file."
             )),
         };
+
         let detail = match &result {
             Ok(()) => return Vec::new(),
             // `local-exec` omits the sensitive parts of its errors itself.

@@ -15,23 +15,38 @@ use crate::{
     connection::Connection,
     output::LineBuffer,
     ssh::{
-        scp::{Scp, shell_quote},
+        scp::{Scp, Transfer, shell_quote},
         session::{RESPONSE_TIMEOUT, Session, timeout_message},
     },
 };
 
 const MAX_DIRECTORY_DEPTH: usize = 64;
 
+/// What the `file` provisioner uploads.
 enum Payload {
     Bytes(Vec<u8>),
+    /// The path of a local directory.
     Tree(String),
 }
 
-/// A pending part of a recursive transfer. The fields are the local path, the remote name and the depth.
+/// A pending part of a recursive transfer. Each `path` is local, and each `name` is remote.
 enum Step {
-    File(String, String),
-    Directory(String, String, usize),
-    Contents(String, usize),
+    File {
+        path: String,
+        name: String,
+    },
+    /// Creates a remote directory and enters it.
+    Directory {
+        path: String,
+        name: String,
+        depth: usize,
+    },
+    /// Sends the entries of a directory.
+    Contents {
+        path: String,
+        depth: usize,
+    },
+    /// Returns to the parent of the remote directory.
     Leave,
 }
 
@@ -40,18 +55,22 @@ impl ProvisionerRunner {
     pub(super) async fn remote_exec(&self, request: &ProvisionRequest<'_>) -> Result<(), String> {
         let connection = Connection::read(request.connection)?;
         let scripts = self.scripts(request.config)?;
+
         let redact = |text: &str| (self.launch.redact)(text);
         let emit = |line: &str| (request.hearer)(&redact(line));
         self.log_connection(&connection, &emit);
         let session = Session::open(&connection, &self.policy).await?;
         emit("The SSH connection is open.");
+
         for script in scripts {
             let number = self.files.random().map_or(0, script_number);
             let path = connection.script_path.replace("%RAND%", &number.to_string());
             self.install_script(&session, &path, &script).await?;
+
             let mut output = LineBuffer::new(redact, request.hearer);
             let result = session.run(&shell_quote(&path), |bytes| output.push(bytes)).await;
             output.finish();
+
             // The script may contain secrets, so it is emptied even if it failed.
             let _ = write_remote(&session, &path, &[]).await;
             result.map_err(|reason| format!("The script at {path} failed: {reason}."))?;
@@ -59,6 +78,7 @@ impl ProvisionerRunner {
         Ok(())
     }
 
+    /// The scripts from `inline`, or else from `script` and `scripts`.
     fn scripts(&self, config: &Value) -> Result<Vec<Vec<u8>>, String> {
         let inline = config.attr("inline").filter(|lines| !lines.is_null());
         match (inline, string(config, "script")) {
@@ -84,6 +104,7 @@ impl ProvisionerRunner {
         };
         let written = write_remote(session, path, &[header.as_bytes(), script].concat()).await;
         written.map_err(|reason| format!("Failed to upload the script to {path}: {reason}."))?;
+
         let mut output = LineBuffer::new(|text| (self.launch.redact)(text), |_| {});
         let chmod = format!("chmod 0777 {}", shell_quote(path));
         let result = timeout(RESPONSE_TIMEOUT, session.run(&chmod, |bytes| output.push(bytes))).await;
@@ -107,6 +128,7 @@ impl ProvisionerRunner {
             },
             (None, None) => return Err("Either source or content must be set.".to_owned()),
         };
+
         let destination = argument("destination").unwrap_or_default();
         let session = Session::open(&connection, &self.policy).await?;
         let result = match payload {
@@ -118,40 +140,62 @@ impl ProvisionerRunner {
 
     /// Copies a directory, or only its contents if `source` does not end in a name.
     async fn copy_tree(&self, session: &Session, source: &str, destination: &str) -> Result<(), String> {
-        let mut scp = Scp::start(session, destination, true).await?;
-        let name = Path::new(source).file_name().filter(|_| !source.ends_with('/'));
-        let mut pending = vec![match name {
-            Some(name) => Step::Directory(source.to_owned(), name.to_string_lossy().into_owned(), 0),
-            None => Step::Contents(source.to_owned(), 0),
-        }];
+        let mut scp = Scp::start(session, destination, Transfer::Recursive).await?;
+
+        let path = source.to_owned();
+        let first = match Path::new(source).file_name() {
+            Some(name) if !source.ends_with('/') => Step::Directory {
+                path,
+                name: name.to_string_lossy().into_owned(),
+                depth: 0,
+            },
+            _ => Step::Contents { path, depth: 0 },
+        };
+
+        // This is a stack, so steps are added in reverse order.
+        let mut pending = vec![first];
         while let Some(step) = pending.pop() {
             match step {
-                Step::File(path, name) => scp.file(&name, &self.read_file(&path)?).await?,
-                Step::Directory(path, name, depth) => {
+                Step::File { path, name } => scp.file(&name, &self.read_file(&path)?).await?,
+                Step::Directory { path, name, depth } => {
                     scp.enter(&name).await?;
-                    pending.extend([Step::Leave, Step::Contents(path, depth)]);
+                    pending.extend([Step::Leave, Step::Contents { path, depth }]);
                 }
-                Step::Contents(directory, depth @ ..=MAX_DIRECTORY_DEPTH) => {
-                    let entries = self.files.list_dir(&directory);
-                    let entries =
-                        BTreeMap::from_iter(entries.map_err(|error| read_error(&directory, &error))?);
-                    pending.extend(entries.into_iter().rev().map(|(name, kind)| {
-                        let path = Path::new(&directory).join(&name).display().to_string();
-                        match kind {
-                            FileKind::Directory => Step::Directory(path, name, depth + 1),
-                            _ => Step::File(path, name),
-                        }
-                    }));
-                }
-                Step::Contents(directory, _) => {
-                    return Err(format!(
-                        "the directory {directory:?} is nested too deeply or contains a symbolic link cycle"
-                    ));
+                Step::Contents { path, depth } => {
+                    let steps = self.steps_for_entries(&path, depth)?;
+                    pending.extend(steps.into_iter().rev());
                 }
                 Step::Leave => scp.leave().await?,
             }
         }
         scp.finish().await
+    }
+
+    /// One step for each entry of a local directory, sorted by name.
+    fn steps_for_entries(&self, directory: &str, depth: usize) -> Result<Vec<Step>, String> {
+        if depth > MAX_DIRECTORY_DEPTH {
+            return Err(format!(
+                "the directory {directory:?} is nested too deeply or contains a symbolic link cycle"
+            ));
+        }
+
+        let entries = self
+            .files
+            .list_dir(directory)
+            .map_err(|error| read_error(directory, &error))?;
+        let sorted: BTreeMap<String, FileKind> = entries.into_iter().collect();
+        let steps = sorted.into_iter().map(|(name, kind)| {
+            let path = Path::new(directory).join(&name).display().to_string();
+            match kind {
+                FileKind::Directory => Step::Directory {
+                    path,
+                    name,
+                    depth: depth + 1,
+                },
+                _ => Step::File { path, name },
+            }
+        });
+        Ok(steps.collect())
     }
 
     fn read_file(&self, path: &str) -> Result<Vec<u8>, String> {
@@ -169,14 +213,20 @@ impl ProvisionerRunner {
 
     fn log_connection(&self, connection: &Connection, emit: &dyn Fn(&str)) {
         let target = &connection.target;
-        let credentials = [
-            ("private key", target.private_key.is_some()),
-            ("certificate", target.certificate.is_some()),
-            ("password", target.password.is_some()),
-            ("agent", connection.agent.unwrap_or(self.policy.agent.is_some())),
-        ];
-        let configured = credentials.iter().filter(|(_, is_set)| *is_set);
-        let names: Vec<&str> = configured.map(|(name, _)| *name).collect();
+        let mut names = Vec::new();
+        if target.private_key.is_some() {
+            names.push("private key");
+        }
+        if target.certificate.is_some() {
+            names.push("certificate");
+        }
+        if target.password.is_some() {
+            names.push("password");
+        }
+        if connection.agent.unwrap_or(self.policy.agent.is_some()) {
+            names.push("agent");
+        }
+
         emit(&format!("Opening an SSH connection to {target}"));
         emit(&format!("  Credentials: [{}]", names.join(", ")));
         emit(match target.host_key {
@@ -192,7 +242,8 @@ impl ProvisionerRunner {
 async fn write_remote(session: &Session, path: &str, content: &[u8]) -> Result<(), String> {
     let (directory, name) = path.rsplit_once('/').unwrap_or((".", path));
     let directory = if directory.is_empty() { "/" } else { directory };
-    let mut scp = Scp::start(session, directory, false).await?;
+
+    let mut scp = Scp::start(session, directory, Transfer::Files).await?;
     scp.file(name, content).await?;
     scp.finish().await
 }
@@ -201,6 +252,7 @@ fn read_error(path: &str, error: &FileError) -> String {
     format!("Cannot read {path:?}: {error}.")
 }
 
+/// A random 31-bit number for `%RAND%`.
 fn script_number(random: [u8; 16]) -> u32 {
     let [a, b, c, d, ..] = random;
     u32::from_be_bytes([a, b, c, d]) >> 1

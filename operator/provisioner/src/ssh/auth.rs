@@ -20,6 +20,9 @@ use crate::{
     policy::ProvisionerPolicy,
 };
 
+/// Limits the keyboard-interactive exchange, so that a server cannot prompt forever.
+const MAX_PROMPT_ROUNDS: usize = 8;
+
 /// A failure to connect or authenticate.
 pub(super) enum ConnectError {
     /// A retry may succeed, for example because the host is still booting.
@@ -47,22 +50,26 @@ pub(super) async fn authenticate(
     if endpoint.private_key.is_some() && try_private_key(&mut handle, endpoint).await? {
         return Ok(handle);
     }
+
     if let Some(password) = &endpoint.password {
         let accepted = try_password(&mut handle, &endpoint.user, password).await;
         if accepted.map_err(connection_lost)? {
             return Ok(handle);
         }
     }
+
     let uses_agent = connection.agent.unwrap_or(policy.agent.is_some());
     if uses_agent && try_agent(&mut handle, endpoint, connection, policy).await? {
         return Ok(handle);
     }
+
     if endpoint.private_key.is_none() && endpoint.password.is_none() && !uses_agent {
         let response = handle.authenticate_none(&*endpoint.user).await;
         if response.map_err(connection_lost)?.success() {
             return Ok(handle);
         }
     }
+
     // A host that is still booting may not have created the user yet.
     Err(ConnectError::Transient(format!(
         "authentication failed for {endpoint}; check the user and credentials in the connection block"
@@ -79,11 +86,13 @@ async fn try_private_key(handle: &mut Client, endpoint: &Endpoint) -> Result<boo
              passphrase."
         ))
     };
+
     if endpoint.certificate.is_none()
         && let Some(key) = rsa_key::read(pem).map_err(|_| invalid_key())?
     {
         return rsa_key::log_in(handle, user, key).await.map_err(connection_lost);
     }
+
     let key = Arc::new(decode_secret_key(pem, None).map_err(|_| invalid_key())?);
     let key = PrivateKeyWithHashAlg::new(key, Some(HashAlg::Sha256));
     let response = match &endpoint.certificate {
@@ -105,11 +114,11 @@ async fn try_password(handle: &mut Client, user: &str, password: &str) -> Result
     if handle.authenticate_password(user, password).await?.success() {
         return Ok(true);
     }
+
     let mut response = handle
         .authenticate_keyboard_interactive_start(user, None::<String>)
         .await?;
-    // Limit the rounds, so that a server cannot prompt forever.
-    for _ in 0..8 {
+    for _ in 0..MAX_PROMPT_ROUNDS {
         let prompts = match response {
             KeyboardInteractiveAuthResponse::Success => return Ok(true),
             KeyboardInteractiveAuthResponse::Failure { .. } => return Ok(false),
@@ -132,12 +141,14 @@ async fn try_agent(
             for a local run.";
         return Err(ConnectError::Permanent(reason.to_owned()));
     };
+
     let agent_error = |error| ConnectError::Permanent(format!("Failed to query the SSH agent: {error}"));
     let mut agent = AgentClient::connect_uds(socket).await.map_err(agent_error)?;
     let mut keys = agent.request_identities().await.map_err(agent_error)?;
     if let Some(preferred) = &connection.agent_identity {
         keys.sort_by_key(|key| !key.comment().ends_with(&**preferred));
     }
+
     for key in keys {
         let response = match key {
             AgentIdentity::PublicKey { key, .. } => {

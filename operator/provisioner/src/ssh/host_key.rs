@@ -28,6 +28,7 @@ impl HostKeyVerifier {
         if presented.public_key() == trusted.key_data() {
             return true;
         }
+
         let principals = presented.valid_principals();
         presented.cert_type() == CertType::Host
             && (principals.is_empty() || principals.contains(&self.host))

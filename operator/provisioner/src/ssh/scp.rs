@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use russh::{ChannelMsg, ChannelReadHalf, ChannelWriteHalf, client::Msg};
 use tokio::time::{Instant, timeout, timeout_at};
 
-use super::session::{COMMAND_REJECTED, RESPONSE_TIMEOUT, Session, timeout_message};
+use super::session::{COMMAND_REJECTED, RESPONSE_TIMEOUT, Session, Terminal, timeout_message};
 
 /// Maximum length of an error message from the remote `scp`.
 const MAX_ERROR_BYTES: usize = 1000;
@@ -13,6 +13,16 @@ const MAX_ERROR_BYTES: usize = 1000;
 const MAX_RESPONSE_BYTES: usize = 2 * MAX_ERROR_BYTES;
 /// Files are sent in chunks of this size, each with its own timeout.
 const CHUNK_BYTES: usize = 64 << 10;
+/// The exit status with which a shell reports a missing command.
+const COMMAND_NOT_FOUND: u32 = 127;
+
+/// What a remote `scp` accepts.
+#[derive(Clone, Copy)]
+pub(crate) enum Transfer {
+    Files,
+    /// Files and subdirectories.
+    Recursive,
+}
 
 /// The channel to a remote `scp` process that receives files.
 pub(crate) struct Scp {
@@ -20,7 +30,9 @@ pub(crate) struct Scp {
     write: ChannelWriteHalf<Msg>,
     responses: VecDeque<u8>,
     stderr: String,
+    /// The exit status of `scp`, once it has exited.
     status: Option<u32>,
+    /// Whether the server refused to run the command.
     is_rejected: bool,
     saw_eof: bool,
 }
@@ -32,15 +44,19 @@ enum ChannelState {
 }
 
 impl Scp {
-    /// Starts a remote `scp` that writes into `directory`. `is_recursive` allows subdirectories.
+    /// Starts a remote `scp` that writes into `directory`.
     pub(crate) async fn start(
         session: &Session,
         directory: &str,
-        is_recursive: bool,
+        transfer: Transfer,
     ) -> Result<Self, String> {
-        let flag = if is_recursive { "-rt" } else { "-t" };
+        let flag = match transfer {
+            Transfer::Files => "-t",
+            Transfer::Recursive => "-rt",
+        };
         let command = format!("scp {flag} {}", shell_quote(directory));
-        let (read, write) = session.command(&command, false).await?.split();
+        let (read, write) = session.command(&command, Terminal::None).await?.split();
+
         let mut scp = Self {
             read,
             write,
@@ -56,9 +72,11 @@ impl Scp {
 
     /// Sends one file.
     pub(crate) async fn file(&mut self, name: &str, content: &[u8]) -> Result<(), String> {
-        self.send(format!("C0644 {} {}\n", content.len(), validate_name(name)?).as_bytes())
-            .await?;
+        let header = format!("C0644 {} {}\n", content.len(), validate_name(name)?);
+        self.send(header.as_bytes()).await?;
         self.read_ack().await?;
+
+        // A zero byte ends the content.
         self.send(content).await?;
         self.send(&[0]).await?;
         self.read_ack().await
@@ -66,8 +84,8 @@ impl Scp {
 
     /// Creates a subdirectory, and makes it the target of the following uploads.
     pub(crate) async fn enter(&mut self, name: &str) -> Result<(), String> {
-        self.send(format!("D0755 0 {}\n", validate_name(name)?).as_bytes())
-            .await?;
+        let header = format!("D0755 0 {}\n", validate_name(name)?);
+        self.send(header.as_bytes()).await?;
         self.read_ack().await
     }
 
@@ -81,8 +99,9 @@ impl Scp {
     pub(crate) async fn finish(mut self) -> Result<(), String> {
         // If `scp` has already exited, its status reports the failure.
         let _ = self.write.eof().await;
+
         let deadline = Instant::now() + RESPONSE_TIMEOUT;
-        while !(self.saw_eof && self.status.is_some()) {
+        while !self.has_ended() {
             // No further responses are expected.
             self.responses.clear();
             match timeout_at(deadline, self.receive()).await {
@@ -92,12 +111,18 @@ impl Scp {
                 Err(_) => return Err(self.with_stderr(&timeout_message())),
             }
         }
+
         match self.status {
             Some(0) => Ok(()),
-            Some(127) => Err("scp is not installed on the remote host".to_owned()),
+            Some(COMMAND_NOT_FOUND) => Err("scp is not installed on the remote host".to_owned()),
             Some(status) => Err(self.with_stderr(&format!("scp exited with status {status}"))),
             None => Err(self.with_stderr("the connection was lost")),
         }
+    }
+
+    /// Whether `scp` has exited, and all of its output has arrived.
+    fn has_ended(&self) -> bool {
+        self.saw_eof && self.status.is_some()
     }
 
     async fn send(&mut self, bytes: &[u8]) -> Result<(), String> {
@@ -117,6 +142,7 @@ impl Scp {
         if self.read_byte(deadline).await? == 0 {
             return Ok(());
         }
+
         let mut message = Vec::new();
         while let Ok(byte) = self.read_byte(deadline).await {
             if byte == b'\n' || message.len() > MAX_ERROR_BYTES {
@@ -133,11 +159,13 @@ impl Scp {
                 return Ok(byte);
             }
             match timeout_at(deadline, self.receive()).await {
-                Ok(ChannelState::Open) if !(self.saw_eof && self.status.is_some()) => {}
+                Ok(ChannelState::Open) if !self.has_ended() => {}
                 Ok(_) => {
                     return Err(match (self.is_rejected, self.status) {
                         (true, _) => COMMAND_REJECTED.to_owned(),
-                        (false, Some(127)) => "scp is not installed on the remote host".to_owned(),
+                        (false, Some(COMMAND_NOT_FOUND)) => {
+                            "scp is not installed on the remote host".to_owned()
+                        }
                         (false, _) => self.with_stderr("scp exited before the transfer finished"),
                     });
                 }

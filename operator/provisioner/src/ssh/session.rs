@@ -28,6 +28,14 @@ const MAX_RETRY_DELAY: Duration = Duration::from_secs(20);
 const MAX_CONNECT_TIMEOUT: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 /// The time limit for operations that a connected server should complete immediately.
 pub(crate) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
+
+/// Whether a remote command gets a pseudo-terminal.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Terminal {
+    None,
+    Allocated,
+}
 
 /// An authenticated SSH connection, which closes when dropped.
 pub(crate) struct Session {
@@ -48,9 +56,11 @@ impl Session {
                 Ok(Err(ConnectError::Transient(reason))) => last_error = reason,
                 Err(_) => {}
             }
+
             let next = Instant::now() + delay;
             if next >= deadline {
-                let (target, seconds) = (&connection.target, connection.timeout.as_secs());
+                let target = &connection.target;
+                let seconds = connection.timeout.as_secs();
                 return Err(format!(
                     "Failed to connect to {target} within {seconds} s: {last_error}"
                 ));
@@ -82,12 +92,13 @@ impl Session {
         Ok(Self { handle, _bastion })
     }
 
-    /// Starts a command on a new channel, with a pseudo-terminal if `terminal` is set.
-    pub(crate) async fn command(&self, command: &str, terminal: bool) -> Result<Channel<Msg>, String> {
+    /// Starts a command on a new channel.
+    pub(crate) async fn command(&self, command: &str, terminal: Terminal) -> Result<Channel<Msg>, String> {
         let connection_lost = |error: russh::Error| format!("the connection was lost: {error}");
         let opened = timeout(RESPONSE_TIMEOUT, self.handle.channel_open_session()).await;
         let channel = opened.map_err(|_| timeout_message())?.map_err(connection_lost)?;
-        if terminal {
+
+        if terminal == Terminal::Allocated {
             let modes = [
                 (Pty::ECHO, 0),
                 (Pty::TTY_OP_ISPEED, 14_400),
@@ -98,14 +109,18 @@ impl Session {
                 .await
                 .map_err(connection_lost)?;
         }
+
         channel.exec(true, command).await.map_err(connection_lost)?;
         Ok(channel)
     }
 
     /// Runs a command without a time limit, and streams its output to `on_output`.
     pub(crate) async fn run(&self, command: &str, mut on_output: impl FnMut(&[u8])) -> Result<(), String> {
-        let mut channel = self.command(command, true).await?;
-        let (mut result, mut saw_eof) = (None, false);
+        let mut channel = self.command(command, Terminal::Allocated).await?;
+
+        // The exit status and the end of the output can arrive in either order.
+        let mut result = None;
+        let mut saw_eof = false;
         while !(saw_eof && result.is_some())
             && let Some(message) = channel.wait().await
         {
@@ -157,7 +172,8 @@ where
     S: tokio::io::AsyncRead + tokio::io::AsyncWrite + Unpin + Send + 'static,
 {
     let mut config = client::Config::default();
-    config.keepalive_interval = Some(Duration::from_secs(15));
+    config.keepalive_interval = Some(KEEPALIVE_INTERVAL);
+
     let key = endpoint.host_key.as_deref().map(PublicKey::from_openssh);
     let Ok(key) = key.transpose() else {
         let reason = format!("The host key configured for {endpoint} is not a public key in OpenSSH format.");
@@ -170,6 +186,7 @@ where
         let ecdsa = curves.map(|curve| Algorithm::Ecdsa { curve });
         config.preferred.host_key_certificates = [Algorithm::Ed25519].into_iter().chain(ecdsa).collect();
     }
+
     let host = endpoint.host.clone();
     let client = client::connect_stream(Arc::new(config), stream, HostKeyVerifier { host, key }).await;
     client.map_err(|error| match error {
