@@ -10,12 +10,15 @@
 //! saves the state periodically.
 //!
 //! Invariants:
+//! - A state that is unreadable is never treated as empty.
 //! - Saving the state is atomic.
 //! - A lock is taken over only after its holder is gone. Fencing numbers reject late writes by that holder.
 //! - A journal is replayed only over the state that it was written for.
+//! - No part of a state has an owner reference, so neither a deletion nor a restore lets the garbage collector remove it.
+//! - The state Secret stays marked as being re-encrypted until the state, its journal and its history use the same key.
 //! - Errors and logs name objects and causes, never stored values.
 //!
-//! [`mod@file`] and [`kube`] are independent. Both import `recovery` (journal replay), and `lock_info` below it.
+//! Both [`mod@file`] and [`kube`] use `recovery` to replay a journal, and `lock_info` to describe a lock's holder.
 
 mod compat;
 pub mod file;

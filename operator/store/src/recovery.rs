@@ -1,4 +1,7 @@
 //! Combines a saved state with the journal of an interrupted run.
+//!
+//! The journal has an *intent* before each change and an *outcome* after it. Replaying the outcomes recovers the changes
+//! that were not saved. An intent without an outcome is an *uncertain change*.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Intent, Record, StateEncoder, Subject};
@@ -123,6 +126,7 @@ pub(crate) fn recover(
             ..Recovered::default()
         });
     }
+
     let digest = digest(bytes.unwrap_or_default());
     let covered = journal.covered_by(&digest).or_else(|| {
         let checkpoint = checkpoint.filter(|checkpoint| checkpoint.state == digest)?;
@@ -132,7 +136,8 @@ pub(crate) fn recover(
         Some(covered) => recover_by_replay(saved, &journal.since(covered)),
         None => {
             let known = checkpoint.map_or(0, |checkpoint| checkpoint.covered);
-            recover_replaced(saved, &journal.since(known.max(journal.covered())))
+            let covered = known.max(journal.covered());
+            recover_replaced(saved, &journal.since(covered))
         }
     }
 }
@@ -153,6 +158,7 @@ fn recover_replaced(saved: State, records: &[Record]) -> Result<Recovered, Diags
             ),
         ));
     }
+
     Ok(Recovered {
         state: saved,
         uncertain,
@@ -161,6 +167,7 @@ fn recover_replaced(saved: State, records: &[Record]) -> Result<Recovered, Diags
     })
 }
 
+/// Lists the changes for a message.
 pub(crate) fn describe_changes(intents: &[Intent]) -> String {
     let changes: Vec<String> = intents
         .iter()
@@ -175,6 +182,7 @@ pub(crate) fn describe_changes(intents: &[Intent]) -> String {
 
 fn recover_by_replay(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
     let (state, uncertain) = replay(saved.clone(), records)?;
+
     let mut warnings = Diags::new();
     let changed = !ashlar_state::same_content(&saved, &state);
     if changed {
@@ -195,6 +203,7 @@ fn recover_by_replay(saved: State, records: &[Record]) -> Result<Recovered, Diag
             ),
         ));
     }
+
     Ok(Recovered {
         state,
         changed,
@@ -211,6 +220,7 @@ impl Recovered {
         if !std::mem::take(&mut self.changed) {
             return Ok(None);
         }
+
         if self.state.lineage.is_empty() {
             // The run was interrupted before its first save, so its plan's lineage was never stored.
             self.state.lineage = uuid::Uuid::new_v4().to_string();

@@ -84,6 +84,7 @@ impl NewFile {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
                 _ => {}
             }
+
             let file = OpenOptions::new()
                 .read(true)
                 .write(true)
@@ -95,10 +96,10 @@ impl NewFile {
             }
             Ok(file)
         };
+
         let file = attempt().map_err(|error| DiskError::new("write", path, error))?;
-        let path = path.to_owned();
         Ok(Self {
-            path,
+            path: path.to_owned(),
             file,
             temporary,
         })
@@ -118,6 +119,7 @@ impl NewFile {
             .and_then(|()| before_rename(&self.file))
             .and_then(|()| fs::rename(&self.temporary.0, &self.path))
             .map_err(|error| DiskError::new("write", &self.path, error))?;
+
         sync_parent(&self.path)?;
         Ok(self.file)
     }

@@ -74,6 +74,7 @@ impl Lock {
             .mode(0o600)
             .open(path);
         let file = file.map_err(|error| DiskError::new("open", path, error).diags(SUMMARY))?;
+
         match lock_with_retries(&file) {
             Ok(()) => Ok(Self {
                 _file: file,
@@ -117,6 +118,7 @@ pub(super) fn locked_error(info_file: &Path) -> OpenError {
         .ok()
         .and_then(|text| LockInfo::from_json(&text));
     let holder = holder.map_or_else(|| "another process".to_owned(), |info| info.to_string());
+
     let detail =
         format!("The state is locked by {holder}. Wait for that operation to finish, then try again.");
     OpenError::Locked(Diag::error(SUMMARY, detail).into())

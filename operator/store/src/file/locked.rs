@@ -1,4 +1,6 @@
-//! The blocking operations on a state file and its journal.
+//! The blocking operations on a locked state file and its journal.
+//!
+//! Journal records are numbered. A saved state *covers* the records whose changes it includes, and the journal drops them.
 
 use std::{
     fs::{File, OpenOptions},
@@ -33,16 +35,24 @@ pub(super) struct LockedState {
     /// The digest of the state file that this run started with, until a save replaces it. `None` if it is missing or empty.
     initial_digest: Option<String>,
     pub(super) journal: Journal,
-    /// The open journal file, and the length of its complete lines.
-    log: Option<(File, u64)>,
+    /// The journal file, if it is open.
+    log: Option<JournalFile>,
     /// The number of the last record before this run.
     pub(super) base_record: u64,
     /// Declared last, so that it is released after the files are closed.
     _lock: Lock,
 }
 
+/// A journal file that is open for appending.
+struct JournalFile {
+    file: File,
+    /// The length of its complete lines, in bytes.
+    valid_len: u64,
+}
+
 /// A state file that has been locked and read, but not decoded.
 struct LockedFile {
+    /// The content of the state file. `None` if the file does not exist.
     prior: Option<Vec<u8>>,
     state_file: Option<File>,
     /// Declared last, so that it is released after the file is closed.
@@ -53,6 +63,7 @@ impl LockedFile {
     fn open(paths: &Paths, info: &LockInfo) -> Result<Self, OpenError> {
         let create_error = |error| DiskError::new("create", &paths.data_dir, error).diags(lock::SUMMARY);
         create_ignored_directory(&paths.data_dir).map_err(create_error)?;
+
         // Take Ashlar's lock first. If this process already had the state open, a second descriptor would release
         // Terraform's lock when it is closed.
         let mut lock = Lock::acquire(&paths.data_dir.join("lock"), paths.lock_info.clone())?;
@@ -69,6 +80,7 @@ impl LockedFile {
             }
         };
         lock.write_info(info)?;
+
         let prior = match &state_file {
             Some(file) => Some(read_locked(file, &paths.state)?),
             None => None,
@@ -97,6 +109,7 @@ impl LockedState {
             let recovered = recover_files(&paths, file.prior.take().as_deref(), &Journal::default())?;
             return Ok((Box::new(file), recovered));
         }
+
         let (locked, recovered) = Self::recover(paths, file)?;
         Ok((Box::new(locked), recovered))
     }
@@ -106,40 +119,36 @@ impl LockedState {
         let prior = file.prior.take();
         let lines = disk::read(&paths.journal).map_err(|error| error.diags(READ_FAILED))?;
         let (journal, valid_len) = Journal::read(&lines.unwrap_or_default())?;
-        // Hashing a large state can take as long as decoding it.
-        let hash = || digest(prior.as_deref().unwrap_or_default());
-        let (recovered, hashed) = std::thread::scope(|scope| {
-            let hashing = std::thread::Builder::new().spawn_scoped(scope, hash);
-            let recovered = recover_files(&paths, prior.as_deref(), &journal);
-            (recovered, hashing.ok().and_then(|thread| thread.join().ok()))
-        });
-        let (mut recovered, mut stored) = (recovered?, hashed.unwrap_or_else(hash));
-        let mut inner = Self {
+
+        let (mut recovered, mut stored_digest) = recover_and_hash(&paths, prior.as_deref(), &journal)?;
+
+        let has_state = prior.is_some_and(|bytes| !bytes.is_empty());
+        let mut locked = Self {
             paths,
             state_file: file.state_file,
-            initial_digest: prior
-                .is_some_and(|bytes| !bytes.is_empty())
-                .then(|| stored.clone()),
+            initial_digest: has_state.then(|| stored_digest.clone()),
             log: None,
             base_record: journal.last(),
             journal,
             _lock: file.lock,
         };
-        if inner.paths.journal.exists() {
-            inner.open_log(valid_len as u64)?;
+        if locked.paths.journal.exists() {
+            locked.open_log(valid_len as u64)?;
         }
+
         if let Some(bytes) = recovered.take_unsaved()? {
-            stored = digest(&bytes);
-            inner.save(encoder_of(bytes), 0)?;
+            stored_digest = digest(&bytes);
+            locked.save(encoder_of(bytes), 0)?;
         }
-        inner
+
+        locked
             .journal
-            .rebase(&stored, &recovered.uncertain, inner.base_record);
-        inner.base_record = inner.journal.last();
-        if inner.log.is_some() {
-            inner.rewrite_journal()?;
+            .rebase(&stored_digest, &recovered.uncertain, locked.base_record);
+        locked.base_record = locked.journal.last();
+        if locked.log.is_some() {
+            locked.rewrite_journal()?;
         }
-        Ok((inner, recovered))
+        Ok((locked, recovered))
     }
 
     /// Replaces the journal file with the journal in memory, or deletes it if there are no records.
@@ -155,12 +164,12 @@ impl LockedState {
     }
 
     /// Opens the journal file and removes any incomplete last line.
-    fn open_log(&mut self, valid_len: u64) -> Result<&mut (File, u64), Diags> {
+    fn open_log(&mut self, valid_len: u64) -> Result<&mut JournalFile, Diags> {
         let path = &self.paths.journal;
         let file = disk::open_log(path).map_err(|error| error.diags(SAVE_FAILED))?;
         file.set_len(valid_len)
             .map_err(|error| DiskError::new("truncate", path, error).diags(SAVE_FAILED))?;
-        Ok(self.log.insert((file, valid_len)))
+        Ok(self.log.insert(JournalFile { file, valid_len }))
     }
 
     pub(super) fn append(&mut self, records: Vec<Record>) -> Result<(), Diags> {
@@ -169,6 +178,7 @@ impl LockedState {
             // A new file starts with the header that identifies its base state.
             lines.splice(0..0, self.journal.bytes()?);
         }
+
         self.append_lines(&lines)?;
         self.journal.push(records);
         Ok(())
@@ -176,10 +186,11 @@ impl LockedState {
 
     fn append_lines(&mut self, lines: &[u8]) -> Result<(), Diags> {
         let path = self.paths.journal.clone();
-        let (file, valid_len) = match self.log {
+        let JournalFile { file, valid_len } = match self.log {
             Some(ref mut log) => log,
             None => self.open_log(0)?,
         };
+
         // Truncate first, because a failed append may have left part of a line.
         let written = file
             .set_len(*valid_len)
@@ -190,6 +201,7 @@ impl LockedState {
         Ok(())
     }
 
+    /// Replaces the state file with one that includes the first `covered` records of this run.
     pub(super) fn save(&mut self, encode: StateEncoder, covered: usize) -> Result<(), Diags> {
         let covered = self.base_record + covered as u64;
         if covered > self.journal.last() {
@@ -200,6 +212,7 @@ impl LockedState {
             )
             .into());
         }
+
         let (new_state, digest) = write_state(&self.paths.state, encode)?;
         if !self.journal.is_empty() {
             // If the process crashes before it rewrites the journal, this marker shows which records the new state
@@ -207,17 +220,20 @@ impl LockedState {
             let marker = self.journal.saving(&digest, covered)?;
             self.append_lines(&marker)?;
         }
+
         let save_error = |error: DiskError| error.diags(SAVE_FAILED);
         let needs_backup = self
             .initial_digest
             .as_ref()
             .is_some_and(|initial| *initial != digest);
-        if let Some(state_file) = self.state_file.as_ref().filter(|_| needs_backup) {
+        if needs_backup && let Some(state_file) = &self.state_file {
             back_up(state_file, &self.paths.backup).map_err(save_error)?;
         }
+
         let file = new_state.commit(lock::lock_state).map_err(save_error)?;
         self.initial_digest = None;
         self.state_file = Some(file);
+
         let has_records = !self.journal.is_empty();
         self.journal.drop_covered(&digest, covered);
         if has_records {
@@ -225,6 +241,23 @@ impl LockedState {
         }
         Ok(())
     }
+}
+
+/// Replays the journal, and returns the result with the digest of the state file.
+///
+/// Hashing a large state can take as long as decoding it, so it runs on a second thread if one is available.
+fn recover_and_hash(
+    paths: &Paths,
+    state: Option<&[u8]>,
+    journal: &Journal,
+) -> Result<(Recovered, String), Diags> {
+    let hash = || digest(state.unwrap_or_default());
+    std::thread::scope(|scope| {
+        let hashing = std::thread::Builder::new().spawn_scoped(scope, hash);
+        let recovered = recover_files(paths, state, journal);
+        let hashed = hashing.ok().and_then(|thread| thread.join().ok());
+        Ok((recovered?, hashed.unwrap_or_else(hash)))
+    })
 }
 
 /// An encoder for a state file that is already in memory.
@@ -239,12 +272,14 @@ pub(super) fn encoder_of(bytes: Vec<u8>) -> StateEncoder {
 fn write_state(path: &Path, encode: StateEncoder) -> Result<(NewFile, String), Diags> {
     let save_error = |error: DiskError| error.diags(SAVE_FAILED);
     let mut new = NewFile::create(path).map_err(save_error)?;
+
     let mut written = Ok(());
     let digest = digest_streamed(encode, |piece| {
         if written.is_ok() {
             written = new.fill(|file| file.write_all(piece));
         }
     })?;
+
     written.map_err(save_error)?;
     Ok((new, digest))
 }
@@ -268,6 +303,7 @@ fn read_locked(mut file: &File, path: &Path) -> Result<Vec<u8>, Diags> {
     Ok(bytes)
 }
 
+/// Reads the state and its journal without the lock. Also returns the state file as it is stored.
 pub(super) fn read_unlocked(paths: &Paths) -> Result<(Recovered, Option<Vec<u8>>), Diags> {
     let read = |path: &Path| disk::read(path).map_err(|error| error.diags(READ_FAILED));
     let mut attempts = 0;
@@ -275,10 +311,12 @@ pub(super) fn read_unlocked(paths: &Paths) -> Result<(Recovered, Option<Vec<u8>>
         let lines = read(&paths.journal)?;
         let state = read(&paths.state)?;
         attempts += 1;
+
         // A save between the two reads would pair the state with the wrong journal.
         if attempts < MAX_READ_ATTEMPTS && read(&paths.journal)? != lines {
             continue;
         }
+
         let (journal, _) = Journal::read(&lines.unwrap_or_default())?;
         return Ok((recover_files(paths, state.as_deref(), &journal)?, state));
     }

@@ -89,6 +89,7 @@ impl FileStore {
         self.with_inner(|inner| {
             let now = jiff::Timestamp::now().as_second();
             let stem = inner.paths.backup.file_stem().unwrap_or_default().to_owned();
+
             // A script can make several edits within one second.
             for second in now.. {
                 let name = format!("{}.{second}.backup", stem.to_string_lossy());

@@ -44,10 +44,13 @@ impl<P: AsRef<Path> + ?Sized> From<&P> for StateFile {
     }
 }
 
+/// The files that belong to one local state.
 pub(super) struct Paths {
     pub(super) state: PathBuf,
     pub(super) backup: PathBuf,
+    /// Describes the lock's holder, in Terraform's format.
     pub(super) lock_info: PathBuf,
+    /// The directory of Ashlar's own files for this state.
     pub(super) data_dir: PathBuf,
     pub(super) journal: PathBuf,
     /// Holds the digest of the last plan whose apply started.
@@ -59,11 +62,13 @@ impl Paths {
         let state = directory.join(name);
         // Resolve a symbolic link, so that saving replaces its target and not the link.
         let state = fs::canonicalize(&state).unwrap_or(state);
+
         // Several state files can share a directory, and each needs its own journal and lock.
         let data_dir = match &**name {
             STATE => directory.join(".ashlar"),
             _ => directory.join(".ashlar").join("states").join(name),
         };
+
         Self {
             backup: directory.join(format!("{name}.backup")),
             lock_info: directory.join(format!(".{name}.lock.info")),

@@ -76,6 +76,7 @@ impl Workspaces {
             Err(error) if error.kind() == io::ErrorKind::NotFound => String::new(),
             Err(error) => return Err(DiskError::new("read", &path, error).diags(SUMMARY)),
         };
+
         match text.trim() {
             "" => Ok(DEFAULT.to_owned()),
             name if is_workspace_name(name) => Ok(name.to_owned()),
@@ -105,8 +106,11 @@ impl Workspaces {
             Err(error) => return Err(DiskError::new("read", dir, error).diags("Failed to list workspaces")),
             Ok(entries) => entries,
         };
+
         let directories = entries.iter().filter(|entry| entry.path().is_dir());
-        let names = BTreeSet::from_iter(directories.map(|entry| entry.file_name().display().to_string()));
+        let names: BTreeSet<_> = directories
+            .map(|entry| entry.file_name().display().to_string())
+            .collect();
         Ok([DEFAULT.to_owned()].into_iter().chain(names).collect())
     }
 
@@ -133,6 +137,7 @@ impl Workspaces {
             let detail = "Only workspaces created with `ashlar workspace new` can be deleted.";
             return Err(Diag::error("Cannot delete the default workspace", detail).into());
         }
+
         fs::remove_dir_all(&path)
             .map_err(|error| DiskError::new("remove", &path, error).diags("Failed to delete the workspace"))
     }

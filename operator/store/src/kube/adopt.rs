@@ -67,6 +67,7 @@ pub async fn adopt_state(
             path(&source.slot)
         )));
     }
+
     let adoption = Adoption {
         client,
         source,
@@ -125,7 +126,8 @@ impl Adoption<'_> {
 
     /// The source is claimed instead of opened, because an interrupted deletion leaves it unreadable.
     async fn run(&self, source_lock: &Lock) -> Result<(), Diags> {
-        let (client, slot) = (self.client, &self.source.slot);
+        let client = self.client;
+        let slot = &self.source.slot;
         let claimant = Claimant {
             fence: source_lock.shared().fence(),
             is_new: true,
@@ -133,37 +135,46 @@ impl Adoption<'_> {
         let claim = |template| GuardedSecret::claim(client, slot.namespace(), template, claimant);
         let journal = claim(journal::template(slot)).await.or_diags(SUMMARY)?;
         let mut secret = claim(state::template(slot)).await.or_diags(SUMMARY)?;
+
         if StateEntry::from_metadata(&secret.secret().metadata).as_ref() != Some(self.source) {
             return Err(rejected(format!(
                 "Secret {} was deleted or has changed. Run the command again.",
                 path(slot)
             )));
         }
-        if read_adopted_from(client, self.target).await? != Some(receipt(slot, secret.secret())) {
-            if let Some(other) =
-                annotation(secret.secret(), ADOPTED_BY).filter(|other| *other != path(self.target))
-            {
-                return Err(rejected(format!(
-                    "An adoption of Secret {} into Secret {other} was interrupted. Repeat that command. If that Secret \
-                     has no copy of the state, you can instead remove the annotation {ADOPTED_BY} from the source.",
-                    path(slot)
-                )));
-            }
+
+        let is_copied = read_adopted_from(client, self.target).await? == Some(receipt(slot, secret.secret()));
+        if !is_copied {
+            self.reject_other_target(secret.secret())?;
             let pulled = self.read_source().await?;
             let target_lock = self.lock(self.target).await?;
             let copied = self.copy(pulled, &mut secret, source_lock, &target_lock).await;
             let released = target_lock.release().await;
             copied.and(released)?;
         }
+
         source_lock.shared().check().or_diags(SUMMARY)?;
         delete_source(client, self.source, journal, secret)
             .await
             .or_diags("The state was adopted, but its source was not deleted; run the command again")
     }
 
+    /// Fails if an interrupted adoption has marked the source with another target.
+    fn reject_other_target(&self, source: &Secret) -> Result<(), Diags> {
+        match annotation(source, ADOPTED_BY) {
+            Some(other) if other != path(self.target) => Err(rejected(format!(
+                "An adoption of Secret {} into Secret {other} was interrupted. Repeat that command. If that Secret \
+                 has no copy of the state, you can instead remove the annotation {ADOPTED_BY} from the source.",
+                path(&self.source.slot)
+            ))),
+            _ => Ok(()),
+        }
+    }
+
     /// If the key Secret that the source names is gone, the Workspace's own may have the key.
     async fn read_source(&self) -> Result<PulledState, Diags> {
-        let (slot, keyring) = (&self.source.slot, self.target.keyring());
+        let slot = &self.source.slot;
+        let keyring = self.target.keyring();
         match pull(self.client, slot).await {
             Err(error) if self.source.is_encrypted => {
                 let keyed = slot.clone().with_keyring((*keyring).clone());
@@ -181,6 +192,7 @@ impl Adoption<'_> {
         state::decrypt_annotation(keyed.as_deref().unwrap_or(self.target), secret, REPLICA)
     }
 
+    /// Steps 1 to 3: marks the source, and writes its uncertain changes and its state to the target.
     async fn copy(
         &self,
         pulled: PulledState,
@@ -190,6 +202,7 @@ impl Adoption<'_> {
     ) -> Result<(), Diags> {
         let (store, existing) = KubeStore::open(self.client, target_lock, None).await?;
         let PulledState { recovered, bytes } = pulled;
+
         if !is_replaceable(&existing, &recovered) {
             return Err(rejected(format!(
                 "The state in Secret {} has resources or uncertain changes, and is never overwritten. Adopt the retained \
@@ -197,20 +210,25 @@ impl Adoption<'_> {
                 path(self.target)
             )));
         }
-        let (shared, target) = (source_lock.shared(), path(self.target));
+
+        let shared = source_lock.shared();
+        let target = path(self.target);
         source
             .update(|| shared.check(), |secret| annotate(secret, ADOPTED_BY, &target))
             .await
             .or_diags(SUMMARY)?;
 
-        let missing = recovered
+        let missing: Vec<Record> = recovered
             .uncertain
             .iter()
-            .filter(|intent| !existing.uncertain.contains(intent));
-        let missing = Vec::from_iter(missing.cloned().map(Record::Intent));
+            .filter(|intent| !existing.uncertain.contains(intent))
+            .cloned()
+            .map(Record::Intent)
+            .collect();
         if !missing.is_empty() {
             store.journal(missing).await?;
         }
+
         // The new name excludes other Workspaces. With the old UID, this Workspace claims the state as a recreated one
         // would.
         let owner = recovered.owner.as_ref().map(|owner| StateOwner {
@@ -228,6 +246,7 @@ impl Adoption<'_> {
         for key in [STARTED_PLAN, OPERATIONS] {
             annotations.extend(annotation(source.secret(), key).map(|value| (key, Some(value.to_owned()))));
         }
+
         match bytes {
             Some(bytes) => store.save_with(&bytes, 0, &annotations).await?,
             None => store.set_annotations(&annotations).await?,
@@ -236,14 +255,15 @@ impl Adoption<'_> {
     }
 }
 
-/// An interrupted adoption may have left the source's own uncertain changes at the target.
+/// Whether `target` has no managed objects, and no uncertain changes of its own. An interrupted adoption may have left
+/// those of the source there.
 fn is_replaceable(target: &Recovered, source: &Recovered) -> bool {
-    let mut objects = target.state.objects();
-    !objects.any(|(address, ..)| address.resource.resource.mode == Mode::Managed)
-        && target
-            .uncertain
-            .iter()
-            .all(|intent| source.uncertain.contains(intent))
+    let has_managed_objects = target
+        .state
+        .objects()
+        .any(|(address, ..)| address.resource.resource.mode == Mode::Managed);
+    let is_from_source = |intent| source.uncertain.contains(intent);
+    !has_managed_objects && target.uncertain.iter().all(is_from_source)
 }
 
 /// Identifies a version of the source. It changes if a Workspace uses the source, but not if its other Secrets are
@@ -260,6 +280,7 @@ fn receipt(slot: &Slot, source: &Secret) -> String {
     format!("{} {version}", path(slot))
 }
 
+/// The receipt on the target, if it has one.
 async fn read_adopted_from(client: &Client, target: &Slot) -> Result<Option<String>, Diags> {
     let metadata = state_metadata(client, target).await.or_diags(SUMMARY)?;
     Ok(metadata.and_then(|metadata| metadata.annotations?.remove(RECEIPT)))
@@ -278,16 +299,22 @@ async fn delete_source(
     state::chunks(client, slot)
         .sweep_fenced(&[], &state_secret)
         .await?;
+
     let mut names = list_names(&api, &ListParams::default().labels(&slot.selector())).await?;
     names.retain(|name| slot.part(name).is_some());
-    // Any other key Secret belongs to a user.
-    let keys = key_reference(&state_secret.secret().metadata).map(|reference| reference.secret);
-    names.extend(keys.filter(|name| source.moved_from.is_some() && *name == slot.moved_keys()));
+    // The copy of the keys that a move created is deleted too. Any other key Secret belongs to a user.
+    if let Some(reference) = key_reference(&state_secret.secret().metadata)
+        && source.moved_from.is_some()
+        && reference.secret == slot.moved_keys()
+    {
+        names.push(reference.secret);
+    }
     names.push(slot.key_copy());
     for name in names {
         state_secret.confirm_claim().await?;
         remove(&api, &name).await?;
     }
+
     journal_secret.delete().await?;
     journal::chunks(client, slot)
         .sweep_fenced(&[], &state_secret)
@@ -295,6 +322,7 @@ async fn delete_source(
     state_secret.delete().await
 }
 
+/// The namespace and name of the state Secret, as `namespace/name`.
 fn path(slot: &Slot) -> String {
     format!("{}/{}", slot.namespace(), slot.secret())
 }

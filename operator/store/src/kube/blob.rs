@@ -15,6 +15,11 @@ struct Pointer {
     manifest: Manifest,
 }
 
+/// Whether the value of an entry is a pointer, which is a JSON object, instead of the data itself.
+pub(super) fn is_pointer(value: &[u8]) -> bool {
+    value.starts_with(b"{")
+}
+
 /// Returns the value of the entry, and the chunks that were written for it. `note` explains a pointer to a user.
 pub(super) async fn store(
     chunks: &Chunks,
@@ -24,6 +29,7 @@ pub(super) async fn store(
     if bytes.len() <= CHUNK_BYTES {
         return Ok((bytes, None));
     }
+
     let manifest = chunks.put(&split(&bytes)).await?;
     let pointer = Pointer { note, manifest };
     let json = serde_json::to_vec(&pointer)
@@ -37,9 +43,10 @@ pub(super) async fn load(
     object: &str,
     value: &[u8],
 ) -> StoreResult<(Vec<u8>, Option<Manifest>)> {
-    if !value.starts_with(b"{") {
+    if !is_pointer(value) {
         return Ok((value.to_vec(), None));
     }
+
     let pointer: Pointer = serde_json::from_slice(value)
         .map_err(|_| StoreError::unusable(object, "its chunk manifest has an unknown format"))?;
     let bytes = chunks.get(&pointer.manifest).await?.concat();

@@ -1,5 +1,8 @@
 //! Splits data that is too large for one Secret across several immutable ones.
 //!
+//! Each of those Secrets is a *chunk*, and a *manifest* lists the chunks of one value. The chunks of all versions of a
+//! value form a *group*, which a label identifies. A *sweep* deletes the chunks of a group that no manifest in use lists.
+//!
 //! Chunks are written under new names, and take effect when the caller stores their manifest. A crash therefore leaves
 //! either the old data or the new, and at worst unreferenced chunks that a later sweep deletes. Reads verify the
 //! checksum of each chunk and of the whole.
@@ -81,6 +84,7 @@ impl Chunks {
             let reason = format!("the data exceeds the limit of {MAX_CHUNKS} Secrets");
             return Err(StoreError::unusable(&self.group, reason));
         }
+
         // Each attempt uses new names, because a sweep may be about to delete the chunks of an earlier one.
         let attempt = hex::encode(rand::random::<[u8; 4]>());
         let mut manifest = Manifest {
@@ -108,6 +112,7 @@ impl Chunks {
         secret.labels_mut().insert(GROUP.to_owned(), self.group.clone());
         secret.labels_mut().extend(self.labels.clone());
         secret.immutable = Some(true);
+
         let object = format!("Secret {}/{}", self.namespace, chunk.name);
         let params = write_params();
         match with_retries("create", &object, || self.api.create(&params, &secret)).await {
@@ -124,6 +129,7 @@ impl Chunks {
         if manifest.chunks.len() > MAX_CHUNKS {
             return unusable("its manifest lists too many chunks");
         }
+
         let mut pieces = Vec::with_capacity(manifest.chunks.len());
         for chunk in &manifest.chunks {
             // A forged manifest must not give access to other Secrets.
@@ -132,6 +138,7 @@ impl Chunks {
             }
             pieces.push(self.fetch(chunk).await?);
         }
+
         if hex::encode(hash_parts(&pieces)) != manifest.sha256 {
             return unusable("its chunks do not match the recorded checksum");
         }
@@ -183,6 +190,7 @@ impl Chunks {
         let params = ListParams::default()
             .labels(&format!("{GROUP}={}", self.group))
             .match_any();
+
         let mut obsolete = Vec::new();
         for secret in list_metadata(&self.api, &params).await? {
             let name = secret.name.unwrap_or_default();
@@ -195,6 +203,7 @@ impl Chunks {
         Ok(obsolete)
     }
 
+    /// Deletes the chunks of a manifest. A failure is only logged.
     pub(super) async fn remove(&self, manifest: &Manifest) {
         for name in manifest.names() {
             if let Err(error) = remove(&self.api, name).await {
@@ -220,6 +229,7 @@ pub(super) async fn set_owner(
     Ok(())
 }
 
+/// Divides `bytes` into pieces that each fit in a chunk.
 pub(super) fn split(bytes: &[u8]) -> Vec<&[u8]> {
     bytes.chunks(CHUNK_BYTES).collect()
 }

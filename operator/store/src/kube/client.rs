@@ -56,11 +56,13 @@ pub(super) fn is_quota_conflict(status: &Status, is_creation: bool) -> bool {
 }
 
 fn retry_quota_conflicts(client: Client) -> Client {
-    let (namespace, valid_until) = (client.default_namespace().to_owned(), *client.valid_until());
+    let namespace = client.default_namespace().to_owned();
+    let valid_until = *client.valid_until();
     let service = tower::service_fn(move |request: Request<Body>| send(client.clone(), request));
     Client::new(service, namespace).with_valid_until(valid_until)
 }
 
+/// Sends a request, and repeats it after a quota conflict.
 async fn send(client: Client, request: Request<Body>) -> ::kube::Result<Response<Body>> {
     let (head, body) = request.into_parts();
     let body = body.collect_bytes().await?;
@@ -71,13 +73,16 @@ async fn send(client: Client, request: Request<Body>) -> ::kube::Result<Response
         if response.status() != StatusCode::CONFLICT {
             return Ok(response);
         }
+
         let (response_head, error) = response.into_parts();
         let error = error.collect_bytes().await?;
         let is_retryable = serde_json::from_slice::<Status>(&error)
             .is_ok_and(|status| is_quota_conflict(&status, head.method == Method::POST));
-        let Some(delay) = delays.next().filter(|_| is_retryable) else {
-            return Ok(Response::from_parts(response_head, Body::from(error)));
+        let delay = match delays.next() {
+            Some(delay) if is_retryable => delay,
+            _ => return Ok(Response::from_parts(response_head, Body::from(error))),
         };
+
         // The jitter separates writers that were rejected together.
         let delay = Duration::from_millis(delay).mul_f64(0.5 + rand::random::<f64>());
         tracing::debug!(

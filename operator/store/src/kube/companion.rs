@@ -35,11 +35,13 @@ pub(super) async fn write(client: &Client, slot: &Slot, secret: Secret) -> Store
     let name = secret.metadata.name.as_deref().unwrap_or_default();
     let params = write_params();
     let object = slot.describe("Secret", name);
+
     // Unlike a creation, an update succeeds in a namespace that is at its quota.
     match with_retries("write", &object, || api.replace(name, &params, &secret)).await {
         Err(error) if error.is_not_found() => {}
         result => return result.map(drop),
     }
+
     match with_retries("create", &object, || api.create(&params, &secret)).await {
         // The response to an earlier attempt was lost.
         Err(error) if error.is_already_exists() => Ok(()),

@@ -53,12 +53,18 @@ pub(super) enum Content {
 }
 
 impl Key {
+    /// Returns `None` if `material` is too short to be a key.
     fn derive(material: &[u8]) -> Option<Self> {
+        if material.len() < MIN_KEY_BYTES {
+            return None;
+        }
+
         let hkdf = Hkdf::<Sha256>::new(Some(SALT), material);
-        let (mut fingerprint, mut cipher) = ([0; FINGERPRINT_BYTES], [0; 32]);
+        let mut fingerprint = [0; FINGERPRINT_BYTES];
+        let mut cipher = [0; 32];
         hkdf.expand(b"fingerprint", &mut fingerprint).ok()?;
         hkdf.expand(b"cipher", &mut cipher).ok()?;
-        (material.len() >= MIN_KEY_BYTES).then_some(Self { fingerprint, cipher })
+        Some(Self { fingerprint, cipher })
     }
 
     fn cipher(&self) -> XChaCha20Poly1305 {
@@ -116,6 +122,7 @@ impl Keyring {
         self.keys.get(self.active.as_ref()?)
     }
 
+    /// Identifies the active key, if there is one.
     pub(super) fn reference(&self) -> Option<KeyReference> {
         Some(KeyReference {
             secret: self.secret.clone(),
@@ -137,6 +144,7 @@ impl Keyring {
         let Some(key) = self.active() else {
             return Ok(plaintext);
         };
+
         let nonce = rand::random::<[u8; NONCE_BYTES]>();
         let payload = Payload {
             msg: &plaintext,
@@ -159,11 +167,13 @@ impl Keyring {
         let Some(rest) = value.strip_prefix(HEADER) else {
             return Ok(value.into());
         };
+
         let corrupt = || StoreError::unusable(object, "its encrypted data is truncated or corrupt");
         let (fingerprint, rest) = rest.split_at_checked(FINGERPRINT_BYTES).ok_or_else(corrupt)?;
         let (nonce, ciphertext) = rest.split_at_checked(NONCE_BYTES).ok_or_else(corrupt)?;
         let key = self.keys.values().find(|key| key.fingerprint == fingerprint);
         let key = key.ok_or_else(|| self.missing_key(object))?;
+
         let payload = Payload {
             msg: ciphertext,
             aad: &[content as u8],

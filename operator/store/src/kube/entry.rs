@@ -86,6 +86,7 @@ pub async fn related_suffixes(client: &Client, slot: &Slot, name: &str) -> Resul
     let secrets = listing::list(client, slot.namespace(), &selector)
         .await
         .or_diags("Failed to list states")?;
+
     let related = secrets.iter().filter_map(|secret| {
         let suffix = label(secret, "tfstateSecretSuffix")?;
         is_related_suffix(suffix, owner(secret).as_ref(), slot, name).then(|| suffix.to_owned())

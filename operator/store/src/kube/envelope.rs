@@ -29,6 +29,12 @@ pub(super) struct Binding<'a> {
     pub(super) digest: &'a str,
 }
 
+/// The place of a piece among the pieces of its plan.
+struct PiecePosition {
+    index: usize,
+    count: usize,
+}
+
 /// The parameters for decrypting the pieces. A stored format.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Envelope {
@@ -61,17 +67,24 @@ pub(super) fn encrypt(
 ) -> Result<(Envelope, Vec<Vec<u8>>), EnvelopeError> {
     let compressed =
         zstd::stream::encode_all(plan, COMPRESSION_LEVEL).map_err(|_| EnvelopeError::TooLarge)?;
+
     let plan_key = rand::random::<[u8; KEY_BYTES]>();
     // The authentication tag makes a piece slightly larger than `CHUNK_BYTES`, but it still fits in a Secret.
     let parts = split(&compressed);
     let pieces = parts.iter().enumerate().map(|(index, part)| {
-        let aad = associated_data(binding, Some((index, parts.len())));
+        let position = PiecePosition {
+            index,
+            count: parts.len(),
+        };
+        let aad = associated_data(binding, Some(position));
         encrypt_one(&plan_key, &piece_nonce(index), part, &aad)
     });
     let pieces = pieces.collect::<Result<Vec<_>, _>>()?;
+
     let nonce = rand::random::<[u8; NONCE_BYTES]>();
     let aad = associated_data(binding, None);
     let wrapped = encrypt_one(&keys.wrap, &nonce.into(), &plan_key, &aad)?;
+
     let envelope = Envelope {
         version: VERSION,
         origin: keys.origin.clone(),
@@ -90,6 +103,7 @@ pub(super) fn decrypt(
     decompress(&decrypt_compressed(keys, binding, envelope, pieces)?)
 }
 
+/// Like [`decrypt`], but leaves the plan compressed.
 pub(super) fn decrypt_compressed(
     keys: &WorkspaceKeys,
     binding: Binding<'_>,
@@ -102,19 +116,25 @@ pub(super) fn decrypt_compressed(
     if envelope.origin != keys.origin {
         return Err(EnvelopeError::OtherKey);
     }
+
     let wrapped = hex::decode(&envelope.key).map_err(|_| EnvelopeError::Corrupt)?;
     let (nonce, wrapped) = wrapped
         .split_at_checked(NONCE_BYTES)
         .ok_or(EnvelopeError::Corrupt)?;
     let aad = associated_data(binding, None);
     let plan_key = decrypt_one(&keys.wrap, XNonce::from_slice(nonce), wrapped, &aad)?;
+
     if pieces.len() != envelope.pieces {
         return Err(EnvelopeError::Corrupt);
     }
     let mut compressed = Vec::with_capacity(pieces.iter().map(Vec::len).sum());
     for (index, piece) in pieces.iter().enumerate() {
-        let aad = &associated_data(binding, Some((index, pieces.len())));
-        compressed.extend(decrypt_one(&plan_key, &piece_nonce(index), piece, aad)?);
+        let position = PiecePosition {
+            index,
+            count: pieces.len(),
+        };
+        let aad = associated_data(binding, Some(position));
+        compressed.extend(decrypt_one(&plan_key, &piece_nonce(index), piece, &aad)?);
     }
     Ok(compressed)
 }
@@ -124,6 +144,7 @@ pub(super) fn decompress(compressed: &[u8]) -> Result<Vec<u8>, EnvelopeError> {
     let result = zstd::stream::read::Decoder::new(compressed)
         .and_then(|compressed| compressed.take(MAX_PLAN_BYTES + 1).read_to_end(&mut plan));
     result.map_err(|_| EnvelopeError::Corrupt)?;
+
     if plan.len() as u64 > MAX_PLAN_BYTES {
         Err(EnvelopeError::TooLarge)
     } else {
@@ -180,14 +201,15 @@ fn piece_nonce(index: usize) -> XNonce {
     nonce.into()
 }
 
-/// The data that is authenticated but not encrypted. Length prefixes make the encoding unambiguous.
-fn associated_data(binding: Binding<'_>, piece: Option<(usize, usize)>) -> Vec<u8> {
+/// The data that is authenticated but not encrypted, for a piece or, without one, for the plan's key. Length prefixes
+/// make the encoding unambiguous.
+fn associated_data(binding: Binding<'_>, piece: Option<PiecePosition>) -> Vec<u8> {
     let mut data = b"ashlar plan v1".to_vec();
     for part in [binding.namespace, binding.uid, binding.digest] {
         data.extend((part.len() as u64).to_le_bytes());
         data.extend(part.as_bytes());
     }
-    if let Some((index, count)) = piece {
+    if let Some(PiecePosition { index, count }) = piece {
         data.extend((index as u64).to_le_bytes());
         data.extend((count as u64).to_le_bytes());
     }

@@ -15,7 +15,7 @@ use ::kube::{
 };
 use k8s_openapi::api::core::v1::Secret;
 
-use self::fencing::Writer;
+use self::fencing::{FailedWrite, Writer};
 use super::{
     names::FENCE,
     request::{RETRY_DELAYS, StoreError, StoreResult, get_optional, put, send, with_retries},
@@ -33,6 +33,7 @@ pub(super) struct Claimant {
 pub(super) struct GuardedSecret {
     api: Api<Secret>,
     name: String,
+    /// Names the Secret in errors.
     object: String,
     writer: Writer,
 }
@@ -94,28 +95,26 @@ impl GuardedSecret {
             name,
             writer: Writer::new(claimant.fence, template),
         };
-        let (api, object) = (claimed.api.clone(), claimed.object.clone());
+
         for (attempt, delay) in RETRY_DELAYS.into_iter().enumerate() {
-            match get_optional(&api, &claimed.name).await? {
-                Some(current) => {
-                    let desired = fencing::claim(current, claimant, attempt)
-                        .map_err(|rejection| rejection.into_error(&object))?;
-                    match put(&api, "write", &claimed.name, &desired).await {
-                        Ok(last) => {
-                            claimed.writer.record_success(last);
-                            return Ok(claimed);
-                        }
-                        // Read again, because the content may have changed.
-                        Err(error) if error.is_retryable() => tokio::time::sleep(delay).await,
-                        Err(error) => return Err(error),
-                    }
+            let Some(current) = get_optional(&claimed.api, &claimed.name).await? else {
+                return Ok(claimed);
+            };
+            let desired = fencing::claim(current, claimant, attempt)
+                .map_err(|rejection| rejection.into_error(&claimed.object))?;
+            match put(&claimed.api, "write", &claimed.name, &desired).await {
+                Ok(written) => {
+                    claimed.writer.record_success(written);
+                    return Ok(claimed);
                 }
-                None => return Ok(claimed),
+                // Read again, because the content may have changed.
+                Err(error) if error.is_retryable() => tokio::time::sleep(delay).await,
+                Err(error) => return Err(error),
             }
         }
         Err(StoreError::Timeout {
             action: "claim",
-            object,
+            object: claimed.object,
         })
     }
 
@@ -152,6 +151,7 @@ impl GuardedSecret {
                 }
                 Err(error) => error,
             };
+
             if !error.is_retryable() {
                 return Err(error);
             }
@@ -162,13 +162,14 @@ impl GuardedSecret {
             if error.is_transient() {
                 tokio::time::sleep(*delay).await;
             }
+
+            // The write may have succeeded although it reported an error. The Secret's content shows whether it did.
             match send("read", &self.object, self.api.get_opt(&self.name)).await {
-                Ok(current) => {
-                    let resolved = self.writer.resolve(current, &desired);
-                    if resolved.map_err(|rejection| rejection.into_error(&self.object))? {
-                        return still_held();
-                    }
-                }
+                Ok(current) => match self.writer.resolve(current, &desired) {
+                    Ok(FailedWrite::Stored) => return still_held(),
+                    Ok(FailedWrite::Repeatable) => {}
+                    Err(rejection) => return Err(rejection.into_error(&self.object)),
+                },
                 // Retrying is safe, because the write is still conditional on the last known version.
                 Err(error) if error.is_transient() => {}
                 Err(error) => return Err(error),
@@ -208,8 +209,7 @@ impl GuardedSecret {
         {
             remove_version(&self.api, &self.name, current.resource_version).await?;
         }
-        self.writer.last.metadata.resource_version = None;
-        self.writer.last.metadata.uid = None;
+        self.writer.record_deletion();
         Ok(())
     }
 }

@@ -20,11 +20,13 @@ pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
 /// Decompresses a stream that is split into pieces. Whole pieces after its end are ignored: a crash can leave parts of
 /// an earlier, larger state.
 pub(super) fn decompress(pieces: &[impl AsRef<[u8]>], max_bytes: u64) -> Result<Vec<u8>, String> {
-    let pieces = Vec::from_iter(pieces.iter().map(AsRef::as_ref));
+    let pieces: Vec<&[u8]> = pieces.iter().map(AsRef::as_ref).collect();
     let stream = match pieces[..] {
         [only] => Cow::Borrowed(only),
         _ => Cow::Owned(pieces.concat()),
     };
+
+    // Read the start of the state, and only count the remaining bytes.
     let mut rest = &*stream;
     let mut bytes = Vec::new();
     let corrupt = |error: io::Error| format!("the gzip data is truncated or corrupt ({error})");
@@ -40,10 +42,15 @@ pub(super) fn decompress(pieces: &[impl AsRef<[u8]>], max_bytes: u64) -> Result<
             max_bytes >> 20
         ));
     }
+
+    // The unread input must consist of whole pieces.
     let length_from = |index: usize| pieces[index..].iter().map(|piece| piece.len()).sum::<usize>();
-    if !(0..=pieces.len()).any(|index| length_from(index) == rest.len()) {
+    let ends_with_a_piece = (0..=pieces.len()).any(|index| length_from(index) == rest.len());
+    if !ends_with_a_piece {
         return Err("unexpected data follows the compressed state".to_owned());
     }
+
+    // A large state is now known to be within the limit, so read all of it.
     if skipped > 0 {
         bytes.clear();
         GzDecoder::new(&*stream)

@@ -1,4 +1,5 @@
-//! Earlier versions of a state, each in a Secret of its own. Only the holder of the state lock writes them.
+//! Earlier versions of a state, each in a Secret of its own, which is an *entry*. Only the holder of the state lock
+//! writes them.
 //!
 //! Each change takes `claimed`, the state Secret, and fails if a later holder has claimed it.
 
@@ -7,7 +8,10 @@ mod write;
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use ::kube::{Api, Client, api::ListParams};
+use ::kube::{
+    Api, Client,
+    api::{ListParams, ObjectMeta},
+};
 use ashlar_diag::Diags;
 use ashlar_state::State;
 use jiff::Timestamp;
@@ -29,11 +33,16 @@ use super::{
 use crate::ArchivedState;
 
 const READ_FAILED: &str = "Failed to read the state history";
+/// The key of the state file in an entry's data.
 const KEY: &str = "state";
+/// The label that selects the entries of one state, and their chunks.
 const LABEL: &str = "ashlar.dev/history-of";
 const SUFFIX_LABEL: &str = "ashlar.dev/state-suffix";
+/// The annotation with the [`ArchivedState`].
 const DESCRIPTION: &str = "ashlar.dev/archived-state";
+/// The annotation with the [`Purpose`].
 const PURPOSE: &str = "ashlar.dev/archived-for";
+/// The annotation that marks an entry whose state is stored in chunks.
 const CHUNKED: &str = "ashlar.dev/chunked";
 
 /// The earlier versions of one state.
@@ -43,6 +52,7 @@ pub struct History {
     slot: Slot,
 }
 
+/// The metadata of the Secret that holds one version.
 struct Entry {
     name: String,
     state: ArchivedState,
@@ -57,6 +67,7 @@ pub(super) struct Version<'a> {
     pub(super) state: &'a State,
     pub(super) bytes: &'a [u8],
     pub(super) purpose: Purpose,
+    /// Whether the previous apply failed or was interrupted.
     pub(super) follows_failure: bool,
 }
 
@@ -89,6 +100,7 @@ impl History {
         claimed: &GuardedSecret,
     ) -> StoreResult<Vec<ArchivedState>> {
         let mut entries = self.entries_without_orphans(claimed).await?;
+
         if let Some(version) = added
             && self.needs_entry(&version, entries.first()).await
         {
@@ -99,6 +111,7 @@ impl History {
                 archived_at: ashlar_clock::now().to_string(),
             };
             let name = self.name(&state);
+            // An entry with the same lineage and serial is overwritten.
             let replaced = entries
                 .iter()
                 .position(|entry| entry.name == name)
@@ -113,6 +126,7 @@ impl History {
             self.write(&entry, version.bytes, claimed).await?;
             entries.insert(0, entry);
         }
+
         for entry in entries.iter().skip(limit) {
             // The entry is deleted last, so that an interrupted deletion is repeated.
             if entry.is_chunked {
@@ -124,24 +138,28 @@ impl History {
         Ok(entries.into_iter().take(limit).map(|entry| entry.state).collect())
     }
 
-    /// Retries must not displace the state from before the failing change.
+    /// Whether `version` must be archived. Retries must not displace the state from before the failing change.
     async fn needs_entry(&self, version: &Version<'_>, newest: Option<&Entry>) -> bool {
-        let Some(newest) = newest.filter(|newest| {
-            version.follows_failure
-                && newest.state.lineage == version.state.lineage
-                && newest.state.serial <= version.state.serial
-        }) else {
+        let Some(newest) = newest else {
             return true;
         };
+        let is_successor =
+            newest.state.lineage == version.state.lineage && newest.state.serial <= version.state.serial;
+        if !version.follows_failure || !is_successor {
+            return true;
+        }
+
         match need_after_failure(newest.purpose.as_ref(), &version.purpose) {
             Need::Always => true,
             Need::Never => false,
-            // An unreadable entry cannot serve as a backup, so a new one is needed.
-            Need::IfObjectsDiffer => !self
-                .load(&newest.state)
-                .await
-                .and_then(|bytes| ashlar_state::read(&bytes))
-                .is_ok_and(|archived| has_same_objects(&archived, version.state)),
+            Need::IfObjectsDiffer => {
+                let bytes = self.load(&newest.state).await;
+                match bytes.and_then(|bytes| ashlar_state::read(&bytes)) {
+                    Ok(archived) => !has_same_objects(&archived, version.state),
+                    // An unreadable entry cannot serve as a backup, so a new one is needed.
+                    Err(_) => true,
+                }
+            }
         }
     }
 
@@ -162,6 +180,7 @@ impl History {
         Ok(())
     }
 
+    /// The name prefix of the entries, and the value of their label.
     fn group(&self) -> String {
         let hash = short_hash(&[self.slot.workspace_label(), self.slot.suffix()]);
         format!("ashlar-history-{hash}")
@@ -185,6 +204,7 @@ impl History {
         ])
     }
 
+    /// Lists the entries, and deletes the chunks that belong to none of them.
     async fn entries_without_orphans(&self, claimed: &GuardedSecret) -> StoreResult<Vec<Entry>> {
         let (entries, orphans) = self.entries().await?;
         // The chunks of a successor's unfinished write look like orphans.
@@ -197,32 +217,45 @@ impl History {
         Ok(entries)
     }
 
-    /// Also returns the chunks that an interrupted write has left without a version.
+    /// Lists the entries, newest first. Also returns the names of the *orphans*: chunks that an interrupted write has
+    /// left without an entry.
     async fn entries(&self) -> StoreResult<(Vec<Entry>, Vec<String>)> {
         let params = ListParams::default().labels(&format!("{LABEL}={}", self.group()));
         let secrets = list_metadata(&self.api, &params).await?;
-        let entries = secrets.iter().filter_map(|secret| {
-            let state = serde_json::from_str(annotation(secret, DESCRIPTION)?).ok()?;
-            Some(Entry {
-                name: secret.name.clone().filter(|name| *name == self.name(&state))?,
-                purpose: annotation(secret, PURPOSE).and_then(|text| serde_json::from_str(text).ok()),
-                is_chunked: annotation(secret, CHUNKED).is_some(),
-                resource_version: secret.resource_version.clone(),
-                state,
-            })
-        });
-        let mut entries = Vec::from_iter(entries);
+
+        let mut entries: Vec<Entry> = secrets
+            .iter()
+            .filter_map(|secret| self.parse_entry(secret))
+            .collect();
         entries.sort_by_cached_key(|entry| {
             let archived_at = entry.state.archived_at.parse::<Timestamp>().ok();
             Reverse((archived_at, entry.state.serial))
         });
-        let chunked = entries.iter().filter(|entry| entry.is_chunked);
-        let groups = Vec::from_iter(chunked.map(|entry| self.slot.chunk_group(&entry.name)));
-        let orphans = secrets.iter().filter(|secret| {
-            label(secret, GROUP).is_some_and(|group| !groups.iter().any(|used| used == group))
-        });
-        let orphans = orphans.filter_map(|secret| secret.name.clone()).collect();
+
+        let used_groups: Vec<String> = entries
+            .iter()
+            .filter(|entry| entry.is_chunked)
+            .map(|entry| self.slot.chunk_group(&entry.name))
+            .collect();
+        let is_unused = |group: &str| !used_groups.iter().any(|used| used == group);
+        let orphans = secrets
+            .iter()
+            .filter(|secret| label(secret, GROUP).is_some_and(is_unused))
+            .filter_map(|secret| secret.name.clone())
+            .collect();
         Ok((entries, orphans))
+    }
+
+    /// Returns `None` for a chunk, and for a Secret whose name does not match its description.
+    fn parse_entry(&self, secret: &ObjectMeta) -> Option<Entry> {
+        let state = serde_json::from_str(annotation(secret, DESCRIPTION)?).ok()?;
+        Some(Entry {
+            name: secret.name.clone().filter(|name| *name == self.name(&state))?,
+            purpose: annotation(secret, PURPOSE).and_then(|text| serde_json::from_str(text).ok()),
+            is_chunked: annotation(secret, CHUNKED).is_some(),
+            resource_version: secret.resource_version.clone(),
+            state,
+        })
     }
 
     /// The state file in an entry.

@@ -22,7 +22,9 @@ use super::{
 };
 use crate::recovery::Checkpoint;
 
+/// The key of the lines in the Secret's data.
 const LINES: &str = "journal";
+/// The key of the manifests of the rolled lines.
 pub(super) const ROLLED: &str = "rolled";
 /// Above this size, the lines are rolled into chunks.
 const MAX_TAIL_BYTES: usize = 700 * 1024;
@@ -38,6 +40,7 @@ pub(super) struct JournalSecret {
     slot: Slot,
     secret: GuardedSecret,
     journal: Journal,
+    /// The chunks of the earlier lines, oldest first.
     rolled: Vec<Manifest>,
     /// The lines that have not been rolled into chunks.
     tail: Vec<u8>,
@@ -62,6 +65,7 @@ impl JournalSecret {
             tail,
             is_stale: false,
         };
+
         let keep: Vec<&Manifest> = claimed.rolled.iter().collect();
         if claimed.secret.exists()
             && let Err(error) = claimed.chunks().sweep_fenced(&keep, &claimed.secret).await
@@ -95,12 +99,15 @@ impl JournalSecret {
         self.reset_tail()
     }
 
+    /// Makes the journal in memory the content of the next write, and determines whether the Secret differs from it.
     fn reset_tail(&mut self) -> Result<(), Diags> {
         self.tail = self.journal.bytes()?;
         self.rolled.clear();
+
         let secret = self.secret.secret();
         let is_stored = decrypt(&self.slot, lines(secret)).is_ok_and(|stored| stored == self.tail);
-        self.is_stale = lists_chunks(secret) || !is_stored || !self.slot.keyring().is_current(lines(secret));
+        let uses_active_key = self.slot.keyring().is_current(lines(secret));
+        self.is_stale = lists_chunks(secret) || !is_stored || !uses_active_key;
         Ok(())
     }
 
@@ -128,8 +135,9 @@ impl JournalSecret {
     }
 
     async fn try_write(&mut self, lock: &LockState, new_lines: &[u8]) -> StoreResult<()> {
+        let keyring = self.slot.keyring();
         let mut tail = [&self.tail, new_lines].concat();
-        let (mut rolled, keyring) = (self.rolled.clone(), self.slot.keyring());
+        let mut rolled = self.rolled.clone();
         if tail.len() > MAX_TAIL_BYTES {
             if rolled.len() >= MAX_ROLLED {
                 let object = self.slot.describe("Secret", &self.slot.journal());
@@ -142,6 +150,7 @@ impl JournalSecret {
             let stored = keyring.encrypt(Content::Journal, std::mem::take(&mut tail))?;
             rolled.push(self.chunks().put(&split(&stored)).await?);
         }
+
         let list = serde_json::to_vec(&rolled)
             .map_err(|_| StoreError::unusable("the manifest", "JSON encoding failed"))?;
         let stored = keyring.encrypt(Content::Journal, tail.clone())?;
@@ -157,12 +166,14 @@ impl JournalSecret {
         };
         let had_chunks = lists_chunks(self.secret.secret());
         self.secret.update(|| lock.check(), change).await?;
+
         if had_chunks
             && rolled.is_empty()
             && let Err(error) = self.chunks().sweep_fenced(&[], &self.secret).await
         {
             tracing::warn!(%error, "failed to delete obsolete journal chunks");
         }
+
         self.tail = tail;
         self.rolled = rolled;
         self.is_stale = false;
@@ -219,7 +230,7 @@ fn lists_chunks(secret: &Secret) -> bool {
     secret.data.as_ref().is_some_and(|data| data.contains_key(ROLLED))
 }
 
-/// Reads the journal that this Secret holds.
+/// Reads the journal that this Secret holds, and the manifests of its rolled lines.
 pub(super) async fn read(
     client: &Client,
     slot: &Slot,
@@ -236,5 +247,7 @@ pub(super) async fn read(
         bytes.extend(decrypt(slot, &stored).or_diags(READ_FAILED)?);
     }
     bytes.extend(decrypt(slot, lines(secret)).or_diags(READ_FAILED)?);
-    Ok((Journal::read(&bytes)?.0, rolled))
+
+    let (journal, _) = Journal::read(&bytes)?;
+    Ok((journal, rolled))
 }

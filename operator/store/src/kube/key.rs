@@ -22,6 +22,8 @@ use super::{
 const SUMMARY: &str = "Failed to load the operator's master key";
 const KEY: &str = "key";
 const LENGTH: usize = 32;
+/// How many times the key Secret is created before the operator gives up on reading it back.
+const MAX_ATTEMPTS: u32 = 3;
 /// Provides domain separation. Changing it would invalidate all stored plans and keyed hashes.
 const SALT: &[u8] = b"ashlar.dev/operator-key/v1";
 
@@ -32,7 +34,9 @@ pub struct OperatorKey([u8; LENGTH]);
 /// The keys of one workspace. They can be serialized, for a run in another process.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct WorkspaceKeys {
+    /// Encrypts the key of each plan, and short messages.
     pub(super) wrap: [u8; LENGTH],
+    /// The key of keyed hashes.
     hash: [u8; LENGTH],
     /// A fingerprint that identifies the master key without revealing it.
     pub(super) origin: String,
@@ -52,7 +56,7 @@ impl OperatorKey {
     async fn get(client: &Client, namespace: &str, name: &str) -> StoreResult<Self> {
         let api: Api<Secret> = Api::namespaced(client.clone(), namespace);
         let object = format!("Secret {namespace}/{name}");
-        for _ in 0..3 {
+        for _ in 0..MAX_ATTEMPTS {
             if let Some(secret) = get_optional(&api, name).await? {
                 let key = into_entry(secret, KEY);
                 return key.try_into().map(Self).map_err(|_| {
@@ -66,6 +70,7 @@ impl OperatorKey {
                     )
                 });
             }
+
             let mut secret = new_secret(name, None, KEY, rand::random::<[u8; LENGTH]>().to_vec());
             secret.immutable = Some(true);
             secret.type_ = Some("Opaque".to_owned());
@@ -93,6 +98,7 @@ impl OperatorKey {
             derived.expect("32 bytes can be derived");
             key
         };
+
         // `origin` identifies the master key, so it is derived without the Workspace's UID.
         let origin = hex::encode(&derive("origin", "")[..8]);
         WorkspaceKeys {

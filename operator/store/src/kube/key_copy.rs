@@ -25,18 +25,21 @@ pub struct KeyCopy {
     client: Client,
     keys: WorkspaceKeys,
     /// The namespace and name of the original state Secret. The copy cannot be decrypted for any other state.
-    origin: (String, String),
+    original_namespace: String,
+    original_secret: String,
     slot: Slot,
 }
 
 impl KeyCopy {
     /// The copy that accompanies the state in `slot`.
     pub fn new(client: &Client, key: &OperatorKey, slot: &Slot) -> Self {
-        let (namespace, secret) = (slot.namespace().to_owned(), slot.secret());
+        let namespace = slot.namespace().to_owned();
+        let secret = slot.secret();
         Self {
             client: client.clone(),
             keys: key.workspace(&format!("keys/{namespace}/{secret}")),
-            origin: (namespace, secret),
+            original_namespace: namespace,
+            original_secret: secret,
             slot: slot.clone(),
         }
     }
@@ -57,11 +60,12 @@ impl KeyCopy {
 
     /// Replaces the copy in one write.
     pub async fn save(&self, content: &[u8]) -> Result<(), Diags> {
-        let (envelope, mut pieces) = envelope::encrypt(&self.keys, self.binding(), content)
+        let (envelope, pieces) = envelope::encrypt(&self.keys, self.binding(), content)
             .map_err(|error| Diag::error(SAVE_FAILED, format!("Encryption failed: {error}.")))?;
-        let Some(piece) = pieces.pop().filter(|_| pieces.is_empty()) else {
+        let Ok([piece]) = <[Vec<u8>; 1]>::try_from(pieces) else {
             return Err(Diag::error(SAVE_FAILED, "The key Secret has more than 900 KiB of data.").into());
         };
+
         let envelope = serde_json::json!(envelope).to_string().into_bytes();
         let data = BTreeMap::from([
             (ENVELOPE.to_owned(), ByteString(envelope)),
@@ -83,13 +87,14 @@ impl KeyCopy {
     fn decrypt(&self, secret: Secret) -> Option<Vec<u8>> {
         let mut data = secret.data?;
         let envelope: Envelope = serde_json::from_slice(&data.get(ENVELOPE)?.0).ok()?;
-        envelope::decrypt(&self.keys, self.binding(), &envelope, &[data.remove(KEYS)?.0]).ok()
+        let piece = data.remove(KEYS)?.0;
+        envelope::decrypt(&self.keys, self.binding(), &envelope, &[piece]).ok()
     }
 
     fn binding(&self) -> Binding<'_> {
         Binding {
-            namespace: &self.origin.0,
-            uid: &self.origin.1,
+            namespace: &self.original_namespace,
+            uid: &self.original_secret,
             digest: KEYS,
         }
     }

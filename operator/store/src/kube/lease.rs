@@ -3,6 +3,9 @@
 //! Terraform sees an ordinary lock. Ashlar also renews it, counts its acquisitions (the *fencing number*), and records
 //! the replica that holds it. A CLI command's lock expires only if it is marked with [`LockInfo::expiring`], which
 //! Terraform's never is. A holder stops writing as soon as it cannot be certain that it still has the lock.
+//!
+//! A lock is taken over only after it and its replica's liveness Lease (its [`Presence`]) have expired, and the lock has
+//! then remained unchanged for 20 seconds. A Job and an `ashlar` command have no liveness Lease.
 
 mod claim;
 pub(super) mod force;
@@ -34,6 +37,10 @@ use crate::LockInfo;
 
 const SUMMARY: &str = "Error acquiring the state lock";
 const RELEASE_FAILED: &str = "Error releasing the state lock";
+/// How many times an acquisition is repeated after a conflict or a transient error.
+const MAX_RETRIES: u32 = 3;
+/// How often a client that observes an expired Lease checks whether its run was stopped.
+const STOP_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The result of trying to acquire a lock.
 pub enum LockAttempt {
@@ -46,6 +53,7 @@ pub enum LockAttempt {
 /// A lock that is held, and renewed until it is released or dropped.
 pub struct Lock {
     shared: Arc<LockState>,
+    /// The task that renews the Lease.
     task: tokio::task::AbortHandle,
     previous: Option<Box<Holder>>,
 }
@@ -117,7 +125,11 @@ async fn try_acquire(
     let name = slot.lease();
     let recorded = recorded_fence(client, slot).await?;
     let replica = presence.map(Presence::id);
-    let (mut attempts, mut observed, mut first_write) = (0, None, None);
+
+    let mut retries = 0;
+    // The version of the expired Lease before this client waited for a renewal.
+    let mut observed_version = None;
+    let mut first_write = None;
     loop {
         let current = get_optional(&api, &name).await?;
         let status = classify(current.as_ref(), &info.id, ashlar_clock::now());
@@ -131,8 +143,9 @@ async fn try_acquire(
         let contender = Contender {
             replica,
             is_holder_gone,
-            is_unchanged: observed.as_ref().map(|observed| *observed == version),
+            is_unchanged: observed_version.as_ref().map(|observed| *observed == version),
         };
+
         let previous = match next_step(status, contender) {
             Step::Resume => {
                 let lock = Lock::start(api, slot, info.id, current.unwrap_or_default(), stop);
@@ -142,11 +155,15 @@ async fn try_acquire(
                 }
                 return Ok(LockAttempt::Held(lock));
             }
-            Step::Observe(_) if wait_for_renewal(&stop).await => {
-                observed = Some(version);
+            Step::Observe(holder) => {
+                wait_for_renewal(&stop).await;
+                if stop.is_set() {
+                    return Ok(LockAttempt::Busy(holder));
+                }
+                observed_version = Some(version);
                 continue;
             }
-            Step::Observe(holder) | Step::Yield(holder) => return Ok(LockAttempt::Busy(holder)),
+            Step::Yield(holder) => return Ok(LockAttempt::Busy(holder)),
             // `Lock::previous_holder` reports only interrupted operator runs, so a CLI holder is omitted.
             Step::Take(Some(holder)) if holder.replica.is_none() => {
                 tracing::info!(holder = %holder.info, "taking over the expired state lock of a CLI command");
@@ -154,6 +171,7 @@ async fn try_acquire(
             }
             Step::Take(previous) => previous.map(Box::new),
         };
+
         let lease = acquired(current, slot, replica, &info, recorded);
         let started = Instant::now();
         first_write.get_or_insert(started);
@@ -164,19 +182,20 @@ async fn try_acquire(
                 lock.shared.hold_until(started + LEASE_DURATION);
                 return Ok(LockAttempt::Held(lock));
             }
-            Err(error) if attempts < 3 && (error.is_conflict() || error.is_transient()) => attempts += 1,
+            Err(error) if retries < MAX_RETRIES && (error.is_conflict() || error.is_transient()) => {
+                retries += 1
+            }
             Err(error) => return Err(error),
         }
     }
 }
 
-/// Returns false if the run was stopped meanwhile.
-async fn wait_for_renewal(stop: &StopFlag) -> bool {
+/// Gives the holder of an expired Lease time to renew it. Returns early if the run is stopped.
+async fn wait_for_renewal(stop: &StopFlag) {
     let end = Instant::now() + OBSERVATION_PERIOD;
     while Instant::now() < end && !stop.is_set() {
-        tokio::time::sleep(Duration::from_millis(200)).await;
+        tokio::time::sleep(STOP_CHECK_INTERVAL).await;
     }
-    !stop.is_set()
 }
 
 /// The highest fencing number on the state and journal Secrets.

@@ -41,6 +41,7 @@ pub(super) async fn list_once(
         .list_metadata(params)
         .map_err(Error::BuildRequest)?;
     let list: List = client.request(request).await?;
+
     let items = list.items.unwrap_or_default();
     let secrets = items.into_iter().map(|Item { metadata }| ObjectMeta {
         name: metadata.name,

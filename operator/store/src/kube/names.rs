@@ -20,6 +20,9 @@ use crate::file::is_workspace_name;
 /// The size limit of a decompressed state.
 pub const MAX_STATE_BYTES: u64 = 256 * 1024 * 1024;
 
+/// Kubernetes limits a label value to this many characters.
+const MAX_LABEL_LENGTH: usize = 63;
+
 /// The fencing number of the object's last writer.
 pub(super) const FENCE: &str = "ashlar.dev/fence";
 /// The number of the last journal record that the state includes, and that state's digest. Other tools do not update
@@ -87,6 +90,7 @@ impl Slot {
             max_bytes: MAX_STATE_BYTES,
             keyring: None,
         };
+
         let invalid = |reason: &str| {
             Diags::from(Diag::error(
                 "Invalid state Secret name",
@@ -106,7 +110,7 @@ impl Slot {
                 "in the suffix, use lowercase letters, digits, hyphens and dots, and end with a letter or digit",
             ));
         }
-        if suffix.len() > 63 {
+        if suffix.len() > MAX_LABEL_LENGTH {
             return Err(invalid(
                 "the suffix is used as a label value, which is limited to 63 characters",
             ));
@@ -131,7 +135,10 @@ impl Slot {
     ) -> Option<Self> {
         let workspace = workspace.filter(|name| workspace_label(name) == label);
         let slot = Self::new(namespace, workspace.unwrap_or(label), suffix, BTreeMap::new()).ok()?;
-        is_subdomain(label).then(|| Self {
+        if !is_subdomain(label) {
+            return None;
+        }
+        Some(Self {
             workspace_label: label.to_owned(),
             ..slot
         })
@@ -159,9 +166,11 @@ impl Slot {
     /// The `--workspace` option of an `ashlar` command, quoted for a shell.
     pub fn workspace_option(&self) -> String {
         let name = &self.workspace;
-        match name.starts_with('-') || name.contains(['~', '$', '&', '=']) {
-            true => format!("--workspace='{name}'"),
-            false => format!("--workspace {name}"),
+        let needs_quotes = name.starts_with('-') || name.contains(['~', '$', '&', '=']);
+        if needs_quotes {
+            format!("--workspace='{name}'")
+        } else {
+            format!("--workspace {name}")
         }
     }
 
@@ -295,14 +304,20 @@ fn workspace_label(name: &str) -> String {
     let looks_derived = first_part
         .rsplit_once(".h")
         .is_some_and(|(_, end)| end.len() == hash.len() && end.bytes().all(|byte| byte.is_ascii_hexdigit()));
-    if name.len() <= 63 && is_subdomain(name) && !looks_derived {
+    if name.len() <= MAX_LABEL_LENGTH && is_subdomain(name) && !looks_derived {
         return name.to_owned();
     }
+
+    // With `.h` and the 24 digits of the hash, 37 characters fill a label value.
     let start = format!("{name:.37}").to_ascii_lowercase();
-    let words = start.split(|character: char| !character.is_ascii_alphanumeric());
-    match &*Vec::from_iter(words.filter(|word| !word.is_empty())).join(".") {
-        "" => format!("workspace.h{hash}"),
-        readable => format!("{readable}.h{hash}"),
+    let words: Vec<&str> = start
+        .split(|character: char| !character.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .collect();
+    if words.is_empty() {
+        format!("workspace.h{hash}")
+    } else {
+        format!("{}.h{hash}", words.join("."))
     }
 }
 
@@ -343,6 +358,7 @@ pub(super) fn hash_parts(parts: impl IntoIterator<Item = impl AsRef<[u8]>>) -> [
     hash.finalize().into()
 }
 
+/// Whether `name` is a DNS subdomain that is short enough for the names of a state's objects.
 pub(super) fn is_subdomain(name: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     let is_label = |part: &str| {

@@ -1,7 +1,9 @@
-//! Stores encrypted plans in Secrets, by digest.
+//! Stores encrypted plans in Secrets, by digest. The same store holds a plan's *export* (its JSON form for checks), and
+//! the files that belong to a state.
 //!
-//! The manifest Secret is written after the chunks, so an incomplete plan is never read. Two plans with the same digest
-//! can differ in timestamps and IDs. Saving the second replaces the first.
+//! Each entry consists of chunks and a manifest Secret that lists them. The manifest is written after the chunks, so an
+//! incomplete plan is never read. Two plans with the same digest can differ in timestamps and IDs. Saving the second
+//! replaces the first.
 
 use std::collections::BTreeMap;
 
@@ -136,6 +138,7 @@ impl PlanStore {
         let Some(secret) = secret.filter(|secret| secret.metadata.owner_references.is_some()) else {
             return Ok(());
         };
+
         self.change_owner(&name, secret, None)
             .await
             .or_diags(STORE_FAILED)
@@ -148,6 +151,7 @@ impl PlanStore {
         let Some(secret) = secret.filter(|secret| secret.metadata.owner_references.is_none()) else {
             return Ok(());
         };
+
         let store = self.owned_by_state(slot).await?;
         store
             .change_owner(&name, secret, store.owner.as_ref())
@@ -155,7 +159,8 @@ impl PlanStore {
             .or_diags(STORE_FAILED)
     }
 
-    /// The manifest, which is `secret`, changes last, so that an interrupted change is repeated.
+    /// Sets the owner of an entry's chunks and of its manifest, which is `secret`. The manifest changes last, so that an
+    /// interrupted change is repeated.
     async fn change_owner(
         &self,
         name: &str,
@@ -197,6 +202,7 @@ impl PlanStore {
         let name = self.name(digest);
         let chunks = self.chunks(&name);
         let manifest = chunks.put(pieces).await?;
+
         let stored = StoredPlan {
             digest: digest.to_owned(),
             seal: envelope,
@@ -209,6 +215,7 @@ impl PlanStore {
         let labels = secret.metadata.labels.get_or_insert_default();
         labels.insert(PLANS_OF.to_owned(), self.id.clone());
         secret.type_ = Some("Opaque".to_owned());
+
         let params = write_params();
         match with_retries("create", &object, || self.api.create(&params, &secret)).await {
             Err(error) if error.is_already_exists() => {
@@ -228,6 +235,7 @@ impl PlanStore {
             // Other chunks of this plan are deleted with it. They may belong to a writer that is about to replace the manifest.
             result => return result.map(drop),
         }
+
         if let Err(error) = chunks.sweep(&[&stored.manifest]).await {
             tracing::warn!(%error, "failed to delete the chunks of an earlier plan");
         }
@@ -261,6 +269,7 @@ impl PlanStore {
         }
     }
 
+    /// Fails if this store holds exports, and an entry with this many chunks is too large.
     fn check_size(&self, chunks: usize) -> StoreResult<()> {
         if self.prefix == EXPORT_PREFIX && chunks > MAX_EXPORT_BYTES.div_ceil(CHUNK_BYTES) {
             return Err(StoreError::unusable(
@@ -283,6 +292,7 @@ impl PlanStore {
         let Some(secret) = get_optional(&self.api, &name).await? else {
             return Ok(None);
         };
+
         let json = into_entry(secret, KEY);
         let stored: StoredPlan = serde_json::from_slice(&json)
             .map_err(|_| StoreError::unusable(&object, "its plan manifest is missing or corrupt"))?;
@@ -292,6 +302,7 @@ impl PlanStore {
                 "it contains a plan with a different digest",
             ));
         }
+
         self.check_size(stored.manifest.names().count())?;
         let pieces = self.chunks(&name).get(&stored.manifest).await?;
         let plan = envelope::decrypt_compressed(&self.keys, self.binding(digest), &stored.seal, &pieces);
@@ -299,7 +310,7 @@ impl PlanStore {
             .map_err(|error| StoreError::unusable(object, error.to_string()))
     }
 
-    /// Deletes all plans of this Workspace but these. Without any digest, this also deletes the chunks of unfinished saves.
+    /// Deletes all plans of this Workspace except these. If `digests` is empty, this also deletes the chunks of unfinished saves.
     pub async fn retain(&self, digests: &[&str]) -> Result<(), Diags> {
         self.try_retain(digests).await.or_diags(STORE_FAILED)
     }
@@ -311,7 +322,8 @@ impl PlanStore {
                 self.delete_plan(&name).await?;
             }
         }
-        // Otherwise, a chunk without a manifest may belong to a save in progress, which needs no lock.
+
+        // While any plan is retained, a chunk without a manifest may belong to a save in progress, which needs no lock.
         if digests.is_empty() {
             for name in self.names_with_label(CHUNKS_OF).await? {
                 remove(&self.api, &name).await?;

@@ -33,8 +33,14 @@ pub struct Presence {
 
 struct Inner {
     id: String,
-    /// The Leases, and the task that renews this one. A Job has neither.
-    registered: Option<(Registry, tokio::task::AbortHandle)>,
+    /// `None` for a Job, which has no Lease.
+    registration: Option<Registration>,
+}
+
+struct Registration {
+    registry: Registry,
+    /// The task that renews this replica's Lease.
+    task: tokio::task::AbortHandle,
 }
 
 /// The Leases of all replicas.
@@ -51,24 +57,14 @@ impl Presence {
             api: Api::namespaced(client.clone(), namespace),
             namespace: namespace.to_owned(),
         };
-        let sanitized: String = name
-            .to_lowercase()
-            .chars()
-            .map(|c| if c.is_ascii_alphanumeric() { c } else { '-' })
-            .take(100)
-            .collect();
-        let id = format!(
-            "{}-{}",
-            sanitized.trim_matches('-'),
-            hex::encode(rand::random::<[u8; 4]>())
-        );
-        let id = id.trim_start_matches('-').to_owned();
+        let id = new_id(name);
         registry.renew(&id).await.or_diags(SUMMARY)?;
+
         let task = tokio::spawn(renew_periodically(registry.clone(), id.clone())).abort_handle();
         Ok(Self {
             inner: Arc::new(Inner {
                 id,
-                registered: Some((registry, task)),
+                registration: Some(Registration { registry, task }),
             }),
         })
     }
@@ -78,7 +74,10 @@ impl Presence {
     pub fn of_job(name: &str) -> Self {
         let id = format!("{JOB_PREFIX}{name}");
         Self {
-            inner: Arc::new(Inner { id, registered: None }),
+            inner: Arc::new(Inner {
+                id,
+                registration: None,
+            }),
         }
     }
 
@@ -89,7 +88,7 @@ impl Presence {
 
     /// Deletes the Lease, so that other replicas need not wait for it to expire. Release all locks first.
     pub async fn leave(self) -> Result<(), Diags> {
-        let Some((registry, task)) = &self.inner.registered else {
+        let Some(Registration { registry, task }) = &self.inner.registration else {
             return Ok(());
         };
         task.abort();
@@ -97,16 +96,15 @@ impl Presence {
         remove(&registry.api, &name).await.or_diags(SUMMARY)
     }
 
-    /// Whether the presence of the replica `id` is missing or expired.
+    /// Whether the presence of the replica `id` is missing or expired. Always true if either process is a Job.
     pub(super) async fn is_gone(&self, id: &str) -> StoreResult<bool> {
-        let Some((registry, _)) = self
-            .inner
-            .registered
-            .as_ref()
-            .filter(|_| !id.starts_with(JOB_PREFIX))
-        else {
+        let Some(Registration { registry, .. }) = &self.inner.registration else {
             return Ok(true);
         };
+        if id.starts_with(JOB_PREFIX) {
+            return Ok(true);
+        }
+
         let name = format!("{PREFIX}{id}");
         let lease = get_optional(&registry.api, &name).await?;
         Ok(lease.is_none_or(|lease| is_expired(&lease, ashlar_clock::now())))
@@ -115,9 +113,24 @@ impl Presence {
 
 impl Drop for Inner {
     fn drop(&mut self) {
-        if let Some((_, task)) = &self.registered {
-            task.abort();
+        if let Some(registration) = &self.registration {
+            registration.task.abort();
         }
+    }
+}
+
+/// A replica ID that is valid in an object's name: a sanitized form of `name` and a random suffix.
+fn new_id(name: &str) -> String {
+    let sanitized: String = name
+        .to_lowercase()
+        .chars()
+        .map(|c| if c.is_ascii_alphanumeric() { c } else { '-' })
+        .take(100)
+        .collect();
+    let suffix = hex::encode(rand::random::<[u8; 4]>());
+    match sanitized.trim_matches('-') {
+        "" => suffix,
+        name => format!("{name}-{suffix}"),
     }
 }
 
@@ -132,6 +145,7 @@ async fn renew_periodically(registry: Registry, id: String) {
                 RENEW_RETRY_DELAY
             }
         };
+
         if renewals.is_multiple_of(SWEEP_EVERY)
             && let Err(error) = registry.sweep().await
         {
@@ -158,6 +172,7 @@ impl Registry {
                 Lease { metadata, spec: None }
             }
         };
+
         let spec = lease.spec.get_or_insert_with(LeaseSpec::default);
         spec.holder_identity = Some(id.to_owned());
         spec.lease_duration_seconds = duration_seconds();

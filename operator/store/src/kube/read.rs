@@ -31,6 +31,7 @@ pub async fn peek_replica_record(client: &Client, slot: &Slot) -> Result<Option<
     let Some(metadata) = state_metadata(client, slot).await.or_diags(READ_FAILED)? else {
         return Ok(None);
     };
+
     let slot = with_stored_keys(client, slot, Some(&metadata))
         .await
         .or_diags(READ_FAILED)?;
@@ -52,8 +53,10 @@ pub async fn pull(client: &Client, slot: &Slot) -> Result<PulledState, Diags> {
     PulledState::new(recovered, stored)
 }
 
+/// Also returns the state file as it is stored.
 async fn read_unlocked(client: &Client, slot: &Slot) -> Result<(Recovered, Option<Vec<u8>>), Diags> {
-    let (api, name) = (slot.secrets(client), slot.journal());
+    let api = slot.secrets(client);
+    let name = slot.journal();
     let mut attempts = 0;
     loop {
         let journal = get_optional(&api, &name).await.or_diags(READ_FAILED)?;
@@ -63,6 +66,7 @@ async fn read_unlocked(client: &Client, slot: &Slot) -> Result<(Recovered, Optio
         if attempts >= MAX_READ_ATTEMPTS {
             return result;
         }
+
         // Retry if a concurrent writer changed the journal, which might then not match the state. Also retry after an
         // error, because the writer may have deleted chunks during the read.
         let current = get_metadata(&api, &name).await.or_diags(READ_FAILED)?;
@@ -84,6 +88,7 @@ async fn read_with_journal(
     let slot = &*with_stored_keys(client, slot, metadata)
         .await
         .or_diags(READ_FAILED)?;
+
     let (bytes, needs_reencryption) = match &secret {
         Some(secret) => {
             let stored = state::read_state(client, slot, secret)
@@ -93,6 +98,7 @@ async fn read_with_journal(
         }
         None => (None, false),
     };
+
     let (journal, _) = journal::read(client, slot, journal).await?;
     let checkpoint = secret.as_ref().and_then(|secret| state::checkpoint(slot, secret));
     let mut recovered = recover(bytes.as_deref(), &journal, checkpoint.as_ref())?;

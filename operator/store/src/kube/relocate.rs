@@ -1,4 +1,5 @@
-//! Moves the states out of a namespace in which no objects can be created.
+//! Moves the states out of a terminating namespace, in which no objects can be created. The operator does this before it
+//! destroys the Workspaces of that namespace.
 //!
 //! Together, [`move_state`], [`StateCopy::move_to`] and [`delete_leftovers`] remove every Secret for which [`is_held`] is true.
 
@@ -60,7 +61,9 @@ impl StateCopy {
             if !held::is_state(&secret) || own_slot(&secret).is_some() {
                 continue;
             }
-            let (name, source) = (held::name(&secret).to_owned(), labeled_slot(&secret));
+
+            let name = held::name(&secret).to_owned();
+            let source = labeled_slot(&secret);
             let workspace = source.as_ref().map_or("default", Slot::workspace);
             let suffix = format!("copy-h{}", short_hash(&[&name]));
             let alias = Slot::new(namespace, workspace, &suffix, Default::default())?;
@@ -118,15 +121,17 @@ pub async fn move_state_with_keys(
     if state_metadata(client, from).await.or_diags(SUMMARY)?.is_none() {
         return Ok(true);
     }
+
     // An expired lock is taken over by the usual rules, and the claim rejects the writes of its holder.
     if !is_unlocked(client, from).await? {
         let LockAttempt::Held(expired) = lock(client, presence, from, from.namespace()).await? else {
             return Ok(false);
         };
-        let claimed = fence(client, &expired).await;
+        let claimed = claim_secrets(client, &expired).await;
         expired.release().await?;
         claimed.or_diags(SUMMARY)?;
     }
+
     move_secret(client, presence, from, &from.secret(), to, spare).await
 }
 
@@ -142,7 +147,8 @@ pub async fn delete_leftovers(client: &Client, namespace: &str) -> Result<(), Di
     Ok(())
 }
 
-async fn fence(client: &Client, lock: &Lock) -> StoreResult<()> {
+/// Claims the journal and the state, so that an earlier holder of the lock can no longer write them.
+async fn claim_secrets(client: &Client, lock: &Lock) -> StoreResult<()> {
     let slot = lock.slot();
     let claimant = Claimant {
         fence: lock.shared().fence(),
@@ -154,6 +160,8 @@ async fn fence(client: &Client, lock: &Lock) -> StoreResult<()> {
     Ok(())
 }
 
+/// Locks `to`, and moves the Secret `name` there. That is the Secret of the state `from`, or a copy of it. Returns false
+/// if either state is in use.
 async fn move_secret(
     client: &Client,
     presence: &Presence,
@@ -186,10 +194,10 @@ async fn move_locked(
     if !is_copy && !is_unlocked(client, from).await? {
         return Ok(false);
     }
-    // If merging fails for any reason, an unchanged copy loses nothing.
-    let is_merged = !is_copy
-        && key_reference(&original).is_none()
-        && copy_merged(client, from, lock, &original).await.is_ok();
+
+    // Merging needs the state's own journal and unencrypted data. If it fails for any reason, an unchanged copy loses nothing.
+    let can_merge = !is_copy && key_reference(&original).is_none();
+    let is_merged = can_merge && copy_merged(client, from, lock, &original).await.is_ok();
     if !is_merged {
         unchanged::copy(client, from, name, lock, spare)
             .await
@@ -206,6 +214,7 @@ async fn move_locked(
 async fn copy_merged(client: &Client, from: &Slot, lock: &Lock, original: &ObjectMeta) -> Result<(), Diags> {
     let pulled = pull(client, from).await?;
     let (store, _) = KubeStore::open(client, lock, None).await?;
+
     if let Some(bytes) = pulled.bytes {
         store.save(bytes, 0).await?;
     }
@@ -215,6 +224,7 @@ async fn copy_merged(client: &Client, from: &Slot, lock: &Lock, original: &Objec
             .journal(uncertain.iter().cloned().map(Record::Intent).collect())
             .await?;
     }
+
     store
         .set_annotations(&unchanged::moved_annotations(original))
         .await?;

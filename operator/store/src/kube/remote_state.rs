@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
 
 use ::kube::{
     Client, Config,
-    config::{KubeConfigOptions, Kubeconfig},
+    config::{KubeConfigOptions, Kubeconfig, KubeconfigError},
 };
 use ashlar_diag::Diags;
 use ashlar_port::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
@@ -57,21 +57,41 @@ fn variable(name: &str) -> Option<String> {
 
 /// The kubeconfig files, selected with the same precedence as in Terraform's backend.
 fn config_paths(access: &ClusterAccess, variable: impl Fn(&str) -> Option<String>) -> Vec<PathBuf> {
-    let path_list = variable("KUBE_CONFIG_PATHS");
-    let by_precedence = [
-        Vec::from_iter(access.config_path.iter().map(PathBuf::from)),
-        Vec::from_iter(variable("KUBE_CONFIG_PATH").map(PathBuf::from)),
-        Vec::from_iter(access.config_paths.iter().map(PathBuf::from)),
-        Vec::from_iter(path_list.iter().flat_map(std::env::split_paths)),
-    ];
-    let paths = by_precedence.into_iter().find(|paths| !paths.is_empty());
-    let expand = |path: PathBuf| match (path.strip_prefix("~"), std::env::home_dir()) {
-        (Ok(rest), Some(home)) => home.join(rest),
-        _ => path,
+    let paths: Vec<PathBuf> = if let Some(path) = &access.config_path {
+        vec![path.into()]
+    } else if let Some(path) = variable("KUBE_CONFIG_PATH") {
+        vec![path.into()]
+    } else if !access.config_paths.is_empty() {
+        access.config_paths.iter().map(PathBuf::from).collect()
+    } else if let Some(list) = variable("KUBE_CONFIG_PATHS") {
+        std::env::split_paths(&list).collect()
+    } else {
+        Vec::new()
     };
-    paths.into_iter().flatten().map(expand).collect()
+    paths.into_iter().map(expand_home).collect()
 }
 
+fn expand_home(path: PathBuf) -> PathBuf {
+    match (path.strip_prefix("~"), std::env::home_dir()) {
+        (Ok(rest), Some(home)) => home.join(rest),
+        _ => path,
+    }
+}
+
+/// Merges the kubeconfig files at `paths`. Without any, reads the default ones.
+fn read_kubeconfig(paths: &[PathBuf]) -> Result<Kubeconfig, KubeconfigError> {
+    let Some((first, others)) = paths.split_first() else {
+        return Kubeconfig::read();
+    };
+    let mut merged = Kubeconfig::read_from(first)?;
+    for path in others {
+        merged = merged.merge(Kubeconfig::read_from(path)?)?;
+    }
+    Ok(merged)
+}
+
+/// Connects with the user's credentials.
+///
 /// Behavior reference: Terraform `internal/backend/remote-state/kubernetes/backend.go`.
 async fn user_client(access: &ClusterAccess) -> Result<Client, String> {
     let by_variable =
@@ -80,26 +100,20 @@ async fn user_client(access: &ClusterAccess) -> Result<Client, String> {
         let config = Config::incluster().map_err(|error| error.to_string())?;
         return connect(config);
     }
+
     let context = access.context.clone().or_else(|| variable("KUBE_CTX"));
     let paths = config_paths(access, variable);
     if paths.is_empty() && context.is_none() {
         return connect(Config::infer().await.map_err(|error| error.to_string())?);
     }
-    let read = || {
-        if paths.is_empty() {
-            return Kubeconfig::read();
-        }
-        let files = paths.iter().map(Kubeconfig::read_from);
-        files
-            .reduce(|one, next| one?.merge(next?))
-            .unwrap_or_else(Kubeconfig::read)
-    };
+
+    let kubeconfig = read_kubeconfig(&paths).map_err(|error| error.to_string())?;
     let options = KubeConfigOptions {
         context,
         ..KubeConfigOptions::default()
     };
-    let config = Config::from_custom_kubeconfig(read().map_err(|error| error.to_string())?, &options);
-    connect(config.await.map_err(|error| error.to_string())?)
+    let config = Config::from_custom_kubeconfig(kubeconfig, &options).await;
+    connect(config.map_err(|error| error.to_string())?)
 }
 
 fn connect(config: Config) -> Result<Client, String> {
@@ -136,6 +150,7 @@ impl SecretStates {
         else {
             return Err("The state does not use the kubernetes backend.".to_owned());
         };
+
         let client = match self {
             Self::OfPerson => user_client(access)
                 .await
@@ -147,8 +162,12 @@ impl SecretStates {
                 return Err(reason.to_owned());
             }
         };
+
         let namespace = self.namespace(namespace.as_deref())?;
-        let details = |diags: Diags| Vec::from_iter(diags.iter().map(|diag| &*diag.detail)).join(" ");
+        let details = |diags: Diags| {
+            let details: Vec<&str> = diags.iter().map(|diag| &*diag.detail).collect();
+            details.join(" ")
+        };
         let mut slot = Slot::new(&namespace, workspace, suffix, BTreeMap::new()).map_err(details)?;
         if matches!(self, Self::OfNamespace(..)) {
             slot = slot.with_max_bytes(MAX_STATE_BYTES);

@@ -122,35 +122,41 @@ impl StoreError {
     }
 
     pub(super) fn diags(&self, summary: &'static str) -> Diags {
-        let reason = match self {
-            Self::Api { source, .. } => match &**source {
-                // Quotas, admission and terminating namespaces use this code too.
-                Error::Api(status) if status.code == 403 && status.message.contains(" cannot ") => {
-                    format!(
-                        ": {}. Grant this RBAC permission to the user or ServiceAccount that runs Ashlar",
-                        status.message
-                    )
-                }
-                Error::Api(status) => format!(": {}", status.message.trim_end_matches('.')),
-                // A decoding error quotes its input, which may be a secret.
-                Error::SerdeError(_) => ": the API server's response could not be decoded".to_owned(),
-                other => {
-                    let mut text = format!(": {other}");
-                    let mut cause = std::error::Error::source(other);
-                    while let Some(next) = cause {
-                        let next_text = next.to_string();
-                        if !text.contains(&next_text) {
-                            text = format!("{text}: {next_text}");
-                        }
-                        cause = next.source();
-                    }
-                    text
-                }
-            },
-            _ => String::new(),
+        let detail = match self {
+            Self::Api { source, .. } => format!("Ashlar {self}: {}.", explain(source)),
+            _ => format!("Ashlar {self}."),
         };
-        Diag::error(summary, format!("Ashlar {self}{reason}.")).into()
+        Diag::error(summary, detail).into()
     }
+}
+
+/// Why a request failed, without the contents of any object.
+fn explain(error: &Error) -> String {
+    match error {
+        // Quotas, admission and terminating namespaces use this code too.
+        Error::Api(status) if status.code == 403 && status.message.contains(" cannot ") => format!(
+            "{}. Grant this RBAC permission to the user or ServiceAccount that runs Ashlar",
+            status.message
+        ),
+        Error::Api(status) => status.message.trim_end_matches('.').to_owned(),
+        // A decoding error quotes its input, which may be a secret.
+        Error::SerdeError(_) => "the API server's response could not be decoded".to_owned(),
+        other => with_causes(other),
+    }
+}
+
+/// The text of an error, followed by those of its causes that it does not already contain.
+fn with_causes(error: &dyn std::error::Error) -> String {
+    let mut text = error.to_string();
+    let mut next = error.source();
+    while let Some(cause) = next {
+        let cause_text = cause.to_string();
+        if !text.contains(&cause_text) {
+            text = format!("{text}: {cause_text}");
+        }
+        next = cause.source();
+    }
+    text
 }
 
 pub(super) trait OrDiags<T> {
@@ -246,7 +252,8 @@ pub(super) async fn put<K: Object>(
     name: &str,
     desired: &K,
 ) -> StoreResult<K> {
-    let (object, params) = (describe(api, name), write_params());
+    let object = describe(api, name);
+    let params = write_params();
     match desired.meta().resource_version {
         Some(_) => send(action, object, api.replace(name, &params, desired)).await,
         None => send("create", object, api.create(&params, desired)).await,

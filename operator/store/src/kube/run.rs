@@ -1,4 +1,8 @@
 //! The store of one run: a state and its journal, written under the state lock.
+//!
+//! Annotations of the state Secret hold what must survive the loss of a Workspace's status. The store does not interpret
+//! two of them: the *record*, which is the Workspace's own data, and the *replica record*, which describes the copy of
+//! the state in an external backend. An Operation's edit and the note that it was made are one write.
 
 use std::sync::{
     Arc, OnceLock,
@@ -17,10 +21,10 @@ use super::{
     history::{Attempt, History, Purpose, Version},
     journal::{self, JournalSecret},
     lease::{Lock, LockState},
-    names::{HISTORY, OPERATIONS, OWNER, RECORD, REENCRYPTING, STARTED_PLAN, UNCERTAIN},
+    names::{HISTORY, OPERATIONS, OWNER, RECORD, REENCRYPTING, STARTED_PLAN, Slot, UNCERTAIN},
     read::{READ_FAILED, add_metadata, parse_annotation},
-    request::{OrDiags, StoreError},
-    state::{self, AnnotationEdits, StateSecret},
+    request::{OrDiags, StoreError, StoreResult},
+    state::{self, AnnotationEdit, AnnotationEdits, StateSecret},
     stored_keys::{key_reference, state_metadata, with_stored_keys},
 };
 use crate::{
@@ -44,6 +48,7 @@ pub struct KubeStore {
     history: History,
     /// Whether the state Secret exists. Reading this does not wait for a save.
     exists: AtomicBool,
+    /// The text from [`Self::set_record`].
     record: OnceLock<String>,
     /// The number of the last record before this run.
     base_record: u64,
@@ -58,13 +63,15 @@ impl KubeStore {
         owner: Option<StateOwner>,
     ) -> Result<(Self, Recovered), Diags> {
         let shared = lock.shared();
-        let metadata = match lock.slot().has_keyring() {
-            true => None,
-            false => state_metadata(client, lock.slot()).await.or_diags(READ_FAILED)?,
+        let metadata = if lock.slot().has_keyring() {
+            None
+        } else {
+            state_metadata(client, lock.slot()).await.or_diags(READ_FAILED)?
         };
         let slot = &*with_stored_keys(client, lock.slot(), metadata.as_ref())
             .await
             .or_diags(READ_FAILED)?;
+
         let claimant = Claimant {
             fence: shared.fence(),
             is_new: !shared.was_opened.load(Ordering::SeqCst),
@@ -75,60 +82,49 @@ impl KubeStore {
             .await
             .or_diags(READ_FAILED)?;
         shared.was_opened.store(true, Ordering::SeqCst);
+
         let checkpoint = state::checkpoint(slot, state.secret());
         let mut recovered = recover(bytes.as_deref(), journal.journal(), checkpoint.as_ref())?;
         if state.needs_reencryption {
-            // While any part is encrypted, an annotation must name the Secret with its key.
-            let mut annotations = vec![(REENCRYPTING, Some("true".to_owned()))];
-            annotations.extend(
-                key_reference(&state.secret().metadata)
-                    .is_none()
-                    .then(|| state::encryption_annotation(slot)),
-            );
-            state
-                .set_annotations(&shared, &annotations)
+            start_reencryption(&shared, slot, &mut state)
                 .await
                 .map_err(save_error)?;
         }
+
         // If the journal was deleted, record numbers continue from the last one that the state includes.
-        let number = checkpoint
-            .map_or(0, |checkpoint| checkpoint.covered)
-            .max(journal.journal().last());
-        let mut stored = digest(bytes.as_deref().unwrap_or_default());
+        let checkpoint_record = checkpoint.map_or(0, |checkpoint| checkpoint.covered);
+        let last_record = checkpoint_record.max(journal.journal().last());
+        let mut stored_digest = digest(bytes.as_deref().unwrap_or_default());
         if let Some(unsaved) = recovered.take_unsaved()? {
-            stored = digest(&unsaved);
+            stored_digest = digest(&unsaved);
             let saved = Checkpoint {
-                state: stored.clone(),
-                covered: number,
+                state: stored_digest.clone(),
+                covered: last_record,
             };
             let written = state.write(&shared, &unsaved, &saved, &[]).await;
             written.map_err(save_error)?;
             // That write used the active key, so the state needs no re-encryption below.
             bytes = None;
         }
-        journal.rebase(&stored, &recovered.uncertain, number)?;
+        journal.rebase(&stored_digest, &recovered.uncertain, last_record)?;
+
         let history = History::new(client, slot);
         if state.needs_reencryption {
             journal.flush(&shared).await?;
             let saved = Checkpoint {
-                state: stored,
+                state: stored_digest,
                 covered: journal.journal().last(),
             };
-            let rewritten = async {
-                if let Some(bytes) = bytes {
-                    state.write(&shared, &bytes, &saved, &[]).await?;
-                }
-                history.reencrypt(state.claimed()).await?;
-                let replica = state.replica_annotation(state.replica_record())?;
-                state
-                    .set_annotations(
-                        &shared,
-                        &[state::encryption_annotation(slot), (REENCRYPTING, None), replica],
-                    )
-                    .await
-            };
-            rewritten.await.map_err(save_error)?;
+            if let Some(bytes) = bytes {
+                let written = state.write(&shared, &bytes, &saved, &[]).await;
+                written.map_err(save_error)?;
+            }
+            history.reencrypt(state.claimed()).await.map_err(save_error)?;
+            finish_reencryption(&shared, slot, &mut state)
+                .await
+                .map_err(save_error)?;
         }
+
         add_metadata(&mut recovered, state.secret());
         let opened = Self {
             history,
@@ -188,6 +184,7 @@ impl KubeStore {
         if bytes.is_none() && annotation(state.secret(), HISTORY).is_none() {
             return Ok(());
         }
+
         self.lock.check().map_err(failed)?;
         let added = bytes.as_deref().map(|bytes| Version {
             state: current,
@@ -203,6 +200,7 @@ impl KubeStore {
             .archive(added, limit, state.claimed())
             .await
             .map_err(failed)?;
+
         let index = (!retained.is_empty()).then(|| serde_json::json!(retained).to_string());
         state
             .set_annotations(&self.lock, &[(HISTORY, index)])
@@ -234,7 +232,7 @@ impl KubeStore {
         self.save_with(state, covered, &[completed, replica]).await
     }
 
-    async fn operations_annotation(&self, operation: CompletedOperation) -> (&'static str, Option<String>) {
+    async fn operations_annotation(&self, operation: CompletedOperation) -> AnnotationEdit {
         let mut completed: Vec<CompletedOperation> =
             parse_annotation(self.state.lock().await.secret(), OPERATIONS).unwrap_or_default();
         completed.insert(0, operation);
@@ -265,10 +263,7 @@ impl KubeStore {
         self.set_annotations(&[replica]).await
     }
 
-    pub(super) async fn replica_annotation(
-        &self,
-        record: Option<String>,
-    ) -> Result<(&'static str, Option<String>), Diags> {
+    pub(super) async fn replica_annotation(&self, record: Option<String>) -> Result<AnnotationEdit, Diags> {
         self.state
             .lock()
             .await
@@ -300,6 +295,7 @@ impl KubeStore {
                 .iter()
                 .any(|(key, value)| annotation(state.secret(), key) != value.as_deref());
         drop(state);
+
         if is_outdated {
             self.set_annotations(&annotations).await
         } else {
@@ -312,7 +308,8 @@ impl KubeStore {
         self.set_annotations(&self.ownership()).await
     }
 
-    fn ownership(&self) -> Vec<(&'static str, Option<String>)> {
+    /// The annotations with the owner and the record, as far as this store has them.
+    fn ownership(&self) -> Vec<AnnotationEdit> {
         let owner = self
             .owner
             .as_ref()
@@ -324,7 +321,7 @@ impl KubeStore {
             .collect()
     }
 
-    pub(super) async fn set_annotations(&self, annotations: &AnnotationEdits<'_>) -> Result<(), Diags> {
+    pub(super) async fn set_annotations(&self, annotations: &AnnotationEdits) -> Result<(), Diags> {
         let mut state = self.state.lock().await;
         let result = state.set_annotations(&self.lock, annotations).await;
         self.update_exists(&state);
@@ -336,14 +333,17 @@ impl KubeStore {
         self.flush().await
     }
 
+    /// Writes the journal without its saved records. If no uncertain change remains, also removes their annotation.
     async fn flush(&self) -> Result<(), Diags> {
         if !self.exists.load(Ordering::SeqCst) {
             return Ok(());
         }
+
         let mut journal = self.journal.lock().await;
         journal.flush(&self.lock).await?;
         let is_resolved = journal.journal().is_empty();
         drop(journal);
+
         let lists_uncertain = annotation(self.state.lock().await.secret(), UNCERTAIN).is_some();
         if is_resolved && lists_uncertain {
             self.set_annotations(&[(UNCERTAIN, None)]).await?;
@@ -378,11 +378,12 @@ impl KubeStore {
         self.journal.into_inner().delete().await.map_err(failed)
     }
 
+    /// Saves a state that includes the first `covered` records of this run, and edits annotations in the same write.
     pub(super) async fn save_with(
         &self,
         state: &[u8],
         covered: usize,
-        annotations: &AnnotationEdits<'_>,
+        annotations: &AnnotationEdits,
     ) -> Result<(), Diags> {
         let saved = Checkpoint {
             state: digest(state),
@@ -394,6 +395,7 @@ impl KubeStore {
                 please report it.";
             return Err(Diag::error(SAVE_FAILED, detail).into());
         }
+
         let mut retries = self.lock.retries();
         while let Err(error) = secret.write(&self.lock, state, &saved, annotations).await {
             retries.wait_or_fail(error).await.map_err(save_error)?;
@@ -406,7 +408,7 @@ impl KubeStore {
         self.exists.store(state.exists(), Ordering::SeqCst);
     }
 
-    /// A journal is found through its state Secret, so that comes first.
+    /// Creates the state Secret if it is missing. It must exist before the journal, which is found through it.
     async fn ensure_state_secret(&self) -> Result<(), Diags> {
         if self.exists.load(Ordering::SeqCst) {
             return Ok(());
@@ -416,6 +418,23 @@ impl KubeStore {
         self.update_exists(&state);
         ensured.or_diags(journal::SUMMARY)
     }
+}
+
+/// Marks the state Secret until the state, its journal and its history all use the active key.
+async fn start_reencryption(lock: &LockState, slot: &Slot, state: &mut StateSecret) -> StoreResult<()> {
+    let mut annotations = vec![(REENCRYPTING, Some("true".to_owned()))];
+    // While any part is encrypted, an annotation must name the Secret with its key.
+    if key_reference(&state.secret().metadata).is_none() {
+        annotations.push(state::encryption_annotation(slot));
+    }
+    state.set_annotations(lock, &annotations).await
+}
+
+/// In one write, removes the mark, names the active key, and encrypts the replica record with that key.
+async fn finish_reencryption(lock: &LockState, slot: &Slot, state: &mut StateSecret) -> StoreResult<()> {
+    let replica = state.replica_annotation(state.replica_record())?;
+    let annotations = [state::encryption_annotation(slot), (REENCRYPTING, None), replica];
+    state.set_annotations(lock, &annotations).await
 }
 
 fn save_error(error: StoreError) -> Diags {

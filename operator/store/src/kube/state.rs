@@ -22,15 +22,18 @@ use super::{
 };
 use crate::recovery::Checkpoint;
 
+/// The key of the state file in the Secret's data.
 pub(super) const KEY: &str = "tfstate";
 
-/// Annotations to set or, without a value, to remove.
-pub(super) type AnnotationEdits<'a> = [(&'a str, Option<String>)];
+/// The key of an annotation, and the value to set. Without a value, the annotation is removed.
+pub(super) type AnnotationEdit = (&'static str, Option<String>);
+pub(super) type AnnotationEdits = [AnnotationEdit];
 
 /// A state file and the Secrets that it was read from.
 pub(super) struct StoredState {
     /// The state file; `None` if there is none yet.
     pub(super) bytes: Option<Vec<u8>>,
+    /// The chunks of a state that is too large for one Secret.
     manifest: Option<Manifest>,
     /// The additional Secrets of a state that Terraform split.
     parts: Vec<String>,
@@ -44,7 +47,9 @@ pub(super) struct StateSecret {
     slot: Slot,
     secret: GuardedSecret,
     api: Api<Secret>,
+    /// The chunks of the stored state, if it has any.
     manifest: Option<Manifest>,
+    /// The Secrets of a state that Terraform split, which are deleted after the next write.
     parts: Vec<String>,
     /// Whether re-encryption was needed when the Secret was claimed.
     pub(super) needs_reencryption: bool,
@@ -80,7 +85,7 @@ impl StateSecret {
     async fn sweep_leftovers(&mut self) {
         let keep: Vec<&Manifest> = self.manifest.iter().collect();
         let swept = self.chunks().sweep_fenced(&keep, &self.secret).await;
-        let parts = part_names(&self.api, &self.slot, true).await;
+        let parts = part_names(&self.api, &self.slot, Consistency::Cached).await;
         match swept.and(parts) {
             Ok(parts) if parts.len() > self.parts.len() => self.parts = parts,
             Ok(_) => {}
@@ -119,10 +124,7 @@ impl StateSecret {
     }
 
     /// The edit that stores a replica record with the active key, or removes it.
-    pub(super) fn replica_annotation(
-        &self,
-        record: Option<String>,
-    ) -> StoreResult<(&'static str, Option<String>)> {
+    pub(super) fn replica_annotation(&self, record: Option<String>) -> StoreResult<AnnotationEdit> {
         let value = record.map(|text| encrypt_annotation(&self.slot, text));
         Ok((REPLICA, value.transpose()?))
     }
@@ -138,19 +140,23 @@ impl StateSecret {
         lock: &LockState,
         bytes: &[u8],
         saved: &Checkpoint,
-        annotations: &AnnotationEdits<'_>,
+        annotations: &AnnotationEdits,
     ) -> StoreResult<()> {
         let encoded = encode(&self.slot, bytes)?;
         let had_chunks = self.manifest.is_some();
         lock.check()?;
         let (value, manifest) = blob::store(&self.chunks(), encoded, pointer_note(&self.slot)).await?;
         let value = ByteString(value);
+
         let mut own = vec![
             (COVERED, Some(checkpoint_annotation(&self.slot, saved)?)),
             ("encoding", Some("gzip".to_owned())),
         ];
         // When encryption is turned off, the annotation stays until the journal and history no longer need the key.
-        own.extend(Some(encryption_annotation(&self.slot)).filter(|(_, reference)| reference.is_some()));
+        let (encryption, reference) = encryption_annotation(&self.slot);
+        if reference.is_some() {
+            own.push((encryption, reference));
+        }
         let change = |secret: &mut Secret| {
             secret
                 .data
@@ -160,6 +166,7 @@ impl StateSecret {
             edit_annotations(secret, annotations);
         };
         self.secret.update(|| lock.check(), change).await?;
+
         self.manifest = manifest;
         if let Err(error) = self.delete_obsolete(had_chunks).await {
             // The state is saved, and a later write or run repeats the cleanup.
@@ -172,7 +179,7 @@ impl StateSecret {
     pub(super) async fn set_annotations(
         &mut self,
         lock: &LockState,
-        annotations: &AnnotationEdits<'_>,
+        annotations: &AnnotationEdits,
     ) -> StoreResult<()> {
         self.secret
             .update(|| lock.check(), |secret| edit_annotations(secret, annotations))
@@ -198,6 +205,7 @@ impl StateSecret {
             remove(&self.api, &name).await?;
         }
         self.secret.delete().await?;
+
         let copy = self.slot.moved_keys();
         if key_reference(&self.secret().metadata).is_some_and(|reference| reference.secret == copy) {
             remove(&self.api, &copy).await?;
@@ -225,16 +233,19 @@ pub(super) fn template(slot: &Slot) -> Secret {
     template
 }
 
-pub(super) fn edit_annotations(secret: &mut Secret, annotations: &AnnotationEdits<'_>) {
+pub(super) fn edit_annotations(secret: &mut Secret, annotations: &AnnotationEdits) {
     for (key, value) in annotations {
         match value {
             Some(value) => annotate(secret, key, value),
-            None => drop(secret.metadata.annotations.get_or_insert_default().remove(*key)),
+            None => {
+                secret.metadata.annotations.get_or_insert_default().remove(*key);
+            }
         }
     }
 }
 
-pub(super) fn encryption_annotation(slot: &Slot) -> (&'static str, Option<String>) {
+/// The edit that names the slot's active key, or removes the annotation if no key is active.
+pub(super) fn encryption_annotation(slot: &Slot) -> AnnotationEdit {
     let reference = slot.keyring().reference();
     (
         ENCRYPTION,
@@ -242,6 +253,7 @@ pub(super) fn encryption_annotation(slot: &Slot) -> (&'static str, Option<String
     )
 }
 
+/// Explains the pointer to a user who finds it in the Secret.
 pub(super) fn pointer_note(slot: &Slot) -> String {
     format!(
         "This state is larger than one Secret and is kept in chunks by Ashlar. Terraform cannot read it: \
@@ -260,30 +272,33 @@ pub(super) fn chunks(client: &Client, slot: &Slot) -> Chunks {
 pub(super) async fn read_state(client: &Client, slot: &Slot, secret: &Secret) -> StoreResult<StoredState> {
     let object = slot.describe("Secret", &slot.secret());
     let keyring = slot.keyring();
-    let is_marked =
-        key_reference(&secret.metadata) == keyring.reference() && annotation(secret, REENCRYPTING).is_none();
+    let names_active_key = key_reference(&secret.metadata) == keyring.reference();
+    let is_reencrypting = annotation(secret, REENCRYPTING).is_some();
     let mut loaded = StoredState {
         bytes: None,
         manifest: None,
         parts: Vec::new(),
-        needs_reencryption: !is_marked,
+        needs_reencryption: !names_active_key || is_reencrypting,
     };
     let Some(first) = secret.data.as_ref().and_then(|data| data.get(KEY)) else {
         return Ok(loaded);
     };
+
     let (stored, manifest) = blob::load(&chunks(client, slot), &object, &first.0).await?;
     loaded.needs_reencryption |= !keyring.is_current(&stored);
     let decoded = decode(slot, &object, &stored);
-    // Otherwise, this may be the first of several parts that Terraform wrote.
-    if decoded.is_ok() || manifest.is_some() || is_encrypted(&stored) {
+    let may_be_first_part = decoded.is_err() && manifest.is_none() && !is_encrypted(&stored);
+    if !may_be_first_part {
         return Ok(StoredState {
             bytes: Some(decoded?),
             manifest,
             ..loaded
         });
     }
+
+    // Terraform splits a large state into parts, which can only be decompressed together.
     let api = slot.secrets(client);
-    let parts = part_names(&api, slot, false).await?;
+    let parts = part_names(&api, slot, Consistency::Current).await?;
     let mut pieces = vec![first.0.clone()];
     for name in &parts {
         let part = with_retries("read", &slot.describe("Secret", name), || api.get(name)).await?;
@@ -312,6 +327,7 @@ fn checkpoint_annotation(slot: &Slot, saved: &Checkpoint) -> StoreResult<String>
     encrypt_annotation(slot, format!("{} {}", saved.covered, saved.state))
 }
 
+/// Reads an annotation that may be encrypted. An encrypted one is hexadecimal, which the plain texts never are.
 pub(super) fn decrypt_annotation(slot: &Slot, secret: &Secret, key: &str) -> Option<String> {
     let text = annotation(secret, key)?;
     let Ok(encrypted) = hex::decode(text) else {
@@ -344,11 +360,23 @@ pub(super) fn decode(slot: &Slot, object: &str, stored: &[u8]) -> StoreResult<Ve
     decompress(&[compressed], slot.max_bytes()).map_err(|reason| StoreError::unusable(object, reason))
 }
 
-/// The names of Terraform's additional parts, in order. With `cached`, the list may be slightly outdated.
-async fn part_names(api: &Api<Secret>, slot: &Slot, cached: bool) -> StoreResult<Vec<String>> {
+/// How recent a list must be.
+#[derive(Clone, Copy)]
+enum Consistency {
+    Current,
+    /// From the API server's cache, which may be slightly outdated.
+    Cached,
+}
+
+/// The names of Terraform's additional parts, in order.
+async fn part_names(api: &Api<Secret>, slot: &Slot, consistency: Consistency) -> StoreResult<Vec<String>> {
     let params = ListParams::default().labels(&slot.selector());
-    let params = if cached { params.match_any() } else { params };
+    let params = match consistency {
+        Consistency::Current => params,
+        Consistency::Cached => params.match_any(),
+    };
     let names = list_names(api, &params).await?.into_iter();
+
     let mut numbered: Vec<(u32, String)> = names.filter_map(|name| Some((slot.part(&name)?, name))).collect();
     numbered.sort();
     Ok(numbered.into_iter().map(|(_, name)| name).collect())

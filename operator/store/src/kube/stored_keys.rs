@@ -22,9 +22,13 @@ pub(super) async fn with_stored_keys<'a>(
     slot: &'a Slot,
     state: Option<&ObjectMeta>,
 ) -> StoreResult<Cow<'a, Slot>> {
-    let Some(reference) = state.and_then(key_reference).filter(|_| !slot.has_keyring()) else {
+    if slot.has_keyring() {
+        return Ok(Cow::Borrowed(slot));
+    }
+    let Some(reference) = state.and_then(key_reference) else {
         return Ok(Cow::Borrowed(slot));
     };
+
     let data = get_optional(&slot.secrets(client), &reference.secret)
         .await?
         .and_then(|secret| secret.data);
@@ -43,6 +47,7 @@ pub(super) async fn with_stored_keys<'a>(
     Ok(Cow::Owned(slot.clone().with_keyring(keyring)))
 }
 
+/// The metadata of the state Secret, if it exists.
 pub(super) async fn state_metadata(client: &Client, slot: &Slot) -> StoreResult<Option<ObjectMeta>> {
     get_metadata(&slot.secrets(client), &slot.secret()).await
 }

@@ -27,7 +27,16 @@ impl Rejection {
     }
 }
 
-/// The fencing check.
+/// What became of a write that reported an error.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FailedWrite {
+    /// The Secret has the content of the write.
+    Stored,
+    /// The write has not taken effect, and can be sent again.
+    Repeatable,
+}
+
+/// Whether a holder with a higher fencing number than `fence` has claimed the Secret.
 fn is_superseded(fence: u64, current: &Secret) -> bool {
     fence_of(current) > fence
 }
@@ -82,17 +91,27 @@ impl Writer {
         }
     }
 
-    /// Interprets what a read finds after a failed write. Returns whether the write is complete. If not, it can be repeated.
-    pub(super) fn resolve(&mut self, current: Option<Secret>, desired: &Secret) -> Result<bool, Rejection> {
+    /// Makes the next write create the Secret.
+    pub(super) fn record_deletion(&mut self) {
+        self.last.metadata.resource_version = None;
+        self.last.metadata.uid = None;
+    }
+
+    /// Interprets what a read finds after the write of `desired` has failed.
+    pub(super) fn resolve(
+        &mut self,
+        current: Option<Secret>,
+        desired: &Secret,
+    ) -> Result<FailedWrite, Rejection> {
         let Some(current) = current else {
             // The Secret was deleted, so this may be the only copy of its data.
-            self.last.metadata.resource_version = None;
-            self.last.metadata.uid = None;
-            return Ok(false);
+            self.record_deletion();
+            return Ok(FailedWrite::Repeatable);
         };
         if is_superseded(self.fence, &current) {
             return Err(Rejection::Fenced);
         }
+
         let digest = data_digest(&current);
         // An earlier holder can still create a Secret that did not exist to be claimed. It may write the same intent as this
         // holder, and then only one of them may call the provider.
@@ -101,12 +120,14 @@ impl Writer {
         if !is_own && digest != data_digest(&self.last) {
             return Err(Rejection::Changed);
         }
-        let is_complete = digest == data_digest(desired) && has_same_metadata(&current, desired);
+
+        let is_stored = digest == data_digest(desired) && has_same_metadata(&current, desired);
         self.last = current;
-        if is_complete {
-            self.unconfirmed.clear();
+        if !is_stored {
+            return Ok(FailedWrite::Repeatable);
         }
-        Ok(is_complete)
+        self.unconfirmed.clear();
+        Ok(FailedWrite::Stored)
     }
 }
 
@@ -121,6 +142,7 @@ fn has_same_metadata(a: &Secret, b: &Secret) -> bool {
         let all = secret.metadata.annotations.iter().flatten();
         all.filter(|(key, _)| key.starts_with("ashlar.dev/"))
     }
+
     own(a).eq(own(b)) && a.metadata.owner_references == b.metadata.owner_references
 }
 
@@ -137,7 +159,7 @@ mod tests {
         };
         for (author, expected) in [
             (1, Err(Rejection::Changed)),
-            (2, Ok(true)),
+            (2, Ok(FailedWrite::Stored)),
             (3, Err(Rejection::Fenced)),
         ] {
             let mut writer = Writer::new(2, Secret::default());

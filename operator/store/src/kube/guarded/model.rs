@@ -17,7 +17,7 @@ use stateright::{Checker, HasDiscoveries, Model, Property};
 use self::script::{JOURNAL, Operation, STATE, Summary, script, summarize};
 use super::{
     Claimant, fence_of,
-    fencing::{self, Rejection, Writer},
+    fencing::{self, FailedWrite, Rejection, Writer},
 };
 
 struct JournalModel {
@@ -185,7 +185,8 @@ impl JournalModel {
         let writer = Arc::make_mut(&mut run.writers[index]);
         let desired = writer.prepare(|secret| operation.change(secret));
         if run.phase == Phase::Resolve(position) {
-            let is_complete = network == Network::Reliable && writer.resolve(world.get(index), &desired)?;
+            let is_complete = network == Network::Reliable
+                && writer.resolve(world.get(index), &desired)? == FailedWrite::Stored;
             return Ok(if is_complete {
                 next
             } else {

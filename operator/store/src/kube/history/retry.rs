@@ -65,13 +65,15 @@ pub(super) fn need_after_failure(newest: Option<&Purpose>, next: &Purpose) -> Ne
 /// Whether both states manage the same objects, by address and ID. Attributes, data sources, and objects that are about to be
 /// destroyed are ignored, because they can differ after each attempt.
 pub(super) fn has_same_objects(a: &State, b: &State) -> bool {
-    let objects = |state: &State| {
+    let objects = |state: &State| -> Vec<_> {
         let lasting = state.objects().filter(|(address, deposed, object)| {
             address.resource.resource.mode == Mode::Managed
                 && deposed.is_none()
                 && object.status == Status::Ready
         });
-        Vec::from_iter(lasting.map(|(address, _, object)| (address, object_id(object))))
+        lasting
+            .map(|(address, _, object)| (address, object_id(object)))
+            .collect()
     };
     objects(a) == objects(b)
 }

@@ -29,6 +29,7 @@ impl History {
         let chunks = self.chunks(&entry.name);
         let note = format!("An earlier version of {}.", self.slot.secret());
         let (value, manifest) = blob::store(&chunks, encode(&self.slot, bytes)?, note).await?;
+
         let mut secret = new_secret(&entry.name, None, KEY, value);
         secret.labels_mut().extend(self.labels());
         // This also changes the resource version if the content is the same.
@@ -40,6 +41,7 @@ impl History {
         if manifest.is_some() {
             annotate(&mut secret, CHUNKED, true);
         }
+
         if let Err(error) = self.store(&entry.name, secret, claimed).await {
             // After a transient error, the write may still succeed.
             if !error.is_transient()
@@ -49,13 +51,15 @@ impl History {
             }
             return Err(error);
         }
+
         if entry.is_chunked || manifest.is_some() {
-            chunks.sweep_fenced(&Vec::from_iter(&manifest), claimed).await?;
+            let keep: Vec<&Manifest> = manifest.iter().collect();
+            chunks.sweep_fenced(&keep, claimed).await?;
         }
         Ok(())
     }
 
-    /// A write whose response was lost is repeated.
+    /// Writes the entry's Secret, and repeats a write whose response was lost.
     async fn store(&self, name: &str, mut secret: Secret, claimed: &GuardedSecret) -> StoreResult<()> {
         let mut delays = RETRY_DELAYS.into_iter();
         while let Err(error) = self.try_store(name, &mut secret, claimed).await {
@@ -82,9 +86,11 @@ impl History {
         manifest: Option<&Manifest>,
         claimed: &GuardedSecret,
     ) -> StoreResult<()> {
-        let (name, fence) = (entry.name.as_str(), claimed.fence().to_string());
+        let name = entry.name.as_str();
+        let fence = claimed.fence().to_string();
         let object = self.slot.describe("Secret", name);
         let current = with_retries("read", &object, || self.api.get_metadata_opt(name)).await?;
+
         if let Some(own) = current.filter(|current| current.annotations().get(FENCE) == Some(&fence)) {
             let was_replaced = entry.resource_version.is_some();
             if was_replaced || self.is_usable(name).await? {
@@ -92,6 +98,7 @@ impl History {
             }
             remove_version(&self.api, name, own.resource_version()).await?;
         }
+
         if let Some(manifest) = manifest {
             self.chunks(name).remove(manifest).await;
         }

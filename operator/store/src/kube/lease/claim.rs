@@ -66,6 +66,7 @@ pub(super) enum Step {
     Resume,
     /// Wait for a renewal and read the Lease again. It may only appear expired because the clocks differ.
     Observe(Holder),
+    /// Leave the lock to its holder.
     Yield(Holder),
 }
 
@@ -84,6 +85,7 @@ pub(super) fn next_step(status: LeaseStatus, contender: Contender<'_>) -> Step {
     }
 }
 
+/// Takes an expired lock only after the Lease has been observed, and has not changed.
 fn take_over(holder: Holder, is_unchanged: Option<bool>) -> Step {
     match is_unchanged {
         None => Step::Observe(holder),
@@ -92,6 +94,7 @@ fn take_over(holder: Holder, is_unchanged: Option<bool>) -> Step {
     }
 }
 
+/// The status of `lease` at `time`, for the client whose lock has the ID `own_id`. That is empty for a mere reader.
 pub(super) fn classify(lease: Option<&Lease>, own_id: &str, time: Timestamp) -> LeaseStatus {
     let Some(lease) = lease else {
         return LeaseStatus::Free;
@@ -103,6 +106,7 @@ pub(super) fn classify(lease: Option<&Lease>, own_id: &str, time: Timestamp) -> 
     if id == own_id {
         return LeaseStatus::HeldBySelf;
     }
+
     let annotation = |key: &str| lease.metadata.annotations.as_ref()?.get(key).map(String::as_str);
     let mut info = annotation(LOCK_INFO)
         .and_then(LockInfo::from_json)
@@ -117,6 +121,7 @@ pub(super) fn classify(lease: Option<&Lease>, own_id: &str, time: Timestamp) -> 
         .filter(|locked_by| locked_by.id == id)
         .map(|locked_by| locked_by.replica);
     let holder = Holder { info, replica };
+
     if holder.can_expire() && expires_at(&spec).is_some_and(|end| end <= time) {
         LeaseStatus::Expired(holder)
     } else {
@@ -140,6 +145,7 @@ pub(super) fn acquired(
         },
         spec: None,
     });
+
     let annotations = lease.metadata.annotations.get_or_insert_with(BTreeMap::new);
     annotations.insert(LOCK_INFO.to_owned(), info.to_json());
     annotations.remove(LOCKED_BY);
@@ -151,11 +157,13 @@ pub(super) fn acquired(
         let locked_by = serde_json::to_string(&locked_by).unwrap_or_default();
         annotations.insert(LOCKED_BY.to_owned(), locked_by);
     }
+
     let spec = lease.spec.get_or_insert_with(LeaseSpec::default);
     let previous = u64::try_from(spec.lease_transitions.unwrap_or(0)).unwrap_or(0);
     let time = now();
     spec.holder_identity = Some(info.id.clone());
-    spec.lease_duration_seconds = duration_seconds().filter(|_| replica.is_some() || info.is_expiring());
+    let can_expire = replica.is_some() || info.is_expiring();
+    spec.lease_duration_seconds = if can_expire { duration_seconds() } else { None };
     spec.acquire_time = Some(time.clone());
     spec.renew_time = Some(time);
     // The fencing number must increase even if the Lease was deleted and its count was lost.
@@ -169,6 +177,7 @@ pub(super) fn released(mut lease: Lease) -> Lease {
         annotations.remove(LOCK_INFO);
         annotations.remove(LOCKED_BY);
     }
+
     let transitions = lease.spec.take().and_then(|spec| spec.lease_transitions);
     lease.spec = Some(LeaseSpec {
         lease_transitions: transitions,

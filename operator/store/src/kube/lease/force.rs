@@ -31,9 +31,11 @@ pub enum UnlockOutcome {
 /// Releases the lock with this ID, unless a run of the operator is still renewing it.
 pub async fn force_unlock(client: &Client, slot: &Slot, id: &str) -> Result<UnlockOutcome, Diags> {
     let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
-    let (name, params) = (slot.lease(), write_params());
+    let name = slot.lease();
+    let params = write_params();
     let object = slot.describe("Lease", &name);
     let lease = get_optional(&api, &name).await.or_diags(SUMMARY)?;
+
     Ok(match classify(lease.as_ref(), "", ashlar_clock::now()) {
         LeaseStatus::Free | LeaseStatus::HeldBySelf => UnlockOutcome::AlreadyFree,
         LeaseStatus::Held(holder) | LeaseStatus::Expired(holder) if holder.info.id != id => {

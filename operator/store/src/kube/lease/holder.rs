@@ -47,13 +47,11 @@ impl Holder {
     /// The lock ID as one word for a POSIX shell. The holder chooses the ID, so it can be any text.
     fn quoted_id(&self) -> String {
         let id = &self.info.id;
-        match !id.is_empty()
-            && id
-                .bytes()
-                .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
-        {
-            true => id.clone(),
-            false => format!("'{}'", id.replace('\'', r"'\''")),
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-';
+        if !id.is_empty() && id.bytes().all(is_plain) {
+            id.clone()
+        } else {
+            format!("'{}'", id.replace('\'', r"'\''"))
         }
     }
 

@@ -27,6 +27,10 @@ const OUTAGE_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// How long a write is repeated while no other client has taken the lock.
 const MAX_OUTAGE: Duration = Duration::from_secs(1200);
 
+/// How many times a renewal is attempted while its write conflicts.
+const MAX_RENEW_ATTEMPTS: u32 = 3;
+const MAX_RELEASE_ATTEMPTS: u32 = 5;
+
 /// The state of an acquired lock, shared by its guard, its renewal task and its writers.
 pub(in crate::kube) struct LockState {
     api: Api<Lease>,
@@ -129,17 +133,13 @@ impl LockState {
         let name = self.slot.lease();
         let params = write_params();
         let mut lease = self.lease.lock().await;
-        for _ in 0..3 {
+        for _ in 0..MAX_RENEW_ATTEMPTS {
             let started = Instant::now();
             let mut desired = lease.clone();
             desired.spec.get_or_insert_default().renew_time = Some(now());
-            match send(
-                "renew",
-                self.describe(),
-                self.api.replace(&name, &params, &desired),
-            )
-            .await
-            {
+
+            let request = self.api.replace(&name, &params, &desired);
+            match send("renew", self.describe(), request).await {
                 Ok(written) => {
                     *lease = written;
                     self.hold_until(started + LEASE_DURATION);
@@ -187,13 +187,15 @@ impl LockState {
                 ReleaseMode::DeleteLease => remove_unchanged(&self.api, &name, &lease.metadata).await,
             };
             let Err(error) = result else { return Ok(()) };
+
             attempts += 1;
-            if attempts > 4 || !error.is_retryable() {
+            if attempts >= MAX_RELEASE_ATTEMPTS || !error.is_retryable() {
                 return Err(error);
             }
             if error.is_transient() {
                 tokio::time::sleep(RENEW_RETRY_DELAY).await;
             }
+
             match self.read_if_held().await {
                 Ok(current) => *lease = current,
                 // The lock is no longer held: an earlier attempt succeeded, or another client changed or deleted the
@@ -206,6 +208,7 @@ impl LockState {
     }
 }
 
+/// What happens to the Lease when its lock is released.
 #[derive(Clone, Copy)]
 pub(super) enum ReleaseMode {
     KeepLease,
@@ -230,10 +233,14 @@ impl WriteRetries<'_> {
         if let Err(lost @ StoreError::LockLost { .. }) = self.lock.check() {
             return Err(lost);
         }
+
         if Instant::now() >= self.until {
-            let cause = self.cause.take().filter(|_| is_unconfirmed);
-            return Err(cause.unwrap_or(error));
+            return match self.cause.take() {
+                Some(cause) if is_unconfirmed => Err(cause),
+                _ => Err(error),
+            };
         }
+
         if !is_unconfirmed {
             tracing::warn!(%error, "state storage request failed; retrying");
             self.cause = Some(error);

@@ -9,6 +9,7 @@ use crate::kube::{
     names::OWNER,
 };
 
+/// The label selector that includes every Secret for which [`is_part`] is true.
 pub(super) const PARTS: &str = "app.kubernetes.io/managed-by=ashlar";
 
 /// Whether a terminating namespace waits until the operator has moved or deleted this Secret.

@@ -49,6 +49,7 @@ fn add_missing_keys(
         if entries.values().any(|entry| entry.0 == *key) {
             continue;
         }
+
         let mut name = name.clone();
         while entries.contains_key(&name) {
             name = format!("retired-{}", short_hash(&[&name]));

@@ -30,6 +30,7 @@ pub async fn delete_unused_leases(
     let api: Api<Lease> = Api::namespaced(client.clone(), namespace);
     let params = ListParams::default().labels(STATES);
     let leases = list_metadata(&api, &params).await.or_diags(SUMMARY)?;
+
     let mut is_complete = true;
     for lease in leases {
         let name = lease.name.clone().unwrap_or_default();
@@ -39,6 +40,7 @@ pub async fn delete_unused_leases(
         if !slot.suffix().starts_with(suffix_prefix) || slot.lease() != name {
             continue;
         }
+
         if !is_unlocked(client, &slot).await? {
             // An expired lock is taken over by the usual rules.
             match lock(client, presence, &slot, namespace).await? {
@@ -47,6 +49,7 @@ pub async fn delete_unused_leases(
             }
             continue;
         }
+
         // Acquiring a free lock first could make a destroy wait.
         match remove_unchanged(&api, &name, &lease).await {
             Err(error) if error.is_conflict() => is_complete = false,

@@ -58,25 +58,29 @@ pub(super) async fn copy(
     let Some(original) = read(client, from, name).await? else {
         return Ok(());
     };
-    let (to, mut reference) = (lock.slot(), key_reference(&original.metadata));
+    let to = lock.slot();
+    let is_state_secret = name == from.secret();
+
+    let mut reference = key_reference(&original.metadata);
     if let Some(reference) = &mut reference {
         copy_keys(client, from, to, reference, spare).await?;
-        if name == from.secret() {
+        if is_state_secret {
             copy_key_copy(client, from, to).await?;
         }
         reference.secret = to.moved_keys();
     }
-    if name == from.secret()
-        && let Some(journal) = read(client, from, &from.journal()).await?
-    {
+
+    if is_state_secret && let Some(journal) = read(client, from, &from.journal()).await? {
         copy_journal(client, from, lock, &journal).await?;
     }
     copy_state(client, from, lock, &original, reference).await
 }
 
 async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secret) -> StoreResult<()> {
-    let (to, shared) = (lock.slot(), lock.shared());
+    let to = lock.slot();
+    let shared = lock.shared();
     let mut target = claim(client, lock, journal::template(to)).await?;
+
     let mut data = original.data.clone().unwrap_or_default();
     if let Some(list) = data.get_mut(journal::ROLLED) {
         match load_rolled(client, from, original).await {
@@ -94,11 +98,13 @@ async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secr
             Err(error) => return Err(error),
         }
     }
+
     target
         .update(|| shared.check(), |secret| secret.data = Some(data.clone()))
         .await
 }
 
+/// The rolled segments of a journal, as they are stored.
 async fn load_rolled(client: &Client, from: &Slot, original: &Secret) -> StoreResult<Vec<Vec<u8>>> {
     let mut segments = Vec::new();
     for manifest in journal::rolled(from, original)? {
@@ -114,33 +120,38 @@ async fn copy_state(
     original: &Secret,
     reference: Option<KeyReference>,
 ) -> StoreResult<()> {
-    let (to, shared) = (lock.slot(), lock.shared());
+    let to = lock.slot();
+    let shared = lock.shared();
     let mut target = claim(client, lock, state::template(to)).await?;
+
     let mut data = original.data.clone().unwrap_or_default();
     if let Some(ByteString(value)) = data.get_mut(state::KEY) {
         let loaded = load_state(client, from, original, value).await;
         match loaded {
             Ok(stored) => {
-                *value = blob::store(&state::chunks(client, to), stored, state::pointer_note(to))
-                    .await?
-                    .0
+                let chunks = state::chunks(client, to);
+                let (entry, _) = blob::store(&chunks, stored, state::pointer_note(to)).await?;
+                *value = entry;
             }
             Err(error) if error.is_unreadable() => {
-                let selector = match value.starts_with(b"{") {
-                    true => format!("{GROUP}={}", from.chunk_group("state")),
-                    false => from.selector(),
+                let selector = if blob::is_pointer(value) {
+                    format!("{GROUP}={}", from.chunk_group("state"))
+                } else {
+                    from.selector()
                 };
                 copy_parts(client, from, to, &selector).await?;
             }
             Err(error) => return Err(error),
         }
     }
+
     let mut annotations = moved_annotations(&original.metadata);
     annotations.extend(
         [COVERED, UNCERTAIN, REENCRYPTING].map(|key| (key, annotation(original, key).map(str::to_owned))),
     );
     let reference = reference.map(|reference| serde_json::json!(reference).to_string());
     annotations.push((ENCRYPTION, reference));
+
     let change = |secret: &mut Secret| {
         secret.data = Some(data.clone());
         state::edit_annotations(secret, &annotations);
@@ -155,6 +166,7 @@ async fn load_state(client: &Client, from: &Slot, original: &Secret, value: &[u8
     if is_encrypted(&stored) || state::decode(from, &object, &stored).is_ok() {
         return Ok(stored);
     }
+
     // The data may be only the first chunk of a state that Terraform split across Secrets.
     let joined = state::read_state(client, from, original).await?;
     Ok(compress(&joined.bytes.unwrap_or_default()))
@@ -177,7 +189,7 @@ async fn copy_parts(client: &Client, from: &Slot, to: &Slot, selector: &str) -> 
     Ok(())
 }
 
-/// A failed attempt to copy the state in the usual way may already have written under this lock.
+/// Claims a Secret of the target. A failed attempt to merge the state may already have written under this lock.
 async fn claim(client: &Client, lock: &Lock, template: Secret) -> StoreResult<GuardedSecret> {
     let claimant = Claimant {
         fence: lock.shared().fence(),
