@@ -1,7 +1,7 @@
 //! Combines a saved state with the journal of an interrupted run.
 //!
-//! The journal has an *intent* before each change and an *outcome* after it. Replaying the outcomes recovers the changes
-//! that were not saved. An intent without an outcome is an *uncertain change*.
+//! The journal has an *intent* before each change and an *outcome* after it. Replaying the outcomes recovers the
+//! changes that were not saved. An intent without an outcome is an *uncertain change*.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Intent, Record, StateEncoder, Subject};

@@ -1,6 +1,7 @@
 //! The blocking operations on a locked state file and its journal.
 //!
-//! Journal records are numbered. A saved state *covers* the records whose changes it includes, and the journal drops them.
+//! Journal records are numbered. A saved state *covers* the records whose changes it includes, and the journal drops
+//! them.
 
 use std::{
     fs::{File, OpenOptions},

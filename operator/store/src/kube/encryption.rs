@@ -13,7 +13,7 @@ use hkdf::Hkdf;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 
-use super::request::{StoreError, StoreResult};
+use super::api::request::{StoreError, StoreResult};
 
 const HEADER: &[u8] = b"ashlar-encrypted-v1\n";
 const SALT: &[u8] = b"ashlar.dev/state-key/v1";

@@ -3,56 +3,58 @@
 //! A run takes the lock ([`acquire`]), opens the store ([`KubeStore::open`]), journals and saves its changes, closes
 //! the store and releases the lock. Each process announces its [`Presence`] once. The stored data stays consistent if a
 //! process crashes between any two requests, or is disconnected from the API server while another takes over.
+//!
+//! A [`Slot`] names the objects of one state. Each module uses only those that follow it:
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `transfer` | Moves a state to another Secret or namespace |
+//! | `plans` | Plans, and the master key that encrypts them |
+//! | `states` | A state, its journal and its history |
+//! | `lease` | The state lock, and the liveness of replicas |
+//! | `secrets` | Secrets with fenced writes, and data that spans several Secrets |
+//! | `names` | The names, labels and annotations of a state's objects |
+//! | `encryption` | Encrypts a state with a user's keys |
+//! | `api` | Clients, and requests with timeouts and retries |
 
-mod adopt;
-mod blob;
-mod chunks;
-mod client;
-mod companion;
+mod api;
 mod encryption;
-mod entry;
-mod envelope;
-mod guarded;
-mod gzip;
-mod history;
-mod journal;
-mod key;
-mod key_copy;
 mod lease;
-mod listing;
 mod names;
-mod payload;
 mod plans;
-mod presence;
-mod read;
-mod relocate;
-mod remote_state;
-mod request;
-mod run;
-mod state;
-mod stored_keys;
-mod time;
+mod secrets;
+mod states;
+mod transfer;
 
-pub use adopt::{MergeRecords, adopt_state, is_adopted_from};
-pub use client::{ClientError, request_client, watch_client};
+pub use api::client::{ClientError, request_client, watch_client};
 pub use encryption::Keyring;
-pub use entry::{StateEntry, related_suffixes};
-pub use history::{Attempt, History};
-pub use key::{OperatorKey, WorkspaceKeys};
-pub use key_copy::KeyCopy;
-pub use lease::force::{UnlockOutcome, force_unlock};
-pub use lease::{Holder, Lock, LockAttempt, acquire, acquire_for_cli, is_unlocked, lock_exists, lock_holder};
-pub use names::{MAX_STATE_BYTES, Slot};
-pub use payload::Payload;
-pub use plans::PlanStore;
-pub use presence::Presence;
-pub use read::{owner_of, peek, peek_replica_record, pull};
-pub use relocate::{
-    SpareKeys, StateCopy, delete_leftovers, delete_unused_leases, is_held, move_state, move_state_with_keys,
-    owned_states,
+pub use lease::{
+    Holder, Lock, LockAttempt, acquire, acquire_for_cli,
+    force::{UnlockOutcome, force_unlock},
+    is_unlocked, lock_exists, lock_holder,
+    presence::Presence,
 };
-pub use remote_state::SecretStates;
-pub use run::KubeStore;
+pub use names::{MAX_STATE_BYTES, Slot};
+pub use plans::{
+    key::{OperatorKey, WorkspaceKeys},
+    key_copy::KeyCopy,
+    store::PlanStore,
+};
+pub use secrets::payload::Payload;
+pub use states::{
+    entry::{StateEntry, related_suffixes},
+    history::{Attempt, History},
+    read::{owner_of, peek, peek_replica_record, pull},
+    remote_state::SecretStates,
+    run::KubeStore,
+};
+pub use transfer::{
+    adopt::{MergeRecords, adopt_state, is_adopted_from},
+    relocate::{
+        SpareKeys, StateCopy, delete_leftovers, delete_unused_leases, is_held, move_state,
+        move_state_with_keys, owned_states,
+    },
+};
 
 #[doc(hidden)]
 pub use self::{

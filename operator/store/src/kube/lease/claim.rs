@@ -9,13 +9,13 @@ use k8s_openapi::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::holder::Holder;
+use super::{
+    holder::Holder,
+    time::{duration_seconds, expires_at, now},
+};
 use crate::{
     LockInfo,
-    kube::{
-        names::{LOCK_INFO, LOCKED_BY, Slot},
-        time::{duration_seconds, expires_at, now},
-    },
+    kube::names::{LOCK_INFO, LOCKED_BY, Slot},
 };
 
 /// The replica that holds a lock. A stored format. It is valid only for the lock `id`, because a forced unlock can

@@ -9,8 +9,8 @@ use super::{
     holder::Holder,
 };
 use crate::kube::{
+    api::request::{OrDiags, get_optional, with_retries, write_params},
     names::Slot,
-    request::{OrDiags, get_optional, with_retries, write_params},
 };
 
 const SUMMARY: &str = "Failed to unlock the state";

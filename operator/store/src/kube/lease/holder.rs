@@ -2,10 +2,8 @@
 
 use std::fmt;
 
-use crate::{
-    LockInfo,
-    kube::{names::Slot, presence::JOB_PREFIX},
-};
+use super::presence::JOB_PREFIX;
+use crate::{LockInfo, kube::names::Slot};
 
 /// A client that holds a lock.
 #[derive(Clone, Debug, PartialEq, Eq)]

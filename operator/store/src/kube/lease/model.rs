@@ -13,14 +13,11 @@ use jiff::Timestamp;
 use k8s_openapi::{api::coordination::v1::Lease, apimachinery::pkg::apis::meta::v1::MicroTime};
 use stateright::{Checker, Model, Property};
 
-use super::claim::{Contender, LeaseStatus, Step, acquired, classify, next_step, released};
-use crate::{
-    LockInfo,
-    kube::{
-        names::Slot,
-        time::{LEASE_DURATION, OBSERVATION_PERIOD, RENEW_INTERVAL},
-    },
+use super::{
+    claim::{Contender, LeaseStatus, Step, acquired, classify, next_step, released},
+    time::{LEASE_DURATION, OBSERVATION_PERIOD, RENEW_INTERVAL},
 };
+use crate::{LockInfo, kube::names::Slot};
 
 /// Time advances in ticks of `OBSERVATION_PERIOD`. A Lease lasts for this many.
 const LIFETIME: u32 = LEASE_DURATION.as_secs().div_ceil(OBSERVATION_PERIOD.as_secs()) as u32;

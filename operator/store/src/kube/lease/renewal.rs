@@ -14,11 +14,13 @@ use ashlar_port::StopFlag;
 use k8s_openapi::api::coordination::v1::Lease;
 use parking_lot::Mutex;
 
-use super::claim::released;
-use crate::kube::{
-    names::Slot,
-    request::{StoreError, StoreResult, remove_unchanged, send, write_params},
+use super::{
+    claim::released,
     time::{LEASE_DURATION, RENEW_INTERVAL, RENEW_RETRY_DELAY, now},
+};
+use crate::kube::{
+    api::request::{StoreError, StoreResult, remove_unchanged, send, write_params},
+    names::Slot,
 };
 
 /// The pause between two series of attempts.
@@ -32,7 +34,7 @@ const MAX_RENEW_ATTEMPTS: u32 = 3;
 const MAX_RELEASE_ATTEMPTS: u32 = 5;
 
 /// The state of an acquired lock, shared by its guard, its renewal task and its writers.
-pub(in crate::kube) struct LockState {
+pub(crate) struct LockState {
     api: Api<Lease>,
     pub(super) slot: Slot,
     pub(super) id: String,
@@ -42,7 +44,7 @@ pub(in crate::kube) struct LockState {
     /// Whether another client has taken or released the lock. This is permanent.
     lost: AtomicBool,
     /// Whether the state has been claimed under this lock.
-    pub(in crate::kube) was_opened: AtomicBool,
+    pub(crate) was_opened: AtomicBool,
     /// The lock is certain to be held until this time.
     until: Mutex<Instant>,
     /// As last written.
@@ -99,12 +101,12 @@ impl LockState {
     }
 
     /// The fencing number.
-    pub(in crate::kube) fn fence(&self) -> u64 {
+    pub(crate) fn fence(&self) -> u64 {
         self.fence
     }
 
     /// Fails unless the lock is certainly held.
-    pub(in crate::kube) fn check(&self) -> StoreResult<()> {
+    pub(crate) fn check(&self) -> StoreResult<()> {
         let until = *self.until.lock();
         if self.lost.load(Ordering::SeqCst) {
             Err(StoreError::LockLost {
@@ -120,7 +122,7 @@ impl LockState {
     }
 
     /// Repeats a write during an outage. An apply pauses meanwhile, because each change starts with a journal write.
-    pub(in crate::kube) fn retries(&self) -> WriteRetries<'_> {
+    pub(crate) fn retries(&self) -> WriteRetries<'_> {
         WriteRetries {
             lock: self,
             until: Instant::now() + MAX_OUTAGE,
@@ -216,7 +218,7 @@ pub(super) enum ReleaseMode {
 }
 
 /// The retry state of one write during an outage.
-pub(in crate::kube) struct WriteRetries<'a> {
+pub(crate) struct WriteRetries<'a> {
     lock: &'a LockState,
     until: Instant,
     /// The last request error. It explains a failure better than the missed renewal that follows it.
@@ -225,7 +227,7 @@ pub(in crate::kube) struct WriteRetries<'a> {
 
 impl WriteRetries<'_> {
     /// Waits before the next attempt, or returns an error if the write must not be retried.
-    pub(in crate::kube) async fn wait_or_fail(&mut self, error: StoreError) -> StoreResult<()> {
+    pub(crate) async fn wait_or_fail(&mut self, error: StoreError) -> StoreResult<()> {
         let is_unconfirmed = matches!(error, StoreError::LockUnconfirmed { .. });
         if !is_unconfirmed && !error.is_transient() {
             return Err(error);

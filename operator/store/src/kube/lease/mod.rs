@@ -1,0 +1,269 @@
+//! The state lock: the Lease of Terraform's `kubernetes` backend, extended to expire.
+//!
+//! Terraform sees an ordinary lock. Ashlar also renews it, counts its acquisitions (the *fencing number*), and records
+//! the replica that holds it. A CLI command's lock expires only if it is marked with [`LockInfo::expiring`], which
+//! Terraform's never is. A holder stops writing as soon as it cannot be certain that it still has the lock.
+//!
+//! A lock is taken over only after it and its replica's liveness Lease (its [`Presence`]) have expired, and the lock
+//! has then remained unchanged for 20 seconds. A Job and an `ashlar` command have no liveness Lease.
+
+mod claim;
+pub(super) mod force;
+mod holder;
+#[cfg(test)]
+mod model;
+pub(super) mod presence;
+mod renewal;
+mod time;
+
+use std::{sync::Arc, time::Duration};
+
+use ::kube::{Api, Client};
+use ashlar_clock::Instant;
+use ashlar_diag::Diags;
+use ashlar_port::StopFlag;
+use k8s_openapi::api::coordination::v1::Lease;
+
+pub use self::holder::Holder;
+pub(super) use self::renewal::LockState;
+use self::{
+    claim::{Contender, LeaseStatus, Step, acquired, classify, next_step},
+    presence::Presence,
+    renewal::{ReleaseMode, renew_periodically},
+    time::{LEASE_DURATION, OBSERVATION_PERIOD},
+};
+use super::{
+    api::request::{OrDiags, StoreResult, get_metadata, get_optional, put, send},
+    names::{FENCE, Slot},
+};
+use crate::LockInfo;
+
+const SUMMARY: &str = "Error acquiring the state lock";
+const RELEASE_FAILED: &str = "Error releasing the state lock";
+/// How many times an acquisition is repeated after a conflict or a transient error.
+const MAX_RETRIES: u32 = 3;
+/// How often a client that observes an expired Lease checks whether its run was stopped.
+const STOP_CHECK_INTERVAL: Duration = Duration::from_millis(200);
+
+/// The result of trying to acquire a lock.
+pub enum LockAttempt {
+    /// The lock was acquired.
+    Held(Lock),
+    /// Another client holds the lock.
+    Busy(Holder),
+}
+
+/// A lock that is held, and renewed until it is released or dropped.
+pub struct Lock {
+    shared: Arc<LockState>,
+    /// The task that renews the Lease.
+    task: tokio::task::AbortHandle,
+    previous: Option<Box<Holder>>,
+}
+
+/// Whether the state's Lease exists, even if no client holds it.
+pub async fn lock_exists(client: &Client, slot: &Slot) -> Result<bool, Diags> {
+    let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
+    let metadata = get_metadata(&api, &slot.lease()).await;
+    Ok(metadata.or_diags(SUMMARY)?.is_some())
+}
+
+/// The current holder of the lock, unless the lock is free or its Lease has expired.
+pub async fn lock_holder(client: &Client, slot: &Slot) -> Result<Option<Holder>, Diags> {
+    Ok(match current_status(client, slot).await? {
+        LeaseStatus::Held(holder) => Some(holder),
+        LeaseStatus::Free | LeaseStatus::HeldBySelf | LeaseStatus::Expired(_) => None,
+    })
+}
+
+/// Whether the lock has no holder, not even an expired one.
+pub async fn is_unlocked(client: &Client, slot: &Slot) -> Result<bool, Diags> {
+    Ok(current_status(client, slot).await? == LeaseStatus::Free)
+}
+
+async fn current_status(client: &Client, slot: &Slot) -> Result<LeaseStatus, Diags> {
+    let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
+    let name = slot.lease();
+    let current = send("read", slot.describe("Lease", &name), api.get_opt(&name))
+        .await
+        .or_diags(SUMMARY)?;
+    Ok(classify(current.as_ref(), "", ashlar_clock::now()))
+}
+
+/// Tries once to acquire the lock. `stop` is set if the lock is lost later.
+pub async fn acquire(
+    client: &Client,
+    slot: &Slot,
+    presence: &Presence,
+    info: LockInfo,
+    stop: StopFlag,
+) -> Result<LockAttempt, Diags> {
+    try_acquire(client, slot, Some(presence), info, stop)
+        .await
+        .or_diags(SUMMARY)
+}
+
+/// Tries once to acquire the lock for a CLI command. It takes over the expired lock of another command, but never a replica's.
+///
+/// The lock is renewed while it is held. If the process stops, it expires only if `info` is [`LockInfo::expiring`].
+pub async fn acquire_for_cli(
+    client: &Client,
+    slot: &Slot,
+    info: LockInfo,
+    stop: StopFlag,
+) -> Result<LockAttempt, Diags> {
+    try_acquire(client, slot, None, info, stop)
+        .await
+        .or_diags(SUMMARY)
+}
+
+async fn try_acquire(
+    client: &Client,
+    slot: &Slot,
+    presence: Option<&Presence>,
+    info: LockInfo,
+    stop: StopFlag,
+) -> StoreResult<LockAttempt> {
+    let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
+    let name = slot.lease();
+    let recorded = recorded_fence(client, slot).await?;
+    let replica = presence.map(Presence::id);
+
+    let mut retries = 0;
+    // The version of the expired Lease before this client waited for a renewal.
+    let mut observed_version = None;
+    let mut first_write = None;
+    loop {
+        let current = get_optional(&api, &name).await?;
+        let status = classify(current.as_ref(), &info.id, ashlar_clock::now());
+        let version = current
+            .as_ref()
+            .and_then(|lease| lease.metadata.resource_version.clone());
+        let is_holder_gone = match status.expired_replica().zip(presence) {
+            Some((holder, presence)) if holder != presence.id() => presence.is_gone(holder).await?,
+            _ => false,
+        };
+        let contender = Contender {
+            replica,
+            is_holder_gone,
+            is_unchanged: observed_version.as_ref().map(|observed| *observed == version),
+        };
+
+        let previous = match next_step(status, contender) {
+            Step::Resume => {
+                let lock = Lock::start(api, slot, info.id, current.unwrap_or_default(), stop);
+                // The Lease's duration counts from the write whose response was lost, not from this read.
+                if let Some(started) = first_write {
+                    lock.shared.hold_until(started + LEASE_DURATION);
+                }
+                return Ok(LockAttempt::Held(lock));
+            }
+            Step::Observe(holder) => {
+                wait_for_renewal(&stop).await;
+                if stop.is_set() {
+                    return Ok(LockAttempt::Busy(holder));
+                }
+                observed_version = Some(version);
+                continue;
+            }
+            Step::Yield(holder) => return Ok(LockAttempt::Busy(holder)),
+            // `Lock::previous_holder` reports only interrupted operator runs, so a CLI holder is omitted.
+            Step::Take(Some(holder)) if holder.replica.is_none() => {
+                tracing::info!(holder = %holder.info, "taking over the expired state lock of a CLI command");
+                None
+            }
+            Step::Take(previous) => previous.map(Box::new),
+        };
+
+        let lease = acquired(current, slot, replica, &info, recorded);
+        let started = Instant::now();
+        first_write.get_or_insert(started);
+        match put(&api, "acquire", &name, &lease).await {
+            Ok(lease) => {
+                let mut lock = Lock::start(api, slot, info.id, lease, stop);
+                lock.previous = previous;
+                lock.shared.hold_until(started + LEASE_DURATION);
+                return Ok(LockAttempt::Held(lock));
+            }
+            Err(error) if retries < MAX_RETRIES && (error.is_conflict() || error.is_transient()) => {
+                retries += 1
+            }
+            Err(error) => return Err(error),
+        }
+    }
+}
+
+/// Gives the holder of an expired Lease time to renew it. Returns early if the run is stopped.
+async fn wait_for_renewal(stop: &StopFlag) {
+    let end = Instant::now() + OBSERVATION_PERIOD;
+    while Instant::now() < end && !stop.is_set() {
+        tokio::time::sleep(STOP_CHECK_INTERVAL).await;
+    }
+}
+
+/// The highest fencing number on the state and journal Secrets.
+async fn recorded_fence(client: &Client, slot: &Slot) -> StoreResult<u64> {
+    let secrets = slot.secrets(client);
+    let mut highest = 0;
+    for name in [slot.secret(), slot.journal()] {
+        let metadata = get_metadata(&secrets, &name).await?;
+        let fence = metadata.and_then(|metadata| metadata.annotations?.get(FENCE)?.parse::<u64>().ok());
+        highest = highest.max(fence.unwrap_or(0));
+    }
+    Ok(highest)
+}
+
+impl Lock {
+    fn start(api: Api<Lease>, slot: &Slot, id: String, lease: Lease, stop: StopFlag) -> Self {
+        let shared = Arc::new(LockState::new(api, slot.clone(), id, lease, stop));
+        let task = tokio::spawn(renew_periodically(shared.clone())).abort_handle();
+        Self {
+            shared,
+            task,
+            previous: None,
+        }
+    }
+
+    pub(super) fn shared(&self) -> Arc<LockState> {
+        self.shared.clone()
+    }
+
+    /// The location of the locked state.
+    pub fn slot(&self) -> &Slot {
+        &self.shared.slot
+    }
+
+    /// The previous holder, if it was a replica that ended without releasing the lock.
+    pub fn previous_holder(&self) -> Option<&Holder> {
+        self.previous.as_deref()
+    }
+
+    /// The lock's ID.
+    pub fn id(&self) -> &str {
+        &self.shared.id
+    }
+
+    /// Releases the lock. The Lease remains, as it does with Terraform.
+    pub async fn release(self) -> Result<(), Diags> {
+        self.task.abort();
+        self.shared
+            .release(ReleaseMode::KeepLease)
+            .await
+            .or_diags(RELEASE_FAILED)
+    }
+
+    /// Releases the lock by deleting the Lease.
+    pub async fn delete(self) -> Result<(), Diags> {
+        self.task.abort();
+        self.shared
+            .release(ReleaseMode::DeleteLease)
+            .await
+            .or_diags(RELEASE_FAILED)
+    }
+}
+
+impl Drop for Lock {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
+}

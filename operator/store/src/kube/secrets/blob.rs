@@ -1,0 +1,52 @@
+//! A Secret entry that holds either a compressed state or, if that is too large, a pointer to its chunks.
+//!
+//! A pointer is not a gzip stream, so Terraform fails on it instead of finding no state.
+
+use serde::{Deserialize, Serialize};
+
+use super::chunks::{CHUNK_BYTES, Chunks, Manifest, split};
+use crate::kube::api::request::{StoreError, StoreResult};
+
+#[derive(Serialize, Deserialize)]
+struct Pointer {
+    note: String,
+    manifest: Manifest,
+}
+
+/// Whether the value of an entry is a pointer, which is a JSON object, instead of the data itself.
+pub(crate) fn is_pointer(value: &[u8]) -> bool {
+    value.starts_with(b"{")
+}
+
+/// Returns the value of the entry, and the chunks that were written for it. `note` explains a pointer to a user.
+pub(crate) async fn store(
+    chunks: &Chunks,
+    bytes: Vec<u8>,
+    note: String,
+) -> StoreResult<(Vec<u8>, Option<Manifest>)> {
+    if bytes.len() <= CHUNK_BYTES {
+        return Ok((bytes, None));
+    }
+
+    let manifest = chunks.put(&split(&bytes)).await?;
+    let pointer = Pointer { note, manifest };
+    let json = serde_json::to_vec(&pointer)
+        .map_err(|_| StoreError::unusable("the manifest", "JSON encoding failed"))?;
+    Ok((json, Some(pointer.manifest)))
+}
+
+/// Returns the bytes that [`store`] received, and their chunks.
+pub(crate) async fn load(
+    chunks: &Chunks,
+    object: &str,
+    value: &[u8],
+) -> StoreResult<(Vec<u8>, Option<Manifest>)> {
+    if !is_pointer(value) {
+        return Ok((value.to_vec(), None));
+    }
+
+    let pointer: Pointer = serde_json::from_slice(value)
+        .map_err(|_| StoreError::unusable(object, "its chunk manifest has an unknown format"))?;
+    let bytes = chunks.get(&pointer.manifest).await?.concat();
+    Ok((bytes, Some(pointer.manifest)))
+}

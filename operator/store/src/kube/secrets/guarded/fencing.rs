@@ -1,0 +1,176 @@
+//! Decides whether a lock holder may claim or write a Secret, and what a failed write means. Pure.
+
+use k8s_openapi::api::core::v1::Secret;
+
+use super::{Claimant, annotate, fence_of};
+use crate::kube::{
+    api::request::StoreError,
+    names::{FENCE, hash_parts},
+};
+
+/// Why a lock holder must stop writing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Rejection {
+    /// A later holder has claimed the Secret.
+    Fenced,
+    /// Another client has changed its data.
+    Changed,
+}
+
+impl Rejection {
+    pub(super) fn into_error(self, object: &str) -> StoreError {
+        let object = object.to_owned();
+        match self {
+            Self::Fenced => StoreError::Fenced { object },
+            Self::Changed => StoreError::Changed { object },
+        }
+    }
+}
+
+/// What became of a write that reported an error.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FailedWrite {
+    /// The Secret has the content of the write.
+    Stored,
+    /// The write has not taken effect, and can be sent again.
+    Repeatable,
+}
+
+/// Whether a holder with a higher fencing number than `fence` has claimed the Secret.
+fn is_superseded(fence: u64, current: &Secret) -> bool {
+    fence_of(current) > fence
+}
+
+/// The write that claims `current`. `attempt` counts from 0.
+pub(super) fn claim(mut current: Secret, claimant: Claimant, attempt: usize) -> Result<Secret, Rejection> {
+    // Before the first write, an equal number belongs to the holder of a Lease that was deleted.
+    let is_reused = claimant.is_new && attempt == 0 && fence_of(&current) == claimant.fence;
+    if is_superseded(claimant.fence, &current) || is_reused {
+        return Err(Rejection::Fenced);
+    }
+    annotate(&mut current, FENCE, claimant.fence);
+    Ok(current)
+}
+
+/// What a lock holder knows about a Secret that it has claimed.
+#[cfg_attr(test, derive(Clone, Debug, PartialEq))]
+pub(super) struct Writer {
+    pub(super) fence: u64,
+    /// The Secret as last seen. If none exists, this is a template without a resource version.
+    pub(super) last: Secret,
+    /// Digests of the data of failed writes, which may have succeeded or may still succeed.
+    pub(super) unconfirmed: Vec<[u8; 32]>,
+}
+
+impl Writer {
+    pub(super) fn new(fence: u64, last: Secret) -> Self {
+        Self {
+            fence,
+            last,
+            unconfirmed: Vec::new(),
+        }
+    }
+
+    /// The next write. It is conditional on the version that was last seen.
+    pub(super) fn prepare(&self, change: impl FnOnce(&mut Secret)) -> Secret {
+        let mut desired = self.last.clone();
+        change(&mut desired);
+        annotate(&mut desired, FENCE, self.fence);
+        desired
+    }
+
+    pub(super) fn record_success(&mut self, written: Secret) {
+        self.last = written;
+        self.unconfirmed.clear();
+    }
+
+    pub(super) fn record_failure(&mut self, desired: &Secret) {
+        let digest = data_digest(desired);
+        if !self.unconfirmed.contains(&digest) {
+            self.unconfirmed.push(digest);
+        }
+    }
+
+    /// Makes the next write create the Secret.
+    pub(super) fn record_deletion(&mut self) {
+        self.last.metadata.resource_version = None;
+        self.last.metadata.uid = None;
+    }
+
+    /// Interprets what a read finds after the write of `desired` has failed.
+    pub(super) fn resolve(
+        &mut self,
+        current: Option<Secret>,
+        desired: &Secret,
+    ) -> Result<FailedWrite, Rejection> {
+        let Some(current) = current else {
+            // The Secret was deleted, so this may be the only copy of its data.
+            self.record_deletion();
+            return Ok(FailedWrite::Repeatable);
+        };
+        if is_superseded(self.fence, &current) {
+            return Err(Rejection::Fenced);
+        }
+
+        let digest = data_digest(&current);
+        // An earlier holder can still create a Secret that did not exist to be claimed. It may write the same intent as this
+        // holder, and then only one of them may call the provider.
+        let is_own = fence_of(&current) == self.fence && self.unconfirmed.contains(&digest);
+        // Changes to only the labels or annotations are preserved.
+        if !is_own && digest != data_digest(&self.last) {
+            return Err(Rejection::Changed);
+        }
+
+        let is_stored = digest == data_digest(desired) && has_same_metadata(&current, desired);
+        self.last = current;
+        if !is_stored {
+            return Ok(FailedWrite::Repeatable);
+        }
+        self.unconfirmed.clear();
+        Ok(FailedWrite::Stored)
+    }
+}
+
+fn data_digest(secret: &Secret) -> [u8; 32] {
+    let entries = secret.data.iter().flatten();
+    hash_parts(entries.flat_map(|(key, value)| [key.as_bytes(), &value.0]))
+}
+
+/// Compares Ashlar's annotations and the owner references.
+fn has_same_metadata(a: &Secret, b: &Secret) -> bool {
+    fn own(secret: &Secret) -> impl Iterator<Item = (&String, &String)> {
+        let all = secret.metadata.annotations.iter().flatten();
+        all.filter(|(key, _)| key.starts_with("ashlar.dev/"))
+    }
+
+    own(a).eq(own(b)) && a.metadata.owner_references == b.metadata.owner_references
+}
+
+#[cfg(test)]
+mod tests {
+    use k8s_openapi::ByteString;
+
+    use super::*;
+
+    #[test]
+    fn an_identical_write_of_an_earlier_holder_is_not_a_lost_response() {
+        let intent = |secret: &mut Secret| {
+            secret.data = Some([("journal".to_owned(), ByteString(b"intent".to_vec()))].into())
+        };
+        for (author, expected) in [
+            (1, Err(Rejection::Changed)),
+            (2, Ok(FailedWrite::Stored)),
+            (3, Err(Rejection::Fenced)),
+        ] {
+            let mut writer = Writer::new(2, Secret::default());
+            let desired = writer.prepare(intent);
+            writer.record_failure(&desired);
+            let current = Writer::new(author, Secret::default()).prepare(intent);
+            assert_eq!(
+                writer.resolve(Some(current), &desired),
+                expected,
+                "holder {author}"
+            );
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! Writes a history entry for a lock holder that can be paused, and superseded, between any two requests.
+//!
+//! A successor claims the state Secret before it reads the history. An update therefore names a version that was read before
+//! that claim was checked, and fails if the successor has written the entry. A creation can have no such precondition, so
+//! the claim is checked again afterwards.
+
+use ::kube::ResourceExt;
+use k8s_openapi::api::core::v1::Secret;
+
+use super::{CHUNKED, DESCRIPTION, Entry, History, KEY, PURPOSE};
+use crate::kube::{
+    api::request::{RETRY_DELAYS, StoreResult, put, send, with_retries},
+    names::{FENCE, new_secret},
+    secrets::{
+        blob,
+        chunks::Manifest,
+        guarded::{GuardedSecret, annotate, remove_version},
+    },
+    states::{
+        state::encode,
+        stored_keys::{key_reference, state_metadata},
+    },
+};
+
+impl History {
+    /// Creates or replaces an entry. `claimed` is the state Secret.
+    pub(super) async fn write(
+        &self,
+        entry: &Entry,
+        bytes: &[u8],
+        claimed: &GuardedSecret,
+    ) -> StoreResult<()> {
+        let chunks = self.chunks(&entry.name);
+        let note = format!("An earlier version of {}.", self.slot.secret());
+        let (value, manifest) = blob::store(&chunks, encode(&self.slot, bytes)?, note).await?;
+
+        let mut secret = new_secret(&entry.name, None, KEY, value);
+        secret.labels_mut().extend(self.labels());
+        // This also changes the resource version if the content is the same.
+        annotate(&mut secret, FENCE, claimed.fence());
+        annotate(&mut secret, DESCRIPTION, serde_json::json!(entry.state));
+        if let Some(purpose) = &entry.purpose {
+            annotate(&mut secret, PURPOSE, serde_json::json!(purpose));
+        }
+        if manifest.is_some() {
+            annotate(&mut secret, CHUNKED, true);
+        }
+
+        if let Err(error) = self.store(&entry.name, secret, claimed).await {
+            // After a transient error, the write may still succeed.
+            if !error.is_transient()
+                && let Err(error) = self.roll_back(entry, manifest.as_ref(), claimed).await
+            {
+                tracing::warn!(%error, "failed to clean up after a failed write to the state history");
+            }
+            return Err(error);
+        }
+
+        if entry.is_chunked || manifest.is_some() {
+            let keep: Vec<&Manifest> = manifest.iter().collect();
+            chunks.sweep_fenced(&keep, claimed).await?;
+        }
+        Ok(())
+    }
+
+    /// Writes the entry's Secret, and repeats a write whose response was lost.
+    async fn store(&self, name: &str, mut secret: Secret, claimed: &GuardedSecret) -> StoreResult<()> {
+        let mut delays = RETRY_DELAYS.into_iter();
+        while let Err(error) = self.try_store(name, &mut secret, claimed).await {
+            match delays.next() {
+                Some(delay) if error.is_retryable() => tokio::time::sleep(delay).await,
+                _ => return Err(error),
+            }
+        }
+        claimed.confirm_claim().await
+    }
+
+    async fn try_store(&self, name: &str, secret: &mut Secret, claimed: &GuardedSecret) -> StoreResult<()> {
+        let object = self.slot.describe("Secret", name);
+        let current = send("read", &object, self.api.get_metadata_opt(name)).await?;
+        claimed.confirm_claim().await?;
+        secret.metadata.resource_version = current.and_then(|current| current.metadata.resource_version);
+        put(&self.api, "write", name, secret).await.map(drop)
+    }
+
+    /// Deletes the entry and chunks of a failed write, unless a successor can use them.
+    async fn roll_back(
+        &self,
+        entry: &Entry,
+        manifest: Option<&Manifest>,
+        claimed: &GuardedSecret,
+    ) -> StoreResult<()> {
+        let name = entry.name.as_str();
+        let fence = claimed.fence().to_string();
+        let object = self.slot.describe("Secret", name);
+        let current = with_retries("read", &object, || self.api.get_metadata_opt(name)).await?;
+
+        if let Some(own) = current.filter(|current| current.annotations().get(FENCE) == Some(&fence)) {
+            let was_replaced = entry.resource_version.is_some();
+            if was_replaced || self.is_usable(name).await? {
+                return Ok(());
+            }
+            remove_version(&self.api, name, own.resource_version()).await?;
+        }
+
+        if let Some(manifest) = manifest {
+            self.chunks(name).remove(manifest).await;
+        }
+        Ok(())
+    }
+
+    /// Whether a late entry is readable. A successor may have deleted its chunks as orphans, changed the key, or
+    /// deleted the state.
+    async fn is_usable(&self, name: &str) -> StoreResult<bool> {
+        let state = state_metadata(&self.client, &self.slot).await?;
+        if state.is_none_or(|state| key_reference(&state) != self.slot.keyring().reference()) {
+            return Ok(false);
+        }
+        match self.read(name).await {
+            Err(error) if error.is_not_found() => Ok(false),
+            result => result.map(|_| true),
+        }
+    }
+}
