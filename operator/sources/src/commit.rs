@@ -29,14 +29,18 @@ impl CommitMetadata {
     }
 }
 
+/// The first line that is not empty, shortened to [`MAX_CHARACTERS`].
 fn first_line(bytes: &[u8]) -> Option<String> {
+    // A character has at most four bytes, so this prefix shows whether the line is too long.
     let bytes = bytes.trim_ascii_start();
-    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(4 * (MAX_CHARACTERS + 1))]);
+    let prefix = &bytes[..bytes.len().min(4 * (MAX_CHARACTERS + 1))];
+    let text = String::from_utf8_lossy(prefix);
+
     let line = text.lines().next()?.trim_end();
-    Some(match line.chars().nth(MAX_CHARACTERS) {
-        Some(_) => line.chars().take(MAX_CHARACTERS - 1).chain(['…']).collect(),
-        None => line.to_owned(),
-    })
+    if line.chars().count() <= MAX_CHARACTERS {
+        return Some(line.to_owned());
+    }
+    Some(line.chars().take(MAX_CHARACTERS - 1).chain(['…']).collect())
 }
 
 #[cfg(test)]

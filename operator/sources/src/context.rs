@@ -11,6 +11,7 @@ use crate::{
     tree::TreeBuilder,
 };
 
+/// The HTTP client, cache and deadline of one download.
 #[derive(Clone)]
 pub(crate) struct FetchContext {
     pub(crate) http: HttpClient,

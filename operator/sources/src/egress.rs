@@ -70,7 +70,8 @@ impl EgressPolicy {
 
     /// Returns the allowed addresses of a host. If all are blocked, the error wraps a [`FetchError`].
     pub(crate) async fn resolve(&self, host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
-        let (mut allowed, mut blocked) = (Vec::new(), None);
+        let mut allowed = Vec::new();
+        let mut blocked = None;
         for address in tokio::net::lookup_host((host, port)).await? {
             match self.check(host, address.ip()) {
                 Ok(()) => allowed.push(address),
@@ -83,13 +84,15 @@ impl EgressPolicy {
         }
     }
 
+    /// Fails if `ip`, an address of `host`, is blocked.
     pub(crate) fn check(&self, host: &str, ip: IpAddr) -> Result<()> {
-        self.block_reason(ip).map_or(Ok(()), |kind| {
-            Err(FetchError::refused(format!(
-                "Connections to {host} are blocked because {ip} is {kind}. An administrator can allow it with the \
-                 chart value sources.permittedNetworks."
-            )))
-        })
+        let Some(kind) = self.block_reason(ip) else {
+            return Ok(());
+        };
+        Err(FetchError::refused(format!(
+            "Connections to {host} are blocked because {ip} is {kind}. An administrator can allow it with the \
+             chart value sources.permittedNetworks."
+        )))
     }
 
     /// Describes the kind of a blocked address, or returns `None` if it is allowed.
@@ -124,16 +127,17 @@ fn embedded_ipv4_or_self(address: IpAddr) -> IpAddr {
     if let Some(v4) = v6.to_ipv4_mapped() {
         return v4.into();
     }
-    let [a, b, c, d, e, f, g, h] = v6.segments();
-    let v4 = |high: u16, low: u16| {
-        let ([a, b], [c, d]) = (high.to_be_bytes(), low.to_be_bytes());
-        IpAddr::V4(Ipv4Addr::new(a, b, c, d))
-    };
-    match [a, b, c, d, e, f] {
-        [0x64, 0xff9b, 0, 0, 0, 0] => v4(g, h),
+
+    let v4 = |high: u16, low: u16| IpAddr::V4(Ipv4Addr::from_bits(u32::from(high) << 16 | u32::from(low)));
+    match v6.segments() {
+        // NAT64
+        [0x64, 0xff9b, 0, 0, 0, 0, high, low] => v4(high, low),
+        // 6to4
         [0x2002, high, low, ..] => v4(high, low),
-        [0, 0, 0, 0, 0xffff, 0] => v4(g, h),
-        [0, 0, 0, 0, 0, 0] if g != 0 => v4(g, h),
+        // IPv4-translated
+        [0, 0, 0, 0, 0xffff, 0, high, low] => v4(high, low),
+        // IPv4-compatible, which excludes `::` and `::1`
+        [0, 0, 0, 0, 0, 0, high, low] if high != 0 => v4(high, low),
         _ => address,
     }
 }

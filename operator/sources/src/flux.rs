@@ -12,6 +12,7 @@ use crate::{
     http::Request,
 };
 
+/// Returns an artifact's files from the cache, or downloads them and verifies `digest`.
 pub(crate) async fn fetch(
     context: &FetchContext,
     url: &str,
@@ -26,6 +27,7 @@ pub(crate) async fn fetch(
             quoted(digest)
         )));
     }
+
     let digest = digest.to_ascii_lowercase();
     let source = address.without_userinfo();
     // The key includes the URL, so that knowing a digest does not give access to another source's content.
@@ -34,6 +36,7 @@ pub(crate) async fn fetch(
         revision.clone_into(&mut content.revision);
         return Ok(content);
     }
+
     let auth = CredentialScope::for_origin(&address, Credentials::default());
     let staging = context.cache.staging()?;
     // Flux serves artifacts inside the cluster, which a proxy cannot reach.
@@ -46,6 +49,7 @@ pub(crate) async fn fetch(
         .error_for_status()?;
     let mut file = staging.temp_file()?;
     response.save(&mut file).await?;
+
     let revision = revision.to_owned();
     run_blocking(context, move |context| {
         let actual = file_digest(&mut file)?;

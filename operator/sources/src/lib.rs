@@ -30,10 +30,12 @@
 //! # Invariants
 //!
 //! - Downloads are untrusted. Limits apply to the bytes received, and unpacking creates only files and directories.
+//! - A checksum or digest is verified before its package enters the cache.
 //! - The egress policy applies to resolved addresses and to every redirect. If only the proxy can resolve a name, the
 //!   proxy's access rules decide.
 //! - Credentials are sent only to their own host and never appear in errors, logs or pins.
 //! - Cloud credentials come only from the caller, never from the identity of this process.
+//! - Every write to a backend is conditional. A backend's lock is read, but never taken.
 //! - A cache entry is complete or absent, even if several processes share the cache.
 
 mod archive;

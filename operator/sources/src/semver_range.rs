@@ -61,13 +61,15 @@ fn parse_tag(name: &str) -> Option<Version> {
     Version::parse(&format!("{core}{padding}{rest}")).ok()
 }
 
-/// Compares pre-releases across versions. `Comparator::matches` accepts only those of the comparator's own version.
+/// Whether `version` meets `comparator`. Unlike `Comparator::matches`, this also compares pre-releases of other
+/// versions than the comparator's own.
 fn satisfies(comparator: &Comparator, version: &Version) -> bool {
     let released = Version {
         pre: Prerelease::EMPTY,
         ..version.clone()
     };
     let bound = bound(comparator);
+
     if comparator.pre.is_empty() {
         // A pre-release comes before its release.
         return match comparator.op {
@@ -76,6 +78,7 @@ fn satisfies(comparator: &Comparator, version: &Version) -> bool {
             _ => comparator.matches(&released),
         };
     }
+
     match comparator.op {
         Op::Greater => *version > bound,
         Op::GreaterEq => *version >= bound,
@@ -92,6 +95,7 @@ fn satisfies(comparator: &Comparator, version: &Version) -> bool {
     }
 }
 
+/// The version that a comparator names. Missing components are 0.
 fn bound(comparator: &Comparator) -> Version {
     Version {
         major: comparator.major,
@@ -109,6 +113,7 @@ fn parse_conditions(text: &str) -> Option<Vec<Condition>> {
             parse_condition(&format!("<={}", high.trim()))?,
         ]);
     }
+
     // An operator may be separated from its version by spaces.
     let mut words = Vec::<String>::new();
     for word in text.split([',', ' ', '\t']).filter(|word| !word.is_empty()) {
@@ -138,8 +143,13 @@ fn parse_condition(word: &str) -> Option<Condition> {
         fixed.join(".")
     };
     if version.is_empty() {
-        return matches!(operator, "" | "=" | "^" | "~" | ">=").then(|| parse_condition(">=0"))?;
+        // Only wildcards were given, which some operators extend to every version.
+        return match operator {
+            "" | "=" | "^" | "~" | ">=" => parse_condition(">=0"),
+            _ => None,
+        };
     }
+
     // A partial version matches every version with that prefix.
     let standard = match operator {
         "" | "=" | "==" | "!=" => "=",

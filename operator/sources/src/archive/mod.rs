@@ -95,8 +95,10 @@ impl ArchiveFormat {
 /// removed.
 pub fn unpack_into(dir: &Path, format: &str, archive: File, limits: &Limits) -> Result<String> {
     let format = ArchiveFormat::parse(format).map_err(|error| FetchError::refused(error.text))?;
+
     let mut tree = TreeBuilder::new(dir, limits, Instant::now() + limits.time);
     unpack(archive, format, &mut tree)?;
+
     let digest = tree.finish()?.digest;
     check_unpacked(dir)?;
     Ok(digest)
@@ -112,14 +114,17 @@ pub(crate) fn unpack(file: File, format: ArchiveFormat, tree: &mut TreeBuilder) 
         Compression::None => untar(reader, tree),
         Compression::Gzip => untar(flate2::bufread::MultiGzDecoder::new(reader), tree),
         Compression::Bzip2 => untar(bzip2::bufread::MultiBzDecoder::new(reader), tree),
-        Compression::Xz => untar(
-            lzma_rust2::XzReader::new_mem_limit(reader, true, MAX_XZ_MEMORY_KIB),
-            tree,
-        ),
+        Compression::Xz => {
+            let allow_multiple_streams = true;
+            let decoder =
+                lzma_rust2::XzReader::new_mem_limit(reader, allow_multiple_streams, MAX_XZ_MEMORY_KIB);
+            untar(decoder, tree)
+        }
         Compression::Zstd => untar(zstd::Decoder::with_buffer(reader).map_err(corrupt_package)?, tree),
     }
 }
 
+/// Reads the content of an entry that holds a name, a link target or a pax header.
 fn read_header(entry: &mut impl Read) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     entry
@@ -135,6 +140,7 @@ fn read_header(entry: &mut impl Read) -> Result<Vec<u8>> {
     Ok(bytes)
 }
 
+/// Decodes a name, which ends at its first NUL byte.
 fn decode_name(bytes: &[u8]) -> Result<String> {
     let end = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
     let name = bytes.get(..end).unwrap_or_default();

@@ -11,79 +11,98 @@ use crate::{
     tree::TreeBuilder,
 };
 
+/// The space that a stream may use for the headers and padding of each entry.
+const HEADER_BYTES_PER_ENTRY: u64 = 2048;
+/// The space that it may use for other headers and for its trailer.
+const EXTRA_BYTES: u64 = 1 << 20;
+
+/// The values that extended headers set for the next entry.
+#[derive(Default)]
+struct Overrides {
+    path: Option<String>,
+    link: Option<String>,
+    size: Option<u64>,
+}
+
 pub(super) fn untar(content: impl Read, tree: &mut TreeBuilder) -> Result<()> {
     let limits = &tree.limits.clone();
-    // The limit applies to the whole stream, so that it also bounds entries that create no file. It allows for headers.
+    // The limit applies to the whole stream, so that it also bounds entries that create no file.
+    let header_bytes = (limits.files as u64).saturating_mul(HEADER_BYTES_PER_ENTRY);
     let limit = limits
         .unpacked_bytes
-        .saturating_add((limits.files as u64).saturating_mul(2048))
-        .saturating_add(1 << 20);
-    let limited = LimitedReader {
+        .saturating_add(header_bytes)
+        .saturating_add(EXTRA_BYTES);
+    let mut archive = tar::Archive::new(LimitedReader {
         inner: content,
         remaining: limit,
         limits,
-    };
-    let mut archive = tar::Archive::new(limited);
-    let (mut long_name, mut long_link, mut size) = (None, None, None);
+    });
+
+    let mut overrides = Overrides::default();
     // Raw mode leaves extended headers to this loop, which limits their size.
     for entry in archive.entries().map_err(corrupt_package)?.raw(true) {
         let mut entry = entry.map_err(corrupt_package)?;
-        let kind = entry.header().entry_type();
-        match kind {
-            EntryType::XGlobalHeader => continue,
-            EntryType::GNULongName => {
-                long_name = Some(decode_name(&read_header(&mut entry)?)?);
-                continue;
-            }
-            EntryType::GNULongLink => {
-                long_link = Some(decode_name(&read_header(&mut entry)?)?);
-                continue;
-            }
-            EntryType::XHeader => {
-                let header = read_header(&mut entry)?;
-                for (key, value) in parse_pax_records(&header)? {
-                    match key {
-                        "path" => long_name = Some(decode_name(value)?),
-                        "linkpath" => long_link = Some(decode_name(value)?),
-                        "size" => size = decode_name(value)?.parse::<u64>().ok(),
-                        key if key.starts_with("GNU.sparse.") => {
-                            return Err(unsupported_entry(EntryType::GNUSparse, ""));
-                        }
-                        _ => {}
-                    }
-                }
-                continue;
-            }
-            _ => {}
-        }
-        let path = match long_name.take() {
-            Some(path) => path,
-            None => decode_name(&entry.path_bytes())?,
-        };
-        let link = match long_link.take() {
-            Some(link) => link,
-            None => decode_name(&entry.link_name_bytes().unwrap_or_default())?,
-        };
-        // With conflicting sizes, different tar readers would see different files.
-        if size.take().is_some_and(|size| size != entry.size()) {
-            return Err(FetchError::refused(format!(
-                "The package is corrupt: the headers of {} specify two different sizes.",
-                quoted(&path)
-            )));
-        }
-        match kind {
-            EntryType::Directory => tree.add_dir(&path)?,
-            // Old archives mark a directory with a trailing slash.
-            EntryType::Regular | EntryType::Continuous if path.ends_with('/') => tree.add_dir(&path)?,
-            EntryType::Regular | EntryType::Continuous => {
-                let executable = entry.header().mode().unwrap_or(0o644) & 0o111 != 0;
-                tree.add_file(&path, executable, &mut entry)?;
-            }
-            EntryType::Symlink => tree.add_link(&path, &link)?,
-            kind => return Err(unsupported_entry(kind, &path)),
+        match entry.header().entry_type() {
+            EntryType::XGlobalHeader => {}
+            EntryType::GNULongName => overrides.path = Some(decode_name(&read_header(&mut entry)?)?),
+            EntryType::GNULongLink => overrides.link = Some(decode_name(&read_header(&mut entry)?)?),
+            EntryType::XHeader => overrides.add_pax_header(&read_header(&mut entry)?)?,
+            _ => add_entry(&mut entry, std::mem::take(&mut overrides), tree)?,
         }
     }
     Ok(())
+}
+
+impl Overrides {
+    fn add_pax_header(&mut self, header: &[u8]) -> Result<()> {
+        for (key, value) in parse_pax_records(header)? {
+            match key {
+                "path" => self.path = Some(decode_name(value)?),
+                "linkpath" => self.link = Some(decode_name(value)?),
+                "size" => self.size = decode_name(value)?.parse().ok(),
+                key if key.starts_with("GNU.sparse.") => {
+                    return Err(unsupported_entry(EntryType::GNUSparse, ""));
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Adds a file, a directory or a symbolic link to `tree`.
+fn add_entry(
+    entry: &mut tar::Entry<'_, impl Read>,
+    overrides: Overrides,
+    tree: &mut TreeBuilder,
+) -> Result<()> {
+    let path = match overrides.path {
+        Some(path) => path,
+        None => decode_name(&entry.path_bytes())?,
+    };
+    let link = match overrides.link {
+        Some(link) => link,
+        None => decode_name(&entry.link_name_bytes().unwrap_or_default())?,
+    };
+    // With conflicting sizes, different tar readers would see different files.
+    if overrides.size.is_some_and(|size| size != entry.size()) {
+        return Err(FetchError::refused(format!(
+            "The package is corrupt: the headers of {} specify two different sizes.",
+            quoted(&path)
+        )));
+    }
+
+    match entry.header().entry_type() {
+        EntryType::Directory => tree.add_dir(&path),
+        // Old archives mark a directory with a trailing slash.
+        EntryType::Regular | EntryType::Continuous if path.ends_with('/') => tree.add_dir(&path),
+        EntryType::Regular | EntryType::Continuous => {
+            let executable = entry.header().mode().unwrap_or(0o644) & 0o111 != 0;
+            tree.add_file(&path, executable, entry)
+        }
+        EntryType::Symlink => tree.add_link(&path, &link),
+        kind => Err(unsupported_entry(kind, &path)),
+    }
 }
 
 fn unsupported_entry(kind: EntryType, path: &str) -> FetchError {
@@ -111,11 +130,13 @@ fn parse_pax_records(mut header: &[u8]) -> Result<Vec<(&str, &[u8])>> {
     Ok(records)
 }
 
+/// Removes the first record from `header`, and returns its key and value. `LENGTH` counts the whole record.
 fn take_pax_record<'a>(header: &mut &'a [u8]) -> Option<(&'a str, &'a [u8])> {
     let space = header.iter().position(|byte| *byte == b' ')?;
     let length: usize = str::from_utf8(header.get(..space)?).ok()?.parse().ok()?;
     let record = header.get(space + 1..length)?.strip_suffix(b"\n")?;
-    let (key, value) = record.split_at(record.iter().position(|byte| *byte == b'=')?);
+    let equals_sign = record.iter().position(|byte| *byte == b'=')?;
+    let (key, value) = record.split_at(equals_sign);
     *header = header.get(length..)?;
     Some((str::from_utf8(key).ok()?, value.get(1..)?))
 }

@@ -34,9 +34,11 @@ pub(super) fn unzip(mut reader: impl Read + Seek, tree: &mut TreeBuilder) -> Res
     };
     let mut archive = ZipArchive::new(reader).map_err(invalid_zip)?;
     masked_until.set(0);
+
     if archive.len() > limits.files {
         return Err(file_count_error(limits));
     }
+
     for index in 0..archive.len() {
         let mut entry = archive.by_index(index).map_err(invalid_zip)?;
         let path = entry.name().to_owned();

@@ -17,7 +17,11 @@ const ZIP64_LOCATOR_BYTES: u64 = 20;
 const ZIP64_RECORD_BYTES: u64 = 56;
 const MIN_ENTRY_BYTES: u64 = 46;
 
+const MAX_COMMENT_BYTES: u64 = 0xffff;
+
 const END_SIGNATURE: &[u8] = b"PK\x05\x06";
+const ZIP64_LOCATOR_SIGNATURE: &[u8] = b"PK\x06\x07";
+const ZIP64_END_SIGNATURE: &[u8] = b"PK\x06\x06";
 
 pub(super) fn invalid_zip(reason: impl Display) -> FetchError {
     FetchError::refused(format!("The package is not a valid zip file: {reason}."))
@@ -28,48 +32,26 @@ pub(super) fn invalid_zip(reason: impl Display) -> FetchError {
 /// There must be exactly one end record, at the end of the file, so that all readers see the same entries. The
 /// directory must fit in both the file and the limits.
 pub(super) fn central_directory_start(reader: &mut (impl Read + Seek), limits: &Limits) -> Result<u64> {
-    let length = reader.seek(SeekFrom::End(0)).map_err(corrupt_package)?;
-    // The comment has at most 65,535 bytes.
-    let tail_start = length.saturating_sub(END_RECORD_BYTES + 0xffff);
-    let tail = read_at(reader, tail_start, length - tail_start)?;
-    let position = tail.windows(4).rposition(|window| window == END_SIGNATURE);
-    let position = position.ok_or_else(|| invalid_zip("the end of central directory record is missing"))?;
-    let end = tail.get(position..).unwrap_or_default();
-    let (disk_entries, entries) = (read_le(end, 8, 2), read_le(end, 10, 2));
-    let (size, offset) = (read_le(end, 12, 4), read_le(end, 16, 4));
-    if END_RECORD_BYTES + read_le(end, 20, 2) != end.len() as u64 {
-        return Err(invalid_zip("it is truncated or has trailing data"));
-    }
-    if disk_entries != entries {
-        return Err(invalid_zip("multi-part archives are not supported"));
-    }
-    let end_offset = tail_start + position as u64;
-    let zip64 = if entries == 0xffff || offset == 0xffff_ffff {
-        read_zip64_end(reader, end_offset)?
-    } else {
-        None
-    };
-    let directory = zip64.unwrap_or(CentralDirectory {
-        entries,
-        size,
-        offset,
-        end: end_offset,
-    });
+    let (directory, end_offset) = read_end(reader)?;
     if directory.entries > limits.files as u64 {
         return Err(file_count_error(limits));
     }
-    let start = directory.end.checked_sub(directory.size).filter(|start| {
+
+    let is_valid_start = |start: &u64| {
         directory.offset <= *start
             && end_offset - start <= MAX_DIRECTORY_BYTES
             && directory.entries * MIN_ENTRY_BYTES <= directory.size
-    });
+    };
+    let start = directory.end.checked_sub(directory.size).filter(is_valid_start);
     let start = start.ok_or_else(|| invalid_zip("the central directory has an invalid offset or size"))?;
+
     let records = read_at(reader, start, end_offset - start)?;
     if records.windows(4).any(|window| window == END_SIGNATURE) {
         return Err(invalid_zip(
             "it has more than one end of central directory record",
         ));
     }
+
     reader.rewind().map_err(corrupt_package)?;
     Ok(start)
 }
@@ -79,7 +61,41 @@ struct CentralDirectory {
     entries: u64,
     size: u64,
     offset: u64,
+    /// The offset of that record, at which the directory must end.
     end: u64,
+}
+
+/// Reads the end of central directory record. Returns the directory that it describes, and the record's own offset.
+fn read_end(reader: &mut (impl Read + Seek)) -> Result<(CentralDirectory, u64)> {
+    let length = reader.seek(SeekFrom::End(0)).map_err(corrupt_package)?;
+    let tail_start = length.saturating_sub(END_RECORD_BYTES + MAX_COMMENT_BYTES);
+    let tail = read_at(reader, tail_start, length - tail_start)?;
+    let position = tail.windows(4).rposition(|window| window == END_SIGNATURE);
+    let position = position.ok_or_else(|| invalid_zip("the end of central directory record is missing"))?;
+
+    let record = tail.get(position..).unwrap_or_default();
+    let end_offset = tail_start + position as u64;
+    let entries_on_this_disk = read_le(record, 8, 2);
+    let directory = CentralDirectory {
+        entries: read_le(record, 10, 2),
+        size: read_le(record, 12, 4),
+        offset: read_le(record, 16, 4),
+        end: end_offset,
+    };
+    let comment_bytes = read_le(record, 20, 2);
+    if END_RECORD_BYTES + comment_bytes != record.len() as u64 {
+        return Err(invalid_zip("it is truncated or has trailing data"));
+    }
+    if entries_on_this_disk != directory.entries {
+        return Err(invalid_zip("multi-part archives are not supported"));
+    }
+
+    // A field with its maximum value may stand for a larger one in a ZIP64 record.
+    let may_be_zip64 = directory.entries == 0xffff || directory.offset == 0xffff_ffff;
+    if may_be_zip64 && let Some(zip64) = read_zip64_end(reader, end_offset)? {
+        return Ok((zip64, end_offset));
+    }
+    Ok((directory, end_offset))
 }
 
 /// Reads the ZIP64 end record, which archives with more than 65,535 files or 4 GiB use.
@@ -88,19 +104,21 @@ fn read_zip64_end(reader: &mut (impl Read + Seek), end_offset: u64) -> Result<Op
         return Ok(None);
     };
     let locator = read_at(reader, locator_offset, ZIP64_LOCATOR_BYTES)?;
-    if !locator.starts_with(b"PK\x06\x07") {
+    if !locator.starts_with(ZIP64_LOCATOR_SIGNATURE) {
         return Ok(None);
     }
+
     let record_offset = read_le(&locator, 8, 8);
     let record = read_at(reader, record_offset.min(locator_offset), ZIP64_RECORD_BYTES)?;
-    let end = record_offset
-        .saturating_add(12)
-        .saturating_add(read_le(&record, 4, 8));
-    if !record.starts_with(b"PK\x06\x06") || end != locator_offset {
+    // The record's length excludes its first 12 bytes: the signature and the length itself.
+    let record_length = read_le(&record, 4, 8);
+    let end = record_offset.saturating_add(12).saturating_add(record_length);
+    if !record.starts_with(ZIP64_END_SIGNATURE) || end != locator_offset {
         return Err(invalid_zip(
             "the ZIP64 end of central directory record is invalid",
         ));
     }
+
     Ok(Some(CentralDirectory {
         entries: read_le(&record, 32, 8),
         size: read_le(&record, 40, 8),

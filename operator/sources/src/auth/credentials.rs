@@ -50,11 +50,13 @@ impl Credentials {
             };
             let text = std::str::from_utf8(bytes)
                 .map_err(|_| FetchError::invalid(format!("The Secret key {key} is not valid UTF-8.")))?;
-            Ok(Some(text.to_owned()).filter(|text| !text.is_empty()))
+            Ok((!text.is_empty()).then(|| text.to_owned()))
         };
         // A Secret created with `--from-file` often has a trailing newline.
-        let line =
-            |key: &str| text(key).map(|text| text.map(|text| text.trim_end_matches(['\r', '\n']).to_owned()));
+        let line = |key: &str| -> Result<Option<String>> {
+            Ok(text(key)?.map(|text| text.trim_end_matches(['\r', '\n']).to_owned()))
+        };
+
         let registries = match text(".dockerconfigjson")? {
             Some(json) => parse_docker_config(&json)?,
             None => BTreeMap::new(),
@@ -68,6 +70,7 @@ impl Credentials {
                 ));
             }
         };
+
         Ok(Self {
             username: line("username")?,
             password: line("password")?,
@@ -112,8 +115,12 @@ impl Credentials {
         if let Some(token) = &self.bearer_token {
             return Some(format!("Bearer {token}"));
         }
-        let (username, password) = (self.username.as_deref(), self.password.as_deref());
-        if username.is_none() && (password.is_none() || self.identity.is_some()) {
+
+        let username = self.username.as_deref();
+        let password = self.password.as_deref();
+        // With an identity, the password is the key's passphrase.
+        let has_account_password = password.is_some() && self.identity.is_none();
+        if username.is_none() && !has_account_password {
             return None;
         }
         let account = format!(
@@ -159,26 +166,31 @@ fn parse_docker_config(json: &str) -> Result<BTreeMap<String, (String, String)>>
     };
     let config: serde_json::Value = serde_json::from_str(json).map_err(|_| malformed())?;
     let auths = config["auths"].as_object().ok_or_else(malformed)?;
+
     let mut accounts = BTreeMap::new();
     for (host, auth) in auths {
         let part = |key: &str| auth.get(key).and_then(|value| value.as_str()).map(str::to_owned);
         let account = match (part("username"), part("password"), part("auth")) {
             (Some(username), Some(password), _) => (username, password),
             (_, _, Some(text)) if !text.trim().is_empty() => {
-                let bytes = STANDARD.decode(text.trim()).ok();
-                let text = bytes.and_then(|bytes| String::from_utf8(bytes).ok());
-                let account = text.as_deref().and_then(|text| text.split_once(':'));
-                let (username, password) = account.ok_or_else(malformed)?;
-                (username.to_owned(), password.to_owned())
+                decode_account(text.trim()).ok_or_else(malformed)?
             }
             // Docker writes an empty entry if a credential helper stores the account.
             _ => continue,
         };
+
         let host = host.trim_start_matches("https://").trim_start_matches("http://");
         let host = host.split('/').next().unwrap_or(host);
         accounts.insert(registry_host(host), account);
     }
     Ok(accounts)
+}
+
+/// Decodes `USERNAME:PASSWORD` in base64.
+fn decode_account(encoded: &str) -> Option<(String, String)> {
+    let text = String::from_utf8(STANDARD.decode(encoded).ok()?).ok()?;
+    let (username, password) = text.split_once(':')?;
+    Some((username.to_owned(), password.to_owned()))
 }
 
 #[cfg(test)]

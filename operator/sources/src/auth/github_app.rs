@@ -20,6 +20,7 @@ pub struct GitHubApp {
     pub(crate) api: Address,
 }
 
+/// Identifies an installation of the app: by its ID, or by the organization or user that installed it.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Installation {
     Id(u64),
@@ -32,13 +33,15 @@ impl GitHubApp {
         if !data.keys().any(|key| key.starts_with("githubApp")) {
             return Ok(None);
         }
+
         let value = |key: &str| {
             let text = String::from_utf8_lossy(data.get(key)?).trim().to_owned();
-            Some(text).filter(|text| !text.is_empty())
+            (!text.is_empty()).then_some(text)
         };
         let required = |key: &str| {
             value(key).ok_or_else(|| FetchError::invalid(format!("A GitHub App needs the Secret key {key}.")))
         };
+
         let id = value("githubAppInstallationID");
         let installation = match (id, value("githubAppInstallationOwner")) {
             (Some(id), None) => Installation::Id(id.parse().map_err(|_| {
@@ -51,6 +54,7 @@ impl GitHubApp {
                 ));
             }
         };
+
         let base = value("githubAppBaseURL").unwrap_or_else(|| DEFAULT_API.to_owned());
         let api = Address::parse(&format!("{}/", base.trim_end_matches('/')))
             .ok()
@@ -60,6 +64,7 @@ impl GitHubApp {
                     "The Secret key githubAppBaseURL must be an HTTPS URL, such as https://github.example.com/api/v3.",
                 )
             })?;
+
         Ok(Some(Self {
             id: required("githubAppID")?,
             installation,

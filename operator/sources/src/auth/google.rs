@@ -8,16 +8,18 @@ use crate::error::{FetchError, Result};
 /// The form fields for the token endpoint `url`.
 pub(crate) fn token_form(key: &Value, scope: &str, url: &str) -> Result<[(&'static str, String); 2]> {
     let grant_type = "urn:ietf:params:oauth:grant-type:jwt-bearer".to_owned();
-    let assertion = assertion(key, scope, ("aud", url))?;
+    let assertion = assertion(key, scope, "aud", url)?;
     Ok([("grant_type", grant_type), ("assertion", assertion)])
 }
 
-/// Signs a service account's JWT, which has one additional claim. It is backdated in case the clocks differ.
-pub(crate) fn assertion(key: &Value, scope: &str, (claim, value): (&str, &str)) -> Result<String> {
+/// Signs a service account's JWT, in which the additional `claim` has `value`. It is backdated in case the clocks
+/// differ.
+pub(crate) fn assertion(key: &Value, scope: &str, claim: &str, value: &str) -> Result<String> {
     let issued = jiff::Timestamp::now().as_second() - 10;
     let mut claims =
         json!({"iss": required(key, "client_email")?, "scope": scope, "iat": issued, "exp": issued + 3600});
     claims[claim] = value.into();
+
     let pem = required(key, "private_key")?;
     sign_jwt(pem, optional(key, "private_key_id"), &claims).ok_or_else(|| {
         FetchError::invalid(
@@ -26,6 +28,7 @@ pub(crate) fn assertion(key: &Value, scope: &str, (claim, value): (&str, &str)) 
     })
 }
 
+/// A field of a credentials document, unless it is missing or empty.
 pub(crate) fn optional<'a>(document: &'a Value, name: &str) -> Option<&'a str> {
     document[name].as_str().filter(|text| !text.is_empty())
 }

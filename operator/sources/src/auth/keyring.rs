@@ -10,7 +10,9 @@ use ashlar_net::address::{Address, Origin};
 pub struct Keyring {
     entries: Vec<Entry>,
     fallback: Option<Arc<Fallback>>,
+    /// Looks up the token of a registry.
     tokens: Option<Arc<Fallback>>,
+    /// The URLs of services, by host and service ID.
     services: Arc<BTreeMap<String, BTreeMap<String, String>>>,
 }
 
@@ -20,8 +22,19 @@ type Fallback = dyn Fn(&str) -> Option<Credentials> + Send + Sync;
 #[derive(Clone)]
 struct Entry {
     host: String,
+    /// The path to which the credentials are restricted. Empty for the whole host.
     prefix: String,
     credentials: Credentials,
+}
+
+impl Entry {
+    /// Whether `path` is the entry's prefix, or continues it with a subdirectory or an extension such as `.git`.
+    fn covers_path(&self, path: &str) -> bool {
+        let Some(rest) = path.strip_prefix(&*self.prefix) else {
+            return false;
+        };
+        self.prefix.is_empty() || rest.is_empty() || rest.starts_with(['/', '.'])
+    }
 }
 
 impl fmt::Debug for Keyring {
@@ -80,6 +93,7 @@ impl Keyring {
         if address.scheme != "https" || credentials.authorization().is_some() {
             return credentials;
         }
+
         let token = self
             .tokens
             .as_ref()
@@ -99,18 +113,18 @@ impl Keyring {
         } else {
             &with_port
         };
+
+        let path = address.path.trim_start_matches('/');
         let matching = self.entries.iter().filter(|entry| {
-            let path = address.path.trim_start_matches('/');
-            let path_matches = path.strip_prefix(&*entry.prefix).is_some_and(|rest| {
-                entry.prefix.is_empty() || rest.is_empty() || rest.starts_with(['/', '.'])
-            });
             let host_matches = entry.host == *host || entry.host == with_port;
-            host_matches && path_matches
+            host_matches && entry.covers_path(path)
         });
-        matching
-            .max_by_key(|entry| entry.prefix.len())
-            .map(|entry| entry.credentials.clone())
-            .or_else(|| self.fallback.as_ref().and_then(|fallback| fallback(host)))
+        if let Some(entry) = matching.max_by_key(|entry| entry.prefix.len()) {
+            return entry.credentials.clone();
+        }
+        self.fallback
+            .as_ref()
+            .and_then(|fallback| fallback(host))
             .unwrap_or_default()
     }
 }

@@ -27,14 +27,14 @@ use crate::error::{FetchError, Result};
 /// The signature algorithms to offer to a server that is expected to have this host key.
 pub fn host_key_algorithms(key: &PublicKey) -> Vec<Algorithm> {
     match key.algorithm() {
-        Algorithm::Rsa { .. } => {
-            Vec::from([HashAlg::Sha512, HashAlg::Sha256].map(|hash| Algorithm::Rsa { hash: Some(hash) }))
-        }
+        Algorithm::Rsa { .. } => [HashAlg::Sha512, HashAlg::Sha256]
+            .map(|hash| Algorithm::Rsa { hash: Some(hash) })
+            .into(),
         other => vec![other],
     }
 }
 
-/// Parses an RSA private key in PEM format. Returns `None` for any other kind of key.
+/// Parses an RSA private key in PKCS #1, PKCS #8 or OpenSSH format. Returns `None` for any other kind of key.
 pub fn read(pem: &str) -> Result<Option<PrivateKey>> {
     // The parser's error could quote the key.
     let malformed = || FetchError::invalid("The private key (identity) is not a valid unencrypted RSA key.");
@@ -43,15 +43,18 @@ pub fn read(pem: &str) -> Result<Option<PrivateKey>> {
         let (body, _) = rest.split_once("-----END")?;
         STANDARD.decode(body.split_whitespace().collect::<String>()).ok()
     };
+
     if pem.contains("-----BEGIN RSA PRIVATE KEY-----") {
         let der = body("RSA PRIVATE KEY").ok_or_else(malformed)?;
         return PrivateKey::from_pkcs1_der(&der)
             .map(Some)
             .map_err(|_| malformed());
     }
+
     if let Some(der) = body("PRIVATE KEY") {
         return Ok(PrivateKey::from_pkcs8_der(&der).ok());
     }
+
     let Ok(key) = russh::keys::PrivateKey::from_openssh(pem) else {
         return Ok(None);
     };
@@ -70,6 +73,7 @@ pub(crate) fn sign_jwt(pem: &str, key_id: Option<&str>, claims: &Value) -> Optio
     let message = [&header, claims]
         .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
         .join(".");
+
     let key = SigningKey::<rsa::sha2::Sha256>::new(read(pem).ok()??);
     let signature = key.try_sign(message.as_bytes()).ok()?.to_vec();
     Some(format!("{message}.{}", URL_SAFE_NO_PAD.encode(signature)))

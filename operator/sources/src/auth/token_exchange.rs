@@ -13,6 +13,7 @@ use super::github_app::{GitHubApp, Installation};
 /// [`receive`](Self::receive).
 pub struct TokenExchange {
     step: Step,
+    /// The body of the request for the token: its permissions and repositories.
     scope: Value,
 }
 
@@ -79,6 +80,7 @@ impl TokenExchange {
             token: String,
             expires_at: Option<Timestamp>,
         }
+
         // The parser's errors are discarded, because they can quote the token.
         self.step = match (&self.step, status) {
             (Step::CreateToken(_), 200..=299) => {

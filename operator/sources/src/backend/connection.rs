@@ -137,10 +137,12 @@ pub(super) fn is_identifier(text: &str) -> bool {
     (1..=63).contains(&text.len()) && text.bytes().all(is_allowed)
 }
 
+/// The error for an unsuccessful response. `code` is the service's error code, and `advice` ends the message.
 pub(super) fn service_error(response: &Response, code: Option<&str>, advice: &str) -> FetchError {
     let code = code.filter(|code| is_identifier(code));
     let code = code.map(|code| format!(" ({code})")).unwrap_or_default();
-    let (address, status) = (&response.address, response.status);
+    let address = &response.address;
+    let status = response.status;
     let text = format!("{address} returned {status}{code}. {advice}");
     FetchError::new(response.failure().kind, text)
 }
@@ -152,6 +154,7 @@ pub(super) async fn json_error(mut response: Response, advice: &str) -> FetchErr
         .await
         .unwrap_or_default();
     let document: Value = serde_json::from_slice(&body).unwrap_or_default();
+
     let entra_code = document["error_codes"][0]
         .as_u64()
         .map(|code| format!("AADSTS{code}"));

@@ -1,4 +1,4 @@
-//! The `http` backend.
+//! Reads the state of the `http` backend, with one GET request.
 
 use ashlar_port::{HttpBackend, SecretString};
 use http::{HeaderName, HeaderValue};
@@ -30,6 +30,7 @@ impl BackendClient {
                 "TF_HTTP_CLIENT_CERTIFICATE_PEM is not supported. Authenticate with a username and password instead.",
             ));
         }
+
         let from_variable = || variable("ADDRESS").map(SecretString);
         let url = backend.address.clone().or_else(from_variable).ok_or_else(|| {
             FetchError::invalid(
@@ -37,6 +38,8 @@ impl BackendClient {
             )
         })?;
         let mut address = parse_url(&url, "address of the http backend")?;
+
+        // A user name in an argument or a variable replaces the account in the URL.
         let in_url = (address.user.take(), address.password.take());
         let (username, password) = match backend.username.clone().or_else(|| variable("USERNAME")) {
             Some(username) => {
@@ -56,6 +59,7 @@ impl BackendClient {
         };
         self.check_authorities(&credentials, "client_ca_certificate_pem")?;
         let auth = CredentialScope::for_origin(&address, credentials);
+
         let client = self.with_retries(backend.retries.or_else(|| variable("RETRY_MAX")?.parse().ok()));
         let request = with_headers(Request::get(self.deadline()), backend)?;
         // Unlike scoped credentials, custom headers would follow a redirect to another host.
@@ -64,10 +68,12 @@ impl BackendClient {
         } else {
             client.send_without_redirects(&address, &auth, &request).await?
         };
+
         match response.status.as_u16() {
-            200 => Ok(
-                Some(response.read_limited(self.max_state_bytes()).await?).filter(|body| !body.is_empty())
-            ),
+            200 => {
+                let body = response.read_limited(self.max_state_bytes()).await?;
+                Ok((!body.is_empty()).then_some(body))
+            }
             204 | 404 => Ok(None),
             300..=399 if !backend.headers.is_empty() => Err(FetchError::refused(format!(
                 "{address} redirects, but requests with custom headers do not follow redirects. Set the address \
@@ -80,24 +86,26 @@ impl BackendClient {
 
 fn with_headers(mut request: Request, backend: &HttpBackend) -> Result<Request> {
     for (name, value) in &backend.headers {
-        let parsed = HeaderName::try_from(name)
-            .ok()
-            .zip(HeaderValue::try_from(&value.0).ok());
-        // These would change the destination or the framing of the request.
-        let is_reserved = |name: &HeaderName| {
-            matches!(
-                name.as_str(),
-                "host" | "connection" | "content-length" | "transfer-encoding" | "upgrade"
-            )
-        };
-        let Some((name, mut value)) = parsed.filter(|(name, _)| !is_reserved(name)) else {
-            return Err(FetchError::invalid(format!(
-                "The header {} of the http backend is reserved or contains an invalid character.",
-                quoted(name)
-            )));
+        let parsed = (HeaderName::try_from(name), HeaderValue::try_from(&value.0));
+        let (name, mut value) = match parsed {
+            (Ok(name), Ok(value)) if !is_reserved(&name) => (name, value),
+            _ => {
+                return Err(FetchError::invalid(format!(
+                    "The header {} of the http backend is reserved or contains an invalid character.",
+                    quoted(name)
+                )));
+            }
         };
         value.set_sensitive(true);
         request.headers.insert(name, value);
     }
     Ok(request)
+}
+
+/// Whether a header would change the destination or the framing of the request.
+fn is_reserved(name: &HeaderName) -> bool {
+    matches!(
+        name.as_str(),
+        "host" | "connection" | "content-length" | "transfer-encoding" | "upgrade"
+    )
 }

@@ -25,17 +25,17 @@ impl BackendLock {
     /// Parses a lock record. An invalid record describes an unknown holder.
     pub fn parse(record: &[u8]) -> Self {
         let record: Value = serde_json::from_slice(record).unwrap_or_default();
-        let [id, who, operation, created] = ["ID", "Who", "Operation", "Created"]
-            .map(|name| printable(record[name].as_str().unwrap_or_default()));
+        let field = |name: &str| printable(record[name].as_str().unwrap_or_default());
         Self {
-            id,
-            who,
-            operation,
-            created,
+            id: field("ID"),
+            who: field("Who"),
+            operation: field("Operation"),
+            created: field("Created"),
         }
     }
 }
 
+/// Shortens untrusted text, and removes the characters that are unsafe in a message.
 pub(super) fn printable(text: &str) -> String {
     let is_printable = |c: &char| c.is_alphanumeric() || c.is_ascii_graphic() || *c == ' ';
     text.chars().filter(is_printable).take(MAX_FIELD_CHARS).collect()
@@ -48,15 +48,17 @@ impl fmt::Display for BackendLock {
         } else {
             &self.who
         })?;
-        let details: Vec<String> = [
-            ("", &self.operation),
-            ("since ", &self.created),
-            ("lock ID ", &self.id),
-        ]
-        .into_iter()
-        .filter(|(_, value)| !value.is_empty())
-        .map(|(label, value)| format!("{label}{value}"))
-        .collect();
+
+        let mut details = Vec::new();
+        if !self.operation.is_empty() {
+            details.push(self.operation.clone());
+        }
+        if !self.created.is_empty() {
+            details.push(format!("since {}", self.created));
+        }
+        if !self.id.is_empty() {
+            details.push(format!("lock ID {}", self.id));
+        }
         if details.is_empty() {
             return Ok(());
         }

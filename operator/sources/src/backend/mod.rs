@@ -1,5 +1,5 @@
 //! Reads states from Terraform's `s3`, `gcs`, `azurerm`, `http` and `remote` backends, and writes them to the first three.
-//! Locks are observed, but never taken.
+//! Locks are observed, but never taken. Every write is conditional on the content that the caller expects.
 //!
 //! Variables and files come only from the caller's [`BackendEnvironment`]. No metadata service is ever contacted.
 
@@ -87,7 +87,8 @@ impl BackendClient {
         client
     }
 
-    /// The HTTP client's own error would refer to a Secret key instead of `setting`.
+    /// Fails if the CA certificates are invalid. The HTTP client's own error would refer to a Secret key instead of
+    /// `setting`.
     fn check_authorities(&self, credentials: &Credentials, setting: &str) -> Result<()> {
         match &credentials.authorities {
             Some(pem) if !self.http.accepts_authorities(pem) => Err(FetchError::invalid(format!(
@@ -109,6 +110,7 @@ impl BackendClient {
 /// The value of an argument, or of the first of its variables that is set.
 struct Setting {
     value: String,
+    /// The variable that supplied the value, or `None` for an argument.
     variable: Option<String>,
 }
 
@@ -131,6 +133,7 @@ impl Setting {
     }
 }
 
+/// Like [`BackendEnvironment::read_file`], but a missing file is an error.
 fn read_required(environment: &dyn BackendEnvironment, path: &str, variable: Option<&str>) -> Result<String> {
     let text = environment
         .read_file(path, variable)
@@ -144,7 +147,7 @@ fn read_required(environment: &dyn BackendEnvironment, path: &str, variable: Opt
     })
 }
 
-/// The error omits the URL, which may contain a password.
+/// Parses the URL in `setting`. The error omits the URL, which may contain a password.
 fn parse_url(url: &SecretString, setting: &str) -> Result<Address> {
     let address = Address::parse(&url.0).ok();
     address

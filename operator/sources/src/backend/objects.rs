@@ -126,6 +126,7 @@ impl BackendClient {
                 format_bytes(self.http.limits.package_bytes)
             )));
         }
+
         let object = self.open(backend, workspace, environment).await?;
         let body = Bytes::copy_from_slice(bytes);
         let mut rejected_etag = None;
@@ -140,6 +141,7 @@ impl BackendClient {
             if current.as_ref().map(ObjectVersion::of).as_ref() != expected {
                 return Ok(WriteOutcome::Conflict);
             }
+
             if let (Object::S3(_), Some(current)) = (&object, &mut current) {
                 // Ceph and DigitalOcean Spaces reject even the current ETag unless its quotes are removed.
                 if rejected_etag.as_deref() == Some(current.version("etag")?) {

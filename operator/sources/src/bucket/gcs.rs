@@ -4,7 +4,7 @@ use ashlar_net::address::{Address, encode, encode_pairs};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::path_segments;
+use super::{KeyPage, path_segments};
 use crate::{
     auth::{CredentialScope, Credentials, google},
     context::FetchContext,
@@ -15,6 +15,7 @@ use crate::{
 /// Replaces any `googleapis.com` host in a source URL.
 const API_HOST: &str = "storage.googleapis.com";
 const READ_ONLY_SCOPE: &str = "https://www.googleapis.com/auth/devstorage.read_only";
+const MAX_TOKEN_RESPONSE_BYTES: usize = 1 << 20;
 
 /// A bucket, with the key or prefix to download.
 pub(crate) struct GcsBucket {
@@ -39,6 +40,7 @@ impl GcsBucket {
             }
             _ => return Err(malformed(&address)),
         };
+
         let mut endpoint = address.root();
         if endpoint.host.ends_with(".googleapis.com") {
             endpoint.host = API_HOST.to_owned();
@@ -90,15 +92,21 @@ async fn access_token(context: &FetchContext, key: &str, credentials: &Credentia
             "The credentials key serviceaccount must contain a Google service account key in JSON.",
         )
     })?;
+
     let url = google::required(&key, "token_uri")?;
     let address = Address::parse(url)?;
     let fields = google::token_form(&key, READ_ONLY_SCOPE, url)?;
     let body = encode_pairs(fields.iter().map(|(name, value)| (*name, &**value)));
     let request = Request::get(context.deadline).into_post("application/x-www-form-urlencoded", body);
+
     let auth = CredentialScope::for_origin(&address, credentials.ca_only());
     let http = &context.http;
     let response = http.send_without_redirects(&address, &auth, &request).await?;
-    let body = response.error_for_status()?.read_limited(1 << 20).await?;
+    let body = response
+        .error_for_status()?
+        .read_limited(MAX_TOKEN_RESPONSE_BYTES)
+        .await?;
+
     let document: Value = serde_json::from_slice(&body).unwrap_or_default();
     let token = google::optional(&document, "access_token").map(str::to_owned);
     token.ok_or_else(|| FetchError::denied(format!("{address} did not return a valid access token.")))
@@ -110,8 +118,8 @@ fn malformed(address: &Address) -> FetchError {
     ))
 }
 
-/// Parses an object listing into its keys and the next page token.
-pub(crate) fn parse_page(body: &[u8]) -> Result<(Vec<String>, Option<String>)> {
+/// Parses an object listing.
+pub(crate) fn parse_page(body: &[u8]) -> Result<KeyPage> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
     struct Page {
@@ -123,8 +131,11 @@ pub(crate) fn parse_page(body: &[u8]) -> Result<(Vec<String>, Option<String>)> {
     struct Item {
         name: String,
     }
+
     let page: Page = serde_json::from_slice(body)
         .map_err(|_| FetchError::refused("Google Cloud Storage returned an invalid object listing."))?;
-    let keys = page.items.into_iter().map(|item| item.name).collect();
-    Ok((keys, page.next_page_token))
+    Ok(KeyPage {
+        keys: page.items.into_iter().map(|item| item.name).collect(),
+        next_token: page.next_page_token,
+    })
 }

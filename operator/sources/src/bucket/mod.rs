@@ -10,7 +10,7 @@ use ashlar_net::address::decode;
 
 use crate::{
     archive::ArchiveFormat,
-    cache::Content,
+    cache::{Content, Staging},
     context::{FetchContext, run_blocking},
     error::{FetchError, Result, quoted, storage_error},
     hash::file_digest,
@@ -26,26 +26,61 @@ pub(crate) enum Bucket {
     Gcs(Box<GcsBucket>),
 }
 
+/// One page of an object listing.
+pub(crate) struct KeyPage {
+    keys: Vec<String>,
+    /// The token with which to request the next page, if there is one.
+    next_token: Option<String>,
+}
+
+/// Which version of an S3 object to download.
+#[derive(Clone, Copy)]
+pub(crate) enum VersionChoice {
+    /// The version in the source URL, if it names one.
+    FromUrl,
+    Latest,
+}
+
 /// Downloads the package into the cache. `archive` is the source's `archive` parameter.
 pub(crate) async fn fetch(context: &FetchContext, bucket: Bucket, archive: Option<&str>) -> Result<Content> {
-    let key = bucket.key().to_owned();
     let format = match archive {
         Some("false" | "0") => None,
         Some(name) => Some(ArchiveFormat::parse(name)?),
-        None => ArchiveFormat::from_path(&key),
+        None => ArchiveFormat::from_path(bucket.key()),
     };
     let staging = context.cache.staging()?;
-    let limits = &context.http.limits;
-    if let Some(format) = format {
-        let mut file = staging.temp_file()?;
-        bucket.get(&key, true).await?.save(&mut file).await?;
-        return run_blocking(context, move |context| {
-            let revision = file_digest(&mut file)?;
-            context.store_archive(&staging, file, format, &revision)
-        })
-        .await;
+    match format {
+        Some(format) => fetch_archive(context, &bucket, format, staging).await,
+        None => fetch_prefix(context, &bucket, staging).await,
     }
-    let prefix = match key.trim_end_matches('/') {
+}
+
+/// Downloads the object with the bucket's key, and unpacks it.
+async fn fetch_archive(
+    context: &FetchContext,
+    bucket: &Bucket,
+    format: ArchiveFormat,
+    staging: Staging,
+) -> Result<Content> {
+    let mut file = staging.temp_file()?;
+    let key = bucket.key();
+    bucket
+        .get(key, VersionChoice::FromUrl)
+        .await?
+        .save(&mut file)
+        .await?;
+
+    run_blocking(context, move |context| {
+        let revision = file_digest(&mut file)?;
+        context.store_archive(&staging, file, format, &revision)
+    })
+    .await
+}
+
+/// Downloads every object below the bucket's key.
+async fn fetch_prefix(context: &FetchContext, bucket: &Bucket, staging: Staging) -> Result<Content> {
+    let limits = &context.http.limits;
+    let prefix = match bucket.key().trim_end_matches('/') {
         "" => String::new(),
         key => format!("{key}/"),
     };
@@ -55,16 +90,22 @@ pub(crate) async fn fetch(context: &FetchContext, bucket: Bucket, archive: Optio
             "No objects were found at {bucket}. Check the path and the credentials."
         )));
     }
+
     let mut tree = context.tree_builder(&staging);
     let mut remaining = limits.package_bytes;
     for key in keys {
         let mut file = staging.temp_file()?;
-        bucket.get(&key, false).await?.save(&mut file).await?;
+        bucket
+            .get(&key, VersionChoice::Latest)
+            .await?
+            .save(&mut file)
+            .await?;
         let size = file.metadata().map_err(storage_error)?.len();
         remaining = remaining.checked_sub(size).ok_or_else(|| {
             let limit = format_bytes(limits.package_bytes);
             FetchError::refused(format!("The package at {bucket} exceeds the limit of {limit}."))
         })?;
+
         let name = key.strip_prefix(&prefix).unwrap_or(&key).to_owned();
         tree = run_blocking(context, move |_| {
             file.rewind().map_err(storage_error)?;
@@ -73,6 +114,7 @@ pub(crate) async fn fetch(context: &FetchContext, bucket: Bucket, archive: Optio
         })
         .await?;
     }
+
     run_blocking(context, move |context| {
         let tree = tree.finish()?;
         let revision = tree.digest.clone();
@@ -89,8 +131,8 @@ impl Bucket {
         }
     }
 
-    /// Requests an object. If `use_version` is set, the S3 object version in the source URL applies.
-    async fn get(&self, key: &str, use_version: bool) -> Result<Response> {
+    /// Requests an object. `version` applies only to S3.
+    async fn get(&self, key: &str, version: VersionChoice) -> Result<Response> {
         // URL normalization would select another object. Google keys are encoded as a single path segment.
         let is_dots = |segment: &str| matches!(segment, "." | "..");
         if is_dots(key) || (matches!(self, Self::S3(_)) && key.split('/').any(is_dots)) {
@@ -99,8 +141,9 @@ impl Bucket {
                 quoted(key)
             )));
         }
+
         let response = match self {
-            Self::S3(bucket) => bucket.get(key, use_version).await?,
+            Self::S3(bucket) => bucket.get(key, version).await?,
             Self::Gcs(bucket) => bucket.get(key).await?,
         };
         response.error_for_status()
@@ -116,17 +159,19 @@ impl Bucket {
                 Self::Gcs(bucket) => bucket.list_page(prefix, page_token.as_deref()).await?,
             };
             let body = response.error_for_status()?.read_limited(MAX_PAGE_BYTES).await?;
-            let (page, next_token) = match self {
+            let page = match self {
                 Self::S3(_) => s3::parse_page(&body)?,
                 Self::Gcs(_) => gcs::parse_page(&body)?,
             };
-            keys.extend(page.into_iter().filter(|key| !key.ends_with('/')));
+
+            keys.extend(page.keys.into_iter().filter(|key| !key.ends_with('/')));
             if keys.len() > limit {
                 return Err(FetchError::refused(format!(
                     "The package at {self} exceeds the limit of {limit} files."
                 )));
             }
-            match next_token {
+            // A server that repeats a token would otherwise be asked forever.
+            match page.next_token {
                 Some(next_token) if page_token.as_ref() != Some(&next_token) => page_token = Some(next_token),
                 _ => return Ok(keys),
             }

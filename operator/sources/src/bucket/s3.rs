@@ -3,7 +3,7 @@
 use ashlar_net::address::{Address, encode, encode_path};
 use serde::Deserialize;
 
-use super::path_segments;
+use super::{KeyPage, VersionChoice, path_segments};
 use crate::{
     auth::{CredentialScope, Credentials},
     context::FetchContext,
@@ -40,6 +40,7 @@ impl S3Bucket {
                 "The aws_profile parameter of {address} is not supported. Provide an access key instead."
             )));
         }
+
         let version = address.take_parameter("version");
         let region = address.take_parameter("region");
         let location = parse_location(&address.host, &address.path).ok_or_else(|| {
@@ -65,10 +66,12 @@ impl S3Bucket {
         })
     }
 
-    pub(crate) async fn get(&self, key: &str, use_version: bool) -> Result<Response> {
+    pub(crate) async fn get(&self, key: &str, choice: VersionChoice) -> Result<Response> {
         let path = format!("/{}/{}", encode(&self.name), encode_path(key));
-        let version = self.version.as_ref().filter(|_| use_version);
-        let query = version.map(|version| format!("versionId={}", encode(version)));
+        let query = match (choice, &self.version) {
+            (VersionChoice::FromUrl, Some(version)) => Some(format!("versionId={}", encode(version))),
+            _ => None,
+        };
         self.send(path, query).await
     }
 
@@ -90,6 +93,7 @@ impl S3Bucket {
         if let Some(access_key) = &self.credentials.access_key {
             sign(&mut request, &address, "s3", &self.region, access_key.clone()).await?;
         }
+
         let auth = CredentialScope::for_origin(&address, self.credentials.ca_only());
         // The signature is valid only for this URL, so redirects are not followed.
         let http = &self.context.http;
@@ -122,6 +126,7 @@ fn parse_location(host: &str, path: &str) -> Option<ObjectLocation> {
     let Some(suffix) = suffix else {
         return path_style(path, None, None);
     };
+
     let prefix = host.strip_suffix(suffix)?.trim_end_matches('.');
     let labels: Vec<&str> = prefix.split('.').collect();
     let (bucket, region) = match &*labels {
@@ -132,7 +137,9 @@ fn parse_location(host: &str, path: &str) -> Option<ObjectLocation> {
         },
         [] => return None,
     };
-    let (host, region) = (Some(format!("s3.{region}.{suffix}")), Some(region.to_owned()));
+
+    let host = Some(format!("s3.{region}.{suffix}"));
+    let region = Some(region.to_owned());
     if bucket.is_empty() {
         return path_style(path, host, region);
     }
@@ -144,9 +151,13 @@ fn parse_location(host: &str, path: &str) -> Option<ObjectLocation> {
     })
 }
 
+/// The location for a path of the form `/BUCKET/KEY`.
 fn path_style(path: &str, host: Option<String>, region: Option<String>) -> Option<ObjectLocation> {
     let [bucket, key] = <[String; 2]>::try_from(path_segments(path, 2)).ok()?;
-    (!bucket.is_empty()).then_some(ObjectLocation {
+    if bucket.is_empty() {
+        return None;
+    }
+    Some(ObjectLocation {
         host,
         region,
         bucket,
@@ -154,8 +165,8 @@ fn path_style(path: &str, host: Option<String>, region: Option<String>) -> Optio
     })
 }
 
-/// Parses a `ListObjectsV2` response into its keys and continuation token.
-pub(crate) fn parse_page(xml: &[u8]) -> Result<(Vec<String>, Option<String>)> {
+/// Parses a `ListObjectsV2` response.
+pub(crate) fn parse_page(xml: &[u8]) -> Result<KeyPage> {
     #[derive(Default, Deserialize)]
     #[serde(default, rename_all = "PascalCase")]
     struct Page {
@@ -168,11 +179,14 @@ pub(crate) fn parse_page(xml: &[u8]) -> Result<(Vec<String>, Option<String>)> {
     struct Object {
         key: String,
     }
+
     let page: Page = quick_xml::de::from_reader(xml).map_err(|_| {
         FetchError::refused("The server returned an invalid S3 object listing. Check the endpoint URL.")
     })?;
-    let keys = page.contents.into_iter().map(|object| object.key).collect();
-    Ok((keys, page.next_continuation_token.filter(|_| page.is_truncated)))
+    Ok(KeyPage {
+        keys: page.contents.into_iter().map(|object| object.key).collect(),
+        next_token: page.next_continuation_token.filter(|_| page.is_truncated),
+    })
 }
 
 #[cfg(test)]
@@ -226,7 +240,8 @@ mod tests {
                    <Contents><Key>a/&#x64; </Key></Contents>\
                    <NextContinuationToken>t</NextContinuationToken></ListBucketResult>";
         let want = vec!["a/b&c.tf".to_owned(), "a/d ".to_owned()];
-        assert_eq!(parse_page(xml.as_bytes()).unwrap(), (want, Some("t".to_owned())));
+        let page = parse_page(xml.as_bytes()).unwrap();
+        assert_eq!((page.keys, page.next_token), (want, Some("t".to_owned())));
         assert!(parse_page(b"<ListBucketResult><Contents><Key>open").is_err());
     }
 }

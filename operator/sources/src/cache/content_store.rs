@@ -22,6 +22,7 @@ use crate::hash::hash_parts;
 
 /// Cleanup skips files younger than this, because their creator may be about to lock or rename them.
 const GRACE_SECONDS: u64 = 60;
+const STAGING_PREFIX: &str = "half-";
 
 /// A handle to a store. Creating it does not create any directory.
 #[derive(Clone, Debug)]
@@ -46,6 +47,14 @@ impl StagingDir {
     pub fn path(&self) -> &Path {
         self.dir.path()
     }
+}
+
+/// An entry that a cleanup may evict. The least recently used one sorts first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct EvictionCandidate {
+    last_used: SystemTime,
+    path: PathBuf,
+    size: u64,
 }
 
 impl ContentStore {
@@ -84,7 +93,9 @@ impl ContentStore {
 
     /// Creates a staging directory.
     pub fn staging_dir(&self) -> io::Result<StagingDir> {
-        let dir = tempfile::Builder::new().prefix("half-").tempdir_in(&self.root)?;
+        let dir = tempfile::Builder::new()
+            .prefix(STAGING_PREFIX)
+            .tempdir_in(&self.root)?;
         let lock = File::open(dir.path())?;
         flock(&lock, FlockOperation::LockShared)?;
         Ok(StagingDir { dir, _lock: lock })
@@ -139,12 +150,19 @@ impl ContentStore {
         let mut retained = Vec::new();
         for entry in fs::read_dir(&self.root)? {
             let entry = entry?;
-            if entry.file_name().to_string_lossy().starts_with("half-")
-                && let Ok(lock) = File::open(entry.path())
-                && flock(&lock, FlockOperation::NonBlockingLockExclusive).is_ok()
-                && (!is_older_than(&entry, self.staging_ttl_seconds)
-                    || fs::remove_dir_all(entry.path()).is_err())
-            {
+            if !entry.file_name().to_string_lossy().starts_with(STAGING_PREFIX) {
+                continue;
+            }
+            let Ok(lock) = File::open(entry.path()) else {
+                continue;
+            };
+            if flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() {
+                continue;
+            }
+
+            let has_expired = is_older_than(&entry, self.staging_ttl_seconds);
+            let was_removed = has_expired && fs::remove_dir_all(entry.path()).is_ok();
+            if !was_removed {
                 retained.push(entry.path());
             }
         }
@@ -159,11 +177,13 @@ impl ContentStore {
         // A directory may be removed concurrently.
         let sizes = retained.iter().map(|dir| disk_usage(dir).unwrap_or(0));
         let staged = sizes.fold(0, u64::saturating_add);
+
         let limit = max_bytes.saturating_sub(bytes.saturating_add(staged));
         Ok(self.remove_unused(limit)?.saturating_add(staged))
     }
 
-    fn remove_unused(&self, max_bytes: u64) -> io::Result<u64> {
+    /// The entries of the store, least recently used first.
+    fn eviction_candidates(&self) -> io::Result<Vec<EvictionCandidate>> {
         let mut candidates = Vec::new();
         for entry in fs::read_dir(&self.entries_dir)? {
             let entry = entry?;
@@ -171,6 +191,7 @@ impl ContentStore {
             if !entry.file_name().to_string_lossy().starts_with("sha256-") || !path.is_dir() {
                 continue;
             }
+
             let marker = marker_path(&path);
             let last_used = fs::metadata(&marker).and_then(|metadata| metadata.modified());
             let marker_text = read_marker(&path);
@@ -179,12 +200,23 @@ impl ContentStore {
                 .next()
                 .and_then(|size| size.parse().ok());
             let size: u64 = size.unwrap_or_else(|| disk_usage(&path).unwrap_or(0));
-            candidates.push((last_used.unwrap_or(SystemTime::UNIX_EPOCH), path, size));
+            candidates.push(EvictionCandidate {
+                last_used: last_used.unwrap_or(SystemTime::UNIX_EPOCH),
+                path,
+                size,
+            });
         }
         candidates.sort();
-        let sizes = candidates.iter().map(|(_, _, size)| *size);
+        Ok(candidates)
+    }
+
+    /// Evicts unused entries until the store fits in `max_bytes`. Returns the size of the remaining entries.
+    fn remove_unused(&self, max_bytes: u64) -> io::Result<u64> {
+        let candidates = self.eviction_candidates()?;
+        let sizes = candidates.iter().map(|candidate| candidate.size);
         let mut total = sizes.fold(0u64, u64::saturating_add);
-        for (_, path, size) in candidates {
+
+        for EvictionCandidate { path, size, .. } in candidates {
             if total <= max_bytes {
                 break;
             }
@@ -207,6 +239,7 @@ impl ContentStore {
         if flock(&lock, FlockOperation::NonBlockingLockExclusive).is_err() || !is_same_file(&lock, &marker) {
             return Ok(false);
         }
+
         // Rename first, so that no reader sees a partly deleted entry.
         let trash = self.staging_dir()?;
         fs::rename(entry, trash.path().join("unused"))?;
@@ -214,6 +247,7 @@ impl ContentStore {
         Ok(true)
     }
 
+    /// Removes the index files whose entries no longer exist.
     fn prune_index<T: DeserializeOwned>(&self, entry_path: impl Fn(T) -> Option<PathBuf>) -> io::Result<()> {
         let Ok(entries) = fs::read_dir(self.index_dir()) else {
             return Ok(());
@@ -222,9 +256,8 @@ impl ContentStore {
             let entry = entry?;
             let value = fs::read(entry.path()).unwrap_or_default();
             let entry_path = serde_json::from_slice(&value).ok().and_then(&entry_path);
-            if !entry_path.is_some_and(|entry_path| entry_path.is_dir())
-                && is_older_than(&entry, GRACE_SECONDS)
-            {
+            let has_entry = entry_path.is_some_and(|entry_path| entry_path.is_dir());
+            if !has_entry && is_older_than(&entry, GRACE_SECONDS) {
                 let _ = fs::remove_file(entry.path());
             }
         }

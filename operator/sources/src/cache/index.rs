@@ -76,14 +76,16 @@ impl Cache {
         let Some(entry) = entry.filter(is_valid) else {
             return Ok(None);
         };
+
         let attachment = match &entry.attachment {
             Some(digest) => self.read_attachment(digest),
             None => Some(Attachment::default()),
         };
-        let (Some(mut content), Some(attachment)) = (self.find(&entry.digest, &entry.revision)?, attachment)
-        else {
+        let content = self.find(&entry.digest, &entry.revision)?;
+        let (Some(mut content), Some(attachment)) = (content, attachment) else {
             return Ok(None);
         };
+
         content.commit = entry.commit.map(Arc::new);
         content.substitutions = Arc::new(attachment.substitutions);
         Ok(Some((content, attachment.conflicts)))
@@ -94,12 +96,14 @@ impl Cache {
         if *attachment == Attachment::default() {
             return Ok(None);
         }
+
         let staging = self.staging()?;
         let dir = &staging.tree_dir;
         let attempt = || {
             fs::write(dir.join(ATTACHMENT_FILE), serde_json::to_vec(attachment)?)?;
             digest_of_files(dir)
         };
+
         let tree = Tree {
             digest: attempt().map_err(|error| self.access_error(&error))?,
             substitutions: Substitutions::default(),

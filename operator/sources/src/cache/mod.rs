@@ -118,29 +118,12 @@ impl Cache {
     pub(crate) fn insert(&self, staging: &Staging, tree: Tree, revision: &str) -> Result<Content> {
         let digest = tree.digest;
         let target = self.entry_path(&digest)?;
-        let attempt = || {
-            let mut in_use = self.store.lock(&target)?;
-            if target.is_dir() && digest_of_files(&target).is_ok_and(|actual| actual == digest) {
-                return Ok(in_use);
-            }
-            let size = disk_usage(&staging.tree_dir)?;
-            if target.is_dir() {
-                // The existing entry is corrupt. Moving it does not affect files that are already open.
-                let trash = staging.scratch().join("damaged");
-                fs::rename(&target, trash)?;
-            }
-            match fs::rename(&staging.tree_dir, &target) {
-                // A concurrent download inserted the same content first.
-                Err(_) if target.is_dir() => {}
-                renamed => renamed?,
-            }
-            in_use.set_len(0)?;
-            in_use.write_all(size.to_string().as_bytes())?;
-            Ok(in_use)
-        };
-        let in_use = attempt().map_err(|error: io::Error| self.access_error(&error))?;
+        let in_use = self
+            .move_into_place(staging, &target, &digest)
+            .map_err(|error| self.access_error(&error))?;
         self.verified.lock().insert(digest.clone());
         self.clean();
+
         Ok(Content {
             folder: target,
             digest,
@@ -149,6 +132,30 @@ impl Cache {
             substitutions: Arc::new(tree.substitutions),
             _in_use: Arc::new(in_use),
         })
+    }
+
+    /// Renames the staged tree to `target`, unless an intact entry is already there. Returns the entry's locked marker.
+    fn move_into_place(&self, staging: &Staging, target: &Path, digest: &str) -> io::Result<File> {
+        let mut marker = self.store.lock(target)?;
+        if target.is_dir() && digest_of_files(target).is_ok_and(|actual| actual == digest) {
+            return Ok(marker);
+        }
+
+        let size = disk_usage(&staging.tree_dir)?;
+        if target.is_dir() {
+            // The existing entry is corrupt. Moving it does not affect files that are already open.
+            let trash = staging.scratch().join("damaged");
+            fs::rename(target, trash)?;
+        }
+        match fs::rename(&staging.tree_dir, target) {
+            // A concurrent download inserted the same content first.
+            Err(_) if target.is_dir() => {}
+            renamed => renamed?,
+        }
+
+        marker.set_len(0)?;
+        marker.write_all(size.to_string().as_bytes())?;
+        Ok(marker)
     }
 
     /// Looks up content by digest. A corrupt entry counts as missing.
@@ -166,10 +173,12 @@ impl Cache {
         if !dir.is_dir() {
             return Ok(None);
         }
+
         let is_verified = self.verified.lock().contains(digest);
         if !is_verified && !digest_of_files(&dir).is_ok_and(|actual| actual == digest) {
             return Ok(None);
         }
+
         self.verified.lock().insert(digest.to_owned());
         Ok(Some(Content {
             folder: dir,

@@ -88,6 +88,7 @@ impl ApiClient {
             // The timeout below expires first. The error for this deadline describes a download.
             deadline: Instant::now() + 2 * TIMEOUT,
         };
+
         let exchange = async {
             let mut response = http
                 .send_displayed_as(&address, &displayed, &auth, &request)
@@ -103,6 +104,7 @@ impl ApiClient {
         })
     }
 
+    /// The client that also trusts `authorities`. It is cached, so that its connections are reused.
     fn client_for(&self, authorities: Option<&[u8]>) -> Result<HttpClient> {
         let Some(pem) = authorities else {
             return Ok(self.http.clone());
@@ -111,6 +113,7 @@ impl ApiClient {
         if let Some((_, client)) = clients.iter().find(|(trusted, _)| trusted.as_slice() == pem) {
             return Ok(client.clone());
         }
+
         let client = self.http.with_authorities(pem)?;
         if clients.len() == MAX_PRIVATE_CLIENTS {
             clients.pop_front();
@@ -186,7 +189,7 @@ impl ApiResponse {
     }
 }
 
-/// Makes every check of a URL that later steps make, because their errors can quote its path.
+/// Parses a URL, and makes every check that later steps would make, because their errors can quote its path.
 fn parse_url(text: &str) -> Result<Address> {
     let is_uri = |url: Url| url.as_str().parse::<Uri>().is_ok();
     let is_valid = |address: &Address| address.http_url().is_ok_and(is_uri);

@@ -167,6 +167,7 @@ impl Reply {
                 self.response.address
             )));
         }
+
         let auth = if address.origin() == self.response.address.origin() {
             self.auth.clone()
         } else {

@@ -33,7 +33,8 @@ impl OciRepository<'_> {
     /// Downloads a manifest or index by tag or digest. A digest is verified.
     pub async fn manifest(&mut self, reference: &str, media_type: &'static str) -> Result<Vec<u8>> {
         let (digest, bytes) = self.repository.document(reference, media_type).await?;
-        if reference.contains(':') && digest != reference {
+        let is_digest = reference.contains(':');
+        if is_digest && digest != reference {
             return Err(self.repository.digest_mismatch(&digest, reference));
         }
         Ok(bytes)

@@ -47,6 +47,7 @@ impl Blobs {
                 listing.insert(path, Entry::File(file));
             }
         }
+
         for (path, target) in &substitutions.links {
             listing.insert(path.clone(), Entry::Link(target.clone()));
         }

@@ -12,7 +12,10 @@ use crate::{
     egress::EgressPolicy,
     error::Result,
     flux,
-    git::{GitSource, client::GitClient},
+    git::{
+        GitSource,
+        client::{GitClient, GitImplementation},
+    },
     http::HttpClient,
     limits::Limits,
     oci::{self, OciSource},
@@ -24,7 +27,7 @@ use crate::{
 pub struct Fetcher {
     http: HttpClient,
     cache: Cache,
-    use_git_command: bool,
+    git: GitImplementation,
     public_registry: PublicRegistry,
 }
 
@@ -34,7 +37,7 @@ impl Fetcher {
         Ok(Self {
             cache: Cache::new(cache, limits.clone())?,
             http: HttpClient::new(egress, limits)?,
-            use_git_command: false,
+            git: GitImplementation::BuiltIn,
             public_registry: PublicRegistry::default(),
         })
     }
@@ -42,7 +45,7 @@ impl Fetcher {
     /// Uses the installed `git` command, as Terraform does, with the user's SSH agent, SSH configuration and credential
     /// helpers. Of the credentials that the caller passes, git then receives only an SSH private key.
     pub fn with_git_program(mut self) -> Self {
-        self.use_git_command = true;
+        self.git = GitImplementation::Command;
         self
     }
 
@@ -79,9 +82,10 @@ impl Fetcher {
         operation: fn(&GitClient, &GitSource) -> Result<T>,
     ) -> Result<T> {
         let auth = CredentialScope::for_origin(&source.address()?, credentials.clone());
-        let (source, use_command) = (source.clone(), self.use_git_command);
+        let source = source.clone();
+        let implementation = self.git;
         run_blocking(&self.context(), move |context| {
-            operation(&GitClient::new(context, auth, use_command), &source)
+            operation(&GitClient::new(context, auth, implementation), &source)
         })
         .await
     }
@@ -108,7 +112,9 @@ impl Fetcher {
     /// The arguments should come from [`Self::git`]. In content from [`Self::cached`], links count as ordinary files.
     /// Some merges that Git completes are reported as conflicts; see [`Merged::conflicts`].
     pub async fn merge(&self, ancestor: &Content, target: &Content, head: &Content) -> Result<Merged> {
-        let (ancestor, target, head) = (ancestor.clone(), target.clone(), head.clone());
+        let ancestor = ancestor.clone();
+        let target = target.clone();
+        let head = head.clone();
         run_blocking(&self.context(), move |context| {
             derive::merge(&context, &ancestor, &target, &head)
         })
@@ -126,7 +132,8 @@ impl Fetcher {
         ignore: Option<&str>,
         sparse_checkout: &[String],
     ) -> Result<Content> {
-        let (checkout, sparse_checkout) = (checkout.clone(), sparse_checkout.to_vec());
+        let checkout = checkout.clone();
+        let sparse_checkout = sparse_checkout.to_vec();
         let ignore = ignore.unwrap_or_default().to_owned();
         run_blocking(&self.context(), move |context| {
             derive::flux_artifact(&context, &checkout, &ignore, &sparse_checkout)
@@ -137,7 +144,8 @@ impl Fetcher {
     /// Looks up cached content without contacting its source. The digest must come from trusted storage, because this
     /// method performs no access check.
     pub async fn cached(&self, digest: &str, revision: &str) -> Result<Option<Content>> {
-        let (digest, revision) = (digest.to_owned(), revision.to_owned());
+        let digest = digest.to_owned();
+        let revision = revision.to_owned();
         run_blocking(&self.context(), move |context| {
             context.cache.find(&digest, &revision)
         })

@@ -62,7 +62,8 @@ impl Fetcher {
         let commit = pin
             .map(|pin| &*pin.revision)
             .filter(|text| parse_commit_id(text).is_some());
-        let mut package = PackageFetch::new(self.context(), credentials, commit, self.use_git_command);
+        let mut package = PackageFetch::new(self.context(), credentials, commit, self.git);
+
         let (content, version, package_folder) = match source {
             ModuleSource::Local(path) => {
                 return Err(FetchError::invalid(format!(
@@ -84,12 +85,14 @@ impl Fetcher {
                     Some(version) => version,
                     None => registry.select_version(module, version).await?,
                 };
+
                 on_download(&name, Some(&version));
                 let remote = registry.locate(module, &version).await?;
                 let content = package.fetch(&remote).await?;
                 (content, Some(version), remote.folder.to_string())
             }
         };
+
         if let Some(pin) = pin
             && pin.digest != content.digest
         {
@@ -102,6 +105,7 @@ impl Fetcher {
             ))
             .into());
         }
+
         let pin = Pin {
             source: name,
             version: version.map(|version| version.to_string()),
@@ -114,6 +118,7 @@ impl Fetcher {
     }
 }
 
+/// The module's directory in its package. `prefix` is the directory that a registry returned with the package.
 fn module_subdir(source: &ModuleSource, prefix: &str, content: &Content) -> Result<String, ModuleError> {
     let subdir = match source {
         ModuleSource::Local(_) => "",
@@ -131,6 +136,7 @@ fn pinned_version(pin: &Pin) -> Option<Version> {
     pin.version.as_deref()?.parse().ok()
 }
 
+/// Whether `pin` is for this source, and its version is still allowed.
 fn pin_applies(pin: &Pin, source: &ModuleSource, constraints: &Constraints) -> bool {
     // A local path is never pinned, so that edits take effect as they do with Terraform's symbolic link.
     if let ModuleSource::Remote(package) = source
@@ -139,6 +145,7 @@ fn pin_applies(pin: &Pin, source: &ModuleSource, constraints: &Constraints) -> b
     {
         return false;
     }
+
     let is_allowed = pinned_version(pin).is_some_and(|version| constraints.allow(&version));
     pin.source == package_name(source) && (pin.version.is_none() || is_allowed)
 }

@@ -45,6 +45,7 @@ impl<'a> ObjectDatabase<'a> {
         }
     }
 
+    /// Decodes an object, and returns its kind and data.
     fn find(&mut self, id: &oid) -> Result<(Kind, Vec<u8>)> {
         let corrupt = |reason: String| {
             FetchError::refused(format!("Git object {id} from the server is corrupt: {reason}."))
@@ -93,19 +94,22 @@ impl<'a> ObjectDatabase<'a> {
         )))
     }
 
+    /// Finds the only commit whose ID starts with `prefix`.
     pub(crate) fn find_commit_by_prefix(&mut self, prefix: &str) -> Result<ObjectId> {
-        let mut commits = Vec::new();
         let candidates: Vec<ObjectId> = self
             .bundles
             .iter()
             .flat_map(|bundle| bundle.index.iter().map(|entry| entry.oid))
             .filter(|id| id.to_string().starts_with(prefix))
             .collect();
+        let mut commits = Vec::new();
         for id in candidates {
-            if matches!(self.find(&id)?.0, Kind::Commit) {
+            let (kind, _) = self.find(&id)?;
+            if kind == Kind::Commit {
                 commits.push(id);
             }
         }
+
         match &*commits {
             [id] => Ok(*id),
             [] => Err(FetchError::absent(format!(
@@ -129,6 +133,8 @@ impl<'a> ObjectDatabase<'a> {
         let root = CommitRefIter::from_bytes(commit, gix_hash::Kind::Sha1)
             .tree_id()
             .map_err(|_| FetchError::refused("The git server sent a corrupt commit."))?;
+
+        // The path and commit of each submodule.
         let mut gitlinks = Vec::new();
         let mut gitmodules = None;
         let mut dirs = vec![(prefix.to_owned(), root)];
@@ -141,25 +147,15 @@ impl<'a> ObjectDatabase<'a> {
             if !dir.is_empty() {
                 tree.add_dir(&dir)?;
             }
+
             for entry in TreeRefIter::from_bytes(&data, gix_hash::Kind::Sha1) {
                 let entry = entry.map_err(|_| corrupt())?;
                 let Ok(name) = std::str::from_utf8(entry.filename) else {
-                    let name = String::from_utf8_lossy(entry.filename);
-                    let message = format!(
-                        "The repository contains a file name that is not UTF-8: {}. Rename it.",
-                        quoted(&name)
-                    );
-                    tree.omit(&dir, &name, &message)?;
+                    omit_non_utf8(tree, &dir, entry.filename)?;
                     continue;
                 };
-                // Like git, reject an entry that would create a `.git` directory.
-                let is_git_dir = name.trim_end_matches(['.', ' ']).eq_ignore_ascii_case(".git");
-                if is_git_dir || name.contains('/') || matches!(name, "" | "." | "..") {
-                    let name = quoted(name);
-                    return Err(FetchError::refused(format!(
-                        "The repository contains a file with the forbidden name {name}."
-                    )));
-                }
+                check_name(name)?;
+
                 let path = join_path(&dir, name);
                 match entry.mode.kind() {
                     EntryKind::Tree => dirs.push((path, entry.oid.to_owned())),
@@ -182,16 +178,46 @@ impl<'a> ObjectDatabase<'a> {
                 }
             }
         }
-        let urls = submodule_urls(gitmodules.as_deref().unwrap_or_default());
-        let submodule = |(path, commit): (String, ObjectId)| {
-            let relative = path.strip_prefix(prefix).unwrap_or(&path).trim_start_matches('/');
-            // Like git, skip a submodule that `.gitmodules` does not list.
-            Some(Submodule {
-                url: urls.get(relative)?.clone(),
-                path,
-                commit,
-            })
-        };
-        Ok(gitlinks.into_iter().filter_map(submodule).collect())
+
+        Ok(listed_submodules(
+            gitlinks,
+            gitmodules.as_deref().unwrap_or_default(),
+            prefix,
+        ))
     }
+}
+
+fn omit_non_utf8(tree: &mut TreeBuilder, dir: &str, name: &[u8]) -> Result<()> {
+    let name = String::from_utf8_lossy(name);
+    let message = format!(
+        "The repository contains a file name that is not UTF-8: {}. Rename it.",
+        quoted(&name)
+    );
+    tree.omit(dir, &name, &message)
+}
+
+/// Like git, rejects an entry that would create a `.git` directory or is not a single path component.
+fn check_name(name: &str) -> Result<()> {
+    let is_git_dir = name.trim_end_matches(['.', ' ']).eq_ignore_ascii_case(".git");
+    if is_git_dir || name.contains('/') || matches!(name, "" | "." | "..") {
+        let name = quoted(name);
+        return Err(FetchError::refused(format!(
+            "The repository contains a file with the forbidden name {name}."
+        )));
+    }
+    Ok(())
+}
+
+/// Adds the URLs from `gitmodules` to the submodules of a commit that was written under `prefix`. Like git, skips a
+/// submodule that the file does not list.
+fn listed_submodules(gitlinks: Vec<(String, ObjectId)>, gitmodules: &str, prefix: &str) -> Vec<Submodule> {
+    let urls = submodule_urls(gitmodules);
+    let mut submodules = Vec::new();
+    for (path, commit) in gitlinks {
+        let relative = path.strip_prefix(prefix).unwrap_or(&path).trim_start_matches('/');
+        if let Some(url) = urls.get(relative).cloned() {
+            submodules.push(Submodule { path, url, commit });
+        }
+    }
+    submodules
 }

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use ashlar_net::address::Address;
 use gix_hash::ObjectId;
+use gix_pack::Bundle;
 use tokio::runtime::Handle;
 
 use super::{
@@ -13,7 +14,7 @@ use super::{
     github_token::installation_credentials,
     monitor::TransferMonitor,
     parse_git_url,
-    refs::{FetchTarget, Reference, Refs},
+    refs::{Depth, FetchTarget, Reference, Refs},
     remote::Remote,
 };
 use crate::{
@@ -27,22 +28,44 @@ use crate::{
 
 const MAX_SUBMODULE_DEPTH: usize = 5;
 
+/// Selects the code that speaks the git protocol.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum GitImplementation {
+    /// This crate, with `gix`.
+    BuiltIn,
+    /// The installed `git` command.
+    Command,
+}
+
 /// Performs one git download. Its methods must run on one of Tokio's blocking threads.
 pub(crate) struct GitClient {
     context: FetchContext,
     auth: CredentialScope,
+    implementation: GitImplementation,
+}
 
-    /// Whether to run the installed `git` command.
-    use_command: bool,
+/// A commit whose files have been written.
+struct CheckedOut {
+    commit: ObjectId,
+    submodules: Vec<Submodule>,
+    metadata: CommitMetadata,
 }
 
 impl GitClient {
-    pub(crate) fn new(context: FetchContext, auth: CredentialScope, use_command: bool) -> Self {
+    pub(crate) fn new(
+        context: FetchContext,
+        auth: CredentialScope,
+        implementation: GitImplementation,
+    ) -> Self {
         Self {
             context,
             auth,
-            use_command,
+            implementation,
         }
+    }
+
+    fn uses_command(&self) -> bool {
+        self.implementation == GitImplementation::Command
     }
 
     /// Resolves the source's reference to a commit ID.
@@ -59,7 +82,9 @@ impl GitClient {
         let address = self.validate(source)?;
         // Contact the server even for a cached commit, so that it checks the caller's access.
         let (remote, target) = self.resolve(&address, &source.reference)?;
-        // A tree with submodules is never indexed, because a cache hit would skip the access checks of their servers.
+
+        // The last part of the index key. A download with submodules is indexed only if the commit has none, because a
+        // cache hit would skip the access checks of their servers.
         let submodules = if source.submodules {
             "has no submodules"
         } else {
@@ -73,27 +98,32 @@ impl GitClient {
                 return Ok(content);
             }
         }
+
         let staging = cache.staging()?;
         let mut tree = self.context.tree_builder(&staging);
-        let (commit, nested, metadata) = self.fetch(&address, remote, &target, "", &staging, &mut tree)?;
-        for submodule in nested.iter().filter(|_| source.submodules) {
-            self.fetch_submodule(&address, submodule, 1, &staging, &mut tree)?;
+        let checked_out = self.fetch(&address, remote, &target, "", &staging, &mut tree)?;
+        if source.submodules {
+            for submodule in &checked_out.submodules {
+                self.fetch_submodule(&address, submodule, 1, &staging, &mut tree)?;
+            }
         }
-        let mut content = cache.insert(&staging, tree.finish()?, &commit.to_string())?;
-        content.commit = Some(metadata.into());
-        if !source.submodules || nested.is_empty() {
+
+        let mut content = cache.insert(&staging, tree.finish()?, &checked_out.commit.to_string())?;
+        content.commit = Some(checked_out.metadata.into());
+        if !source.submodules || checked_out.submodules.is_empty() {
             let key = ["git", &repository, &content.revision, submodules];
             cache.write_index(&key, &content)?;
         }
         Ok(content)
     }
 
+    /// Checks the reference and the URL's scheme, and returns the parsed URL.
     fn validate(&self, source: &GitSource) -> Result<Address> {
         source.reference.validate()?;
         let address = source.address()?;
         match &*address.scheme {
             "https" | "http" | "ssh" => Ok(address),
-            "file" if !self.context.http.egress.is_restricted() && self.use_command => Ok(address),
+            "file" if !self.context.http.egress.is_restricted() && self.uses_command() => Ok(address),
             "file" => Err(local_path_error(address)),
             scheme => Err(FetchError::invalid(format!(
                 "The git URL {address} has the unsupported scheme {scheme}. Use https, http or ssh."
@@ -109,7 +139,7 @@ impl GitClient {
     }
 
     fn refs(&self, address: &Address, prefixes: &[String]) -> Result<(Option<Remote>, Refs)> {
-        if self.use_command {
+        if self.uses_command() {
             let refs = self.command(address)?.refs(prefixes)?;
             return Ok((None, refs));
         }
@@ -144,7 +174,7 @@ impl GitClient {
         Remote::handshake(transport, monitor, address.to_string())
     }
 
-    /// Downloads a commit and writes its files under `prefix`. Returns its ID, submodules and metadata.
+    /// Downloads a commit and writes its files under `prefix`.
     fn fetch(
         &self,
         address: &Address,
@@ -153,15 +183,21 @@ impl GitClient {
         prefix: &str,
         staging: &Staging,
         tree: &mut TreeBuilder,
-    ) -> Result<(ObjectId, Vec<Submodule>, CommitMetadata)> {
+    ) -> Result<CheckedOut> {
         let objects_dir = tempfile::tempdir_in(staging.scratch())
             .map_err(|error| FetchError::local("Failed to create a directory for git objects", &error))?;
+
         let (mut objects, id) = self.fetch_objects(address, remote, target, objects_dir.path())?;
         let (id, commit) = objects.peel_to_commit(id)?;
         let submodules = objects.check_out(&commit, prefix, tree)?;
-        Ok((id, submodules, CommitMetadata::parse(&commit)))
+        Ok(CheckedOut {
+            commit: id,
+            submodules,
+            metadata: CommitMetadata::parse(&commit),
+        })
     }
 
+    /// Downloads a submodule of the repository at `parent`, and then its own submodules.
     fn fetch_submodule(
         &self,
         parent: &Address,
@@ -175,20 +211,8 @@ impl GitClient {
                 "The submodules of {parent} are nested deeper than the limit of {MAX_SUBMODULE_DEPTH}."
             )));
         }
-        let url = &submodule.url;
-        let address = if url.starts_with("./") || url.starts_with("../") {
-            // Git resolves a relative URL as if the parent URL were a directory.
-            let dir = Address {
-                path: format!("{}/", parent.path.trim_end_matches('/')),
-                ..parent.clone()
-            };
-            let mut address = dir.join(url)?;
-            address.user.clone_from(&parent.user);
-            address.password.clone_from(&parent.password);
-            address
-        } else {
-            parse_git_url(url)?
-        };
+        let address = submodule_address(parent, &submodule.url)?;
+
         if address.scheme == "file" && parent.scheme != "file" {
             return Err(FetchError::refused(format!(
                 "Submodule {} of {parent} refers to a local path, which is not allowed in a remote \
@@ -198,7 +222,12 @@ impl GitClient {
         }
         let reference = Reference::Commit(submodule.commit.to_string());
         self.validate(&GitSource::new(address.without_userinfo(), reference))?;
-        let remote = (!self.use_command).then(|| self.connect(&address)).transpose()?;
+
+        let remote = if self.uses_command() {
+            None
+        } else {
+            Some(self.connect(&address)?)
+        };
         let target = FetchTarget::Commit(submodule.commit);
         let with_context = |error: FetchError| {
             let path = quoted(&submodule.path);
@@ -206,7 +235,7 @@ impl GitClient {
             FetchError::new(error.kind, text)
         };
         let fetched = self.fetch(&address, remote, &target, &submodule.path, staging, tree);
-        for nested in fetched.map_err(with_context)?.1 {
+        for nested in fetched.map_err(with_context)?.submodules {
             self.fetch_submodule(&address, &nested, depth + 1, staging, tree)
                 .map_err(with_context)?;
         }
@@ -223,8 +252,12 @@ impl GitClient {
     ) -> Result<(ObjectDatabase<'_>, ObjectId)> {
         if let FetchTarget::Advertised { id, .. } | FetchTarget::Commit(id) = *target {
             let fetched = match remote {
-                Some(remote) => remote.fetch_pack(&[id], true, dir).map(|bundle| vec![bundle]),
-                None => self.command(address)?.fetch(&[id.to_string()], true, dir),
+                Some(remote) => remote
+                    .fetch_pack(&[id], Depth::Shallow, dir)
+                    .map(|bundle| vec![bundle]),
+                None => self
+                    .command(address)?
+                    .fetch(&[id.to_string()], Depth::Shallow, dir),
             };
             match fetched {
                 Ok(bundles) => return Ok((ObjectDatabase::new(&self.context, bundles), id)),
@@ -235,26 +268,50 @@ impl GitClient {
                 Err(error) => return Err(error),
             }
         }
-        let prefixes = ["refs/heads/", "refs/tags/"].map(str::to_owned);
-        let history_dir = dir.join("all");
-        std::fs::create_dir(&history_dir)
-            .map_err(|error| FetchError::local("Failed to create a directory for git objects", &error))?;
-        let (remote, refs) = self.refs(address, &prefixes)?;
-        let is_wanted = |name: &str| prefixes.iter().any(|prefix| name.starts_with(prefix));
-        let wanted = refs.0.iter().filter(|reference| is_wanted(&reference.name));
-        let ids: Vec<ObjectId> = wanted.map(|reference| reference.id).collect();
-        let bundles = match remote {
-            Some(remote) => vec![remote.fetch_pack(&ids, false, &history_dir)?],
-            None => {
-                let specs = prefixes.map(|prefix| format!("{prefix}*"));
-                self.command(address)?.fetch(&specs, false, &history_dir)?
-            }
-        };
-        let mut objects = ObjectDatabase::new(&self.context, bundles);
+
+        let mut objects = ObjectDatabase::new(&self.context, self.fetch_history(address, dir)?);
+
         let id = match target {
             FetchTarget::Advertised { id, .. } | FetchTarget::Commit(id) => *id,
             FetchTarget::CommitPrefix(prefix) => objects.find_commit_by_prefix(prefix)?,
         };
         Ok((objects, id))
     }
+
+    /// Downloads the history of all branches and tags into a subdirectory of `dir`.
+    fn fetch_history(&self, address: &Address, dir: &Path) -> Result<Vec<Bundle>> {
+        let history_dir = dir.join("all");
+        std::fs::create_dir(&history_dir)
+            .map_err(|error| FetchError::local("Failed to create a directory for git objects", &error))?;
+
+        let prefixes = ["refs/heads/", "refs/tags/"].map(str::to_owned);
+        let (remote, refs) = self.refs(address, &prefixes)?;
+        let Some(remote) = remote else {
+            let refspecs = prefixes.map(|prefix| format!("{prefix}*"));
+            return self.command(address)?.fetch(&refspecs, Depth::Full, &history_dir);
+        };
+
+        let is_wanted = |name: &str| prefixes.iter().any(|prefix| name.starts_with(prefix));
+        let wanted = refs.0.iter().filter(|reference| is_wanted(&reference.name));
+        let ids: Vec<ObjectId> = wanted.map(|reference| reference.id).collect();
+        Ok(vec![remote.fetch_pack(&ids, Depth::Full, &history_dir)?])
+    }
+}
+
+/// Resolves the URL of a submodule. A relative one inherits the user and password of `parent`.
+fn submodule_address(parent: &Address, url: &str) -> Result<Address> {
+    let is_relative = url.starts_with("./") || url.starts_with("../");
+    if !is_relative {
+        return parse_git_url(url);
+    }
+
+    // Git resolves a relative URL as if the parent URL were a directory.
+    let dir = Address {
+        path: format!("{}/", parent.path.trim_end_matches('/')),
+        ..parent.clone()
+    };
+    let mut address = dir.join(url)?;
+    address.user.clone_from(&parent.user);
+    address.password.clone_from(&parent.password);
+    Ok(address)
 }

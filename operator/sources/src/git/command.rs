@@ -14,7 +14,7 @@ use ashlar_port::explain_spawn_error;
 use gix_hash::ObjectId;
 use tempfile::NamedTempFile;
 
-use super::refs::{Ref, Refs};
+use super::refs::{Depth, Ref, Refs};
 use crate::{
     context::FetchContext,
     error::{FetchError, Result},
@@ -23,6 +23,22 @@ use crate::{
 
 /// Size limit for each of git's output streams.
 const MAX_OUTPUT_BYTES: u64 = 64 << 20;
+
+/// Parts of git's error output, in lowercase, that indicate rejected credentials.
+const DENIED_PHRASES: [&str; 4] = [
+    "authentication failed",
+    "permission denied",
+    "could not read username",
+    "host key verification",
+];
+/// Parts that indicate a missing repository, reference or object.
+const ABSENT_PHRASES: [&str; 5] = [
+    "not found",
+    "does not exist",
+    "does not appear to be a git repository",
+    "couldn't find remote ref",
+    "not our ref",
+];
 
 /// Runs `git` against one remote repository.
 pub(crate) struct GitCommand<'a> {
@@ -66,42 +82,24 @@ impl<'a> GitCommand<'a> {
                 git.arg(prefix).arg(format!("{prefix}^{{}}"));
             }
         }
+
         let output = self.run(git)?;
-        let mut refs = Vec::<Ref>::new();
-        for line in String::from_utf8_lossy(&output).lines() {
-            let parsed = line
-                .split_once('\t')
-                .map(|(id, name)| (ObjectId::from_hex(id.as_bytes()), name));
-            let Some((Ok(id), name)) = parsed else { continue };
-            match name.strip_suffix("^{}") {
-                Some(name) => {
-                    if let Some(tag) = refs.iter_mut().find(|reference| reference.name == name) {
-                        tag.peeled = Some(id);
-                    }
-                }
-                None => refs.push(Ref {
-                    name: name.to_owned(),
-                    id,
-                    peeled: None,
-                }),
-            }
-        }
-        Ok(Refs(refs))
+        Ok(parse_refs(&String::from_utf8_lossy(&output)))
     }
 
     /// Fetches commit IDs or reference patterns into a new bare repository in `dir`.
     pub(crate) fn fetch(
         &self,
         refspecs: &[String],
-        shallow: bool,
+        depth: Depth,
         dir: &Path,
     ) -> Result<Vec<gix_pack::Bundle>> {
-        let address = self.address;
         let repository = dir.join("repository");
         let mut init = self.git();
         init.args(["init", "--quiet", "--bare", "--object-format=sha1", "--"])
             .arg(&repository);
         self.run(init)?;
+
         let mut fetch = self.git();
         fetch.arg("-C").arg(&repository);
         // Store the objects as a pack, because the checkout cannot read loose objects.
@@ -115,7 +113,7 @@ impl<'a> GitCommand<'a> {
             "--no-write-fetch-head",
             "--no-recurse-submodules",
         ]);
-        if shallow {
+        if depth == Depth::Shallow {
             fetch.arg("--depth=1");
         }
         fetch.arg("--").arg(self.address.with_userinfo());
@@ -128,14 +126,20 @@ impl<'a> GitCommand<'a> {
             fetch.arg(format!("{refspec}:{target}"));
         }
         self.run(fetch)?;
-        let mut bundles = Vec::new();
-        let packs = repository.join("objects/pack");
+
+        self.open_packs(&repository.join("objects/pack"))
+    }
+
+    fn open_packs(&self, dir: &Path) -> Result<Vec<gix_pack::Bundle>> {
+        let address = self.address;
         let unreadable = |reason: String| {
             FetchError::refused(format!(
                 "Failed to read the git objects fetched from {address}: {reason}."
             ))
         };
-        for entry in std::fs::read_dir(&packs).map_err(|error| unreadable(error.to_string()))? {
+
+        let mut bundles = Vec::new();
+        for entry in std::fs::read_dir(dir).map_err(|error| unreadable(error.to_string()))? {
             let path = entry.map_err(|error| unreadable(error.to_string()))?.path();
             if path.extension().is_some_and(|extension| extension == "idx") {
                 let bundle = gix_pack::Bundle::at(&path, gix_hash::Kind::Sha1);
@@ -145,6 +149,7 @@ impl<'a> GitCommand<'a> {
         Ok(bundles)
     }
 
+    /// A `git` command without arguments, which ignores any repository that the environment selects.
     fn git(&self) -> Command {
         let mut git = Command::new("git");
         if let Some(key) = &self.key {
@@ -165,50 +170,90 @@ impl<'a> GitCommand<'a> {
         git
     }
 
+    /// Runs a command until the deadline, and returns its standard output.
     fn run(&self, mut git: Command) -> Result<Vec<u8>> {
-        let (address, deadline) = (self.address, self.context.deadline);
+        let address = self.address;
         let mut child = git.spawn().map_err(explain_spawn_error).map_err(|error| {
             let context = format!("Fetching {address} requires `git` on PATH, but it failed to start");
             FetchError::local(&context, &error)
         })?;
+
         let stderr = child.stderr.take().map(spawn_reader).transpose();
         let output = child.stdout.take().map(spawn_reader).transpose();
         let (stderr, output) = match (stderr, output) {
             (Ok(stderr), Ok(output)) => (stderr, output),
             (Err(error), _) | (_, Err(error)) => {
-                let _ = child.kill();
-                let _ = child.wait();
+                kill(&mut child);
                 let context = "Failed to start a thread for the output of `git`";
                 return Err(FetchError::local(context, &explain_spawn_error(error)));
             }
         };
-        let succeeded = wait(&mut child, deadline);
-        if succeeded.is_none() {
-            let _ = child.kill();
-            let _ = child.wait();
+
+        let exit = wait(&mut child, self.context.deadline);
+        if exit == Exit::TimedOut {
+            kill(&mut child);
         }
         let join = |thread: Option<JoinHandle<Vec<u8>>>| {
             thread.and_then(|thread| thread.join().ok()).unwrap_or_default()
         };
-        let (output, stderr) = (join(output), join(stderr));
-        match succeeded {
-            None => Err(timeout_error(&self.context.http.limits)),
-            Some(true) => Ok(output),
-            Some(false) => Err(command_error(address, &String::from_utf8_lossy(&stderr))),
+        let output = join(output);
+        let stderr = join(stderr);
+        match exit {
+            Exit::Succeeded => Ok(output),
+            Exit::Failed => Err(command_error(address, &String::from_utf8_lossy(&stderr))),
+            Exit::TimedOut => Err(timeout_error(&self.context.http.limits)),
         }
     }
 }
 
-/// Returns whether the process succeeded, or `None` if the deadline passed.
-fn wait(child: &mut Child, deadline: Instant) -> Option<bool> {
-    loop {
-        match child.try_wait() {
-            Ok(Some(status)) => return Some(status.success()),
-            Ok(None) if Instant::now() < deadline => std::thread::sleep(Duration::from_millis(10)),
-            Ok(None) => return None,
-            Err(_) => return Some(false),
+/// Parses the lines `ID<tab>NAME` of `git ls-remote`. The target of an annotated tag follows it as `NAME^{}`.
+fn parse_refs(output: &str) -> Refs {
+    let mut refs = Vec::<Ref>::new();
+    for line in output.lines() {
+        let Some((id, name)) = line.split_once('\t') else {
+            continue;
+        };
+        let Ok(id) = ObjectId::from_hex(id.as_bytes()) else {
+            continue;
+        };
+        match name.strip_suffix("^{}") {
+            Some(name) => {
+                if let Some(tag) = refs.iter_mut().find(|reference| reference.name == name) {
+                    tag.peeled = Some(id);
+                }
+            }
+            None => refs.push(Ref {
+                name: name.to_owned(),
+                id,
+                peeled: None,
+            }),
         }
     }
+    Refs(refs)
+}
+
+#[derive(PartialEq)]
+enum Exit {
+    Succeeded,
+    Failed,
+    /// The process was still running at the deadline.
+    TimedOut,
+}
+
+fn wait(child: &mut Child, deadline: Instant) -> Exit {
+    loop {
+        match child.try_wait() {
+            Ok(Some(status)) if status.success() => return Exit::Succeeded,
+            Ok(Some(_)) | Err(_) => return Exit::Failed,
+            Ok(None) if Instant::now() < deadline => std::thread::sleep(Duration::from_millis(10)),
+            Ok(None) => return Exit::TimedOut,
+        }
+    }
+}
+
+fn kill(child: &mut Child) {
+    let _ = child.kill();
+    let _ = child.wait();
 }
 
 fn spawn_reader(reader: impl Read + Send + 'static) -> io::Result<JoinHandle<Vec<u8>>> {
@@ -231,22 +276,12 @@ fn command_error(address: &Address, stderr: &str) -> FetchError {
     if let Some(secret) = address.password.as_deref().or(user) {
         stderr = stderr.replace(&encode(secret), "***").replace(secret, "***");
     }
+
     let text = format!("Failed to fetch {address}. Git reported: {stderr}");
     let mentions = |parts: &[&str]| parts.iter().any(|part| lower.contains(part));
-    if mentions(&[
-        "authentication failed",
-        "permission denied",
-        "could not read username",
-        "host key verification",
-    ]) {
+    if mentions(&DENIED_PHRASES) {
         FetchError::denied(text)
-    } else if mentions(&[
-        "not found",
-        "does not exist",
-        "does not appear to be a git repository",
-        "couldn't find remote ref",
-        "not our ref",
-    ]) {
+    } else if mentions(&ABSENT_PHRASES) {
         FetchError::absent(text)
     } else {
         FetchError::unreachable(text)

@@ -9,12 +9,18 @@ const MAX_BYTES: usize = 8 << 20;
 /// The approximate size of an entry without its data.
 const ENTRY_BYTES: usize = 128;
 
-/// It is emptied whenever it is full.
+/// Decoded objects. The cache is emptied whenever it is full.
 #[derive(Default)]
 pub(super) struct DeltaCache {
     /// By pack and offset.
-    objects: HashMap<(u32, u64), (Vec<u8>, Kind, usize)>,
+    objects: HashMap<(u32, u64), DecodedObject>,
     bytes: usize,
+}
+
+struct DecodedObject {
+    data: Vec<u8>,
+    kind: Kind,
+    packed_size: usize,
 }
 
 impl DecodeEntry for DeltaCache {
@@ -26,15 +32,20 @@ impl DecodeEntry for DeltaCache {
         if self.bytes + size > MAX_BYTES {
             *self = Self::default();
         }
+
         self.bytes += size;
-        self.objects
-            .insert((pack, offset), (data.to_vec(), kind, packed_size));
+        let object = DecodedObject {
+            data: data.to_vec(),
+            kind,
+            packed_size,
+        };
+        self.objects.insert((pack, offset), object);
     }
 
     fn get(&mut self, pack: u32, offset: u64, out: &mut Vec<u8>) -> Option<(Kind, usize)> {
-        let (data, kind, packed_size) = self.objects.get(&(pack, offset))?;
-        out.clone_from(data);
-        Some((*kind, *packed_size))
+        let object = self.objects.get(&(pack, offset))?;
+        out.clone_from(&object.data);
+        Some((object.kind, object.packed_size))
     }
 }
 

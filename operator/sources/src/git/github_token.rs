@@ -26,6 +26,7 @@ pub(super) async fn installation_credentials(
             app.api
         )));
     }
+
     let jwt = app.jwt(jiff::Timestamp::now().as_second())?;
     let auth = CredentialScope::bearer(&app.api, Some(jwt), trust);
     let mut exchange = TokenExchange::new(app, &[("contents", "read")], None);
@@ -35,6 +36,7 @@ pub(super) async fn installation_credentials(
         if let Some(body) = body {
             request = request.into_post("application/json", body);
         }
+
         let address = app.api.join(&path)?;
         let http = &context.http;
         let mut response = http.send_without_redirects(&address, &auth, &request).await?;
@@ -43,6 +45,7 @@ pub(super) async fn installation_credentials(
         } else {
             Vec::new()
         };
+
         match exchange.receive(response.status.as_u16(), &body) {
             ExchangeProgress::Continue => {}
             ExchangeProgress::Done { token, .. } => {

@@ -42,10 +42,12 @@ pub(crate) fn transport(
     };
     let url = gix_url::parse(gix_error::bstr::BStr::new(&address.without_userinfo()))
         .map_err(|_| FetchError::invalid(format!("{address} is not a valid git repository URL.")))?;
-    let transport = HttpTransport::new_http(client, url, Protocol::V2, false);
+    let trace_packets = false;
+    let transport = HttpTransport::new_http(client, url, Protocol::V2, trace_packets);
     Ok(Box::new(transport))
 }
 
+/// Sends the HTTP requests of `gix` for one repository.
 #[derive(Clone)]
 struct Connection {
     http: HttpClient,
@@ -58,6 +60,7 @@ struct Connection {
 }
 
 impl Connection {
+    /// A request with `headers`, which are lines of the form `NAME: VALUE`.
     fn request(&self, method: Method, headers: impl IntoIterator<Item = impl AsRef<str>>) -> Request {
         let mut request = Request::get(self.monitor.deadline);
         request.method = method;
@@ -72,6 +75,7 @@ impl Connection {
         request
     }
 
+    /// Parses `url`, and adds the repository's user and password if it has the same origin.
     fn address(&self, url: &str) -> Result<Address> {
         let mut address = Address::parse(url)?;
         if address.origin() == self.repository.origin() {
@@ -90,10 +94,12 @@ impl Connection {
         }))
     }
 
+    /// Requests `url`, which starts with the repository URL `base`. After a redirect, records the new repository URL.
     fn get_blocking(&mut self, url: &str, base: &str, request: Request) -> Result<Response> {
         let address = self.address(url)?;
         let sending = self.http.send(&address, &self.auth, request);
         let response = self.monitor.handle.block_on(sending)?.error_for_status()?;
+
         let final_url = response.address.without_userinfo();
         let tail = url.strip_prefix(base).unwrap_or(url);
         if final_url != address.without_userinfo() {
@@ -175,7 +181,8 @@ struct Exchange {
 impl Exchange {
     fn send(&mut self) -> io::Result<()> {
         if let Some((address, mut request)) = self.unsent.take() {
-            let (connection, monitor) = (&self.connection, &self.connection.monitor);
+            let connection = &self.connection;
+            let monitor = &connection.monitor;
             request.body = std::mem::take(&mut self.request_body).into();
             // Only the initial GET request of a fetch may be redirected.
             let sending = connection

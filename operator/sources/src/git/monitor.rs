@@ -25,6 +25,7 @@ pub(crate) struct TransferMonitor {
     pub(super) limits: Limits,
     pub(super) deadline: Instant,
     pub(super) handle: Handle,
+    /// How many more bytes the transport may receive.
     pub(super) remaining: Arc<AtomicU64>,
     error: Arc<Mutex<Option<FetchError>>>,
 }
@@ -63,12 +64,13 @@ impl TransferMonitor {
     pub(crate) fn count(&self, count: u64) -> io::Result<()> {
         let subtract = |remaining: u64| remaining.checked_sub(count);
         let remaining = self.remaining.fetch_update(Relaxed, Relaxed, subtract);
-        remaining.map(|_| ()).map_err(|_| {
-            self.fail(FetchError::refused(
+        if remaining.is_err() {
+            return Err(self.fail(FetchError::refused(
                 "The git repository exceeds the download size limit. Use a smaller repository or an \
                  archive.",
-            ))
-        })
+            )));
+        }
+        Ok(())
     }
 
     /// Records the first error, and wraps `error` for `gix`.
@@ -79,19 +81,20 @@ impl TransferMonitor {
 
     /// Returns the recorded error if there is one, and otherwise classifies the error from `gix`.
     pub(super) fn to_fetch_error(&self, repository: &str, error: &dyn std::error::Error) -> FetchError {
-        let recorded = self.error.lock().take();
-        recorded.unwrap_or_else(|| {
-            let reason = chain(error);
-            let text = format!("Failed to fetch the git repository {repository}: {reason}.");
-            // The protocol has no error codes, so only the server's text identifies a missing repository or object.
-            let phrases = ["not our ref", "not found", "does not exist", "no such"];
-            let reason = reason.to_lowercase();
-            if phrases.iter().any(|phrase| reason.contains(phrase)) {
-                FetchError::absent(text)
-            } else {
-                FetchError::unreachable(text)
-            }
-        })
+        if let Some(recorded) = self.error.lock().take() {
+            return recorded;
+        }
+
+        let reason = chain(error);
+        let text = format!("Failed to fetch the git repository {repository}: {reason}.");
+        // The protocol has no error codes, so only the server's text identifies a missing repository or object.
+        let phrases = ["not our ref", "not found", "does not exist", "no such"];
+        let reason = reason.to_lowercase();
+        if phrases.iter().any(|phrase| reason.contains(phrase)) {
+            FetchError::absent(text)
+        } else {
+            FetchError::unreachable(text)
+        }
     }
 }
 

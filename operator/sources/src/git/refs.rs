@@ -47,6 +47,14 @@ pub(crate) enum FetchTarget {
     CommitPrefix(String),
 }
 
+/// How much history to request with a target.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Depth {
+    /// Only the commit itself, if the server supports that.
+    Shallow,
+    Full,
+}
+
 impl Reference {
     /// The reference prefixes to list on the server.
     pub(crate) fn prefixes(&self) -> Vec<String> {
@@ -75,6 +83,7 @@ impl Reference {
             }
             Self::Branch(name) | Self::Tag(name) | Self::Name(name) => name,
         };
+
         let is_valid = !name.is_empty()
             && !name.starts_with('-')
             && !name.contains("..")
@@ -91,12 +100,14 @@ impl Reference {
 }
 
 impl Refs {
+    /// Finds the target of `reference`. `repository` names the repository in errors.
     pub(crate) fn resolve(&self, reference: &Reference, repository: &str) -> Result<FetchTarget> {
         let absent = |description: &str| {
             FetchError::absent(format!("The repository {repository} has no {description}."))
         };
         let absent_name = |kind: &str, name: &str| absent(&format!("{kind} {}", quoted(name)));
         let tag = |name: &str| self.find(&format!("refs/tags/{name}"));
+
         match reference {
             Reference::Head => self
                 .find("HEAD")
@@ -147,27 +158,35 @@ fn full_names(name: &str) -> Vec<String> {
     if matches!(name, "HEAD" | "@") {
         return vec!["HEAD".to_owned()];
     }
+
     let mut names = if name.starts_with("refs/") {
         vec![name.to_owned()]
     } else {
-        Vec::from(["refs", "refs/tags", "refs/heads"].map(|prefix| format!("{prefix}/{name}")))
+        ["refs", "refs/tags", "refs/heads"]
+            .map(|prefix| format!("{prefix}/{name}"))
+            .into()
     };
-    let remote_branch = ["refs/remotes/origin/", "remotes/origin/", "origin/"]
-        .into_iter()
-        .find_map(|prefix| name.strip_prefix(prefix))
-        .or((name == "origin").then_some("HEAD"));
-    names.extend(remote_branch.map(|branch| match branch {
-        "HEAD" => branch.to_owned(),
-        _ => format!("refs/heads/{branch}"),
-    }));
+
+    let remote_branch = match name {
+        "origin" => Some("HEAD"),
+        _ => ["refs/remotes/origin/", "remotes/origin/", "origin/"]
+            .into_iter()
+            .find_map(|prefix| name.strip_prefix(prefix)),
+    };
+    match remote_branch {
+        Some("HEAD") => names.push("HEAD".to_owned()),
+        Some(branch) => names.push(format!("refs/heads/{branch}")),
+        None => {}
+    }
     names
 }
 
 /// Parses a full, 40-digit commit ID.
 pub(crate) fn parse_commit_id(text: &str) -> Option<ObjectId> {
-    ObjectId::from_hex(text.as_bytes())
-        .ok()
-        .filter(|_| text.len() == 40)
+    if text.len() != 40 {
+        return None;
+    }
+    ObjectId::from_hex(text.as_bytes()).ok()
 }
 
 #[cfg(test)]

@@ -21,19 +21,21 @@ use gix_utils::progress::Discard;
 
 use super::{
     monitor::TransferMonitor,
-    refs::{Ref, Refs},
+    refs::{Depth, Ref, Refs},
 };
 use crate::{
     error::{FetchError, Result},
     limits::format_bytes,
 };
 
+/// Whether `gix` logs each packet.
+const TRACE_PACKETS: bool = false;
+
 /// An open connection to a git server.
 pub(crate) struct Remote {
     transport: Box<dyn Transport + Send>,
     handshake: Handshake,
     monitor: TransferMonitor,
-
     /// The redacted URL for error messages.
     repository: String,
 }
@@ -56,6 +58,7 @@ impl Remote {
             &mut Discard,
         );
         let handshake = handshake.map_err(|error| monitor.to_fetch_error(&repository, &error))?;
+
         let format = handshake.capabilities.capability("object-format");
         match format.and_then(|format| format.value().map(ToString::to_string)) {
             Some(format) if format != "sha1" => Err(FetchError::invalid(format!(
@@ -78,32 +81,36 @@ impl Remote {
                 let mut filter = RefPrefixes::new();
                 filter.extend(prefixes.iter().map(|prefix| prefix.as_str().into()));
                 LsRefsCommand::new(Some(filter), &self.handshake.capabilities, agent())
-                    .invoke_blocking(&mut self.transport, &mut Discard, false)
+                    .invoke_blocking(&mut self.transport, &mut Discard, TRACE_PACKETS)
                     .map_err(|error| self.monitor.to_fetch_error(&self.repository, &error))?
             }
         };
         Ok(Refs(advertised.into_iter().filter_map(convert_ref).collect()))
     }
 
-    /// Downloads a pack into `dir` and indexes it. `shallow` omits the history if the server supports that.
-    pub(crate) fn fetch_pack(
-        mut self,
-        wants: &[ObjectId],
-        shallow: bool,
-        dir: &Path,
-    ) -> Result<gix_pack::Bundle> {
+    fn supports_shallow(&self) -> bool {
         let capabilities = &self.handshake.capabilities;
-        let can_be_shallow = match self.handshake.server_protocol_version {
+        match self.handshake.server_protocol_version {
             Protocol::V2 => capabilities
                 .capability("fetch")
                 .is_some_and(|fetch| fetch.supports("shallow") == Some(true)),
             Protocol::V0 | Protocol::V1 => capabilities.contains("shallow"),
-        };
-        let shallow = if shallow && can_be_shallow {
+        }
+    }
+
+    /// Downloads a pack into `dir` and indexes it.
+    pub(crate) fn fetch_pack(
+        mut self,
+        wants: &[ObjectId],
+        depth: Depth,
+        dir: &Path,
+    ) -> Result<gix_pack::Bundle> {
+        let shallow = if depth == Depth::Shallow && self.supports_shallow() {
             Shallow::DepthAtRemote(std::num::NonZeroU32::MIN)
         } else {
             Shallow::NoChange
         };
+
         let monitor = &self.monitor;
         monitor
             .remaining
@@ -111,6 +118,7 @@ impl Remote {
         // A small pack can expand enormously, so the deadline also applies to indexing.
         let interrupt = Arc::new(AtomicBool::new(false));
         let guard = monitor.start_watchdog(interrupt.clone());
+
         let mut bundle = None;
         let fetched = gix_protocol::fetch(
             &mut WantsOnly(wants.to_vec()),
@@ -124,7 +132,7 @@ impl Remote {
                 handshake: &mut self.handshake,
                 transport: &mut self.transport,
                 user_agent: agent(),
-                trace_packetlines: false,
+                trace_packetlines: TRACE_PACKETS,
             },
             fetch::Options {
                 shallow_file: dir.join("shallow"),
@@ -135,8 +143,9 @@ impl Remote {
         );
         drop(guard);
         fetched.map_err(|error| self.monitor.to_fetch_error(&self.repository, &error))?;
+
         // The pack is complete, so a failure to close the session does not matter.
-        let _ = gix_protocol::indicate_end_of_interaction(&mut self.transport, false);
+        let _ = gix_protocol::indicate_end_of_interaction(&mut self.transport, TRACE_PACKETS);
         bundle.ok_or_else(|| {
             FetchError::absent(format!(
                 "The git repository {} returned no objects.",
@@ -156,6 +165,8 @@ fn write_pack(
     use gix_error::ErrorExt;
     let limits = &monitor.limits;
     let raise = |error: io::Error| -> gix_error::Error { error.raise() };
+
+    // The last four bytes of the header are the number of objects.
     let mut header = [0; 12];
     pack.read_exact(&mut header).map_err(raise)?;
     let [.., a, b, c, d] = header;
@@ -166,6 +177,7 @@ fn write_pack(
             "The git download contains {objects} objects; the limit is {limit}."
         )))));
     }
+
     let max_object_bytes = usize::try_from(limits.file_bytes).unwrap_or(usize::MAX);
     let options = gix_pack::bundle::write::Options {
         thread_limit: Some(1),

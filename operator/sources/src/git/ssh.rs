@@ -35,6 +35,7 @@ pub(crate) fn transport(
 ) -> Result<Box<dyn Transport + Send>> {
     let credentials = auth.for_address(address).with_url_userinfo(address);
     let (session, channel) = monitor.wait(start_upload_pack(http, &credentials, address))??;
+
     let (read, write) = channel.split();
     let reader = Reader {
         monitor: monitor.clone(),
@@ -49,6 +50,8 @@ pub(crate) fn transport(
         _session: session,
         channel: write,
     };
+
+    let trace_packets = false;
     let connection = Connection::new(
         reader,
         writer,
@@ -56,7 +59,7 @@ pub(crate) fn transport(
         address.path.as_str(),
         None::<(String, Option<u16>)>,
         ConnectMode::Process,
-        false,
+        trace_packets,
     );
     Ok(Box::new(connection))
 }
@@ -69,25 +72,34 @@ async fn start_upload_pack(
     let session = ssh::connect(&http.egress, credentials, address).await?;
     let connection_error = |error: russh::Error| ssh::connection_failed(address, &error);
     let channel = session.channel_open_session().await.map_err(connection_error)?;
+
+    let want_reply = false;
     // A server that ignores this variable uses an older protocol version.
     channel
-        .set_env(false, "GIT_PROTOCOL", "version=2")
+        .set_env(want_reply, "GIT_PROTOCOL", "version=2")
         .await
         .map_err(connection_error)?;
+    channel
+        .exec(want_reply, upload_pack_command(address))
+        .await
+        .map_err(connection_error)?;
+    Ok((session, channel))
+}
+
+/// The shell command that serves the repository, with its path quoted as git quotes it.
+fn upload_pack_command(address: &Address) -> String {
     let path = decode(&address.path);
+    // `/~USER/…` is relative to a home directory.
     let path = if path.starts_with("/~") {
         path.trim_start_matches('/')
     } else {
         &path
     };
     let escaped = path.replace('\'', "'\\''").replace('!', "'\\!'");
-    channel
-        .exec(false, format!("git-upload-pack '{escaped}'"))
-        .await
-        .map_err(connection_error)?;
-    Ok((session, channel))
+    format!("git-upload-pack '{escaped}'")
 }
 
+/// Reads the output of `git-upload-pack`.
 struct Reader {
     monitor: TransferMonitor,
     channel: ChannelReadHalf,
@@ -133,12 +145,14 @@ impl Read for Reader {
                 Some(_) => {}
             }
         }
+
         let count = self.chunk.as_ref().read(buffer)?;
         self.chunk.advance(count);
         Ok(count)
     }
 }
 
+/// Writes the input of `git-upload-pack`.
 struct Writer {
     monitor: TransferMonitor,
     /// Dropping this closes the connection. `gix` drops the reader and the writer together.

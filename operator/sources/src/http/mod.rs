@@ -30,6 +30,7 @@ use crate::{
 
 /// Time allowed for discarding the body of a redirect.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
+const MAX_DRAIN_BYTES: usize = 64 << 10;
 
 /// Clones share their connection pools.
 #[derive(Clone)]
@@ -82,7 +83,8 @@ impl Request {
 impl HttpClient {
     /// Reads the proxy and CA settings from the process environment.
     pub(crate) fn new(egress: EgressPolicy, limits: Limits) -> Result<Self> {
-        let (proxies, trust) = (Arc::new(Proxies::from_env()), Arc::new(TrustStore::from_env()));
+        let proxies = Arc::new(Proxies::from_env());
+        let trust = Arc::new(TrustStore::from_env());
         Ok(Self {
             transport: Transport::new(&egress, &proxies, trust.clone())?,
             egress,
@@ -128,12 +130,15 @@ impl HttpClient {
         let limit = self.limits.redirects;
         for _ in 0..=limit {
             let mut response = self.send_without_redirects(&address, auth, &request).await?;
-            let follow =
+            let is_redirect =
                 request.method == Method::GET && matches!(response.status.as_u16(), 301..=303 | 307 | 308);
-            let location = response.headers.get(header::LOCATION).filter(|_| follow);
-            let Some(location) = location.and_then(|value| value.to_str().ok()) else {
+            if !is_redirect {
+                return Ok(response);
+            }
+            let Some(location) = response.header(header::LOCATION) else {
                 return Ok(response);
             };
+
             let next = address.join(location)?;
             if address.scheme == "https" && next.scheme != "https" {
                 return Err(FetchError::refused(format!(
@@ -141,7 +146,7 @@ impl HttpClient {
                 )));
             }
             // Reading the body lets the connection be reused.
-            let _ = tokio::time::timeout(DRAIN_TIMEOUT, response.read_body(64 << 10)).await;
+            let _ = tokio::time::timeout(DRAIN_TIMEOUT, response.read_body(MAX_DRAIN_BYTES)).await;
             address = next;
         }
         Err(FetchError::refused(format!(
@@ -182,6 +187,7 @@ impl HttpClient {
             value.set_sensitive(true);
             request.headers.insert(header::AUTHORIZATION, value);
         }
+
         let transport = match &credentials.authorities {
             Some(pem) => self.with_authorities(pem)?.transport,
             None => self.transport.clone(),
@@ -190,6 +196,7 @@ impl HttpClient {
         let client_future = transport.client_for(&url, proxy.is_some());
         let client = tokio::time::timeout_at(request.deadline.into(), client_future).await;
         let client = client.map_err(|_| timeout_error(&self.limits))??;
+
         let attempts = Attempts {
             client,
             url,

@@ -85,6 +85,7 @@ impl Response {
         if error.kind != FetchErrorKind::Unreachable || !self.attempts.back_off(None).await {
             return Err(error);
         }
+
         let body = self.attempts.send().await?;
         if body.status() != self.status {
             return Err(error);
@@ -94,19 +95,25 @@ impl Response {
         Ok(())
     }
 
+    /// Makes one attempt to read the body into memory. A large one waits for its turn.
     pub(super) async fn read_body(&mut self, limit: usize) -> Result<Vec<u8>> {
-        let (declared, limit) = (self.body.content_length(), limit as u64);
+        let declared = self.body.content_length();
+        let limit = limit as u64;
         if declared.is_some_and(|declared| declared > limit) {
             return Err(self.too_large("response", limit));
         }
-        let (mut body, mut turn) = (Vec::new(), None);
+
+        let mut body = Vec::new();
+        let mut turn = None;
         while let Some(chunk) = self.chunk().await? {
             let size = (body.len() + chunk.len()) as u64;
             if size > limit {
                 return Err(self.too_large("response", limit));
             }
-            if declared.unwrap_or(size) > SMALL_BYTES
-                && let (None, Some(turns)) = (&turn, &self.attempts.turns)
+            let is_large = declared.unwrap_or(size) > SMALL_BYTES;
+            if is_large
+                && turn.is_none()
+                && let Some(turns) = &self.attempts.turns
             {
                 let next = turns.take(declared.unwrap_or(limit));
                 turn = Some(self.attempts.before_deadline(next).await?);
@@ -116,11 +123,13 @@ impl Response {
         Ok(body)
     }
 
+    /// Makes one attempt to write the body to a file, and returns its size.
     async fn write_body(&mut self, file: &mut File, remaining: u64) -> Result<u64> {
         let limit = self.attempts.limits.package_bytes;
         if self.body.content_length().unwrap_or(0) > remaining {
             return Err(self.too_large("package", limit));
         }
+
         let mut size = 0;
         while let Some(chunk) = self.chunk().await? {
             size += chunk.len() as u64;

@@ -31,6 +31,7 @@ pub(super) struct Attempts {
     /// The URL and proxy for messages, without secrets.
     pub(super) target: String,
     pub(super) limits: Limits,
+    /// The numbers of the remaining retries, counted from 0.
     pub(super) retries: Range<u32>,
     pub(super) turns: Option<Turns>,
 }
@@ -41,6 +42,7 @@ impl Attempts {
             let mut request = reqwest::Request::new(self.request.method.clone(), self.url.clone());
             request.headers_mut().clone_from(&self.request.headers);
             *request.body_mut() = Some(self.request.body.clone().into());
+
             match self.before_deadline(self.client.execute(request)).await? {
                 Ok(response) => {
                     let delay = retry_after(response.status(), response.headers());
@@ -69,21 +71,25 @@ impl Attempts {
         let Some(retry) = self.retries.next() else {
             return false;
         };
-        let delay = requested.unwrap_or((FIRST_DELAY * 2u32.saturating_pow(retry)).min(MAX_DELAY));
+        let exponential = (FIRST_DELAY * 2u32.saturating_pow(retry)).min(MAX_DELAY);
+        let delay = requested.unwrap_or(exponential);
         if delay > MAX_DELAY || Instant::now() + delay >= self.request.deadline {
             return false;
         }
+
         tracing::debug!(url = self.target, ?delay, "retrying HTTP request");
         tokio::time::sleep(delay).await;
         true
     }
 
+    /// Converts the error of a request to a message without secrets.
     pub(super) fn explain(&self, error: reqwest::Error) -> FetchError {
         // The query may contain a token.
         let error = error.without_url();
         if let Some(blocked) = find_cause::<FetchError>(&error) {
             return blocked.clone();
         }
+
         let cause = causes(&error).last().map(ToString::to_string).unwrap_or_default();
         let hint = match find_cause(&error) {
             Some(rustls::Error::InvalidCertificate(rustls::CertificateError::UnknownIssuer)) => {
@@ -127,10 +133,10 @@ fn find_cause<T: Error + 'static>(error: &reqwest::Error) -> Option<&T> {
 
 /// The delay that a 429 or 503 response requests.
 pub(super) fn retry_after(status: StatusCode, headers: &HeaderMap) -> Option<Duration> {
-    let value = headers
-        .get(header::RETRY_AFTER)
-        .filter(|_| matches!(status.as_u16(), 429 | 503))?;
-    parse_delay(value, SystemTime::now())
+    if !matches!(status.as_u16(), 429 | 503) {
+        return None;
+    }
+    parse_delay(headers.get(header::RETRY_AFTER)?, SystemTime::now())
 }
 
 /// Parses `Retry-After`, which is a number of seconds or a date.

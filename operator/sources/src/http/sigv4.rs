@@ -8,7 +8,8 @@ use sha2::{Digest, Sha256};
 use super::Request;
 use crate::error::{FetchError, Result};
 
-/// Adds a signature that covers the request's headers and body. It is valid only for `address`.
+/// Adds a signature that covers the request's headers and body. It is valid only for `address`. The last argument has
+/// the form of [`Credentials::access_key`](crate::Credentials::access_key).
 pub(crate) async fn sign(
     request: &mut Request,
     address: &Address,
@@ -27,6 +28,7 @@ pub(crate) async fn sign(
         session_token,
         expires_in: None,
     };
+
     let mut url = String::from(address.http_url()?);
     if service == "s3" {
         // S3 verifies the signature against the decoded key. The signer encodes the query again.
@@ -38,6 +40,7 @@ pub(crate) async fn sign(
         .header("x-amz-content-sha256", hex::encode(Sha256::digest(&request.body)));
     let (mut parts, ()) = unsigned.body(()).map_err(|_| invalid())?.into_parts();
     parts.headers.extend(request.headers.clone());
+
     // An empty context has no environment, files or network, so it cannot find the operator's own identity.
     RequestSigner::new(service, region)
         .sign_request(&Context::new(), &mut parts, Some(&credential), None)

@@ -77,20 +77,21 @@ impl TrustStore {
             store.roots.add(certificate.clone()).map_err(|_| invalid())?;
             store.certificates.push(certificate);
         }
-        if store.roots.len() == self.authorities().roots.len() {
+
+        let has_certificates = store.roots.len() > self.authorities().roots.len();
+        if !has_certificates {
             return Err(invalid());
         }
         Ok(Self::new(store))
     }
 
     pub(super) fn client_config(self: Arc<Self>) -> Result<ClientConfig, Error> {
-        Ok(
-            ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
-                .with_safe_default_protocol_versions()?
-                .dangerous()
-                .with_custom_certificate_verifier(self)
-                .with_no_client_auth(),
-        )
+        let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+            .with_safe_default_protocol_versions()?
+            .dangerous()
+            .with_custom_certificate_verifier(self)
+            .with_no_client_auth();
+        Ok(config)
     }
 }
 
@@ -121,6 +122,7 @@ impl ServerCertVerifier for TrustStore {
             }
             result => result?,
         }
+
         verify_server_name(&parsed, name)?;
         Ok(ServerCertVerified::assertion())
     }

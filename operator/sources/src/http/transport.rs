@@ -39,6 +39,7 @@ impl Transport {
                 .connect_timeout(CONNECT_TIMEOUT)
                 .pool_idle_timeout(Duration::from_secs(20))
         };
+
         let mut proxied = builder();
         if let Some(Ok(proxy)) = &proxies.http {
             proxied = proxied.proxy(Proxy::http(proxy.with_userinfo()).map_err(setup_failed)?);
@@ -46,6 +47,7 @@ impl Transport {
         if let Some(Ok(proxy)) = &proxies.https {
             proxied = proxied.proxy(Proxy::https(proxy.with_userinfo()).map_err(setup_failed)?);
         }
+
         let direct = builder().dns_resolver(CheckedResolver(egress.clone()));
         Ok(Self {
             egress: egress.clone(),
@@ -72,7 +74,9 @@ impl Transport {
         for ip in addresses {
             self.egress.check(url.host_str().unwrap_or_default(), ip)?;
         }
-        Ok(if is_proxied { &self.proxied } else { &self.direct }.clone())
+
+        let client = if is_proxied { &self.proxied } else { &self.direct };
+        Ok(client.clone())
     }
 }
 

@@ -31,6 +31,7 @@ pub(crate) struct Turns {
 /// Dropping this ends the turn.
 pub(super) struct Turn {
     _own: Option<OwnedSemaphorePermit>,
+    /// Dropping this makes the task in [`Turns::take`] release the capacity of all tenants.
     _shared: oneshot::Sender<()>,
 }
 
@@ -53,11 +54,15 @@ impl Turns {
         }
     }
 
+    /// Waits until a response of this size fits in the tenant's capacity, and in that of all tenants.
     pub(super) async fn take(&self, bytes: u64) -> Turn {
-        let size = u32::try_from(bytes.div_ceil(1 << 20)).map_or(CAPACITY_MIB, |size| size.min(CAPACITY_MIB));
+        let mebibytes = u32::try_from(bytes.div_ceil(1 << 20)).unwrap_or(u32::MAX);
+        let size = mebibytes.min(CAPACITY_MIB);
         // The semaphores are never closed.
         let own = self.own.clone().acquire_many_owned(size).await.ok();
-        let ((grant, granted), (shared, ended)) = (oneshot::channel(), oneshot::channel());
+
+        let (grant, granted) = oneshot::channel();
+        let (shared, ended) = oneshot::channel();
         let all = self.all.clone();
         // A separate task ends the shared turn even while the reader's task is busy with its run.
         tokio::spawn(async move {

@@ -42,6 +42,7 @@ impl Checksum {
         })
     }
 
+    /// The length of `hex` determines the algorithm, which must agree with the `declared` one.
     fn new(declared: Option<&str>, hex: &str) -> Option<Self> {
         let (algorithm, name) = match hex.len() {
             32 => (Algorithm::Md5, "md5"),
@@ -62,14 +63,19 @@ impl Checksum {
             let words: Vec<&str> = line.split_whitespace().collect();
             let (algorithm, hex, name) = match &*words {
                 [hex] => (None, *hex, file),
+                // GNU format: `HEX *NAME`
                 [hex, name] => (None, *hex, name.trim_start_matches(['*', '?'])),
+                // BSD format: `ALGORITHM (NAME) = HEX`
                 [algorithm, name, "=", hex] => {
                     (Some(*algorithm), *hex, name.strip_prefix('(')?.strip_suffix(')')?)
                 }
                 _ => return None,
             };
             let name = name.rsplit('/').next().unwrap_or(name);
-            (name == file).then(|| Self::new(algorithm, hex)).flatten()
+            if name != file {
+                return None;
+            }
+            Self::new(algorithm, hex)
         })
     }
 

@@ -48,9 +48,11 @@ impl PackageFetch<'_> {
             Some(text) => Some(self.resolve_checksum(text, &address).await?),
             None => None,
         };
+
         let staging = self.context.cache.staging()?;
         let mut file = staging.temp_file()?;
         self.get(&address).await?.save(&mut file).await?;
+
         run_blocking(&self.context, move |context| {
             if let Some(checksum) = checksum {
                 checksum.verify(&mut file, &address)?;
@@ -67,10 +69,12 @@ impl PackageFetch<'_> {
         response.error_for_status()
     }
 
+    /// Parses the `checksum` parameter of the archive at `address`, and downloads the list that it may refer to.
     async fn resolve_checksum(&self, text: &str, address: &Address) -> Result<Checksum> {
         let Some(list) = text.strip_prefix("file:") else {
             return Checksum::parse(text);
         };
+
         let list_url = address.join(list)?;
         let mut response = self.get(&list_url).await?;
         let text = read_text(&mut response).await?;
@@ -90,6 +94,7 @@ impl PackageFetch<'_> {
             Some(query) => format!("{query}&terraform-get=1"),
             None => "terraform-get=1".to_owned(),
         });
+
         let mut response = self.get(&url).await?;
         let location = match response.header("x-terraform-get") {
             Some(location) => Some(location.to_owned()),
@@ -108,9 +113,11 @@ impl PackageFetch<'_> {
 }
 
 async fn read_text(response: &mut Response) -> Result<String> {
-    Ok(String::from_utf8_lossy(&response.read_limited(MAX_PAGE_BYTES).await?).into_owned())
+    let bytes = response.read_limited(MAX_PAGE_BYTES).await?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
+/// The archive format from the `archive` parameter, or else from the URL's extension. `None` if it is not an archive.
 fn select_format(requested: Option<&str>, address: &Address) -> Result<Option<ArchiveFormat>> {
     let reject_single_file = |extension: &str| {
         Err(FetchError::invalid(format!(
@@ -125,10 +132,10 @@ fn select_format(requested: Option<&str>, address: &Address) -> Result<Option<Ar
             if let Some(format) = ArchiveFormat::from_path(&address.path) {
                 return Ok(Some(format));
             }
-            match SINGLE_FILE_EXTENSIONS
+            let extension = SINGLE_FILE_EXTENSIONS
                 .iter()
-                .find(|extension| address.path.ends_with(&format!(".{extension}")))
-            {
+                .find(|extension| address.path.ends_with(&format!(".{extension}")));
+            match extension {
                 Some(extension) => reject_single_file(extension),
                 None => Ok(None),
             }
@@ -146,13 +153,16 @@ fn meta_location(page: &str) -> Option<String> {
             .feed(rest.as_bytes())
             .or_else(|| rest.find('>'))?;
         let tag = rest.get(..end)?;
+
         let attribute = |name: &str| {
             let mut all = Attributes::html(tag.strip_suffix('/').unwrap_or(tag), 0);
             all.with_checks(false)
                 .flatten()
                 .find(|found| found.key.0.eq_ignore_ascii_case(name))
         };
-        attribute("name").filter(|name| name.value == "terraform-get")?;
+        if attribute("name")?.value != "terraform-get" {
+            return None;
+        }
         Some(attribute("content")?.value.replace("&amp;", "&"))
     })
 }

@@ -18,6 +18,7 @@ pub(super) async fn fetch_local(context: &FetchContext, mut address: Address) ->
     if context.http.egress.is_restricted() {
         return Err(local_path_error(address));
     }
+
     let requested = address.take_parameter("archive");
     let path = PathBuf::from(decode(&address.path));
     let format = match requested.as_deref() {
@@ -25,6 +26,7 @@ pub(super) async fn fetch_local(context: &FetchContext, mut address: Address) ->
         Some(name) => ArchiveFormat::from_name(name),
         None => ArchiveFormat::from_path(&address.path),
     };
+
     run_blocking(context, move |context| {
         let staging = context.cache.staging()?;
         let mut tree = context.tree_builder(&staging);
@@ -39,6 +41,7 @@ pub(super) async fn fetch_local(context: &FetchContext, mut address: Address) ->
                 "{address} is not a directory or an archive. Check the path."
             )));
         }
+
         let tree = tree.finish()?;
         let revision = tree.digest.clone();
         context.cache.insert(&staging, tree, &revision)

@@ -11,7 +11,11 @@ use crate::{
     cache::Content,
     context::{FetchContext, run_blocking},
     error::{FetchError, Result},
-    git::{GitSource, client::GitClient, refs::Reference},
+    git::{
+        GitSource,
+        client::{GitClient, GitImplementation},
+        refs::Reference,
+    },
     oci::{self, OciReference, OciSource},
 };
 
@@ -19,7 +23,7 @@ use crate::{
 pub(crate) struct PackageFetch<'a> {
     pub(crate) context: FetchContext,
     keyring: &'a Keyring,
-    use_git_command: bool,
+    git: GitImplementation,
     redirects_remaining: usize,
     /// The pinned commit, which overrides the `ref` parameter.
     commit: Option<&'a str>,
@@ -30,13 +34,13 @@ impl<'a> PackageFetch<'a> {
         context: FetchContext,
         keyring: &'a Keyring,
         commit: Option<&'a str>,
-        use_git_command: bool,
+        git: GitImplementation,
     ) -> Self {
         Self {
             redirects_remaining: context.http.limits.redirects,
             context,
             keyring,
-            use_git_command,
+            git,
             commit,
         }
     }
@@ -79,6 +83,7 @@ impl<'a> PackageFetch<'a> {
                 "{from} redirects more than {limit} times. Check for a redirect loop."
             ))
         })?;
+
         let content = Box::pin(self.fetch(&package)).await?;
         extract_subdir(&self.context.with_new_deadline(), content, &package.folder).await
     }
@@ -93,12 +98,11 @@ impl<'a> PackageFetch<'a> {
             (None, Some(name)) if !name.is_empty() => Reference::Name(name),
             _ => Reference::Head,
         };
+
         let auth = match key {
             None => self.auth(),
             Some(key) => {
-                let identity = STANDARD.decode(key.replace(' ', "+")).ok();
-                let identity = identity.and_then(|bytes| String::from_utf8(bytes).ok());
-                let identity = identity.ok_or_else(|| {
+                let identity = decode_ssh_key(&key).ok_or_else(|| {
                     FetchError::invalid("The sshkey parameter must be a base64-encoded PEM private key.")
                 })?;
                 let credentials = Credentials {
@@ -108,14 +112,15 @@ impl<'a> PackageFetch<'a> {
                 CredentialScope::for_origin(&address, credentials)
             }
         };
+
         let source = GitSource {
             url: address.with_userinfo(),
             reference,
             submodules: true,
         };
-        let use_command = self.use_git_command;
+        let implementation = self.git;
         run_blocking(&self.context.with_new_deadline(), move |context| {
-            GitClient::new(context, auth, use_command).content(&source)
+            GitClient::new(context, auth, implementation).content(&source)
         })
         .await
     }
@@ -131,12 +136,14 @@ impl<'a> PackageFetch<'a> {
     }
 
     async fn fetch_oci(&self, mut address: Address) -> Result<Content> {
-        let (tag, digest) = (address.take_parameter("tag"), address.take_parameter("digest"));
+        let tag = address.take_parameter("tag");
+        let digest = address.take_parameter("digest");
         if address.query.is_some() {
             return Err(FetchError::invalid(format!(
                 "{address} has an unsupported query parameter. Only tag and digest are allowed."
             )));
         }
+
         let reference = match (tag, digest) {
             (Some(_), Some(_)) => {
                 return Err(FetchError::invalid(format!(
@@ -146,6 +153,8 @@ impl<'a> PackageFetch<'a> {
             (None, Some(digest)) => OciReference::Digest(digest),
             (tag, None) => OciReference::Tag(tag.unwrap_or_else(|| "latest".to_owned())),
         };
+
+        // The keyring selects credentials by the URL that is requested.
         let https = Address {
             scheme: "https".to_owned(),
             ..address.clone()
@@ -159,6 +168,12 @@ impl<'a> PackageFetch<'a> {
     }
 }
 
+/// Decodes the `sshkey` parameter, in which URL decoding has turned each `+` into a space.
+fn decode_ssh_key(parameter: &str) -> Option<String> {
+    let bytes = STANDARD.decode(parameter.replace(' ', "+")).ok()?;
+    String::from_utf8(bytes).ok()
+}
+
 /// Compares the URL scheme, ignoring case and any prefix such as `git::`.
 pub(crate) fn has_scheme(package: &RemotePackage, scheme: &str) -> bool {
     let actual = package.address.split_once(':');
@@ -169,19 +184,11 @@ pub(crate) fn has_scheme(package: &RemotePackage, scheme: &str) -> bool {
 pub(crate) fn parse_package_location(location: &str, from: &Address) -> Result<RemotePackage> {
     let is_relative = location.starts_with('/') || location.starts_with("./") || location.starts_with("../");
     let text = if is_relative {
-        let (path, dir) = location.split_once("//").unwrap_or((location, ""));
-        let (path, path_query) = split_query(path);
-        let (dir, dir_query) = split_query(dir);
-        let query = path_query.or(dir_query);
-        let mut address = from.join(path)?;
-        address.query = None;
-        let base = address.without_userinfo();
-        let separator = if dir.is_empty() { "" } else { "//" };
-        let query = query.map_or(String::new(), |query| format!("?{query}"));
-        format!("{base}{separator}{dir}{query}")
+        resolve_relative(location, from)?
     } else {
         location.to_owned()
     };
+
     match ModuleSource::parse(&text, false) {
         Ok(ModuleSource::Remote(package)) => {
             // A remote server must not be able to select local files.
@@ -197,4 +204,20 @@ pub(crate) fn parse_package_location(location: &str, from: &Address) -> Result<R
             redacted(location)
         ))),
     }
+}
+
+/// Resolves the path of `PATH[//SUBDIRECTORY][?QUERY]` against `from`, and retains the other parts.
+fn resolve_relative(location: &str, from: &Address) -> Result<String> {
+    let (path, dir) = location.split_once("//").unwrap_or((location, ""));
+    let (path, path_query) = split_query(path);
+    let (dir, dir_query) = split_query(dir);
+
+    let mut address = from.join(path)?;
+    address.query = None;
+    let base = address.without_userinfo();
+    let separator = if dir.is_empty() { "" } else { "//" };
+    let query = path_query
+        .or(dir_query)
+        .map_or(String::new(), |query| format!("?{query}"));
+    Ok(format!("{base}{separator}{dir}{query}"))
 }

@@ -1,6 +1,6 @@
 //! The record that makes a module download repeatable.
 
-use ashlar_config::source::ModuleSource;
+use ashlar_config::source::{ModuleSource, RemotePackage};
 use ashlar_net::address::{Address, encode};
 use serde::{Deserialize, Serialize};
 
@@ -49,37 +49,40 @@ pub fn package_name(source: &ModuleSource) -> String {
         ModuleSource::Registry(module) => {
             format!("{}/{}", module.host, module_path(module))
         }
-        ModuleSource::Remote(package) => {
-            let getter = package
-                .getter
-                .as_ref()
-                .map_or(String::new(), |getter| format!("{getter}::"));
-            let Ok(mut address) = Address::parse(&package.address) else {
-                return format!("{getter}…#{}", short_hash(&[&package.address]));
-            };
-            let url = address.without_userinfo();
-            let public: Vec<String> = PUBLIC_PARAMETERS
-                .iter()
-                .filter_map(|name| Some(format!("{name}={}", encode(&address.parameter(name)?))))
-                .collect();
-            let parameters = address.query.take();
-            let parameters = parameters.as_deref().map_or(0, |query| query.split('&').count());
-            // The user name may be a token, so it is only hashed. The password grants access but does not select
-            // content.
-            let user = address.user.as_deref().filter(|_| address.scheme != "ssh");
-            let hash = if parameters == public.len() && user.is_none() {
-                String::new()
-            } else {
-                format!("#{}", short_hash(&[user.unwrap_or_default(), &url]))
-            };
-            let query = if public.is_empty() {
-                String::new()
-            } else {
-                format!("?{}", public.join("&"))
-            };
-            format!("{getter}{address}{query}{hash}")
-        }
+        ModuleSource::Remote(package) => remote_package_name(package),
     }
+}
+
+fn remote_package_name(package: &RemotePackage) -> String {
+    let getter = package
+        .getter
+        .as_ref()
+        .map_or(String::new(), |getter| format!("{getter}::"));
+    let Ok(mut address) = Address::parse(&package.address) else {
+        return format!("{getter}…#{}", short_hash(&[&package.address]));
+    };
+    let url = address.without_userinfo();
+
+    let public: Vec<String> = PUBLIC_PARAMETERS
+        .iter()
+        .filter_map(|name| Some(format!("{name}={}", encode(&address.parameter(name)?))))
+        .collect();
+    let parameter_count = address.query.take().map_or(0, |query| query.split('&').count());
+    let query = if public.is_empty() {
+        String::new()
+    } else {
+        format!("?{}", public.join("&"))
+    };
+
+    // The user name may be a token, so it is only hashed. The password grants access but does not select content.
+    let user = address.user.as_deref().filter(|_| address.scheme != "ssh");
+    let omits_nothing = parameter_count == public.len() && user.is_none();
+    let hash = if omits_nothing {
+        String::new()
+    } else {
+        format!("#{}", short_hash(&[user.unwrap_or_default(), &url]))
+    };
+    format!("{getter}{address}{query}{hash}")
 }
 
 /// A 64-bit hash, which is enough to distinguish sources.

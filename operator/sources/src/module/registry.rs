@@ -55,12 +55,8 @@ impl<'a> ModuleRegistry<'a> {
         self.context.http.send(&address, &self.auth, request).await
     }
 
-    /// Returns the newest version that matches the constraints.
-    pub(crate) async fn select_version(
-        &self,
-        module: &RegistryModule,
-        constraints: &Constraints,
-    ) -> Result<Version, ModuleError> {
+    /// Lists the versions of a module. Skips those that cannot be parsed.
+    async fn versions(&self, module: &RegistryModule) -> Result<Vec<Version>, ModuleError> {
         #[derive(Deserialize)]
         struct VersionsResponse {
             #[serde(default)]
@@ -75,7 +71,9 @@ impl<'a> ModuleRegistry<'a> {
         struct VersionEntry {
             version: String,
         }
-        let (host, name) = (&module.host, module_path(module));
+
+        let host = &module.host;
+        let name = module_path(module);
         let response = self.get(module, "versions").await.map_err(inaccessible)?;
         if response.status == http::StatusCode::NOT_FOUND {
             let text = format!(
@@ -86,6 +84,7 @@ impl<'a> ModuleRegistry<'a> {
         }
         let mut response = response.error_for_status().map_err(inaccessible)?;
         let body = read_body(&mut response).await?;
+
         let invalid = || {
             let text = format!("Expected the versions of {name} as JSON, but {host} sent something else.");
             ModuleError::new(ModuleErrorKind::InvalidResponse, FetchError::refused(text))
@@ -93,18 +92,31 @@ impl<'a> ModuleRegistry<'a> {
         let listed: VersionsResponse = serde_json::from_slice(&body).map_err(|_| invalid())?;
         // The first entry is the requested module. Any others are its dependencies.
         let listed = listed.modules.first().ok_or_else(invalid)?.versions.iter();
-        let mut versions: Vec<Version> = listed.filter_map(|entry| entry.version.parse().ok()).collect();
+        Ok(listed.filter_map(|entry| entry.version.parse().ok()).collect())
+    }
+
+    /// Returns the newest version that matches the constraints.
+    pub(crate) async fn select_version(
+        &self,
+        module: &RegistryModule,
+        constraints: &Constraints,
+    ) -> Result<Version, ModuleError> {
+        let host = &module.host;
+        let name = module_path(module);
+        let mut versions = self.versions(module).await?;
         let hint = if versions.iter().any(Version::is_prerelease) {
             " A pre-release is selected only by an exact constraint."
         } else {
             ""
         };
+
         // Only an exact constraint selects a pre-release.
         versions.retain(|version| !version.is_prerelease() || constraints.allow(version));
         let newest = versions.iter().max().cloned().ok_or_else(|| {
             let text = format!("The registry at {host} lists no release of module {name}.{hint}");
             absent(ModuleErrorKind::NoVersions, text)
         })?;
+
         let allowed = versions.into_iter().filter(|version| constraints.allow(version));
         allowed.max().ok_or_else(|| {
             let text = format!(
@@ -121,10 +133,12 @@ impl<'a> ModuleRegistry<'a> {
         module: &RegistryModule,
         version: &Version,
     ) -> Result<RemotePackage, ModuleError> {
-        let (host, name) = (&module.host, module_path(module));
+        let host = &module.host;
+        let name = module_path(module);
         let path = format!("{version}/download");
         let response = self.get(module, &path).await.map_err(inaccessible)?;
         let mut response = response.error_for_status().map_err(inaccessible)?;
+
         let location = match response.header("x-terraform-get") {
             Some(location) => location.to_owned(),
             // Newer registries may return the location in the body.
@@ -142,6 +156,7 @@ impl<'a> ModuleRegistry<'a> {
                 format!("The registry at {host} returned no download location for module {name} {version}.");
             return Err(absent(ModuleErrorKind::Inaccessible, text));
         }
+
         let invalid = |error| ModuleError::new(ModuleErrorKind::InvalidLocation, error);
         let package = parse_package_location(&location, &response.address).map_err(invalid)?;
         if has_scheme(&package, "http") {

@@ -31,11 +31,13 @@ pub(crate) fn expand_subdir(root: &Path, dir: &str) -> Result<String> {
     Ok(path)
 }
 
+/// The only directory in `parent` that matches `pattern`, which is a component of the subdirectory `dir`.
 fn match_one_dir(parent: &Path, pattern: &str, dir: &str) -> Result<String> {
     let dir = quoted(dir);
     let invalid = |_| FetchError::invalid(format!("The subdirectory {dir} is not a valid glob pattern."));
     let glob = GlobBuilder::new(pattern).literal_separator(true).build();
     let matcher = glob.map_err(invalid)?.compile_matcher();
+
     let entries = fs::read_dir(parent).into_iter().flatten().flatten();
     let mut matching = entries
         .filter(|entry| entry.path().is_dir())
@@ -58,6 +60,7 @@ pub(crate) async fn extract_subdir(context: &FetchContext, content: Content, dir
     if dir.is_empty() {
         return Ok(content);
     }
+
     run_blocking(context, move |context| {
         let staging = context.cache.staging()?;
         let mut tree = context.tree_builder(&staging);

@@ -49,6 +49,8 @@ pub(super) fn select_layers(base: &Address, manifest: &Manifest) -> Result<Vec<(
     let layers = &manifest.layers;
     let of_type = |name| layers.iter().filter(move |layer| layer.media_type == name);
     let untar = |compression| LayerAction::Unpack(ArchiveFormat::Tar(compression));
+
+    // An OpenTofu package and a Flux artifact each have one layer with all files.
     let zips: Vec<&Layer> = of_type(TOFU_LAYER).collect();
     match &*zips {
         [zip] => return Ok(vec![((*zip).clone(), LayerAction::Unpack(ArchiveFormat::Zip))]),
@@ -62,6 +64,8 @@ pub(super) fn select_layers(base: &Address, manifest: &Manifest) -> Result<Vec<(
     if let Some(layer) = of_type(FLUX_LAYER).next() {
         return Ok(vec![(layer.clone(), untar(Compression::Gzip))]);
     }
+
+    // ORAS stores each file or directory in a layer of its own.
     let mut selected = Vec::new();
     for layer in layers {
         let title = layer.annotations.get(TITLE_ANNOTATION);
@@ -76,6 +80,7 @@ pub(super) fn select_layers(base: &Address, manifest: &Manifest) -> Result<Vec<(
         };
         selected.push((layer.clone(), action));
     }
+
     if selected.len() > MAX_LAYERS {
         return Err(FetchError::refused(format!(
             "{base} exceeds the limit of {MAX_LAYERS} layers with files."

@@ -63,6 +63,7 @@ pub(crate) async fn fetch(
     if let Some(content) = context.cache.read_index(&["oci", &base, &digest])? {
         return Ok(content);
     }
+
     let staging = context.cache.staging()?;
     let mut downloads = Vec::new();
     let mut remaining = context.http.limits.package_bytes;
@@ -73,6 +74,7 @@ pub(crate) async fn fetch(
         repository.blob(&layer.digest, &mut file, &mut remaining).await?;
         downloads.push((layer.digest, action, path));
     }
+
     run_blocking(context, move |context| {
         let mut tree = context.tree_builder(&staging);
         for (expected, action, path) in downloads {
@@ -89,6 +91,7 @@ pub(crate) async fn fetch(
             }
             std::fs::remove_file(&path).map_err(storage_error)?;
         }
+
         let content = context.cache.insert(&staging, tree.finish()?, &digest)?;
         context.cache.write_index(&["oci", &base, &digest], &content)?;
         Ok(content)
@@ -103,5 +106,6 @@ pub(crate) async fn revision(
     credentials: &Credentials,
 ) -> Result<String> {
     let mut repository = Repository::open(&context.http, &source.url, credentials, context.deadline)?;
-    Ok(repository.manifest(&source.reference).await?.0)
+    let (digest, _) = repository.manifest(&source.reference).await?;
+    Ok(digest)
 }

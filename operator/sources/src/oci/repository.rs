@@ -29,7 +29,9 @@ pub(crate) struct Repository<'a> {
     /// `https://HOST/v2/NAME/`
     pub(crate) base: Address,
     name: String,
+    /// The caller's credentials, with which a challenge is answered.
     credentials: Credentials,
+    /// The credentials that requests currently carry.
     auth: CredentialScope,
     deadline: std::time::Instant,
 }
@@ -48,22 +50,24 @@ impl<'a> Repository<'a> {
             )));
         }
         let mut credentials = credentials.with_url_userinfo(&base);
-        (base.user, base.password, base.query) = (None, None, None);
+        base.user = None;
+        base.password = None;
+        base.query = None;
+
         let mut name = base.path.trim_matches('/').to_owned();
-        let is_valid_component = |part: &str| {
-            let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-".contains(c);
-            part.starts_with(|c: char| c.is_ascii_alphanumeric()) && part.chars().all(is_allowed)
-        };
         if name.is_empty() || !name.split('/').all(is_valid_component) {
             return Err(FetchError::invalid(format!(
                 "{base} has an invalid repository name. Use lowercase letters, digits, '.', '_' and '-', \
                  with '/' between components."
             )));
         }
+
         // Like other registry clients, use plain HTTP for a registry on loopback.
         let ip = base.host.parse::<std::net::IpAddr>();
         let is_loopback = base.host == "localhost" || ip.is_ok_and(|ip| ip.is_loopback());
-        base.scheme = if is_loopback { "http" } else { "https" }.to_owned();
+        let scheme = if is_loopback { "http" } else { "https" };
+        scheme.clone_into(&mut base.scheme);
+
         let host = registry_host(&base.authority());
         let account = credentials.registries.get(&host).cloned();
         if host == DOCKER_HUB {
@@ -73,6 +77,7 @@ impl<'a> Repository<'a> {
             }
         }
         base.path = format!("/v2/{name}/");
+
         if let Some((username, password)) = account {
             credentials.username = Some(username);
             credentials.password = Some(password);
@@ -90,6 +95,7 @@ impl<'a> Repository<'a> {
         })
     }
 
+    /// Requests `path`, and logs in if the registry requires it.
     async fn get(&mut self, path: &str, accept: &'static str) -> Result<Response> {
         let address = self.base.join(path)?;
         let request = Request::get(self.deadline).with(header::ACCEPT, accept);
@@ -106,6 +112,7 @@ impl<'a> Repository<'a> {
         let Some(challenge) = unauthorized.header(header::WWW_AUTHENTICATE) else {
             return Err(unauthorized.failure());
         };
+
         let (scheme, rest) = challenge.split_once(' ').unwrap_or((challenge, ""));
         let account = Credentials {
             bearer_token: None,
@@ -118,11 +125,30 @@ impl<'a> Repository<'a> {
             self.auth = CredentialScope::for_origin(&self.base, account);
             return Ok(());
         }
+
         let parts = parse_challenge(rest);
-        let realm = parts
-            .get("realm")
-            .filter(|_| scheme.eq_ignore_ascii_case("bearer"));
-        let mut realm = Address::parse(realm.ok_or_else(|| unauthorized.failure())?)?;
+        let realm = match parts.get("realm") {
+            Some(realm) if scheme.eq_ignore_ascii_case("bearer") => Address::parse(realm)?,
+            _ => return Err(unauthorized.failure()),
+        };
+        let token = self.request_token(realm, parts.get("service"), account).await?;
+        self.auth = CredentialScope::bearer(&self.base, Some(token), &self.credentials);
+        Ok(())
+    }
+
+    /// Asks the token service at `realm` for a token with which to pull from this repository.
+    async fn request_token(
+        &self,
+        mut realm: Address,
+        service: Option<&String>,
+        account: Credentials,
+    ) -> Result<String> {
+        #[derive(Deserialize)]
+        struct Token {
+            token: Option<String>,
+            access_token: Option<String>,
+        }
+
         if realm.scheme != "https" && realm.origin() != self.base.origin() {
             return Err(FetchError::refused(format!(
                 "{} requests authentication at {realm}, which is not encrypted. The token service must use \
@@ -130,31 +156,24 @@ impl<'a> Repository<'a> {
                 self.base
             )));
         }
+
         let scope = format!("repository:{}:pull", self.name);
-        let service = parts
-            .get("service")
-            .map(|service| format!("service={}&", encode(service)));
+        let service = service.map(|service| format!("service={}&", encode(service)));
         realm.query = Some(format!("{}scope={}", service.unwrap_or_default(), encode(&scope)));
         // The registry delegates authentication to this token service, which therefore receives its credentials.
         let auth = CredentialScope::for_origin(&realm, account);
         let request = Request::get(self.deadline);
         let mut response = self.http.send(&realm, &auth, request).await?.error_for_status()?;
-        #[derive(Deserialize)]
-        struct Token {
-            token: Option<String>,
-            access_token: Option<String>,
-        }
+
         let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
         let token = serde_json::from_slice::<Token>(&body).ok();
         let token = token.and_then(|token| token.token.or(token.access_token));
-        let token = token.ok_or_else(|| {
+        token.ok_or_else(|| {
             FetchError::denied(format!(
                 "{realm} returned no access token for {}. Check the registry credentials.",
                 self.base
             ))
-        })?;
-        self.auth = CredentialScope::bearer(&self.base, Some(token), &self.credentials);
-        Ok(())
+        })
     }
 
     /// Downloads and parses a manifest, and returns it with its digest.
@@ -171,11 +190,13 @@ impl<'a> Repository<'a> {
                 "{reference} is not a valid OCI tag or digest."
             )));
         }
+
         let accept = "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json";
         let (digest, bytes) = self.document(&reference, accept).await?;
         if expected.is_some_and(|expected| *expected != digest) {
             return Err(self.digest_mismatch(&digest, &reference));
         }
+
         let manifest = serde_json::from_slice::<Manifest>(&bytes).map_err(|_| {
             FetchError::refused(format!(
                 "Manifest {reference} of {} is not a valid OCI manifest.",
@@ -212,6 +233,7 @@ impl<'a> Repository<'a> {
         ))
     }
 
+    /// The tag with the newest version in `range`.
     async fn newest(&mut self, range: &str) -> Result<String> {
         let parsed = SemverRange::parse(range)?;
         let tags = self.tags().await?;
@@ -229,6 +251,7 @@ impl<'a> Repository<'a> {
         struct Page {
             tags: Option<Vec<String>>,
         }
+
         let mut tags = Vec::new();
         let mut next = Some("tags/list?n=1000".to_owned());
         for _ in 0..MAX_TAG_PAGES {
@@ -246,6 +269,7 @@ impl<'a> Repository<'a> {
             }
             next = next_page(response.header(header::LINK));
         }
+
         if next.is_some() {
             return Err(FetchError::refused(format!(
                 "The tag list of {} exceeds the limit of {MAX_TAG_PAGES} pages. Remove unused tags.",
@@ -255,6 +279,7 @@ impl<'a> Repository<'a> {
         Ok(tags)
     }
 
+    /// Downloads a blob to `file`, and subtracts its size from `remaining`. The caller must verify the digest.
     pub(crate) async fn blob(&mut self, digest: &str, file: &mut File, remaining: &mut u64) -> Result<()> {
         if !is_sha256_digest(digest) {
             return Err(FetchError::invalid(format!(
@@ -268,6 +293,12 @@ impl<'a> Repository<'a> {
         *remaining -= response.save_part(file, *remaining).await?;
         Ok(())
     }
+}
+
+/// Whether `part` is valid between the slashes of a repository name.
+fn is_valid_component(part: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-".contains(c);
+    part.starts_with(|c: char| c.is_ascii_alphanumeric()) && part.chars().all(is_allowed)
 }
 
 /// Parses the `NAME="VALUE",…` parameters of a challenge.

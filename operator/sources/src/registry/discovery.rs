@@ -8,7 +8,7 @@ use ashlar_net::address::Address;
 use http::header;
 
 use crate::{
-    auth::{CredentialScope, Keyring},
+    auth::{CredentialScope, Credentials, Keyring},
     error::{FetchError, FetchErrorKind, Result},
     http::{HttpClient, Request},
 };
@@ -41,8 +41,10 @@ pub(crate) async fn discover(
              address."
         ))
     };
-    let (services, document_url, is_advertised) = match keyring.configured_services(host) {
-        Some(services) => (services.clone(), url, false),
+
+    let configured = keyring.configured_services(host);
+    let (services, document_url) = match configured {
+        Some(services) => (services.clone(), url),
         None => {
             let request = Request::get(deadline).with(header::ACCEPT, "application/json");
             let auth = CredentialScope::for_origin(&url, credentials.clone());
@@ -59,22 +61,30 @@ pub(crate) async fn discover(
             }
             let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
             let services = parse_services(&body).ok_or_else(missing)?;
-            (services, response.address, true)
+            (services, response.address)
         }
     };
+
     let service_url = services.get(id).ok_or_else(missing)?;
     let mut base = document_url.join(service_url)?;
     // Only a URL that the user configured may use plain HTTP, and it receives no credentials.
-    if base.scheme != "https" && (is_advertised || base.scheme != "http") {
+    let is_encrypted = base.scheme == "https";
+    let is_configured_http = configured.is_some() && base.scheme == "http";
+    if !is_encrypted && !is_configured_http {
         return Err(FetchError::refused(format!(
             "{host} advertises its {description} at {base}, which is not encrypted. The registry must use HTTPS."
         )));
     }
+
     if !base.path.ends_with('/') {
         base.path.push('/');
     }
-    let credentials = (base.scheme == "https").then_some(credentials);
-    let auth = CredentialScope::for_origin(&base, credentials.unwrap_or_default());
+    let credentials = if is_encrypted {
+        credentials
+    } else {
+        Credentials::default()
+    };
+    let auth = CredentialScope::for_origin(&base, credentials);
     Ok((base, auth))
 }
 

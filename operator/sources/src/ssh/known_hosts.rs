@@ -15,6 +15,7 @@ pub(crate) fn host_keys(known_hosts: &str, host: &str, port: u16) -> Result<Vec<
     if port == 22 {
         names.push(host.to_owned());
     }
+
     let mut keys = Vec::new();
     let mut revoked = Vec::new();
     let mut has_dsa_key = false;
@@ -31,10 +32,12 @@ pub(crate) fn host_keys(known_hosts: &str, host: &str, port: u16) -> Result<Vec<
             None => keys.push(key.clone()),
         }
     }
+
     keys.retain(|key| !revoked.contains(key.key_data()));
     if !keys.is_empty() {
         return Ok(keys);
     }
+
     let problem = if has_dsa_key {
         "only an unsupported DSA key"
     } else {
@@ -61,29 +64,32 @@ fn matches(patterns: &HostPatterns, name: &str) -> bool {
 
 /// Matches `*` and `?` wildcards in O(pattern length × name length) time.
 fn glob_matches(pattern: &[u8], name: &[u8]) -> bool {
-    let (mut p, mut n) = (0, 0);
-    let mut star = None;
-    while n < name.len() {
-        match pattern.get(p) {
+    let mut in_pattern = 0;
+    let mut in_name = 0;
+    // The position of the last `*`, and the position in `name` at which its match ends.
+    let mut last_star = None;
+    while in_name < name.len() {
+        match pattern.get(in_pattern) {
             Some(b'*') => {
-                star = Some((p, n));
-                p += 1;
+                last_star = Some((in_pattern, in_name));
+                in_pattern += 1;
             }
-            Some(c) if *c == b'?' || name.get(n) == Some(c) => {
-                p += 1;
-                n += 1;
+            Some(byte) if *byte == b'?' || name.get(in_name) == Some(byte) => {
+                in_pattern += 1;
+                in_name += 1;
             }
-            _ => match star {
-                Some((at, from)) => {
-                    p = at + 1;
-                    n = from + 1;
-                    star = Some((at, n));
-                }
-                None => return false,
-            },
+            // After a mismatch, the last `*` consumes one more byte.
+            _ => {
+                let Some((star, match_end)) = last_star else {
+                    return false;
+                };
+                in_pattern = star + 1;
+                in_name = match_end + 1;
+                last_star = Some((star, in_name));
+            }
         }
     }
-    pattern.iter().skip(p).all(|c| *c == b'*')
+    pattern.iter().skip(in_pattern).all(|byte| *byte == b'*')
 }
 
 #[cfg(test)]

@@ -30,14 +30,17 @@ pub(crate) async fn connect(
         ))
     })?;
     let keys = known_hosts::host_keys(known, &address.host, address.port())?;
+
     let mut config = client::Config::default();
     config.keepalive_interval = Some(Duration::from_secs(15));
     let mut algorithms: Vec<Algorithm> = keys.iter().flat_map(rsa_key::host_key_algorithms).collect();
     algorithms.dedup();
     config.preferred.key = algorithms.into();
+
     let stream = egress.connect(&address.host, address.port()).await;
     let stream = stream
         .map_err(|error| wrapped_error(&error).unwrap_or_else(|| connection_failed(address, &error)))?;
+
     let verifier = HostKeyVerifier {
         keys,
         address: address.to_string(),
@@ -53,6 +56,7 @@ pub(crate) async fn connect(
     let mut session = client::connect_stream(Arc::new(config), stream, verifier)
         .await
         .map_err(handshake_error)?;
+
     if !log_in(&mut session, credentials, address).await? {
         return Err(FetchError::denied(format!(
             "SSH authentication to {address} failed. Check the user name and the private key (identity) or \
@@ -66,6 +70,7 @@ pub(crate) fn connection_failed(address: &Address, error: &dyn std::error::Error
     FetchError::unreachable(format!("Failed to connect to {address}: {}.", chain(error)))
 }
 
+/// Authenticates with the private key, the password or nothing, and returns whether the server accepted that.
 async fn log_in(
     session: &mut client::Handle<HostKeyVerifier>,
     credentials: &Credentials,
@@ -77,6 +82,7 @@ async fn log_in(
         ))
     };
     let user = credentials.username.clone().unwrap_or_else(|| "git".to_owned());
+
     let result = match (&credentials.identity, &credentials.password) {
         (Some(identity), passphrase) => {
             if let Some(key) = rsa_key::read(identity)? {

@@ -6,6 +6,7 @@ use sha2::{Digest, Sha256};
 
 use super::join_path;
 
+/// The properties of a file that the digest covers, apart from its path.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct FileEntry {
     pub(crate) digest: String,

@@ -15,10 +15,12 @@ pub fn missing_submodules(package: &Path) -> io::Result<Vec<String>> {
     if !path.is_file() {
         return Ok(Vec::new());
     }
+
     let mut text = Vec::new();
     File::open(path)?
         .take(MAX_GITMODULES_BYTES)
         .read_to_end(&mut text)?;
+
     let is_inside = |path: &String| path.split('/').all(|name| !matches!(name, "" | "." | ".."));
     let has_files =
         |path: &String| fs::read_dir(package.join(path)).is_ok_and(|mut entries| entries.next().is_some());
@@ -31,7 +33,9 @@ pub fn missing_submodules(package: &Path) -> io::Result<Vec<String>> {
 /// Parses a `.gitmodules` file into URLs by path.
 pub(crate) fn submodule_urls(text: &str) -> BTreeMap<String, String> {
     let mut urls = BTreeMap::new();
-    let (mut path, mut url) = (None, None);
+    let mut path = None;
+    let mut url = None;
+    // Each section header completes the previous section. An additional one completes the last.
     for line in text.lines().map(str::trim).chain(["["]) {
         if line.starts_with('[') {
             if let (Some(path), Some(url)) = (path.take(), url.take()) {

@@ -13,8 +13,12 @@ impl TreeBuilder {
     pub(crate) fn finish(mut self) -> Result<Tree> {
         let mut pending = std::mem::take(&mut self.links);
         self.substitutions.links.clone_from(&pending);
+
         // A link can point to another link, or to a directory with links, so this takes several passes. Dangling links
         // are dropped, because reading them would fail anyway.
+        //
+        // A directory is normally copied only after its own links. If a pass resolves nothing, those links are dangling
+        // or wait for each other, so the next pass copies one directory without them.
         let mut wait_for_links = true;
         for _ in 0..MAX_LINK_DEPTH {
             let before = pending.len();
@@ -24,11 +28,14 @@ impl TreeBuilder {
                     wait_for_links = true;
                 }
             }
-            if pending.is_empty() || (pending.len() == before && !wait_for_links) {
+
+            let made_progress = pending.len() < before;
+            if pending.is_empty() || (!made_progress && !wait_for_links) {
                 break;
             }
-            wait_for_links = pending.len() < before;
+            wait_for_links = made_progress;
         }
+
         Ok(Tree {
             digest: tree_digest(&self.files),
             substitutions: self.substitutions,
@@ -50,33 +57,47 @@ impl TreeBuilder {
         };
         let Some(target) = resolve_link(dir, target).filter(|target| !is_omitted(target)) else {
             let problem = format!("points outside the package, through {}", quoted(target));
-            return self.omit_link(path, &problem).map(|()| true);
+            self.omit_link(path, &problem)?;
+            return Ok(true);
         };
+
         if let Some(entry) = self.files.get(&target).cloned() {
             self.copy_file(&target, path, entry.executable)?;
             return Ok(true);
         }
-        let dir_prefix = format!("{target}/");
-        let is_dir = target.is_empty() || self.dirs.contains(&target);
-        if is_dir && wait_for_links && has_directory(pending, &target) {
+
+        let is_root = target.is_empty();
+        if !is_root && !self.dirs.contains(&target) {
             return Ok(false);
         }
-        if is_dir {
-            if target.is_empty() || path.starts_with(&dir_prefix) {
-                let problem = "points to one of its parent directories, which creates a cycle";
-                return self.omit_link(path, problem).map(|()| true);
-            }
-            self.create_dirs(path)?;
-            let following = self.files.range(dir_prefix.clone()..);
-            let descendants: Vec<(String, bool)> = following
-                .map_while(|(name, file)| Some((name.strip_prefix(&dir_prefix)?.to_owned(), file.executable)))
-                .collect();
-            for (name, executable) in descendants {
-                self.count_entry()?;
-                self.copy_file(&format!("{target}/{name}"), &format!("{path}/{name}"), executable)?;
-            }
+        if wait_for_links && has_directory(pending, &target) {
+            return Ok(false);
         }
-        Ok(is_dir)
+        if is_root || path.starts_with(&format!("{target}/")) {
+            self.omit_link(
+                path,
+                "points to one of its parent directories, which creates a cycle",
+            )?;
+        } else {
+            self.copy_subtree(&target, path)?;
+        }
+        Ok(true)
+    }
+
+    /// Copies the files below the directory `from` to the new directory `to`.
+    fn copy_subtree(&mut self, from: &str, to: &str) -> Result<()> {
+        self.create_dirs(to)?;
+
+        let prefix = format!("{from}/");
+        let following = self.files.range(prefix.clone()..);
+        let descendants: Vec<(String, bool)> = following
+            .map_while(|(name, file)| Some((name.strip_prefix(&prefix)?.to_owned(), file.executable)))
+            .collect();
+        for (name, executable) in descendants {
+            self.count_entry()?;
+            self.copy_file(&format!("{from}/{name}"), &format!("{to}/{name}"), executable)?;
+        }
+        Ok(())
     }
 
     /// Omits a symbolic link. `problem` completes a sentence about it.

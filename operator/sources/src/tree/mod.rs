@@ -49,13 +49,16 @@ pub(crate) struct TreeBuilder {
     deadline: Instant,
     files: BTreeMap<String, FileEntry>,
     dirs: BTreeSet<String>,
+    /// The target of each symbolic link, by path.
     links: BTreeMap<String, String>,
     /// The symbolic links that could not be resolved safely.
     omitted_links: BTreeSet<String>,
     substitutions: Substitutions,
+    /// The number of entries that count against the limit.
     entries: usize,
     /// The remaining budget for all paths and link targets.
     name_bytes_remaining: usize,
+    /// The size of all files so far, in bytes.
     written: u64,
 }
 
@@ -93,6 +96,7 @@ impl TreeBuilder {
         self.create_dirs(&path)
     }
 
+    /// Writes a file, and creates its parent directories.
     pub(crate) fn add_file(&mut self, path: &str, executable: bool, content: &mut dyn Read) -> Result<()> {
         let path = self.normalize(path)?;
         if path.is_empty() {
@@ -105,14 +109,22 @@ impl TreeBuilder {
         }
         self.count_entry()?;
         self.reserve_path(&path)?;
+
         let target = self.dir.join(&path);
-        let unwritable = |error: io::Error| FetchError::local("Failed to unpack the package", &error);
         let mut output = fs::OpenOptions::new()
             .write(true)
             .create_new(true)
             .mode(if executable { 0o755 } else { 0o644 })
             .open(&target)
             .map_err(|error| creation_failed(&path, &error))?;
+        let digest = self.copy_content(&path, content, &mut output)?;
+        self.files.insert(path, FileEntry { digest, executable });
+        Ok(())
+    }
+
+    /// Copies the content of the file `path` within the size and time limits, and returns its SHA-256.
+    fn copy_content(&mut self, path: &str, content: &mut dyn Read, output: &mut fs::File) -> Result<String> {
+        let unwritable = |error: io::Error| FetchError::local("Failed to unpack the package", &error);
         let mut digest = Sha256::new();
         let mut buffer = vec![0; 64 << 10];
         let mut size = 0u64;
@@ -124,11 +136,12 @@ impl TreeBuilder {
                 Err(error) => return Err(corrupt_package(error)),
             };
             let chunk = buffer.get(..count).unwrap_or_default();
+
             size += count as u64;
             self.written += count as u64;
             if size > self.limits.file_bytes {
                 let limit = format_bytes(self.limits.file_bytes);
-                let path = quoted(&path);
+                let path = quoted(path);
                 return Err(FetchError::refused(format!(
                     "The package file {path} exceeds the limit of {limit} for one file."
                 )));
@@ -139,12 +152,11 @@ impl TreeBuilder {
             if Instant::now() > self.deadline {
                 return Err(timeout_error(&self.limits));
             }
+
             digest.update(chunk);
             output.write_all(chunk).map_err(unwritable)?;
         }
-        let digest = hex::encode(digest.finalize());
-        self.files.insert(path, FileEntry { digest, executable });
-        Ok(())
+        Ok(hex::encode(digest.finalize()))
     }
 
     /// Records a symbolic link, which [`Self::finish`] replaces with a copy of its target.
@@ -153,6 +165,7 @@ impl TreeBuilder {
         if self.omit_invalid_name(&path)? {
             return Ok(());
         }
+
         self.count_entry()?;
         if target.len() > MAX_PATH_BYTES {
             return Err(FetchError::refused(format!(
@@ -177,6 +190,7 @@ impl TreeBuilder {
         self.write_marker(dir, name, message)
     }
 
+    /// Writes the files that describe an omitted entry; see [`omitted`].
     fn write_marker(&mut self, dir: &str, name: &str, message: &str) -> Result<()> {
         let marker = self.normalize(&format!("./{dir}/{OMITTED_MARKER}"))?;
         // A name that a file system cannot store is not recorded.
@@ -185,6 +199,7 @@ impl TreeBuilder {
         {
             self.create_dirs(&record)?;
         }
+
         if self.files.contains_key(&marker) {
             return self.count_entry();
         }
@@ -198,6 +213,7 @@ impl TreeBuilder {
         let Some((before, _)) = path.split_once(char::is_control) else {
             return Ok(false);
         };
+
         let message = format!(
             "The package contains a path that includes a control character: {}. Rename it.",
             quoted(path)
@@ -229,6 +245,7 @@ impl TreeBuilder {
             if excluded.contains(&&*name) {
                 continue;
             }
+
             let path = join_path(prefix, &name);
             let kind = entry.file_type().map_err(unreadable)?;
             if kind.is_dir() {
@@ -261,6 +278,7 @@ impl TreeBuilder {
         if path.len() > MAX_PATH_BYTES {
             return reject("is longer than 4096 bytes");
         }
+
         let mut parts = Vec::new();
         for part in path.split('/') {
             match part {
@@ -306,6 +324,7 @@ impl TreeBuilder {
         Ok(())
     }
 
+    /// Counts a path or a link target against the limit for their combined length.
     fn count_name(&mut self, name: &str) -> Result<()> {
         let remaining = self.name_bytes_remaining.checked_sub(name.len());
         self.name_bytes_remaining = remaining.ok_or_else(|| {

@@ -42,16 +42,7 @@ pub fn omitted_entries(package: &Path) -> io::Result<Vec<String>> {
             if entry.file_type()?.is_dir() {
                 prefixes.extend(name.to_str().map(|name| format!("{prefix}{name}/")));
             } else if name == OMITTED_MARKER {
-                let names = fs::read_dir(directory.join(OMITTED_NAMES_DIR))
-                    .into_iter()
-                    .flatten();
-                let mut paths = names
-                    .map(|entry| Ok(format!("{prefix}{}", entry?.file_name().to_string_lossy())))
-                    .collect::<io::Result<Vec<_>>>()?;
-                if paths.is_empty() {
-                    paths.push(prefix.strip_suffix('/').unwrap_or(".").to_owned());
-                }
-                omitted.extend(paths);
+                omitted.extend(omitted_in(&directory, &prefix)?);
             }
         }
     }
@@ -59,6 +50,21 @@ pub fn omitted_entries(package: &Path) -> io::Result<Vec<String>> {
     Ok(omitted)
 }
 
+/// The omitted entries of a directory that has a marker. `prefix` is its relative path, with a trailing slash.
+fn omitted_in(directory: &Path, prefix: &str) -> io::Result<Vec<String>> {
+    let mut paths = Vec::new();
+    if let Ok(names) = fs::read_dir(directory.join(OMITTED_NAMES_DIR)) {
+        for name in names {
+            paths.push(format!("{prefix}{}", name?.file_name().to_string_lossy()));
+        }
+    }
+    if paths.is_empty() {
+        paths.push(prefix.strip_suffix('/').unwrap_or(".").to_owned());
+    }
+    Ok(paths)
+}
+
+/// The message of the first marker in or below `directory`, in the order of names.
 fn first_error(directory: &Path) -> io::Result<Option<String>> {
     let mut entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
     entries.sort_by_key(fs::DirEntry::file_name);

@@ -59,6 +59,7 @@ pub(super) fn resolve(
     } else {
         return Err(no_credentials());
     };
+
     roles.reverse();
     roles.extend(backend.assume_role.clone());
     Ok(CredentialChain { source, roles })
@@ -75,7 +76,7 @@ fn no_credentials() -> FetchError {
     )
 }
 
-/// `get` looks up a lowercase setting name.
+/// Reads an access key from settings, which `get` looks up by their lowercase names.
 fn access_key(get: impl Fn(&str) -> Option<String>) -> Option<AccessKey> {
     // A value from a Secret often ends with a newline.
     let get = |name| get(name).map(|value| SecretString(value.trim().to_owned()));
@@ -97,6 +98,7 @@ fn from_variables(environment: &dyn BackendEnvironment) -> Result<Option<Credent
     let Some(path) = environment.variable(TOKEN_FILE) else {
         return Ok(None);
     };
+
     let role = AssumeRole {
         role_arn: environment.variable("AWS_ROLE_ARN").ok_or_else(|| {
             FetchError::invalid(format!("{TOKEN_FILE} is set, so AWS_ROLE_ARN must be set too."))
@@ -118,10 +120,12 @@ fn from_profile(
     let key = access_key(|name| profile.get(name).cloned()).map(CredentialSource::Key);
     let role = profile_role(profile);
     // A source profile with a key ends the chain, even if it names a role.
+    let is_source_profile = !roles.is_empty();
     let key = match key {
-        Some(key) if role.is_none() || !roles.is_empty() => return Ok(key),
+        Some(key) if role.is_none() || is_source_profile => return Ok(key),
         key => key,
     };
+
     let invalid = |problem: &str| FetchError::invalid(format!("The AWS profile {} {problem}.", quoted(name)));
     let uses_variables = profile
         .get("credential_source")
@@ -135,6 +139,7 @@ fn from_profile(
              `aws configure export-credentials --format env`"
         )));
     }
+
     let role = role.ok_or_else(no_credentials)?;
     if let Some(path) = profile.get("web_identity_token_file") {
         return web_identity(role, environment, path, None);
@@ -160,6 +165,7 @@ fn profile_role(profile: &Profile) -> Option<AssumeRole> {
     })
 }
 
+/// Reads a web identity token from the file at `path`. `variable` names the variable that supplied the path, if any.
 fn web_identity(
     role: AssumeRole,
     environment: &dyn BackendEnvironment,
@@ -183,16 +189,19 @@ fn complete_web_identity(
             ))
         })
     };
+
     if role.role_arn.is_empty() {
         role.role_arn = required("role_arn", "AWS_ROLE_ARN")?;
     }
     role.session_name = role
         .session_name
         .or_else(|| environment.variable("AWS_ROLE_SESSION_NAME"));
+
     match (token, environment.variable("AWS_WEB_IDENTITY_TOKEN")) {
-        (Some(WebIdentityToken::Value(SecretString(token))), _) | (_, Some(token)) => Ok(
-            CredentialSource::WebIdentity(role.into(), SecretString(token.trim().to_owned())),
-        ),
+        (Some(WebIdentityToken::Value(SecretString(token))), _) | (_, Some(token)) => {
+            let token = SecretString(token.trim().to_owned());
+            Ok(CredentialSource::WebIdentity(role.into(), token))
+        }
         (Some(WebIdentityToken::File(path)), None) => web_identity(role, environment, &path, None),
         (None, None) => {
             let path = required("web_identity_token_file", TOKEN_FILE)?;

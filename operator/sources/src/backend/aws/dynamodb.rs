@@ -16,8 +16,11 @@ use crate::{
     error::{FetchErrorKind, Result},
 };
 
+/// The ID of the lock's item is the state's path. That of the digest's item has a suffix.
+const LOCK_SUFFIX: &str = "";
 const DIGEST_SUFFIX: &str = "-md5";
 
+/// The DynamoDB table of one state.
 pub(super) struct Table<'a> {
     pub(super) object: &'a S3Object,
     pub(super) name: &'a str,
@@ -25,7 +28,7 @@ pub(super) struct Table<'a> {
 
 impl Table<'_> {
     pub(super) async fn lock(&self) -> Result<Option<BackendLock>> {
-        let item = self.get("").await?;
+        let item = self.get(LOCK_SUFFIX).await?;
         let record = item["Info"]["S"].as_str().unwrap_or_default();
         Ok(item.get("LockID").map(|_| BackendLock::parse(record.as_bytes())))
     }
@@ -65,9 +68,14 @@ impl Table<'_> {
         Ok(self.call("GetItem", parameters).await?["Item"].clone())
     }
 
-    /// A failed condition is not an error.
+    /// Calls an operation on the table. A failed condition is not an error, and returns null.
     async fn call(&self, operation: &str, mut parameters: Value) -> Result<Value> {
-        let (connection, endpoints) = (&self.object.connection, &self.object.endpoints);
+        let S3Object {
+            connection,
+            endpoints,
+            key,
+            ..
+        } = self.object;
         parameters["TableName"] = self.name.into();
         let mut request = connection
             .request(Method::POST, parameters.to_string())
@@ -75,24 +83,38 @@ impl Table<'_> {
         let target = format!("DynamoDB_20120810.{operation}");
         set_header(&mut request.headers, "x-amz-target", &target)?;
         let address = endpoints.dynamodb.clone()?;
-        let scope = ("dynamodb", &*endpoints.region);
-        let mut response = send_signed(connection, &address, request, scope, Some(&self.object.key)).await?;
+        let mut response = send_signed(
+            connection,
+            &address,
+            request,
+            "dynamodb",
+            &endpoints.region,
+            Some(key),
+        )
+        .await?;
+
         let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
         let document: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let advice = format!("Check dynamodb_table, its capacity, and the permission dynamodb:{operation}.");
-        let error_type = document["__type"].as_str();
-        match error_type.and_then(|name| name.rsplit('#').next()) {
-            _ if response.status == 200 && document.is_object() => Ok(document),
-            _ if response.status == 200 => Err(invalid_response(&address, "Check the DynamoDB endpoint.")),
-            Some("ConditionalCheckFailedException") => Ok(Value::Null),
-            code => {
-                let mut error = service_error(&response, code, &advice);
-                if let Some("ThrottlingException" | "ProvisionedThroughputExceededException") = code {
-                    error.kind = FetchErrorKind::Unreachable;
-                }
-                Err(error)
+        if response.status == 200 {
+            if !document.is_object() {
+                return Err(invalid_response(&address, "Check the DynamoDB endpoint."));
             }
+            return Ok(document);
         }
+
+        // An error's type has the form `NAMESPACE#CODE`.
+        let code = document["__type"]
+            .as_str()
+            .and_then(|name| name.rsplit('#').next());
+        if code == Some("ConditionalCheckFailedException") {
+            return Ok(Value::Null);
+        }
+        let advice = format!("Check dynamodb_table, its capacity, and the permission dynamodb:{operation}.");
+        let mut error = service_error(&response, code, &advice);
+        if let Some("ThrottlingException" | "ProvisionedThroughputExceededException") = code {
+            error.kind = FetchErrorKind::Unreachable;
+        }
+        Err(error)
     }
 }
 

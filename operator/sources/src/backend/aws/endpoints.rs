@@ -20,6 +20,14 @@ pub(super) struct Endpoints {
     pub(super) dynamodb: Result<Address>,
 }
 
+/// Selects one of AWS's own endpoints for a service.
+#[derive(Clone, Copy)]
+struct EndpointVariant {
+    fips: bool,
+    /// Whether the endpoint supports IPv6 in addition to IPv4.
+    dualstack: bool,
+}
+
 impl Endpoints {
     pub(super) fn resolve(
         storage: &S3Storage,
@@ -39,17 +47,21 @@ impl Endpoints {
                 "The region of the s3 backend is invalid. Use a name such as eu-west-1.",
             ));
         }
+
         // The variable AWS_NAME takes precedence over the profile setting `name`.
         let setting = |name: &str| {
             variable(&format!("AWS_{}", name.to_ascii_uppercase())).or_else(|| profile?.get(name).cloned())
         };
         let is_enabled = |name: &str| setting(name).is_some_and(|value| value.eq_ignore_ascii_case("true"));
-        let fips = backend
-            .use_fips_endpoint
-            .unwrap_or_else(|| is_enabled("use_fips_endpoint"));
-        let dualstack = backend
-            .use_dualstack_endpoint
-            .unwrap_or_else(|| is_enabled("use_dualstack_endpoint"));
+        let variant = EndpointVariant {
+            fips: backend
+                .use_fips_endpoint
+                .unwrap_or_else(|| is_enabled("use_fips_endpoint")),
+            dualstack: backend
+                .use_dualstack_endpoint
+                .unwrap_or_else(|| is_enabled("use_dualstack_endpoint")),
+        };
+
         let endpoint = |configured: &Option<SecretString>, service: &str, region: &str| {
             let upper = service.to_ascii_uppercase();
             let url = configured.clone().map(|url| url.0);
@@ -59,15 +71,17 @@ impl Endpoints {
                 .or_else(|| {
                     setting("endpoint_url").filter(|_| !is_enabled("ignore_configured_endpoint_urls"))
                 })
-                .unwrap_or_else(|| aws_host(service, region, fips, dualstack));
+                .unwrap_or_else(|| aws_host(service, region, variant));
             parse_endpoint(url, &upper)
         };
+
         let has_endpoint = backend.s3_endpoint.is_some() || variable("AWS_ENDPOINT_URL_S3").is_some();
         if !has_endpoint && profile.is_some_and(|profile| profile.contains_key("services")) {
             return Err(FetchError::invalid(
                 "The services setting of an AWS profile is not supported. Set the endpoints argument instead.",
             ));
         }
+
         let s3 = endpoint(&backend.s3_endpoint, "s3", &region)?;
         Ok(Self {
             object: object_address(s3, backend, &object_key(storage, workspace)?),
@@ -93,12 +107,14 @@ fn parse_endpoint(url: String, service: &str) -> Result<Address> {
     })
 }
 
-fn aws_host(service: &str, region: &str, fips: bool, dualstack: bool) -> String {
+fn aws_host(service: &str, region: &str, variant: EndpointVariant) -> String {
+    let EndpointVariant { fips, dualstack } = variant;
     let (domain, dualstack_domain) = match region {
         _ if region.starts_with("cn-") => ("amazonaws.com.cn", "api.amazonwebservices.com.cn"),
         _ if region.starts_with("eusc-") => ("amazonaws.eu", "api.amazonwebservices.eu"),
         _ => ("amazonaws.com", "api.aws"),
     };
+
     // The regular STS endpoints of GovCloud are its FIPS endpoints.
     let is_implied = service == "sts" && region.starts_with("us-gov-") && !dualstack;
     let fips = if fips && !is_implied { "-fips" } else { "" };
@@ -123,6 +139,8 @@ fn object_key(storage: &S3Storage, workspace: &str) -> Result<String> {
     Ok(key)
 }
 
+/// The URL of an object at the endpoint `address`. The bucket is in the host name if possible, and otherwise in the
+/// path.
 fn object_address(mut address: Address, backend: &S3Backend, key: &str) -> Address {
     let bucket = &backend.bucket;
     // A wildcard certificate does not cover a bucket name with dots.
@@ -133,11 +151,15 @@ fn object_address(mut address: Address, backend: &S3Backend, key: &str) -> Addre
             || (byte == b'.' && address.scheme == "http")
     };
     let fits_host = (3..=63).contains(&bucket.len()) && bucket.bytes().all(is_host_byte);
+
     // URL normalization would remove the dots of a key such as `./app`. S3 decodes the slashes again.
-    let key = match key.split('/').any(|segment| matches!(segment, "." | "..")) {
-        true => encode(key),
-        false => encode_path(key),
+    let has_dot_segment = key.split('/').any(|segment| matches!(segment, "." | ".."));
+    let key = if has_dot_segment {
+        encode(key)
+    } else {
+        encode_path(key)
     };
+
     let base = address.path.trim_end_matches('/');
     if backend.use_path_style || !fits_host || address.host.parse::<IpAddr>().is_ok() {
         address.path = format!("{base}/{}/{key}", encode(bucket));
@@ -180,7 +202,8 @@ mod tests {
                 "sts.us-gov-west-1.amazonaws.com",
             ),
         ] {
-            assert_eq!(aws_host(service, region, fips, dualstack), expected);
+            let variant = EndpointVariant { fips, dualstack };
+            assert_eq!(aws_host(service, region, variant), expected);
         }
     }
 

@@ -14,15 +14,18 @@ use crate::{
 
 /// The headers for server-side encryption with a customer-provided key. Empty if there is no such key.
 pub(super) fn customer_key(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<HeaderMap> {
+    let mut headers = HeaderMap::new();
     let key = backend.sse_customer_key.clone().map(|key| key.0);
     let key = key.or_else(|| environment.variable("AWS_SSE_CUSTOMER_KEY"));
-    let mut headers = HeaderMap::new();
-    let Some(key) = key.as_deref().filter(|_| backend.encrypt).map(str::trim) else {
-        return Ok(headers);
+    let key = match &key {
+        Some(key) if backend.encrypt => key.trim(),
+        _ => return Ok(headers),
     };
+
     let invalid = || FetchError::invalid("The SSE customer key must be 32 bytes, encoded in base64.");
     let bytes = STANDARD.decode(key).ok().filter(|bytes| bytes.len() == 32);
     let digest = STANDARD.encode(Md5::digest(bytes.ok_or_else(invalid)?));
+
     let mut set = |name: &'static str, value: &str| set_header(&mut headers, name, value);
     set("x-amz-server-side-encryption-customer-algorithm", "AES256")?;
     set("x-amz-server-side-encryption-customer-key", key)?;
@@ -30,24 +33,29 @@ pub(super) fn customer_key(backend: &S3Backend, environment: &dyn BackendEnviron
     Ok(headers)
 }
 
+/// The headers of an upload of `body`. `customer_key` is the result of [`customer_key`].
 pub(super) fn for_upload(storage: &S3Storage, customer_key: &HeaderMap, body: &[u8]) -> Result<HeaderMap> {
     let mut headers = customer_key.clone();
     let mut set = |name: &'static str, value: &str| set_header(&mut headers, name, value);
     set("content-type", "application/json")?;
-    let encrypt = storage.backend.encrypt;
-    match (encrypt, &storage.kms_key_id, customer_key.is_empty()) {
-        (false, ..) | (true, None, false) => {}
-        (true, None, true) => set("x-amz-server-side-encryption", "AES256")?,
-        (true, Some(key), true) => {
-            set("x-amz-server-side-encryption", "aws:kms")?;
-            set("x-amz-server-side-encryption-aws-kms-key-id", key)?;
-        }
-        (true, Some(_), false) => {
-            return Err(FetchError::invalid(
-                "The s3 backend has both kms_key_id and an SSE customer key. Remove one of them.",
-            ));
+
+    if storage.backend.encrypt {
+        let has_customer_key = !customer_key.is_empty();
+        match &storage.kms_key_id {
+            Some(_) if has_customer_key => {
+                return Err(FetchError::invalid(
+                    "The s3 backend has both kms_key_id and an SSE customer key. Remove one of them.",
+                ));
+            }
+            Some(key) => {
+                set("x-amz-server-side-encryption", "aws:kms")?;
+                set("x-amz-server-side-encryption-aws-kms-key-id", key)?;
+            }
+            None if has_customer_key => {}
+            None => set("x-amz-server-side-encryption", "AES256")?,
         }
     }
+
     if let Some(acl) = &storage.acl {
         set("x-amz-acl", acl)?;
     }

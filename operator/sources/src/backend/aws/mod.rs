@@ -46,10 +46,12 @@ impl BackendClient {
     }
 }
 
+/// One state in S3, with the credentials to access it.
 pub(super) struct S3Object {
     connection: Connection,
     endpoints: Endpoints,
     key: AccessKey,
+    /// The headers for encryption with a customer-provided key, if there is one.
     customer_key: HeaderMap,
     storage: S3Storage,
     /// `BUCKET/KEY`, which identifies the state in DynamoDB.
@@ -68,6 +70,7 @@ impl S3Object {
         let endpoints = Endpoints::resolve(storage, workspace, environment, profiles.selected())?;
         let chain = credentials::resolve(storage, environment, &profiles)?;
         let customer_key = headers::customer_key(backend, environment)?;
+
         let trust = Credentials {
             authorities: ca_bundle(backend, environment, &profiles)?.map(String::into_bytes),
             ..Credentials::default()
@@ -78,6 +81,7 @@ impl S3Object {
             trust,
             deadline: client.deadline(),
         };
+
         let sts = Sts {
             connection: &connection,
             address: &endpoints.sts,
@@ -87,6 +91,7 @@ impl S3Object {
         if !backend.allowed_account_ids.is_empty() || !backend.forbidden_account_ids.is_empty() {
             check_account(backend, &sts.account_id(&key).await?)?;
         }
+
         let path = format!("{}/{}", backend.bucket, storage.object_name(workspace));
         Ok(Self {
             connection,
@@ -102,6 +107,7 @@ impl S3Object {
         self.get(&self.endpoints.object, READ_PERMISSIONS).await
     }
 
+    /// Reads the lock from the lock file or from DynamoDB, whichever the backend uses.
     pub(super) async fn lock(&self) -> Result<Option<BackendLock>> {
         if self.storage.use_lockfile {
             let mut address = self.endpoints.object.clone();
@@ -116,12 +122,14 @@ impl S3Object {
         }
     }
 
+    /// Uploads `bytes` and updates their digest in DynamoDB. Returns false if the object is no longer `current`.
     pub(super) async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {
         let mut request = self.connection.request(Method::PUT, bytes.clone());
         request
             .headers
             .extend(headers::for_upload(&self.storage, &self.customer_key, bytes)?);
         set_precondition(&mut request.headers, current)?;
+
         let Some(table) = self.table() else {
             return self.put(request).await;
         };
@@ -158,6 +166,7 @@ impl S3Object {
         })
     }
 
+    /// Downloads an object, if it exists. `permissions` names the required ones in an error.
     async fn get(&self, address: &Address, permissions: &str) -> Result<Option<Download>> {
         let request = Request {
             headers: self.customer_key.clone(),
@@ -173,6 +182,7 @@ impl S3Object {
         }
     }
 
+    /// Returns false if the request's precondition failed.
     async fn put(&self, request: Request) -> Result<bool> {
         let mut response = self.send(&self.endpoints.object, request).await?;
         let code = error_code(&mut response).await;
@@ -184,13 +194,15 @@ impl S3Object {
     }
 
     async fn send(&self, address: &Address, request: Request) -> Result<Response> {
-        let scope = ("s3", &*self.endpoints.region);
-        send_signed(&self.connection, address, request, scope, Some(&self.key)).await
+        let region = &self.endpoints.region;
+        send_signed(&self.connection, address, request, "s3", region, Some(&self.key)).await
     }
 
     fn error(&self, response: &Response, code: Option<&str>, permissions: &str) -> FetchError {
-        let actual = response.header("x-amz-bucket-region");
-        let advice = match actual.filter(|actual| *actual != self.endpoints.region && is_identifier(actual)) {
+        let other_region = response
+            .header("x-amz-bucket-region")
+            .filter(|actual| *actual != self.endpoints.region && is_identifier(actual));
+        let advice = match other_region {
             Some(actual) => format!("The bucket is in the region {actual}. Set the region argument."),
             None if code == Some("NoSuchBucket") => "Check the bucket argument.".to_owned(),
             None if response.status == 403 => {
@@ -206,11 +218,13 @@ impl S3Object {
     }
 }
 
+/// Sends a request to an AWS service. Without `key`, the request is not signed.
 async fn send_signed(
     connection: &Connection,
     address: &Address,
     mut request: Request,
-    (service, region): (&str, &str),
+    service: &str,
+    region: &str,
     key: Option<&AccessKey>,
 ) -> Result<Response> {
     if let Some(AccessKey { id, secret, token }) = key.cloned() {
@@ -226,12 +240,16 @@ fn ca_bundle(
     profiles: &Profiles,
 ) -> Result<Option<String>> {
     const VARIABLE: &str = "AWS_CA_BUNDLE";
-    let in_profile = || Some((profiles.selected()?.get("ca_bundle")?.clone(), None));
-    let file = backend.custom_ca_bundle.clone().map(|path| (path, None));
-    file.or_else(|| Some((environment.variable(VARIABLE)?, Some(VARIABLE))))
-        .or_else(in_profile)
-        .map(|(path, variable)| read_required(environment, &path, variable))
-        .transpose()
+    if let Some(path) = &backend.custom_ca_bundle {
+        return read_required(environment, path, None).map(Some);
+    }
+    if let Some(path) = environment.variable(VARIABLE) {
+        return read_required(environment, &path, Some(VARIABLE)).map(Some);
+    }
+    match profiles.selected().and_then(|profile| profile.get("ca_bundle")) {
+        Some(path) => read_required(environment, path, None).map(Some),
+        None => Ok(None),
+    }
 }
 
 fn check_account(backend: &S3Backend, account: &String) -> Result<()> {
@@ -258,6 +276,7 @@ async fn error_code(response: &mut Response) -> Option<String> {
         code: Option<String>,
         error: Option<Details>,
     }
+
     let body = response.read_limited(MAX_XML_BYTES).await.ok()?;
     let document: Document = quick_xml::de::from_reader(&*body).ok()?;
     let code = document.code.or(document.error.map(|error| error.code))?;

@@ -12,6 +12,27 @@ use crate::{
 
 pub(super) type Profile = BTreeMap<String, String>;
 
+/// One of the two kinds of files that contain profiles.
+struct FileKind {
+    /// The variable that overrides the file's path.
+    variable: &'static str,
+    default_path: &'static str,
+    /// Precedes the name of a profile in a section header, except for `default`.
+    section_prefix: &'static str,
+}
+
+const CONFIG_FILE: FileKind = FileKind {
+    variable: "AWS_CONFIG_FILE",
+    default_path: "~/.aws/config",
+    section_prefix: "profile ",
+};
+
+const CREDENTIALS_FILE: FileKind = FileKind {
+    variable: "AWS_SHARED_CREDENTIALS_FILE",
+    default_path: "~/.aws/credentials",
+    section_prefix: "",
+};
+
 /// The merged profiles of all files. Later files take precedence, and credentials files come last.
 pub(super) struct Profiles {
     by_name: BTreeMap<String, Profile>,
@@ -27,37 +48,41 @@ impl Profiles {
             by_name: BTreeMap::new(),
             selected_name: requested.clone().unwrap_or_else(|| "default".to_owned()),
         };
-        for (configured, variable, default, section_prefix) in [
-            (
-                &backend.shared_config_files,
-                "AWS_CONFIG_FILE",
-                "~/.aws/config",
-                "profile ",
-            ),
-            (
-                &backend.shared_credentials_files,
-                "AWS_SHARED_CREDENTIALS_FILE",
-                "~/.aws/credentials",
-                "",
-            ),
-        ] {
-            let files = match environment.variable(variable) {
-                _ if !configured.is_empty() => configured.iter().map(|path| (path.clone(), None)).collect(),
-                Some(path) => vec![(path, Some(variable))],
-                None if environment.has_home() => vec![(default.to_owned(), None)],
-                None => Vec::new(),
-            };
-            for (path, variable) in files {
-                let text = environment.read_file(&path, variable);
-                if let Some(text) = text.map_err(FetchError::invalid)? {
-                    profiles.add(&path, &text, section_prefix)?;
-                }
-            }
-        }
+
+        profiles.add_files(&CONFIG_FILE, &backend.shared_config_files, environment)?;
+        profiles.add_files(&CREDENTIALS_FILE, &backend.shared_credentials_files, environment)?;
+
+        // A profile that is requested by name must exist.
         if let Some(name) = requested {
             profiles.get(&name)?;
         }
         Ok(profiles)
+    }
+
+    /// Reads the `configured` files, or else the one that the variable names, or else the default one. Skips a missing
+    /// file.
+    fn add_files(
+        &mut self,
+        kind: &FileKind,
+        configured: &[String],
+        environment: &dyn BackendEnvironment,
+    ) -> Result<()> {
+        let (paths, variable) = match environment.variable(kind.variable) {
+            _ if !configured.is_empty() => (configured.to_vec(), None),
+            Some(path) => (vec![path], Some(kind.variable)),
+            None if environment.has_home() => (vec![kind.default_path.to_owned()], None),
+            None => return Ok(()),
+        };
+
+        for path in paths {
+            let text = environment
+                .read_file(&path, variable)
+                .map_err(FetchError::invalid)?;
+            if let Some(text) = text {
+                self.add(&path, &text, kind.section_prefix)?;
+            }
+        }
+        Ok(())
     }
 
     fn add(&mut self, path: &str, text: &str, section_prefix: &str) -> Result<()> {
@@ -73,6 +98,7 @@ impl Profiles {
                 error.line
             ))
         })?;
+
         for (section, settings) in &file {
             let name = match section {
                 Some("default") => section,

@@ -98,14 +98,16 @@ impl Sts<'_> {
         }
         let content_type = "application/x-www-form-urlencoded";
         let request = self.connection.get().into_post(content_type, body);
-        let scope = ("sts", self.region);
-        let mut response = send_signed(self.connection, self.address, request, scope, key).await?;
+
+        let mut response =
+            send_signed(self.connection, self.address, request, "sts", self.region, key).await?;
         if response.status != 200 {
             let code = error_code(&mut response).await;
             let advice =
                 format!("{action} failed. Check the credentials, and the role's ARN and trust policy.");
             return Err(service_error(&response, code.as_deref(), &advice));
         }
+
         let body = response.read_limited(MAX_XML_BYTES).await?;
         let document: Document = quick_xml::de::from_reader(&*body).map_err(|_| self.invalid_response())?;
         Ok(document.result)
@@ -126,6 +128,7 @@ fn role_parameters(role: &AssumeRole) -> Result<Parameters> {
             "The duration of an assumed role must be from 15m to 12h.",
         )),
     };
+
     let session_name = role.session_name.as_deref().unwrap_or(DEFAULT_SESSION_NAME);
     let duration = role.duration.as_deref().map(seconds).transpose()?;
     let single = [
@@ -140,15 +143,27 @@ fn role_parameters(role: &AssumeRole) -> Result<Parameters> {
         .into_iter()
         .filter_map(|(name, value)| Some((name.to_owned(), value?)))
         .collect();
-    for (list, field, values) in [
-        ("PolicyArns", ".arn", Vec::from_iter(&role.policy_arns)),
-        ("Tags", ".Key", role.tags.keys().collect()),
-        ("Tags", ".Value", role.tags.values().collect()),
-        ("TransitiveTagKeys", "", Vec::from_iter(&role.transitive_tag_keys)),
-    ] {
-        let members = values.into_iter().zip(1..);
-        parameters
-            .extend(members.map(|(value, index)| (format!("{list}.member.{index}{field}"), value.clone())));
-    }
+
+    add_list(&mut parameters, "PolicyArns", ".arn", &role.policy_arns);
+    add_list(&mut parameters, "Tags", ".Key", role.tags.keys());
+    add_list(&mut parameters, "Tags", ".Value", role.tags.values());
+    add_list(
+        &mut parameters,
+        "TransitiveTagKeys",
+        "",
+        &role.transitive_tag_keys,
+    );
     Ok(parameters)
+}
+
+/// Adds one field of each member of a list, as in `Tags.member.1.Key`.
+fn add_list<'a>(
+    parameters: &mut Parameters,
+    list: &str,
+    field: &str,
+    values: impl IntoIterator<Item = &'a String>,
+) {
+    for (value, number) in values.into_iter().zip(1..) {
+        parameters.push((format!("{list}.member.{number}{field}"), value.clone()));
+    }
 }

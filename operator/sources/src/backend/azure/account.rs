@@ -36,6 +36,7 @@ pub(super) async fn resolve(
         Some(host) => Cloud::discover(api, &host).await?,
         None => Cloud::named(settings.text("environment").as_deref().unwrap_or("public"))?,
     };
+
     let account = &settings.backend.account;
     let configured = if let Some(key) = settings.text("access_key") {
         Some(Authorization::Key(SharedKey::new(account, &key)?))
@@ -48,12 +49,14 @@ pub(super) async fn resolve(
     } else {
         None
     };
-    match (configured, settings.flag("lookup_blob_endpoint")?) {
-        (Some(authorization), false) => {
+
+    let needs_lookup = settings.flag("lookup_blob_endpoint")?;
+    match configured {
+        Some(authorization) if !needs_lookup => {
             let endpoint = format!("https://{account}.blob.{}", cloud.storage_suffix);
             Ok((endpoint, authorization))
         }
-        (configured, _) => look_up(api, settings, &cloud, configured).await,
+        configured => look_up(api, settings, &cloud, configured).await,
     }
 }
 
@@ -66,9 +69,11 @@ async fn look_up(
 ) -> Result<(String, Authorization)> {
     const ADVICE: &str = "Check the subscription, the resource group, and the permissions to read the storage account \
                           and list its keys. With use_azuread_auth, no key is needed.";
-    let (principal, path) = (settings.principal()?, settings.account_path()?);
+    let principal = settings.principal()?;
+    let path = settings.account_path()?;
     let manager = &cloud.resource_manager;
     let token = cloud.token(api, &principal, manager).await?;
+
     let address = below(manager, &format!("{path}?{API_VERSION}"))?;
     let request = with_bearer(api.connection.get(), &token)?;
     let account = api.json(&address, request, ADVICE).await?;
@@ -79,6 +84,7 @@ async fn look_up(
     if let Some(authorization) = configured {
         return Ok((endpoint, authorization));
     }
+
     let address = below(manager, &format!("{path}/listKeys?{API_VERSION}"))?;
     let request = with_bearer(api.connection.request(Method::POST, ""), &token)?;
     let keys = api.json(&address, request, ADVICE).await?;
@@ -87,10 +93,12 @@ async fn look_up(
     Ok((endpoint, Authorization::Key(key)))
 }
 
+/// The first of an account's keys that has full permissions.
 fn full_key(document: &Value) -> Option<&str> {
     let is_full = |permissions: &str| permissions.eq_ignore_ascii_case("full");
     let mut keys = document["keys"].as_array()?.iter();
-    keys.find(|key| key["permissions"].as_str().is_some_and(is_full))?["value"].as_str()
+    let key = keys.find(|key| key["permissions"].as_str().is_some_and(is_full))?;
+    key["value"].as_str()
 }
 
 /// Appends an encoded path to a service's URL.
@@ -99,6 +107,7 @@ pub(super) fn below(service: &str, path: &str) -> Result<Address> {
     parse_url(&SecretString(url), "endpoint of the azurerm backend")
 }
 
+/// The endpoints of one Azure cloud.
 struct Cloud {
     storage_suffix: String,
     login: String,
@@ -133,6 +142,7 @@ impl Cloud {
         let path = "metadata/endpoints?api-version=2022-09-01";
         let address = below(&format!("https://{host}"), path)?;
         let document = api.json(&address, api.connection.get(), ADVICE).await?;
+
         let field = |path: &str| {
             let text = document.pointer(path).and_then(Value::as_str);
             text.map(|text| text.trim_end_matches('/').to_owned())
@@ -145,6 +155,7 @@ impl Cloud {
         })
     }
 
+    /// Requests an access token for `resource` from Entra ID.
     async fn token(
         &self,
         api: &CachedConnection<'_>,
@@ -167,6 +178,7 @@ impl Cloud {
                 ("client_assertion", token.as_str()),
             ]),
         }
+
         let path = format!("{}/oauth2/v2.0/token", encode(&principal.tenant));
         let address = below(&self.login, &path)?;
         let advice =

@@ -17,12 +17,22 @@ use crate::{backend::connection::Connection, error::Result, http::Request};
 
 const MAX_AGE: Duration = Duration::from_secs(30 * 60);
 
-/// The URL, authorization and body of a request. Other credentials therefore never receive a cached response.
-type Key = (String, Option<HeaderValue>, Bytes);
+/// Identifies a request. It includes the credentials, so other credentials never receive a cached response.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Key {
+    url: String,
+    authorization: Option<HeaderValue>,
+    body: Bytes,
+}
 
-/// The successful responses of one client, each with its expiry. Clones share them.
+struct CachedResponse {
+    document: Value,
+    expiry: Instant,
+}
+
+/// The successful responses of one client. Clones share them.
 #[derive(Clone, Default)]
-pub(in crate::backend) struct ResponseCache(Arc<Mutex<BTreeMap<Key, (Value, Instant)>>>);
+pub(in crate::backend) struct ResponseCache(Arc<Mutex<BTreeMap<Key, CachedResponse>>>);
 
 impl ResponseCache {
     pub(super) fn clear(&self) {
@@ -30,9 +40,15 @@ impl ResponseCache {
     }
 
     fn get(&self, key: &Key) -> Option<Value> {
-        let (mut responses, now) = (self.0.lock(), Instant::now());
-        responses.retain(|_, (_, expiry)| now < *expiry);
-        responses.get(key).map(|(document, _)| document.clone())
+        let mut responses = self.0.lock();
+        let now = Instant::now();
+        responses.retain(|_, response| now < response.expiry);
+        responses.get(key).map(|response| response.document.clone())
+    }
+
+    fn insert(&self, key: Key, document: Value) {
+        let expiry = Instant::now() + max_age(&document);
+        self.0.lock().insert(key, CachedResponse { document, expiry });
     }
 }
 
@@ -44,14 +60,17 @@ pub(super) struct CachedConnection<'a> {
 impl CachedConnection<'_> {
     /// Like [`Connection::json`].
     pub(super) async fn json(&self, address: &Address, request: Request, advice: &str) -> Result<Value> {
-        let authorization = request.headers.get(header::AUTHORIZATION).cloned();
-        let key = (address.with_userinfo(), authorization, request.body.clone());
+        let key = Key {
+            url: address.with_userinfo(),
+            authorization: request.headers.get(header::AUTHORIZATION).cloned(),
+            body: request.body.clone(),
+        };
         if let Some(document) = self.cache.get(&key) {
             return Ok(document);
         }
+
         let document = self.connection.json(address, request, advice).await?;
-        let expiry = Instant::now() + max_age(&document);
-        self.cache.0.lock().insert(key, (document.clone(), expiry));
+        self.cache.insert(key, document.clone());
         Ok(document)
     }
 }

@@ -27,6 +27,7 @@ use crate::{
 const API_VERSION: &str = "2023-11-03";
 const ERROR_CODE: &str = "x-ms-error-code";
 
+/// One state in Azure Storage, with the credentials to access it.
 pub(super) struct AzureBlob {
     connection: Connection,
     cache: ResponseCache,
@@ -45,7 +46,9 @@ impl AzureBlob {
         environment: &dyn BackendEnvironment,
     ) -> Result<Self> {
         let settings = Settings { backend, environment };
-        let (path, snapshot) = (settings.blob_path(workspace)?, settings.flag("snapshot")?);
+        let path = settings.blob_path(workspace)?;
+        let snapshot = settings.flag("snapshot")?;
+
         let api = CachedConnection {
             connection: &connection,
             cache: &cache,
@@ -73,12 +76,14 @@ impl AzureBlob {
         Ok(response.and_then(|response| lease_holder(&response.headers)))
     }
 
+    /// Uploads `bytes`. Returns false if the blob is no longer `current`.
     pub(super) async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {
         let mut request = self.connection.request(Method::PUT, bytes.clone());
         set_header(&mut request.headers, "x-ms-blob-type", "BlockBlob")?;
         set_header(&mut request.headers, "x-ms-blob-content-type", "application/json")?;
         let digest = STANDARD.encode(Md5::digest(bytes));
         set_header(&mut request.headers, "content-md5", &digest)?;
+
         if let Some(Download { headers, .. }) = current {
             if let Some(holder) = lease_holder(headers) {
                 return Err(FetchError::unreachable(format!(
@@ -92,6 +97,7 @@ impl AzureBlob {
                     request.headers.insert(name, value.clone());
                 }
             }
+
             let snapshot = self.connection.request(Method::PUT, "");
             if self.snapshot && !self.put(Some("comp=snapshot"), snapshot, current).await? {
                 return Ok(false);
@@ -113,6 +119,7 @@ impl AzureBlob {
         }
     }
 
+    /// Sends a write that is conditional on `current`. Returns false if that condition failed.
     async fn put(
         &self,
         query: Option<&str>,
@@ -138,16 +145,21 @@ impl AzureBlob {
             .to_string();
         set_header(&mut request.headers, "x-ms-date", &date)?;
         set_header(&mut request.headers, "x-ms-version", API_VERSION)?;
+
         match &self.authorization {
             Authorization::Key(key) => {
                 let value = key.authorization(&request.method, &address.http_url()?, &request.headers);
                 set_header(&mut request.headers, "authorization", &value)?;
             }
             Authorization::Sas(token) => {
-                address.query = Some(query.map_or_else(|| token.clone(), |query| format!("{query}&{token}")));
+                address.query = Some(match query {
+                    Some(query) => format!("{query}&{token}"),
+                    None => token.clone(),
+                });
             }
             Authorization::Bearer(token) => request = with_bearer(request, token)?,
         }
+
         let response = self.connection.send(&address, request).await?;
         // The key may have been rotated, or the token revoked.
         if matches!(response.status.as_u16(), 401 | 403) {
@@ -160,10 +172,13 @@ impl AzureBlob {
 /// Returns the lock if the blob is leased. Terraform's lock metadata only describes the holder: it can be missing from
 /// a leased blob, and it remains after a lease is broken.
 fn lease_holder(headers: &HeaderMap) -> Option<BackendLock> {
+    if headers.get("x-ms-lease-status")? != "locked" {
+        return None;
+    }
     let record = headers
         .get("x-ms-meta-terraformlockid")
         .and_then(|record| STANDARD.decode(record).ok());
-    (headers.get("x-ms-lease-status")? == "locked").then(|| BackendLock::parse(&record.unwrap_or_default()))
+    Some(BackendLock::parse(&record.unwrap_or_default()))
 }
 
 fn blob_error(response: &Response, role: &str) -> FetchError {

@@ -26,6 +26,7 @@ pub(super) enum Credential {
 }
 
 impl Settings<'_> {
+    /// The argument `name`, or else its variable, which is usually `ARM_NAME`.
     fn get(&self, name: &str) -> Option<Setting> {
         let standard = format!("ARM_{}", name.to_ascii_uppercase());
         let is_aks = || self.flag("use_aks_workload_identity") == Ok(true);
@@ -65,6 +66,7 @@ impl Settings<'_> {
         let Some(path) = self.get(&format!("{name}_file_path")) else {
             return Ok(direct);
         };
+
         let content = read_required(self.environment, &path.value, path.variable.as_deref())?;
         if direct.is_some_and(|direct| direct != content.trim()) {
             return Err(FetchError::invalid(format!(
@@ -81,6 +83,7 @@ impl Settings<'_> {
                  secret, an access key or a SAS token.",
             ));
         }
+
         let credential = match self.text_or_file("client_secret")? {
             Some(secret) => Some(Credential::Secret(secret)),
             None if self.flag("use_oidc")? || self.flag("use_aks_workload_identity")? => {
@@ -88,7 +91,9 @@ impl Settings<'_> {
             }
             None => None,
         };
-        let (tenant, client) = (self.text("tenant_id"), self.text_or_file("client_id")?);
+        let tenant = self.text("tenant_id");
+        let client = self.text_or_file("client_id")?;
+
         match (tenant, client, credential) {
             (Some(tenant), Some(client), Some(credential)) => Ok(Principal {
                 tenant,
@@ -133,6 +138,7 @@ impl Settings<'_> {
                 "The storage_account_name of the azurerm backend must have 3 to 24 lowercase letters and digits.",
             ));
         }
+
         let blob = self.backend.object_name(workspace);
         let path = format!("{}/{}", encode(&self.backend.container), encode_path(&blob));
         // URL normalization would select another blob.

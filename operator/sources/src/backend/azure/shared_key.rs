@@ -10,6 +10,7 @@ use url::Url;
 
 use crate::error::{FetchError, Result};
 
+/// The headers that are always signed, in this order.
 const STANDARD_HEADERS: [&str; 11] = [
     "content-encoding",
     "content-language",
@@ -52,13 +53,16 @@ impl SharedKey {
 
     fn string_to_sign(&self, method: &Method, url: &Url, headers: &HeaderMap) -> String {
         let value = |name: &str| match headers.get(name) {
+            // The service signs a length of zero as an empty value.
             Some(value) if name != "content-length" || value != "0" => {
                 String::from_utf8_lossy(value.as_bytes()).into_owned()
             }
             _ => String::new(),
         };
+
         let mut lines = vec![method.to_string()];
         lines.extend(STANDARD_HEADERS.map(value));
+
         let mut names: Vec<&str> = headers
             .keys()
             .map(HeaderName::as_str)
@@ -67,6 +71,7 @@ impl SharedKey {
         // Unlike ASCII, the service's collation has the underscore before the digits.
         names.sort_by_key(|name| name.replace('_', "/"));
         lines.extend(names.into_iter().map(|name| format!("{name}:{}", value(name))));
+
         lines.push(format!("/{}{}", self.account, url.path()));
         let query: BTreeMap<_, _> = url.query_pairs().collect();
         lines.extend(query.iter().map(|(name, value)| format!("{name}:{value}")));

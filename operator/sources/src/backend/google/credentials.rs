@@ -13,6 +13,7 @@ use crate::{
         parse_url, read_required,
     },
     error::{FetchError, Result},
+    http::Request,
 };
 
 const STORAGE_SCOPE: &str = "https://www.googleapis.com/auth/devstorage.read_write";
@@ -27,6 +28,7 @@ pub(super) struct Authorization {
     pub(super) quota_project: Option<String>,
 }
 
+/// Obtains the token for Cloud Storage, and impersonates a service account if the backend names one.
 pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) -> Result<Authorization> {
     let account = settings.text("impersonate_service_account");
     let mut quota_project = settings.environment.variable("GOOGLE_CLOUD_QUOTA_PROJECT");
@@ -35,6 +37,7 @@ pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) 
         settings,
         variable: None,
     };
+
     let mut token = if let Some(token) = settings.text("access_token") {
         token
     } else if settings.emulator().is_some() {
@@ -58,6 +61,7 @@ pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) 
              configuration that reads it, with env: GOOGLE_APPLICATION_CREDENTIALS. See docs/identity.md.",
         ));
     };
+
     if let Some(account) = account {
         let name = resource_name(&encode(&account).replace("%40", "@"));
         let url = format!(
@@ -75,6 +79,7 @@ pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) 
     })
 }
 
+/// Exchanges a credentials document for a token.
 struct Exchange<'a> {
     connection: &'a Connection,
     settings: &'a Settings<'a>,
@@ -83,6 +88,7 @@ struct Exchange<'a> {
 }
 
 impl Exchange<'_> {
+    /// The token for `document`, after any impersonation that the document itself specifies.
     async fn token(&self, document: &Value, scope: &str) -> Result<String> {
         let Some(url) = optional(document, IMPERSONATION_URL) else {
             return self.direct_token(document, scope).await;
@@ -103,7 +109,7 @@ impl Exchange<'_> {
         let (address, request) = match required(document, "type")? {
             // Other universes accept the JWT itself.
             "service_account" if domain != DEFAULT_DOMAIN => {
-                return assertion(document, scope, ("sub", required(document, "client_email")?));
+                return assertion(document, scope, "sub", required(document, "client_email")?);
             }
             "service_account" => {
                 let fields = token_form(document, scope, oauth_url)?;
@@ -125,23 +131,8 @@ impl Exchange<'_> {
                 (sts_address(document, &domain)?, self.connection.form(&fields))
             }
             "external_account" => {
-                let token = self.subject_token(&document["credential_source"])?;
-                let project = optional(document, "workforce_pool_user_project");
-                let project = project.filter(|_| optional(document, "client_id").is_none());
-                let options = project.map(|project| json!({"userProject": project}).to_string());
-                let mut fields = vec![
-                    ("grant_type", "urn:ietf:params:oauth:grant-type:token-exchange"),
-                    (
-                        "requested_token_type",
-                        "urn:ietf:params:oauth:token-type:access_token",
-                    ),
-                    ("scope", PLATFORM_SCOPE),
-                    ("audience", required(document, "audience")?),
-                    ("subject_token_type", required(document, "subject_token_type")?),
-                    ("subject_token", &*token),
-                ];
-                fields.extend(options.as_deref().map(|options| ("options", options)));
-                (sts_address(document, &domain)?, self.connection.form(&fields))
+                let request = self.federation_request(document)?;
+                (sts_address(document, &domain)?, request)
             }
             _ => {
                 return Err(FetchError::invalid(
@@ -150,11 +141,40 @@ impl Exchange<'_> {
                 ));
             }
         };
+
         let advice = "Check the Google credentials and, with federation, the token's audience and subject.";
         self.connection.token(&address, request, advice).await
     }
 
-    /// The sources other than a file need a metadata service, a program or a client certificate.
+    /// The request that exchanges the token of an external identity provider.
+    fn federation_request(&self, document: &Value) -> Result<Request> {
+        let token = self.subject_token(&document["credential_source"])?;
+        let options = match optional(document, "workforce_pool_user_project") {
+            Some(project) if optional(document, "client_id").is_none() => {
+                Some(json!({"userProject": project}).to_string())
+            }
+            _ => None,
+        };
+
+        let mut fields = vec![
+            ("grant_type", "urn:ietf:params:oauth:grant-type:token-exchange"),
+            (
+                "requested_token_type",
+                "urn:ietf:params:oauth:token-type:access_token",
+            ),
+            ("scope", PLATFORM_SCOPE),
+            ("audience", required(document, "audience")?),
+            ("subject_token_type", required(document, "subject_token_type")?),
+            ("subject_token", &*token),
+        ];
+        if let Some(options) = &options {
+            fields.push(("options", options));
+        }
+        Ok(self.connection.form(&fields))
+    }
+
+    /// Reads the external token from its file. Other sources need a metadata service, a program or a client
+    /// certificate.
     fn subject_token(&self, source: &Value) -> Result<String> {
         let path = optional(source, "file").ok_or_else(|| {
             FetchError::invalid(
@@ -162,10 +182,12 @@ impl Exchange<'_> {
                  --credential-source-file.",
             )
         })?;
+
         let environment = self.settings.environment;
         // A provider configuration's document may name one of its own files, or one of the Workspace.
         let text = read_required(environment, path, self.variable.as_deref())
             .or_else(|error| read_required(environment, path, None).map_err(|_| error))?;
+
         if source["format"]["type"] != "json" {
             return Ok(text.trim().to_owned());
         }
@@ -182,6 +204,7 @@ impl Exchange<'_> {
         let delegates = delegates.as_array().into_iter().flatten();
         let delegates: Vec<String> = delegates.filter_map(Value::as_str).map(resource_name).collect();
         let body = json!({"scope": [scope], "delegates": delegates}).to_string();
+
         let request = self
             .connection
             .request(Method::POST, body)

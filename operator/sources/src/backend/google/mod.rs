@@ -24,6 +24,7 @@ use crate::{
 
 const GENERATION: &str = "x-goog-generation";
 
+/// One state in Cloud Storage, with the credentials to access it.
 pub(super) struct GcsObject {
     connection: Connection,
     authorization: Authorization,
@@ -44,7 +45,8 @@ impl GcsObject {
         environment: &dyn BackendEnvironment,
     ) -> Result<Self> {
         let settings = Settings { backend, environment };
-        let (endpoint, bucket) = (settings.endpoint()?, encode(&backend.bucket));
+        let endpoint = settings.endpoint()?;
+        let bucket = encode(&backend.bucket);
         Ok(Self {
             objects: endpoint.join(&format!("b/{bucket}/o"))?,
             uploads: endpoint.join(&format!("/upload/storage/v1/b/{bucket}/o"))?,
@@ -61,6 +63,7 @@ impl GcsObject {
         if let Some(state) = self.get(&self.name, self.customer_key.clone()).await? {
             return Ok(Some(state));
         }
+
         // A missing bucket has the same status as a missing object. Only an existing bucket can deny a listing.
         let query = [("prefix", &*self.name), ("maxResults", "1")];
         let response = self.send(&self.objects, &query, self.connection.get()).await?;
@@ -79,14 +82,22 @@ impl GcsObject {
         }))
     }
 
+    /// Uploads `bytes`. Returns false if the object is no longer `current`.
     pub(super) async fn replace(&self, bytes: &[u8], current: Option<&Download>) -> Result<bool> {
-        let generation = current.map_or(Ok("0"), |current| current.version(GENERATION))?;
+        let generation = match current {
+            Some(current) => current.version(GENERATION)?,
+            // Generation 0 matches only an absent object.
+            None => "0",
+        };
         let mut query = vec![
             ("uploadType", "multipart"),
             ("name", &*self.name),
             ("ifGenerationMatch", generation),
         ];
-        query.extend(self.kms_key.as_deref().map(|key| ("kmsKeyName", key)));
+        if let Some(key) = &self.kms_key {
+            query.push(("kmsKeyName", key));
+        }
+
         let response = self.send(&self.uploads, &query, self.upload(bytes)?).await?;
         let advice = "Check the encryption key, and the permissions storage.objects.create and storage.objects.delete.";
         match response.status.as_u16() {
@@ -96,14 +107,16 @@ impl GcsObject {
         }
     }
 
+    /// A multipart request with the object's attributes and its content.
     fn upload(&self, bytes: &[u8]) -> Result<Request> {
-        // The content cannot contain its own hash.
+        // The boundary must not occur in the content, which cannot contain its own hash.
         let boundary = hex::encode(Sha256::digest(bytes));
         let attributes = json!({"name": self.name, "md5Hash": STANDARD.encode(Md5::digest(bytes))});
         let part = format!("--{boundary}\r\nContent-Type: application/json\r\n\r\n");
         let start = format!("{part}{attributes}\r\n{part}");
         let end = format!("\r\n--{boundary}--\r\n");
         let body = [start.as_bytes(), bytes, end.as_bytes()].concat();
+
         let mut request = self.connection.request(Method::POST, body);
         request.headers.extend(self.customer_key.clone());
         let content_type = format!("multipart/related; boundary={boundary}");
@@ -118,6 +131,7 @@ impl GcsObject {
             headers,
             ..self.connection.get()
         };
+
         let response = self.send(&address, &[("alt", "media")], request).await?;
         let advice = "Check the credentials, the encryption key, and the permissions storage.objects.get and \
                       storage.objects.list.";

@@ -82,6 +82,7 @@ impl Settings<'_> {
             }
             None => return Ok(None),
         };
+
         match text.and_then(|text| serde_json::from_str(&text).ok()) {
             Some(document) => Ok(Some((document, variable))),
             None => Err(FetchError::invalid(format!(
@@ -104,6 +105,7 @@ impl Settings<'_> {
                 "The gcs backend has both encryption_key and kms_encryption_key. Remove one of them.",
             ));
         }
+
         let decode = |text: &str| {
             let key = STANDARD.decode(text.split_whitespace().collect::<String>()).ok();
             key.filter(|key| key.len() == 32)
@@ -114,6 +116,7 @@ impl Settings<'_> {
                  that contains them.",
             )
         })?;
+
         set_header(&mut headers, "x-goog-encryption-algorithm", "AES256")?;
         set_header(&mut headers, "x-goog-encryption-key", &STANDARD.encode(&key))?;
         let digest = STANDARD.encode(Sha256::digest(&key));
@@ -121,9 +124,12 @@ impl Settings<'_> {
         Ok(headers)
     }
 
-    /// Discards errors, because they quote the path, which may be a malformed secret instead.
+    /// Reads the file that a setting names. Discards errors, because they quote the path, which may be a malformed
+    /// secret instead.
     fn read_path(&self, Setting { value, variable }: &Setting) -> Option<String> {
-        if value.len() > MAX_PATH_BYTES || value.contains(['"', '\n']) || value.ends_with('=') {
+        let looks_like_content =
+            value.len() > MAX_PATH_BYTES || value.contains(['"', '\n']) || value.ends_with('=');
+        if looks_like_content {
             return None;
         }
         self.environment.read_file(value, variable.as_deref()).ok()?

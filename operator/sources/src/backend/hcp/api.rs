@@ -37,6 +37,7 @@ impl<'a> Api<'a> {
                 token_variable(host)
             ))
         })?;
+
         let base = Address::parse(&format!("https://{host}/.well-known/terraform.json"))?;
         // A value from a Secret often ends with a newline.
         let auth = CredentialScope::for_origin(&base, Credentials::bearer(token.0.trim()));
@@ -46,6 +47,7 @@ impl<'a> Api<'a> {
             auth,
             deadline,
         };
+
         let services = api.document("").await?.unwrap_or_default();
         let url = SERVICES
             .into_iter()
@@ -55,6 +57,7 @@ impl<'a> Api<'a> {
                     "Service discovery on {host} lists no HCP Terraform API. Check the hostname."
                 ))
             })?;
+
         let base = resolve(&api.base, &format!("{}/", url.trim_end_matches('/')))?;
         if base.origin() != api.base.origin() {
             return Err(FetchError::refused(format!(
@@ -106,16 +109,16 @@ impl<'a> Api<'a> {
         ))
     }
 
-    /// Follows redirects itself, because the HTTP client's messages would include their paths.
+    /// Requests `address`, which messages name as `displayed`. Follows redirects itself, because the HTTP client's
+    /// messages would include their paths.
     async fn get(&self, mut address: Address, mut displayed: Address) -> Result<Response> {
         let request =
             Request::get(self.deadline).with(header::ACCEPT, "application/vnd.api+json, application/json");
         for _ in 0..=self.http.limits.redirects {
-            let response = Box::pin(
-                self.http
-                    .send_displayed_as(&address, &displayed, &self.auth, &request),
-            )
-            .await?;
+            let sending = self
+                .http
+                .send_displayed_as(&address, &displayed, &self.auth, &request);
+            let response = Box::pin(sending).await?;
             match response.header(header::LOCATION) {
                 Some(location) if response.status.is_redirection() => address = resolve(&address, location)?,
                 _ => return Ok(response),
@@ -128,6 +131,7 @@ impl<'a> Api<'a> {
     }
 }
 
+/// Resolves a URL from a response, which must use HTTPS.
 fn resolve(base: &Address, url: &str) -> Result<Address> {
     let is_usable = |address: &Address| address.scheme == "https" && address.http_url().is_ok();
     base.join(url).ok().filter(is_usable).ok_or_else(|| {

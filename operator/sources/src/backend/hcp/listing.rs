@@ -21,6 +21,7 @@ pub(super) async fn check_tags(api: &Api<'_>, state: &HcpState, name: &str) -> R
     ) {
         return Ok(());
     }
+
     let names = list(api, state, name, MAX_PAGES).await?;
     if names.iter().any(|listed| listed.eq_ignore_ascii_case(name)) {
         return Ok(());
@@ -39,31 +40,32 @@ pub(super) async fn suggestions(api: &Api<'_>, state: &HcpState) -> String {
         HcpWorkspaces::Prefix(prefix) => prefix.as_str(),
         HcpWorkspaces::Tags(_) | HcpWorkspaces::TagValues(_) => "",
     };
+
     let mut names = list(api, state, prefix, 1).await.unwrap_or_default();
     names.retain(|name| name.starts_with(prefix));
     names.truncate(MAX_SUGGESTIONS);
-    match names.is_empty() {
-        true => String::new(),
-        false => format!(" The matching workspaces include: {}.", names.join(", ")),
+    if names.is_empty() {
+        return String::new();
     }
+    format!(" The matching workspaces include: {}.", names.join(", "))
 }
 
 /// The names that contain `text`, among the workspaces with the block's tags and project.
 async fn list(api: &Api<'_>, state: &HcpState, text: &str, max_pages: u32) -> Result<Vec<String>> {
     let mut query = tag_filters(&state.selector);
     query.push(("search[name]".to_owned(), text.to_owned()));
-    query.extend(
-        project_id(api, state)
-            .await?
-            .map(|id| ("filter[project][id]".to_owned(), id)),
-    );
+    if let Some(id) = project_id(api, state).await? {
+        query.push(("filter[project][id]".to_owned(), id));
+    }
     query.retain(|(_, value)| !value.is_empty());
+
     let mut names = Vec::new();
     for page in 1..=max_pages {
         let page = page.to_string();
         let filters = query.iter().map(|(name, value)| (name.as_str(), value.as_str()));
         let query = encode_pairs(filters.chain([("page[size]", "100"), ("page[number]", page.as_str())]));
         let path = format!("organizations/{}/workspaces?{query}", state.organization);
+
         let document = api.document(&path).await?.ok_or_else(|| api.invalid_response())?;
         let listed = items(&document).filter_map(|item| item["attributes"]["name"].as_str());
         names.extend(listed.filter(|name| is_name(name)).map(str::to_owned));
@@ -89,7 +91,8 @@ fn tag_filters(selector: &HcpWorkspaces) -> Vec<(String, String)> {
     filters
 }
 
-/// A token for single workspaces may not see their project, which then restricts nothing.
+/// The ID of the block's project. A token for single workspaces may not see their project, which then restricts
+/// nothing.
 async fn project_id(api: &Api<'_>, state: &HcpState) -> Result<Option<String>> {
     let Some(name) = &state.project else {
         return Ok(None);

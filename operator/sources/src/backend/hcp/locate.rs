@@ -32,10 +32,12 @@ impl HcpState {
         selected: &str,
         environment: &dyn BackendEnvironment,
     ) -> Result<Self> {
+        // Only a `cloud` block reads variables; the `remote` backend does not.
         let setting = |argument: &Option<String>, variable: &str| {
             let default = environment.variable(variable).filter(|_| backend.is_cloud);
             argument.clone().or(default.map(|value| value.trim().to_owned()))
         };
+
         let hostname = setting(&backend.hostname, "TF_CLOUD_HOSTNAME");
         let host = normalize_host(hostname.as_deref().unwrap_or(HCP_HOSTNAME))?;
         let organization = setting(&backend.organization, "TF_CLOUD_ORGANIZATION").ok_or_else(|| {
@@ -49,6 +51,7 @@ impl HcpState {
                 "The name of the organization or workspace is invalid. Use only letters, digits, '-' and '_'.",
             ));
         }
+
         let state = Self {
             host,
             organization,
@@ -75,7 +78,10 @@ impl HcpState {
 impl fmt::Display for HcpState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "hcp://{}/{}", self.host, self.organization)?;
-        self.name.iter().try_for_each(|name| write!(f, "/{name}"))
+        match &self.name {
+            Some(name) => write!(f, "/{name}"),
+            None => Ok(()),
+        }
     }
 }
 
@@ -95,6 +101,7 @@ fn normalize_host(hostname: &str) -> Result<String> {
     })
 }
 
+/// The name in HCP Terraform of the Terraform workspace `selected`. `None` if that does not select one.
 fn full_name(selector: &HcpWorkspaces, selected: &str) -> Result<Option<String>> {
     Ok(match selector {
         HcpWorkspaces::Name(name) if selected == DEFAULT_WORKSPACE || selected == name => Some(name.clone()),

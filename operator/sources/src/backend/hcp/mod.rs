@@ -21,6 +21,7 @@ pub struct HcpWorkspace<'a> {
     api: Api<'a>,
     state: &'a HcpState,
     name: &'a str,
+    /// The workspace's object in the API's response.
     resource: Value,
     max_state_bytes: usize,
 }
@@ -36,6 +37,7 @@ impl BackendClient {
                 listing::suggestions(&api, state).await
             )));
         };
+
         let path = format!("organizations/{}/workspaces/{name}", state.organization);
         let Some(document) = api.document(&path).await? else {
             return Err(FetchError::absent(format!(
@@ -77,30 +79,34 @@ impl HcpWorkspace<'_> {
     /// The run, user or team that holds the lock.
     pub fn lock(&self) -> Result<Option<BackendLock>> {
         let is_locked = self.resource["attributes"]["locked"].as_bool();
+        let is_locked = is_locked.ok_or_else(|| self.api.invalid_response())?;
+        if !is_locked {
+            return Ok(None);
+        }
+
         let holder = &self.resource["relationships"]["locked-by"]["data"]["id"];
-        Ok(is_locked
-            .ok_or_else(|| self.api.invalid_response())?
-            .then(|| BackendLock {
-                id: format!("{}/{}", self.state.organization, self.name),
-                who: printable(holder.as_str().unwrap_or_default()),
-                ..BackendLock::default()
-            }))
+        Ok(Some(BackendLock {
+            id: format!("{}/{}", self.state.organization, self.name),
+            who: printable(holder.as_str().unwrap_or_default()),
+            ..BackendLock::default()
+        }))
     }
 
     /// Downloads the current state. Returns `None` only if the token could read a state, and the workspace has none.
     pub async fn read(&self) -> Result<Option<Vec<u8>>> {
         let id = self.resource["id"].as_str().filter(|id| is_name(id));
-        let path = format!(
-            "workspaces/{}/current-state-version",
-            id.ok_or_else(|| self.api.invalid_response())?
-        );
-        let version = self.api.document(&path).await?;
-        if version.is_none()
-            && self.resource["attributes"]["permissions"]["can-read-state-versions"] == true
-            && self.resource["relationships"]["current-state-version"]["data"].is_null()
-        {
+        let id = id.ok_or_else(|| self.api.invalid_response())?;
+        let version = self
+            .api
+            .document(&format!("workspaces/{id}/current-state-version"))
+            .await?;
+
+        let can_read_states = self.resource["attributes"]["permissions"]["can-read-state-versions"] == true;
+        let lists_no_state = self.resource["relationships"]["current-state-version"]["data"].is_null();
+        if version.is_none() && can_read_states && lists_no_state {
             return Ok(None);
         }
+
         let version = version.unwrap_or_default();
         let url = version["data"]["attributes"]["hosted-state-download-url"].as_str();
         let url = url.filter(|url| !url.is_empty()).ok_or_else(|| {

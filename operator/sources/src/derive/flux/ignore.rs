@@ -39,6 +39,7 @@ impl IgnoreRules {
             .map(|(dir, text)| (dir.clone(), parse_lines(text)))
             .collect();
         let spec = parse_lines(spec);
+
         let mut built_in: Vec<Pattern> = VCS_PATTERNS.split_whitespace().map(Pattern::parse).collect();
         if spec.is_empty() && files.values().all(Vec::is_empty) {
             built_in.extend(DEFAULT_PATTERNS.split_whitespace().map(Pattern::parse));
@@ -54,6 +55,7 @@ impl IgnoreRules {
     pub(super) fn excludes(&self, path: &str) -> bool {
         let names: Vec<&str> = path.split('/').collect();
         let mut excluded = last_match(&self.built_in, &names);
+        // The patterns of a `.sourceignore` file apply to the path relative to its directory, starting at the root.
         for (depth, dir) in [""].into_iter().chain(parents(path)).enumerate() {
             if let (Some(patterns), Some(relative)) = (self.files.get(dir), names.get(depth..)) {
                 excluded = last_match(patterns, relative).or(excluded);
@@ -93,6 +95,7 @@ struct Step {
 impl Pattern {
     fn parse(line: &str) -> Self {
         let text = line.strip_prefix('!').unwrap_or(line);
+        // Trailing spaces are ignored unless the last one is escaped.
         let text = if text.ends_with("\\ ") {
             text
         } else {
@@ -114,6 +117,7 @@ impl Pattern {
                 .take(candidates)
                 .any(|name| gix_glob::wildmatch(step.glob.as_str().into(), name.into(), Mode::empty()))
         });
+        // If names remain, the pattern has matched one of the file's directories.
         let is_directory = rest.next().is_some();
         !self.steps.is_empty() && all_match && (is_directory || !self.only_directories)
     }
@@ -125,13 +129,17 @@ fn parse_steps(text: &str) -> Vec<Step> {
         glob: glob.replace("[!", "[\\!").replace("[:", "[\\:"),
         skips_names,
     };
+    // A pattern without a slash matches a name at any depth.
     if !text.contains('/') {
         return vec![step(text, true)];
     }
+
     let globs = text.split('/');
+    // `**` is valid only as a whole component.
     if globs.clone().any(|glob| glob != "**" && glob.contains("**")) {
         return Vec::new();
     }
+
     let previous = [""].into_iter().chain(globs.clone());
     previous
         .zip(globs)

@@ -34,9 +34,11 @@ pub(crate) fn flux_artifact(
     if let Some(content) = context.cache.read_index(&key)? {
         return Ok(with_revision(content, &checkout.revision));
     }
+
     let mut blobs = Blobs::default();
     let listing = select_sparse(blobs.list(checkout)?, sparse_checkout)?;
     let rules = IgnoreRules::new(&read_ignore_files(checkout, &listing)?, ignore);
+
     let staging = context.cache.staging()?;
     let mut tree = context.tree_builder(&staging);
     for (path, entry) in &listing {
@@ -45,6 +47,7 @@ pub(crate) fn flux_artifact(
             blobs.unpack(path, entry, &mut tree)?;
         }
     }
+
     let content = context
         .cache
         .insert(&staging, tree.finish()?, &checkout.revision)?;
@@ -62,6 +65,7 @@ fn select_sparse(mut listing: Listing, dirs: &[String]) -> Result<Listing> {
         .map(|dir| dir.strip_prefix("./").unwrap_or(dir))
         .collect();
     listing.retain(|path, _| prefixes.iter().any(|prefix| path.starts_with(*prefix)));
+
     for dir in dirs {
         let names: Vec<&str> = dir.split('/').filter(|name| !matches!(*name, "" | ".")).collect();
         let path = names.join("/");
@@ -87,6 +91,7 @@ fn read_ignore_files(checkout: &Content, listing: &Listing) -> Result<BTreeMap<S
         if name != IGNORE_FILE || !location.is_file() {
             continue;
         }
+
         let Some(bytes) = read_bounded(File::open(location).map_err(read_error)?, remaining)? else {
             return Err(FetchError::refused(format!(
                 "The repository's {IGNORE_FILE} files exceed the combined limit of {}.",

@@ -1,4 +1,6 @@
 //! Decides what each path of a merge contains, without reading any file.
+//!
+//! The *head* is merged into the *target*, and the *ancestor* is their merge base.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,6 +29,7 @@ pub(super) fn resolve(
     // Following the target's renames can give the head a file and a directory with the same path.
     let head_paths: BTreeSet<String> = head.keys().cloned().collect();
     let mut conflicts = renames::align(&mut ancestor, &mut target, &mut head);
+
     let mut resolutions = BTreeMap::new();
     let paths: BTreeSet<&String> = target.keys().chain(head.keys()).collect();
     for path in paths {
@@ -42,7 +45,8 @@ pub(super) fn resolve(
             resolutions.insert(path.clone(), resolution);
         }
     }
-    // One side can have a file where the other has a directory.
+
+    // One side can have a file where the other has a directory. The head's entries are then retained.
     let collisions: BTreeSet<String> = resolutions
         .keys()
         .filter(|path| has_directory(&resolutions, path))
@@ -71,6 +75,7 @@ fn resolve_path(versions: [Option<&Entry>; 3]) -> Result<Option<Resolution>, Con
     else {
         return Err(Conflict);
     };
+
     // The mode and the content are merged independently.
     let files = [ancestor, target, head];
     let executable = changed_side(files.map(|file| file.executable)).ok_or(Conflict)?;
@@ -90,7 +95,9 @@ fn resolve_path(versions: [Option<&Entry>; 3]) -> Result<Option<Resolution>, Con
 fn changed_side<T: PartialEq>([ancestor, target, head]: [T; 3]) -> Option<T> {
     if target == ancestor || target == head {
         Some(head)
+    } else if head == ancestor {
+        Some(target)
     } else {
-        (head == ancestor).then_some(target)
+        None
     }
 }

@@ -27,7 +27,10 @@ struct Change<'a> {
 
 /// Returns the merged text, or `None` if the changes conflict or a version is binary or too long.
 pub(super) fn merge(ancestor: &[u8], target: &[u8], head: &[u8]) -> Option<Vec<u8>> {
-    let (ancestor, target, head) = (split_lines(ancestor)?, split_lines(target)?, split_lines(head)?);
+    let ancestor = split_lines(ancestor)?;
+    let target = split_lines(target)?;
+    let head = split_lines(head)?;
+
     let mut changes = diff(&ancestor, &target, Side::Target)?;
     changes.extend(diff(&ancestor, &head, Side::Head)?);
     changes.sort_by_key(|change| change.removed.start);
@@ -68,10 +71,12 @@ fn merge_region<'a>(
         lines.extend_from_slice(ancestor.get(position..region.end)?);
         Some(lines)
     };
+
     if let [only] = group {
         return version(only.side);
     }
-    let (target, head) = (version(Side::Target)?, version(Side::Head)?);
+    let target = version(Side::Target)?;
+    let head = version(Side::Head)?;
     (target == head).then_some(head)
 }
 
@@ -81,6 +86,7 @@ fn diff<'a>(ancestor: &[&'a [u8]], changed: &'a [&'a [u8]], side: Side) -> Optio
     input.update_after(changed.iter().copied());
     let mut diff = Diff::compute(Algorithm::Histogram, &input);
     diff.postprocess_no_heuristic(&input);
+
     let widen = |range: Range<u32>| range.start as usize..range.end as usize;
     diff.hunks()
         .map(|hunk| {

@@ -51,10 +51,12 @@ pub(crate) fn merge(
     if head_id == ancestor_id {
         return Ok(merged(target.clone(), Vec::new()));
     }
+
     let key = ["merge v1", &ancestor_id, &target_id, &head_id];
     if let Some((content, conflicts)) = context.cache.read_index_with_conflicts(&key)? {
         return Ok(merged(content, conflicts));
     }
+
     let (content, conflicts) = build(context, ancestor, target, head)?;
     let conflicts: Vec<String> = conflicts.into_iter().collect();
     context
@@ -63,6 +65,7 @@ pub(crate) fn merge(
     Ok(merged(content, conflicts))
 }
 
+/// Writes the merged tree to the cache, and returns it with the paths that conflict.
 fn build(
     context: &FetchContext,
     ancestor: &Content,
@@ -71,6 +74,7 @@ fn build(
 ) -> Result<(Content, BTreeSet<String>)> {
     let mut blobs = Blobs::default();
     let (resolutions, mut conflicts) = resolve(blobs.list(ancestor)?, blobs.list(target)?, blobs.list(head)?);
+
     let staging = context.cache.staging()?;
     let mut tree = context.tree_builder(&staging);
     for (path, resolution) in resolutions {
@@ -87,6 +91,7 @@ fn build(
             },
         }
     }
+
     let content = context.cache.insert(&staging, tree.finish()?, &head.revision)?;
     Ok((content, conflicts))
 }
@@ -97,6 +102,7 @@ fn merge_text(blobs: &Blobs, versions: &[FileEntry; 3]) -> Result<Option<Vec<u8>
     let (Some(ancestor), Some(target), Some(head)) = (ancestor?, target?, head?) else {
         return Ok(None);
     };
+
     let worker = thread::Builder::new()
         .stack_size(DIFF_STACK_BYTES)
         .spawn(move || lines::merge(&ancestor, &target, &head))

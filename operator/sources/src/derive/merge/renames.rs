@@ -20,7 +20,9 @@ type Renames = BTreeMap<String, String>;
 
 /// Gives each renamed entry its new path in all three listings. Returns the paths at which renames conflict.
 pub(super) fn align(ancestor: &mut Listing, target: &mut Listing, head: &mut Listing) -> BTreeSet<String> {
-    let (in_target, in_head) = (find_renames(ancestor, target), find_renames(ancestor, head));
+    let in_target = find_renames(ancestor, target);
+    let in_head = find_renames(ancestor, head);
+
     let mut conflicts = added_to_renamed_dirs(&in_target, ancestor, target, head);
     conflicts.extend(added_to_renamed_dirs(&in_head, ancestor, head, target));
     conflicts.extend(follow(&in_target, ancestor, head));
@@ -60,16 +62,23 @@ fn pair(sources: &[&str], destinations: &[&str]) -> Option<Renames> {
     if let ([from], [to]) = (sources, destinations) {
         return Some(Renames::from([((*from).to_owned(), (*to).to_owned())]));
     }
+
     // Git prefers a source with the same file name.
     let mut by_name: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for &from in sources {
-        by_name.entry(split_path(from).1).or_default().push(from);
+        let (_, name) = split_path(from);
+        by_name.entry(name).or_default().push(from);
     }
-    let with_source = |to: &&str| match by_name.remove(split_path(to).1)?.as_slice() {
-        [from] => Some(((*from).to_owned(), (*to).to_owned())),
-        _ => None,
-    };
-    destinations.iter().map(with_source).collect()
+
+    let mut renames = Renames::new();
+    for &to in destinations {
+        let (_, name) = split_path(to);
+        let [from] = by_name.remove(name)?[..] else {
+            return None;
+        };
+        renames.insert(from.to_owned(), to.to_owned());
+    }
+    Some(renames)
 }
 
 /// Applies one side's renames to the ancestor and the other side. Returns the paths at which they conflict.
@@ -77,7 +86,9 @@ fn follow(renames: &Renames, ancestor: &mut Listing, other: &mut Listing) -> Vec
     let mut conflicts = Vec::new();
     for (from, to) in renames {
         let has_same_kind = ancestor.get(from).map(discriminant) == other.get(from).map(discriminant);
-        match (other.contains_key(from), other.contains_key(to)) {
+        let has_old_path = other.contains_key(from);
+        let has_new_path = other.contains_key(to);
+        match (has_old_path, has_new_path) {
             (true, false) if has_same_kind => {
                 move_entry(ancestor, from, to);
                 move_entry(other, from, to);
