@@ -10,7 +10,7 @@ use crate::{
     model::commit_id,
 };
 
-/// The access that an operation needs.
+/// The access that an operation needs. An error names the matching permission of the host.
 #[derive(Clone, Copy)]
 pub(crate) enum Access {
     Contents,
@@ -59,6 +59,7 @@ impl Access {
 pub(crate) struct Action {
     /// Completes the sentence "Failed to …".
     description: String,
+    /// Completes the sentence "Check that …".
     requirement: &'static str,
 }
 
@@ -75,6 +76,7 @@ impl Action {
         HostError::new(kind, format!("Failed to {}. {reason}", self.description))
     }
 
+    /// The error for a request that received no response.
     pub(crate) fn not_sent(&self, error: &FetchError) -> HostError {
         let kind = if error.is_transient() {
             HostErrorKind::Unavailable
@@ -84,7 +86,8 @@ impl Action {
         self.error(kind, &error.text)
     }
 
-    /// The message omits the delay, so that a condition does not change with every attempt.
+    /// The error during a rate limit. Its message omits the delay, so that a condition does not change with every
+    /// attempt.
     pub(crate) fn paused(&self, delay: Duration) -> HostError {
         let reason =
             "The host has reached a rate limit or is overloaded. Requests resume when it allows them.";
@@ -101,7 +104,7 @@ impl Action {
         )
     }
 
-    /// `explanation` is the host's own message, which must not contain a token.
+    /// The error for an unsuccessful status. `explanation` is the host's own message, which must not contain a token.
     pub(crate) fn failed_with(&self, status: u16, explanation: Option<&str>) -> HostError {
         use HostErrorKind::{Invalid, Rejected, Unavailable};
         let requirement = self.requirement;
@@ -121,6 +124,7 @@ impl Action {
             400..=499 => (Rejected, String::new()),
             _ => (Unavailable, String::new()),
         };
+
         let explanation =
             explanation.map_or_else(String::new, |text| format!(" with the message {}", quoted(text)));
         self.error(
@@ -146,7 +150,8 @@ impl Action {
         })
     }
 
-    /// Hosts report no head while they prepare a new pull request, or if its branch is missing.
+    /// Validates the head of a pull request. Hosts report none while they prepare a new one, or if its branch is
+    /// missing.
     pub(crate) fn head_commit(&self, text: Option<&str>) -> Result<String> {
         match text {
             None | Some("") => Err(self.error(

@@ -14,7 +14,7 @@ use crate::{
     session::Session,
 };
 
-/// The author of our own comments.
+/// The author of Ashlar's own comments.
 pub(crate) enum OwnUser {
     Id(i64),
     /// The login of an App's bot user. No other user can register a name with brackets.
@@ -50,6 +50,7 @@ pub(crate) async fn own_user(session: &Session) -> Result<OwnUser> {
     struct App {
         slug: String,
     }
+
     match &session.secret.identity {
         Identity::Token(_) => {
             let action = session.action(Access::OwnUser, "identify the token's user for");
@@ -64,6 +65,7 @@ pub(crate) async fn own_user(session: &Session) -> Result<OwnUser> {
     }
 }
 
+/// The oldest comment by `own` that starts with `marker`.
 pub(crate) async fn find(
     session: &Session,
     number: i64,
@@ -89,7 +91,8 @@ pub(crate) async fn get(session: &Session, number: i64, id: i64) -> Result<Optio
 
 pub(crate) async fn create(session: &Session, number: i64, text: &str) -> Result<Comment> {
     let action = action(session, "comment", number);
-    let (path, body) = (collection_path(session, number), json!({"body": text}));
+    let path = collection_path(session, number);
+    let body = json!({"body": text});
     let reply = session.write(&action, Method::POST, &path, &body).await?;
     reply.json::<WireComment>().map(Comment::from)
 }
@@ -101,8 +104,10 @@ pub(crate) async fn edit(session: &Session, number: i64, id: i64, text: &str) ->
     } else {
         Method::PATCH
     };
-    let (path, body) = (item_path(session, number, id), json!({"body": text}));
+    let path = item_path(session, number, id);
+    let body = json!({"body": text});
     let reply = session.write(&action, method, &path, &body).await?;
+
     Ok(reply.optional::<WireComment>()?.map(|mut comment| {
         // Gitea and GitLab keep the earlier time if the text is unchanged.
         comment.updated_at = comment.updated_at.max(reply.host_time());
@@ -136,6 +141,7 @@ fn oldest_own(comments: Vec<WireComment>, own: &OwnUser, marker: &str) -> Option
         OwnUser::Id(id) => author.id == *id,
         OwnUser::Bot(login) => author.login.as_ref() == Some(login),
     };
+
     comments
         .into_iter()
         .filter(|comment| !comment.system && comment.user.as_ref().is_some_and(is_own))

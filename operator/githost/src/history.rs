@@ -20,45 +20,41 @@ const MAX_FILE_PAGES: usize = 5;
 /// A change and its reversal need this many commits.
 const MIN_COMMITS: usize = 2;
 
+/// Whether the commits after `merge`, up to `revision`, changed a file of the pull request and then restored its
+/// content.
 pub(crate) async fn restoration(
     session: &Session,
     action: &Action,
     number: i64,
-    (merge, revision): (&str, &str),
+    merge: &str,
+    revision: &str,
 ) -> Result<Restoration> {
     match distance(session, action, merge, revision).await? {
         None => return Ok(Restoration::Unknown),
         Some(count) if count < MIN_COMMITS => return Ok(Restoration::No),
         Some(_) => {}
     }
+
     let paths = match session.provider {
         GitProvider::GitLab => gitlab::changed_paths(session, action, number, MAX_FILE_PAGES).await?,
         _ => github::changed_paths(session, action, number, MAX_FILE_PAGES).await?,
     };
     // Gitea reports an empty previous name for a file that was not renamed.
-    let mut paths = BTreeSet::from_iter(paths.into_iter().flatten().filter(|path| !path.is_empty()));
+    let paths: BTreeSet<String> = paths
+        .into_iter()
+        .flatten()
+        .filter(|path| !path.is_empty())
+        .collect();
     // A URL would resolve such a segment.
     let is_unsafe = |path: &String| path.split('/').any(|name| matches!(name, "." | ".."));
     if paths.is_empty() || paths.iter().any(is_unsafe) {
         return Ok(Restoration::Unknown);
     }
-    // A directory that no later commit changed rules out all of its files.
-    let (mut depth, mut budget) = (0, MAX_PATHS);
-    while paths.len() > MAX_PATHS {
-        let directories = directories(&paths, depth);
-        if directories.is_empty() || directories.len() > budget {
-            return Ok(Restoration::Unknown);
-        }
-        (depth, budget) = (depth + 1, budget - directories.len());
-        for directory in &directories {
-            let before = latest_commit(session, action, merge, Some(directory)).await?;
-            if before.is_some() && before == latest_commit(session, action, revision, Some(directory)).await?
-            {
-                let prefix = format!("{directory}/");
-                paths.retain(|path| !path.starts_with(&prefix));
-            }
-        }
-    }
+    let Some(paths) = without_unchanged_directories(session, action, paths, merge, revision).await? else {
+        return Ok(Restoration::Unknown);
+    };
+
+    // A file was restored if a later commit changed it, but its content is the same.
     for path in &paths {
         let before = latest_commit(session, action, merge, Some(path)).await?;
         if before == latest_commit(session, action, revision, Some(path)).await? {
@@ -70,6 +66,40 @@ pub(crate) async fn restoration(
         }
     }
     Ok(Restoration::No)
+}
+
+/// Reduces `paths` to at most [`MAX_PATHS`], or returns `None` if that would take too many requests.
+///
+/// A directory that no commit after `merge` changed rules out all of its files. The outermost directories are checked
+/// first.
+async fn without_unchanged_directories(
+    session: &Session,
+    action: &Action,
+    mut paths: BTreeSet<String>,
+    merge: &str,
+    revision: &str,
+) -> Result<Option<BTreeSet<String>>> {
+    let mut depth = 0;
+    let mut remaining_checks = MAX_PATHS;
+    while paths.len() > MAX_PATHS {
+        let directories = directories(&paths, depth);
+        if directories.is_empty() || directories.len() > remaining_checks {
+            return Ok(None);
+        }
+        depth += 1;
+        remaining_checks -= directories.len();
+
+        for directory in &directories {
+            let before = latest_commit(session, action, merge, Some(directory)).await?;
+            let is_unchanged = before.is_some()
+                && before == latest_commit(session, action, revision, Some(directory)).await?;
+            if is_unchanged {
+                let prefix = format!("{directory}/");
+                paths.retain(|path| !path.starts_with(&prefix));
+            }
+        }
+    }
+    Ok(Some(paths))
 }
 
 /// The directories at one depth that contain any of the `paths`. The top-level ones have depth 0.
@@ -89,7 +119,7 @@ pub(crate) async fn latest_commit(
     file: Option<&str>,
 ) -> Result<Option<String>> {
     match session.provider {
-        GitProvider::GitLab => Ok(gitlab::commits(session, action, (revision, file), 1).await?.pop()),
+        GitProvider::GitLab => Ok(gitlab::commits(session, action, revision, file, 1).await?.pop()),
         _ => github::latest_commit(session, action, revision, file).await,
     }
 }
@@ -105,14 +135,14 @@ async fn distance(session: &Session, action: &Action, merge: &str, revision: &st
                 return Ok(None);
             }
             let range = format!("{merge}..{revision}");
-            let commits = gitlab::commits(session, action, (&range, None), MIN_COMMITS).await?;
+            let commits = gitlab::commits(session, action, &range, None, MIN_COMMITS).await?;
             Ok(Some(commits.len()))
         }
         GitProvider::Gitea => {
             if !gitea::contains(session, action, revision, merge).await? {
                 return Ok(None);
             }
-            let count = gitea::count_after(session, action, (merge, revision), MIN_COMMITS).await?;
+            let count = gitea::count_after(session, action, merge, revision, MIN_COMMITS).await?;
             Ok(Some(count))
         }
         _ => github::distance(session, action, revision, merge).await,

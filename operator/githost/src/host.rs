@@ -58,9 +58,11 @@ impl Host {
         struct Repository {
             default_branch: Option<String>,
         }
+
         let session = &self.session;
         let action = session.action(Access::Contents, "read the default branch of");
         let repository: Repository = session.get(&action, "").await?.json()?;
+
         // GitLab omits the branch if the token cannot read the code.
         let name = repository.default_branch.filter(|name| !name.is_empty());
         name.ok_or_else(|| {
@@ -79,6 +81,7 @@ impl Host {
             GitProvider::GitLab => gitlab::open_requests(session, &action).await?,
             _ => github::open_requests(session, &action).await?,
         };
+
         // A pull request that opens between two pages makes another appear on both.
         requests.sort_by_key(|request| request.number);
         requests.dedup_by_key(|request| request.number);
@@ -143,7 +146,9 @@ impl Host {
         if request.merge_base.is_some() {
             return Ok(request.merge_base.clone());
         }
-        let (session, action) = (&self.session, self.merge_base_action(request));
+
+        let session = &self.session;
+        let action = self.merge_base_action(request);
         match session.provider {
             GitProvider::GitLab => gitlab::merge_base(session, &action, request).await,
             GitProvider::Gitea => gitea::merge_base(session, &action, request).await.map(Some),
@@ -170,25 +175,30 @@ impl Host {
                 "A commit ID must have 40 hexadecimal digits.",
             ));
         };
-        history::restoration(&self.session, &action, number, (&merge, &revision)).await
+        history::restoration(&self.session, &action, number, &merge, &revision).await
     }
 
     /// Whether `commit` is `revision` or one of its ancestors. It is false if the host does not know one of them.
     /// `commit` is a commit ID, and `revision` is a commit ID or a branch.
     pub async fn contains(&self, revision: &str, commit: &str) -> Result<bool> {
-        // Gitea would take an empty revision for the default branch.
-        let Some(commit) = commit_id(commit).filter(|_| !revision.is_empty()) else {
+        let Some(commit) = commit_id(commit) else {
             return Ok(false);
         };
+        // Gitea would take an empty revision for the default branch.
+        if revision.is_empty() {
+            return Ok(false);
+        }
+
         let session = &self.session;
         let description = format!("find commit {commit} in the history of");
         let action = session.action(Access::Contents, &description);
         match session.provider {
             GitProvider::GitLab => gitlab::contains(session, &action, revision, &commit).await,
             GitProvider::Gitea => gitea::contains(session, &action, revision, &commit).await,
-            _ => Ok(github::distance(session, &action, revision, &commit)
-                .await?
-                .is_some()),
+            _ => {
+                let distance = github::distance(session, &action, revision, &commit).await?;
+                Ok(distance.is_some())
+            }
         }
     }
 
@@ -240,14 +250,10 @@ impl Host {
         if session.provider != GitProvider::GitLab {
             return Ok(StatusTarget::commit(head));
         }
+
         let description = format!("find the pipeline of merge request {number} of");
-        gitlab::status_target(
-            session,
-            &session.action(Access::Requests, &description),
-            number,
-            head,
-        )
-        .await
+        let action = session.action(Access::Requests, &description);
+        gitlab::status_target(session, &action, number, head).await
     }
 
     /// Like [`set_status`](Self::set_status), for the result of [`status_target`](Self::status_target).
@@ -279,6 +285,7 @@ impl Host {
             GitProvider::GitLab => gitlab::statuses(session, &action, target, prefix).await?,
             _ => github::statuses(session, &action, &commit, prefix).await?,
         };
+
         let known = states
             .into_iter()
             .filter_map(|(context, state)| Some((context, state?)));
@@ -294,19 +301,17 @@ impl Host {
         github::queued_commits(&self.session, &action).await
     }
 
-    /// Also validates the commit ID, which becomes part of a path.
+    /// The action on a commit's status, and the validated commit ID, which becomes part of a path.
     fn status_action(&self, verb: &str, commit: &str) -> Result<(Action, String)> {
         let action = |subject: &str| {
             self.session
                 .action(Access::Statuses, &format!("{verb} the status of {subject} in"))
         };
-        match commit_id(commit) {
-            Some(commit) => Ok((action(&format!("commit {commit}")), commit)),
-            None => {
-                Err(action("a commit")
-                    .error(HostErrorKind::Invalid, "Its ID must have 40 hexadecimal digits."))
-            }
-        }
+        let Some(commit) = commit_id(commit) else {
+            let reason = "Its ID must have 40 hexadecimal digits.";
+            return Err(action("a commit").error(HostErrorKind::Invalid, reason));
+        };
+        Ok((action(&format!("commit {commit}")), commit))
     }
 }
 

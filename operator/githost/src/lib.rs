@@ -22,6 +22,7 @@
 //! - Every URL is built from the configured API base. No redirect or link is followed, so the token stays on its host.
 //! - No request is repeated after a failure whose outcome is unknown.
 //! - A listing is complete, or it is an error, unless its method says that it reads one page.
+//! - A webhook is only a hint to fetch or poll.
 //! - Errors never contain a token, and text from the host is escaped and truncated.
 
 mod action;

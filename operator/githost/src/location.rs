@@ -33,9 +33,14 @@ impl Location {
             .transpose()?;
         let path = repository_path(&url);
         let origin = url.origin().ascii_serialization();
+
+        // The API's URL if none is configured, and the repository's path in the API.
         let (default_api, resource) = match (provider, path.as_slice()) {
-            (GitProvider::GitHub, [_, _]) => (github_api(&url)?, format!("repos/{}", encode_path(&path))),
-            (GitProvider::Gitea, [prefix @ .., _, _]) => {
+            (GitProvider::GitHub, [_owner, _name]) => {
+                (github_api(&url)?, format!("repos/{}", encode_path(&path)))
+            }
+            // Gitea can be served below a path.
+            (GitProvider::Gitea, [prefix @ .., _owner, _name]) => {
                 let base = format!("{origin}/{}", encode_path(prefix));
                 (
                     format!("{}/api/v1", base.trim_end_matches('/')),
@@ -60,6 +65,7 @@ impl Location {
                 )));
             }
         };
+
         let api = api_url.map_or(default_api, |api| api.as_str().trim_end_matches('/').to_owned());
         Ok(Self {
             url: url.as_str().trim_end_matches('/').to_owned(),
@@ -81,6 +87,7 @@ pub fn same_repository(first: &str, second: &str) -> bool {
     let (Some(first), Some(second)) = (parse_git_url(first), parse_git_url(second)) else {
         return false;
     };
+
     let name = |url: &Url| {
         let host = url.host_str().unwrap_or_default();
         format!("{host}/{}", repository_path(url).join("/")).to_lowercase()
@@ -98,6 +105,7 @@ pub fn is_same_site(url: &str, api_url: Option<&str>) -> bool {
     let (Some(api_host), Some(host)) = (api.host_str(), url.host_str()) else {
         return false;
     };
+
     let has_same_host = api_host == host || api_host.strip_prefix("api.") == Some(host);
     has_same_host && is_http(&url) && api.scheme() == url.scheme() && api.port() == url.port()
 }
@@ -176,7 +184,8 @@ fn github_api(url: &Url) -> Result<String> {
     }
 }
 
-/// Groups can be nested, so only the API's URL shows which segments belong to the server's own path.
+/// The project's path on GitLab. Groups can be nested, so only the API's URL shows which segments belong to the
+/// server's own path.
 fn gitlab_project<'a>(path: &'a [String], api_url: Option<&Url>) -> &'a [String] {
     let api_path = api_url.map(segments).unwrap_or_default();
     let prefix: &[String] = match api_path.as_slice() {

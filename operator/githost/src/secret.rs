@@ -12,7 +12,8 @@ use crate::{
 
 type SecretData = BTreeMap<String, Vec<u8>>;
 
-/// In order of precedence. The others let a Workspace's source and its Repository share a Secret.
+/// The keys of the access token, in order of precedence. The last two let a Workspace's source and its Repository share
+/// a Secret.
 const TOKEN_KEYS: [&str; 3] = ["token", "bearerToken", "password"];
 const APP_KEY_PREFIX: &str = "githubApp";
 
@@ -39,6 +40,7 @@ impl HostSecret {
         });
         let credentials =
             Credentials::from_secret(&for_git).map_err(|error| HostError::invalid(error.text))?;
+
         let identity = match credentials.github_app {
             Some(app) => {
                 check_server(&app, location)?;
@@ -61,7 +63,8 @@ impl HostSecret {
     }
 }
 
-/// Another server could use the App's signed requests to obtain tokens from the App's own.
+/// Fails unless the repository and its API are on the App's server. Another server could use the App's signed requests
+/// to obtain tokens from that one.
 fn check_server(app: &GitHubApp, location: &Location) -> Result<()> {
     let api = app.api_url();
     if app.serves_url(&location.url) && location.has_api(&api) {
@@ -79,6 +82,7 @@ fn read_token(data: &SecretData) -> Result<String> {
         .into_iter()
         .filter_map(|key| Some((key, data.get(key)?.trim_ascii())))
         .find(|(_, token)| !token.is_empty());
+
     match found {
         Some((_, token)) if token.iter().all(u8::is_ascii_graphic) => {
             Ok(String::from_utf8_lossy(token).into_owned())

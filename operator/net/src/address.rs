@@ -45,23 +45,20 @@ impl Address {
             .split_once("://")
             .filter(|(scheme, _)| is_scheme(scheme))
             .ok_or_else(|| invalid("it must start with a scheme, such as https://"))?;
+
         let scheme = scheme.to_ascii_lowercase();
         let url = Url::parse(&format!("{GENERIC_SCHEME}://{rest}")).map_err(invalid)?;
+
         let is_host_char = |c: char| c.is_ascii_alphanumeric() || "-._~%".contains(c);
         let host = match url.host() {
-            Some(Host::Ipv6(_)) => {
-                let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
-                authority
-                    .rsplit(['[', ']'])
-                    .nth(1)
-                    .unwrap_or_default()
-                    .to_ascii_lowercase()
-            }
+            Some(Host::Ipv6(_)) => ipv6_as_written(rest).to_ascii_lowercase(),
             Some(Host::Domain(name)) if name.chars().all(is_host_char) => name.to_ascii_lowercase(),
             Some(_) => return Err(invalid("the host contains an invalid character")),
             None if scheme == "file" => String::new(),
             None => return Err(invalid("it has no host")),
         };
+
+        // The path and query are taken from the text, because `url` normalizes them.
         let rest = rest.split('#').next().unwrap_or_default();
         let (rest, query) = split_query(rest);
         let decoded = |part: &str| (!part.is_empty()).then(|| decode(part));
@@ -90,15 +87,16 @@ impl Address {
     /// Resolves an absolute or relative URL, such as a redirect target. The result does not inherit the user or
     /// password.
     pub fn join(&self, text: &str) -> Result<Self> {
-        if text
+        let is_absolute = text
             .split_once("://")
-            .is_some_and(|(scheme, _)| is_scheme(scheme))
-        {
+            .is_some_and(|(scheme, _)| is_scheme(scheme));
+        if is_absolute {
             return Self::parse(text);
         }
         if text.starts_with("//") {
             return Self::parse(&format!("{}:{text}", self.scheme));
         }
+
         let mut base = Url::parse(&format!("{GENERIC_SCHEME}://host{}", self.path)).map_err(invalid)?;
         base.set_query(self.query.as_deref());
         // Mirror paths start with `HOST:PORT/`, which must not be parsed as a scheme.
@@ -126,6 +124,7 @@ impl Address {
         }
     }
 
+    /// The port, or the scheme's default.
     pub fn port(&self) -> u16 {
         self.port.unwrap_or(match &*self.scheme {
             "http" => 80,
@@ -197,7 +196,10 @@ impl Address {
             .split('&')
             .filter(|pair| pair.split('=').next() != Some(name))
             .collect();
-        self.query = Some(rest.join("&")).filter(|query| !query.is_empty());
+        let rest = rest.join("&");
+        if !rest.is_empty() {
+            self.query = Some(rest);
+        }
         Some(value)
     }
 }
@@ -234,6 +236,12 @@ pub fn redacted(text: &str) -> String {
 pub fn split_query(text: &str) -> (&str, Option<&str>) {
     text.split_once('?')
         .map_or((text, None), |(rest, query)| (rest, Some(query)))
+}
+
+/// The text between the brackets in `[ADDRESS]:PORT/PATH`, a URL without its scheme.
+fn ipv6_as_written(url: &str) -> &str {
+    let authority = url.split(['/', '?', '#']).next().unwrap_or_default();
+    authority.rsplit(['[', ']']).nth(1).unwrap_or_default()
 }
 
 fn is_scheme(text: &str) -> bool {

@@ -22,6 +22,7 @@ pub struct Proxies {
     no_proxy: String,
 }
 
+/// Reads an environment variable.
 type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 impl Proxies {
@@ -40,16 +41,15 @@ impl Proxies {
 
     /// Returns the proxy for a URL, or `None` for a direct connection.
     pub fn select(&self, url: &Url) -> Result<Option<Address>> {
-        let (host, port) = (
-            bare_host(url.host_str().unwrap_or_default()),
-            url.port_or_known_default(),
-        );
+        let host = bare_host(url.host_str().unwrap_or_default());
+        let port = url.port_or_known_default();
         let mut entries = ["localhost", "127.0.0.0/8", "::1"]
             .into_iter()
             .chain(self.no_proxy.split(','));
         if entries.any(|entry| covers(entry.trim(), host, port)) {
             return Ok(None);
         }
+
         let proxy = if url.scheme() == "https" {
             &self.https
         } else {
@@ -72,6 +72,7 @@ fn select_for_cluster(env: Lookup<'_>, cluster: &Uri, configured: Option<Uri>) -
     if configured.is_some() && configured != from_env {
         return Ok(configured);
     }
+
     let is_own_cluster = cluster.host().map(bare_host) == env("KUBERNETES_SERVICE_HOST").as_deref();
     let proxy = match Url::parse(&cluster.to_string()) {
         Ok(url) if !is_own_cluster => Proxies::read(env).select(&url)?,
@@ -94,11 +95,13 @@ fn parse_proxy(name: &str, value: &str) -> Result<Address> {
     let has_stray_delimiter = value
         .rsplit_once('@')
         .is_some_and(|(userinfo, _)| userinfo.replacen("://", "", 1).contains(['/', '?', '#']));
+    let is_valid = |proxy: &Address| {
+        !has_stray_delimiter && proxy.http_url().is_ok() && proxy.with_userinfo().parse::<Uri>().is_ok()
+    };
+
     Address::parse(&format!("{scheme}{value}"))
         .ok()
-        .filter(|proxy| {
-            !has_stray_delimiter && proxy.http_url().is_ok() && proxy.with_userinfo().parse::<Uri>().is_ok()
-        })
+        .filter(is_valid)
         .ok_or_else(|| {
             FetchError::invalid(format!(
                 "{name} is not a valid HTTP or HTTPS proxy URL. Use http://[USER:PASSWORD@]HOST:PORT, and \
@@ -107,12 +110,14 @@ fn parse_proxy(name: &str, value: &str) -> Result<Address> {
         })
 }
 
+/// A host without the brackets of an IPv6 address, and without a trailing dot.
 fn bare_host(host: &str) -> &str {
     host.trim_matches(['[', ']']).trim_end_matches('.')
 }
 
 /// Whether one `NO_PROXY` entry covers a host and port.
 fn covers(entry: &str, host: &str, port: Option<u16>) -> bool {
+    // The last colon starts a port, unless it is part of an IPv6 address without brackets.
     let pattern = match entry.rsplit_once(':') {
         Some((pattern, only_port)) if pattern.ends_with(']') || !pattern.contains(':') => {
             if only_port.parse().ok() != port {
@@ -122,14 +127,15 @@ fn covers(entry: &str, host: &str, port: Option<u16>) -> bool {
         }
         _ => bare_host(entry),
     };
+
     if pattern == "*" {
         return true;
     }
     if let Ok(ip) = host.parse::<IpAddr>().map(|ip| ip.to_canonical()) {
-        return pattern.parse() == Ok(ip)
-            || pattern
-                .parse::<IpNet>()
-                .is_ok_and(|network| network.contains(&ip));
+        let is_in_network = pattern
+            .parse::<IpNet>()
+            .is_ok_and(|network| network.contains(&ip));
+        return pattern.parse() == Ok(ip) || is_in_network;
     }
     host == pattern || host.ends_with(&format!(".{}", pattern.trim_start_matches(['*', '.'])))
 }

@@ -30,6 +30,7 @@ impl Content {
             ("Revision", notification.revision.as_ref()),
             ("Plan", notification.digest.as_ref()),
         ];
+
         Self {
             title: format!(
                 "Workspace {}/{} {predicate}",
@@ -90,6 +91,7 @@ pub(crate) fn link(console: &ConsoleUrl, namespace: &str, notification: &Notific
     }
 }
 
+/// Shortens text, and escapes it so that it remains on one line.
 fn line(text: &str, max_characters: usize) -> String {
     escape_line(&text.chars().take(max_characters).collect::<String>())
 }

@@ -55,11 +55,13 @@ impl Destination {
             .and_then(|text| Url::parse(text.trim()).ok())
             .filter(|url| matches!(url.scheme(), "http" | "https"))
             .ok_or(DestinationError::InvalidUrl)?;
-        let signing_key = data
-            .get("signingKey")
-            .filter(|_| ty == NotifierType::Webhook)
-            .map(|key| SigningKey::parse(key).ok_or(DestinationError::InvalidSigningKey))
-            .transpose()?;
+        let signing_key = match data.get("signingKey") {
+            Some(key) if ty == NotifierType::Webhook => {
+                Some(SigningKey::parse(key).ok_or(DestinationError::InvalidSigningKey)?)
+            }
+            _ => None,
+        };
+
         Ok(Self {
             ty,
             url,
@@ -83,6 +85,7 @@ impl Destination {
             NotifierType::Webhook => webhook::render(namespace, notification, link),
         };
         let body = body.to_string().into_bytes();
+
         let mut headers = Vec::new();
         if self.ty == NotifierType::Webhook {
             headers.push(("webhook-id", notification.id.clone()));
@@ -107,6 +110,7 @@ impl Destination {
         let [first, _, ..] = notifications else {
             return None;
         };
+
         let content = summary::content(namespace, first, notifications);
         let link = console.map(|console| summary::link(console, namespace));
         let body = match self.ty {

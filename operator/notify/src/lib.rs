@@ -12,6 +12,7 @@
 //!
 //! - This crate does no I/O and reads no clock.
 //! - User text is never interpreted as markup or a mention, and no message exceeds its receiver's size limit.
+//! - A message contains no values, errors or resource addresses.
 //! - No error contains the URL, the signing key or the body of a response.
 
 mod content;

@@ -10,15 +10,20 @@ pub(crate) fn render(content: &Content, link: Option<String>) -> Value {
         .iter()
         .map(|(label, value)| plain_text(&format!("{label}: {value}")))
         .collect();
+
     let mut context = vec![plain_text(&content.command)];
-    // A button would need an interactive app.
-    context
-        .extend(link.map(|link| json!({"type": "mrkdwn", "text": format!("<{link}|Open in the console>")})));
+    if let Some(link) = link {
+        // A button would need an interactive app.
+        context.push(json!({"type": "mrkdwn", "text": format!("<{link}|Open in the console>")}));
+    }
+
     // A header block is limited to 150 characters, which a name can exceed.
     let mut blocks = vec![json!({"type": "section", "text": plain_text(&content.title), "fields": fields})];
-    let rows = content.rows.iter();
-    blocks.extend(rows.map(|row| json!({"type": "section", "text": plain_text(row)})));
+    for row in &content.rows {
+        blocks.push(json!({"type": "section", "text": plain_text(row)}));
+    }
     blocks.push(json!({"type": "context", "elements": context}));
+
     json!({
         // Push notifications show only this text.
         "text": escape(&content.title),

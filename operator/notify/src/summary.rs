@@ -15,41 +15,54 @@ const MAX_ROWS: usize = 10;
 const MAX_LABEL_BYTES: usize = 100;
 const MAX_LIST_BYTES: usize = 350;
 
-/// All of `events` have the type of `first`.
+/// The message about `events`, which all have the type of `first`.
 pub(crate) fn content(namespace: &str, first: &Notification, events: &[Notification]) -> Content {
     let namespace = shorten(namespace, MAX_LABEL_BYTES);
     let count = names(events).len();
-    let mut details = vec![("Reasons", reasons(events))];
-    if events.iter().any(|event| event.changes.is_some()) {
-        let creates = total(events, |changes| changes.creates.saturating_add(changes.replaces));
-        let (updates, deletes) = (total(events, |changes| changes.updates), total(events, destroyed));
-        details.push(("Total changes", format!("+{creates} ~{updates} -{deletes}")));
-    }
-    let destructive = names(events.iter().filter(|event| total([*event], destroyed) > 0));
-    if !destructive.is_empty() {
-        details.push((
-            "With deletions or replacements",
-            counted(destructive.len(), "Workspace"),
-        ));
-    }
-    let revisions = BTreeSet::from_iter(events.iter().filter_map(|event| event.revision.as_deref()));
-    if !revisions.is_empty() {
-        details.push(("Revision", list(revisions.into_iter())));
-    }
     Content {
         title: format!(
             "{} in {namespace} {}",
             counted(count, "Workspace"),
             predicate(first, count)
         ),
-        details,
+        details: details(events),
         rows: rows(events),
         command: format!("kubectl ashlar get -n {namespace}"),
     }
 }
 
+/// The labeled values that describe all events together.
+fn details(events: &[Notification]) -> Vec<(&'static str, String)> {
+    let mut details = vec![("Reasons", reasons(events))];
+
+    if events.iter().any(|event| event.changes.is_some()) {
+        let creates = total(events, |changes| changes.creates.saturating_add(changes.replaces));
+        let updates = total(events, |changes| changes.updates);
+        let deletes = total(events, destroyed);
+        details.push(("Total changes", format!("+{creates} ~{updates} -{deletes}")));
+    }
+
+    let destructive = names(events.iter().filter(|event| destroyed_by(event) > 0));
+    if !destructive.is_empty() {
+        details.push((
+            "With deletions or replacements",
+            counted(destructive.len(), "Workspace"),
+        ));
+    }
+
+    let revisions: BTreeSet<&str> = events
+        .iter()
+        .filter_map(|event| event.revision.as_deref())
+        .collect();
+    if !revisions.is_empty() {
+        details.push(("Revision", list(revisions.into_iter())));
+    }
+    details
+}
+
+/// The console's list of the Workspaces in a namespace.
 pub(crate) fn link(console: &ConsoleUrl, namespace: &str) -> String {
-    let namespace = String::from_iter(form_urlencoded::byte_serialize(namespace.as_bytes()));
+    let namespace: String = form_urlencoded::byte_serialize(namespace.as_bytes()).collect();
     format!("{}/workspaces?namespace={namespace}", console.origin())
 }
 
@@ -66,19 +79,11 @@ fn reasons(events: &[Notification]) -> String {
 
 /// One row for each combination of reason and counts. Destructions come first, then smaller groups.
 fn rows(events: &[Notification]) -> Vec<String> {
-    let mut groups = group(events, |event| {
-        let changes = event.changes.as_ref().map(|changes| changes.text.clone());
-        let resources = event
-            .resources
-            .and_then(|count| Some(counted(count.try_into().ok()?, "resource")));
-        Vec::from_iter(
-            [Some(event.reason.clone()), changes, resources]
-                .into_iter()
-                .flatten(),
-        )
-        .join(", ")
+    let mut groups = group(events, row_label);
+    groups.sort_by_key(|(_, events)| {
+        let destroyed = events.first().map_or(0, |event| destroyed_by(event));
+        (Reverse(destroyed), events.len())
     });
-    groups.sort_by_key(|(_, events)| (Reverse(total(events.first().copied(), destroyed)), events.len()));
     if groups.len() > MAX_ROWS {
         let others = groups
             .drain(MAX_ROWS - 1..)
@@ -86,6 +91,7 @@ fn rows(events: &[Notification]) -> Vec<String> {
             .collect();
         groups.push(("Others".to_owned(), others));
     }
+
     let rows = groups.into_iter().map(|(label, events)| {
         format!(
             "{}: {}",
@@ -96,6 +102,19 @@ fn rows(events: &[Notification]) -> Vec<String> {
     rows.collect()
 }
 
+/// The reason and the counts of an event.
+fn row_label(event: &Notification) -> String {
+    let mut parts = vec![event.reason.clone()];
+    if let Some(changes) = &event.changes {
+        parts.push(changes.text.clone());
+    }
+    if let Some(count) = event.resources.and_then(|count| usize::try_from(count).ok()) {
+        parts.push(counted(count, "resource"));
+    }
+    parts.join(", ")
+}
+
+/// Groups the events by their label.
 fn group(events: &[Notification], label: fn(&Notification) -> String) -> Vec<(String, Vec<&Notification>)> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for event in events {
@@ -120,24 +139,33 @@ fn destroyed(changes: &NotifiedChanges) -> i64 {
     changes.deletes.saturating_add(changes.replaces)
 }
 
+/// The number of objects that an event's plan deletes or replaces.
+fn destroyed_by(event: &Notification) -> i64 {
+    event.changes.as_ref().map_or(0, destroyed)
+}
+
 fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// The items that fit, and the number of the others.
 fn list(items: impl ExactSizeIterator<Item = impl AsRef<str>>) -> String {
-    let (count, mut text) = (items.len(), String::new());
+    let count = items.len();
+    let mut text = String::new();
     for (index, item) in items.enumerate() {
         let item = shorten(item.as_ref(), MAX_LIST_BYTES);
         if text.len() + item.len() > MAX_LIST_BYTES {
             return format!("{text} and {} more", count - index);
         }
-        text += if index == 0 { "" } else { ", " };
+        if index > 0 {
+            text += ", ";
+        }
         text += &item;
     }
     text
 }
 
+/// Escapes text so that it remains on one line, and then shortens it.
 fn shorten(text: &str, max_bytes: usize) -> String {
     let text = escape_line(text);
     let fitting = text

@@ -1,4 +1,7 @@
-//! Limits the connections of a listener and the bytes of their requests. At a limit, the oldest slow client is disconnected.
+//! Limits the connections of a listener and the bytes of their requests.
+//!
+//! At a limit, the oldest slow client is *displaced*, which closes its connection. A client counts as slow unless it is
+//! waiting for the server.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -21,6 +24,7 @@ pub(crate) struct Clients {
 
 struct Entry {
     since: Instant,
+    /// The size of the request's buffer.
     bytes: usize,
     /// Whether the client is waiting for the server, and therefore cannot be displaced.
     is_waiting: bool,
@@ -46,6 +50,7 @@ impl Clients {
         while !self.free_connection() {
             sleep(POLL_INTERVAL).await;
         }
+
         let (disconnect, displaced) = oneshot::channel();
         let entry = Entry {
             since: Instant::now(),
@@ -54,15 +59,14 @@ impl Clients {
             disconnect,
         };
         self.entries.lock().insert(id, entry);
-        (
-            Client {
-                clients: self.clone(),
-                id,
-            },
-            displaced,
-        )
+        let client = Client {
+            clients: self.clone(),
+            id,
+        };
+        (client, displaced)
     }
 
+    /// Whether another connection fits, if necessary after displacing one.
     fn free_connection(&self) -> bool {
         let mut entries = self.entries.lock();
         entries.len() < MAX_CONNECTIONS || displace(&mut entries, |entry| entry.since.elapsed() >= MIN_AGE)
@@ -72,13 +76,19 @@ impl Clients {
 impl Client {
     /// Records the size of the request's buffer. A client within its equal share of the limit is never displaced for memory.
     pub(crate) fn set_buffered(&self, bytes: usize) {
-        let (mut entries, max_bytes) = (self.clients.entries.lock(), self.clients.max_bytes);
+        let mut entries = self.clients.entries.lock();
         entries.entry(self.id).and_modify(|entry| entry.bytes = bytes);
-        while entries.values().map(|entry| entry.bytes).sum::<usize>() > max_bytes
-            && displace(&mut entries, |entry| entry.bytes > max_bytes / MAX_CONNECTIONS)
-        {}
+
+        let max_bytes = self.clients.max_bytes;
+        let equal_share = max_bytes / MAX_CONNECTIONS;
+        while entries.values().map(|entry| entry.bytes).sum::<usize>() > max_bytes {
+            if !displace(&mut entries, |entry| entry.bytes > equal_share) {
+                break;
+            }
+        }
     }
 
+    /// Records whether the client is waiting for the server's response.
     pub(crate) fn set_waiting(&self, is_waiting: bool) {
         let mut entries = self.clients.entries.lock();
         entries

@@ -40,7 +40,9 @@ pub async fn serve(mut listener: impl Listener, router: Router, max_body_bytes: 
     for id in 0.. {
         let (stream, _) = listener.accept().await;
         let (client, displaced) = clients.admit(id).await;
-        let (client, router) = (Arc::new(client), router.clone());
+
+        let client = Arc::new(client);
+        let router = router.clone();
         let service =
             service_fn(move |request| respond(client.clone(), router.clone(), request, max_body_bytes));
         let connection = http1::Builder::new()
@@ -49,15 +51,19 @@ pub async fn serve(mut listener: impl Listener, router: Router, max_body_bytes: 
             .timer(TokioTimer::new())
             .header_read_timeout(READ_TIMEOUT)
             .serve_connection(TokioIo::new(stream), service);
+
         tokio::spawn(async move {
             tokio::select! {
-                _ = connection => {}
-                Ok(Ok(())) | Err(_) = timeout(CONNECTION_TIMEOUT, displaced) => {}
+            _ = connection => {}
+            // A displacement or the timeout closes the connection. For a released client, `displaced` fails instead,
+            // which matches neither pattern and disables this branch.
+            Ok(Ok(())) | Err(_) = timeout(CONNECTION_TIMEOUT, displaced) => {}
             }
         });
     }
 }
 
+/// Reads the whole request, and then passes it to the router.
 async fn respond(
     client: Arc<Client>,
     router: Router,
@@ -75,6 +81,7 @@ async fn respond(
             return Ok((StatusCode::REQUEST_TIMEOUT, "the body was not received in time\n").into_response());
         }
     };
+
     client.set_waiting(true);
     let response = router.oneshot(Request::from_parts(head, body)).await?;
     match response.body().size_hint().exact() {
@@ -84,12 +91,15 @@ async fn respond(
     Ok(response)
 }
 
+/// Reads a body into memory. Returns `None` if it is incomplete or larger than `max_bytes`.
 async fn read(client: &Client, body: Incoming, max_bytes: usize) -> Option<Body> {
-    let (mut chunks, mut bytes) = (Body::new(body).into_data_stream(), Vec::new());
+    let mut chunks = Body::new(body).into_data_stream();
+    let mut bytes = Vec::new();
     while let Some(chunk) = chunks.next().await {
-        let chunk = chunk
-            .ok()
-            .filter(|chunk| bytes.len() + chunk.len() <= max_bytes)?;
+        let chunk = chunk.ok()?;
+        if bytes.len() + chunk.len() > max_bytes {
+            return None;
+        }
         bytes.extend_from_slice(&chunk);
         client.set_buffered(bytes.len());
     }

@@ -29,8 +29,8 @@ pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> 
 
 /// Reads the pull request again, because Gitea computes the merge base in the background.
 pub(crate) async fn merge_base(session: &Session, action: &Action, request: &Request) -> Result<String> {
-    super::request(session, action, request.number)
-        .await?
+    let current = super::request(session, action, request.number).await?;
+    current
         .filter(|current| current.head_commit == request.head_commit)
         .and_then(|current| current.merge_base)
         .ok_or_else(|| {
@@ -52,11 +52,9 @@ pub(crate) async fn contains(
     let Some(revision) = resolve(session, action, revision).await? else {
         return Ok(false);
     };
-    let path = format!(
-        "{}&not={}",
-        history_path(commit, 1),
-        action.commit(&revision.sha)?
-    );
+
+    let revision = action.commit(&revision.sha)?;
+    let path = format!("{}&not={revision}", history_path(commit, 1));
     let missing: Option<Vec<Commit>> = session.get(action, &path).await?.optional()?;
     Ok(missing.is_some_and(|commits| commits.is_empty()))
 }
@@ -65,7 +63,8 @@ pub(crate) async fn contains(
 pub(crate) async fn count_after(
     session: &Session,
     action: &Action,
-    (commit, revision): (&str, &str),
+    commit: &str,
+    revision: &str,
     limit: usize,
 ) -> Result<usize> {
     let path = format!("{}&not={commit}", history_path(revision, limit));
@@ -73,6 +72,8 @@ pub(crate) async fn count_after(
     Ok(commits.len())
 }
 
+/// When a pull request was last reopened.
+///
 /// The timeline has no total, and omits comments on code after paging, so a page in the middle can be empty. Without a
 /// page number, Gitea returns all of it, but does not document that. Both forms are therefore read.
 pub(crate) async fn reopened_at(
@@ -84,9 +85,11 @@ pub(crate) async fn reopened_at(
     // An event is null if Gitea cannot load an object that it refers to.
     let whole: Option<Vec<Option<Event>>> = session.get(action, &path).await?.json()?;
     let paged: Vec<Option<Event>> = session.list_until_empty(action, &path).await?;
-    Ok(last_reopening(whole.into_iter().flatten().chain(paged).flatten()))
+    let events = whole.unwrap_or_default().into_iter().chain(paged);
+    Ok(last_reopening(events.flatten()))
 }
 
+/// The commit that `revision` names, if it exists.
 async fn resolve(session: &Session, action: &Action, revision: &str) -> Result<Option<Commit>> {
     let commits: Option<Vec<Commit>> = session
         .get(action, &history_path(revision, 1))

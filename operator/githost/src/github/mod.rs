@@ -41,7 +41,8 @@ pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> 
     pull.map(|pull| pull.decode(session.provider, action)).transpose()
 }
 
-/// Unmerged requests take places on the page too, because no filter excludes them.
+/// One page of the closed pull requests into `branch`, and whether another may follow. It includes unmerged ones,
+/// because no filter excludes them.
 pub(crate) async fn closed_requests(
     session: &Session,
     action: &Action,
@@ -54,6 +55,7 @@ pub(crate) async fn closed_requests(
     };
     let path = format!("/pulls?state=closed&{query}={}", encode(branch));
     let (pulls, has_more) = session.page::<wire::Pull>(action, &path, page).await?;
+
     let pulls = pulls.into_iter().filter(wire::Pull::has_head);
     let requests = pulls.map(|pull| pull.decode(session.provider, action));
     Ok((requests.collect::<Result<_>>()?, has_more))
@@ -69,6 +71,7 @@ pub(crate) async fn reopened_at(
     Ok(wire::last_reopening(events))
 }
 
+/// Returns `None` if the histories are unrelated.
 pub(crate) async fn merge_base(
     session: &Session,
     action: &Action,
@@ -107,7 +110,10 @@ pub(crate) async fn latest_commit(
         GitProvider::Gitea => gitea::history_path(revision, 1),
         _ => format!("/commits?sha={}&per_page=1", encode(revision)),
     };
-    path.extend(file.map(|file| format!("&path={}", encode(file))));
+    if let Some(file) = file {
+        path.push_str(&format!("&path={}", encode(file)));
+    }
+
     let commits: Option<Vec<wire::Commit>> = session.get(action, &path).await?.optional()?;
     let latest = commits.into_iter().flatten().next();
     latest.map(|commit| action.commit(&commit.sha)).transpose()
@@ -126,19 +132,21 @@ pub(crate) async fn changed_paths(
     let Some(files) = session.list_up_to(action, &path, items_of, max_pages).await? else {
         return Ok(None);
     };
+
     let paths = files
         .into_iter()
         .flat_map(|file| [Some(file.filename), file.previous_filename]);
     Ok(Some(paths.flatten().collect()))
 }
 
+/// The ID of a file's content at `commit`, or `None` if it is not a file there.
 pub(crate) async fn blob(
     session: &Session,
     action: &Action,
     commit: &str,
     file: &str,
 ) -> Result<Option<String>> {
-    let segments = Vec::from_iter(file.split('/').map(encode));
+    let segments: Vec<String> = file.split('/').map(encode).collect();
     let path = format!("/contents/{}?ref={commit}", segments.join("/"));
     // A directory is an array.
     let entry: Option<Value> = session.get(action, &path).await?.optional()?;
@@ -166,6 +174,7 @@ pub(crate) async fn set_status(
     if let Some(url) = &status.target_url {
         body["target_url"] = url.as_str().into();
     }
+
     let reply = session
         .write(action, Method::POST, &format!("/statuses/{commit}"), &body)
         .await?;
@@ -190,15 +199,18 @@ pub(crate) async fn queued_commits(session: &Session, action: &Action) -> Result
     let references: Vec<wire::Reference> = session
         .list(action, "/git/matching-refs/heads/gh-readonly-queue")
         .await?;
-    references
-        .iter()
-        .filter_map(|reference| Some((wire::queued_number(&reference.name)?, &reference.object.sha)))
-        .map(|(number, commit)| action.commit(commit).map(|commit| (number, commit)))
-        .collect()
+
+    let mut queued = Vec::new();
+    for reference in &references {
+        if let Some(number) = wire::queued_number(&reference.name) {
+            queued.push((number, action.commit(&reference.object.sha)?));
+        }
+    }
+    Ok(queued)
 }
 
-/// Only the first page has the patch of every file, which GitHub can fail to compute. It is read only if the host
-/// does not serve the second.
+/// Compares two revisions. The second page is requested, because the first has the patch of every file, which GitHub
+/// can fail to compute. The first is read only if the host does not serve the second.
 async fn compare<'a>(session: &Session, action: &'a Action, base: &str, head: &str) -> Result<Reply<'a>> {
     let path = format!("/compare/{}...{}?per_page=1", encode(base), encode(head));
     let reply = session.get(action, &format!("{path}&page=2")).await?;

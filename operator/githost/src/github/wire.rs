@@ -69,14 +69,18 @@ impl Pull {
             ("closed", None) => PullRequestState::Closed,
             _ => return Err(action.malformed()),
         };
+
         let optional_commit = |text: Option<String>| {
             let text = text.filter(|text| !text.is_empty());
             text.map(|text| action.commit(&text)).transpose()
         };
+
         // An AGit request has its head in the target repository, and only its empty label shows that it has no branch.
         let is_agit = provider == GitProvider::Gitea && self.head.label.as_deref().is_none_or(str::is_empty);
         let id = |branch: &Branch| branch.repo.as_ref().map(|repository| repository.id);
-        let fork = is_agit || id(&self.head).is_none() || id(&self.head) != id(&self.base);
+        let is_same_repository = id(&self.head).is_some() && id(&self.head) == id(&self.base);
+        let fork = is_agit || !is_same_repository;
+
         let default_branch = self.base.repo.and_then(|repository| repository.default_branch);
         Ok(Request {
             number: self.number,
@@ -152,20 +156,26 @@ pub(super) fn latest_reviews(reviews: Vec<Review>) -> Vec<HostReview> {
         let Some(user) = review.user.filter(|user| user.id > 0) else {
             continue;
         };
+
         let approved = match review.state.as_str() {
             "APPROVED" => Some(true),
             "CHANGES_REQUESTED" | "REQUEST_CHANGES" => Some(false),
             "DISMISSED" => None,
             _ => continue,
         };
+
+        // A dismissal also removes the user's earlier decision.
         let id = user.id;
-        let decision = approved.filter(|_| !review.dismissed).map(|approved| HostReview {
-            user: user.into(),
-            approved,
-            // Gitea stores any text that a reviewer sends, which must not make the other reviews unreadable.
-            commit: review.commit_id.as_deref().and_then(commit_id),
-            submitted_at: review.submitted_at.map(whole_seconds).map(Time),
-        });
+        let decision = match approved {
+            Some(approved) if !review.dismissed => Some(HostReview {
+                user: user.into(),
+                approved,
+                // Gitea stores any text that a reviewer sends, which must not make the other reviews unreadable.
+                commit: review.commit_id.as_deref().and_then(commit_id),
+                submitted_at: review.submitted_at.map(whole_seconds).map(Time),
+            }),
+            _ => None,
+        };
         latest.insert(id, decision);
     }
     latest.into_values().flatten().collect()
@@ -196,7 +206,8 @@ impl CombinedStatus {
     }
 }
 
-/// The states of the contexts that start with `prefix`. Only GitHub ignores the case, so there they get that of `prefix`.
+/// The states of the contexts that start with `prefix`. Only GitHub ignores case, and its contexts are returned with
+/// the spelling of `prefix`.
 pub(super) fn states(
     statuses: &[Status],
     provider: GitProvider,
@@ -204,9 +215,11 @@ pub(super) fn states(
 ) -> BTreeMap<String, Option<StatusState>> {
     let mut states = BTreeMap::new();
     for status in statuses {
-        if let Some((start, rest)) = status.context.split_at_checked(prefix.len())
-            && (start == prefix || (provider == GitProvider::GitHub && start.eq_ignore_ascii_case(prefix)))
-        {
+        let Some((start, rest)) = status.context.split_at_checked(prefix.len()) else {
+            continue;
+        };
+        let ignores_case = provider == GitProvider::GitHub;
+        if start == prefix || (ignores_case && start.eq_ignore_ascii_case(prefix)) {
             let state = StatusState::parse(&status.state);
             states.entry(format!("{prefix}{rest}")).or_insert(state);
         }
@@ -221,7 +234,7 @@ pub(super) struct Reference {
     pub(super) object: Commit,
 }
 
-/// The pull request in the name of a merge queue's branch.
+/// The pull request's number in the name of a merge queue's branch: `gh-readonly-queue/TARGET/pr-NUMBER-BASE`.
 pub(super) fn queued_number(reference: &str) -> Option<i64> {
     let (_target, entry) = reference
         .strip_prefix("refs/heads/gh-readonly-queue/")?

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use ashlar_api::HostReview;
 use http::Method;
 use jiff::Timestamp;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{
     action::Action,
@@ -36,6 +36,7 @@ pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> 
     request.map(|request| request.decode(action)).transpose()
 }
 
+/// One page of the merged requests into `branch`, and whether another may follow.
 pub(crate) async fn merged_requests(
     session: &Session,
     action: &Action,
@@ -47,6 +48,7 @@ pub(crate) async fn merged_requests(
         encode(branch)
     );
     let (requests, has_more) = session.page::<wire::MergeRequest>(action, &path, page).await?;
+
     let requests = requests.into_iter().filter(wire::MergeRequest::has_head);
     let requests = requests.map(|request| request.decode(action));
     Ok((requests.collect::<Result<_>>()?, has_more))
@@ -78,14 +80,18 @@ pub(crate) async fn status_target(
 pub(crate) async fn commits(
     session: &Session,
     action: &Action,
-    (revision, file): (&str, Option<&str>),
+    revision: &str,
+    file: Option<&str>,
     limit: usize,
 ) -> Result<Vec<String>> {
     let mut path = format!(
         "/repository/commits?ref_name={}&per_page={limit}",
         encode(revision)
     );
-    path.extend(file.map(|file| format!("&path={}", encode(file))));
+    if let Some(file) = file {
+        path.push_str(&format!("&path={}", encode(file)));
+    }
+
     let commits: Option<Vec<wire::Commit>> = session.get(action, &path).await?.optional()?;
     commits
         .iter()
@@ -106,10 +112,12 @@ pub(crate) async fn changed_paths(
     let Some(diffs) = session.list_up_to(action, &path, items_of, max_pages).await? else {
         return Ok(None);
     };
+
     let paths = diffs.into_iter().flat_map(|diff| [diff.old_path, diff.new_path]);
     Ok(Some(paths.collect()))
 }
 
+/// The ID of a file's content at `commit`, or `None` if it does not exist there.
 pub(crate) async fn blob(
     session: &Session,
     action: &Action,
@@ -121,6 +129,7 @@ pub(crate) async fn blob(
     Ok(file.map(|file| file.blob_id))
 }
 
+/// Returns `None` if the histories are unrelated.
 pub(crate) async fn merge_base(
     session: &Session,
     action: &Action,
@@ -137,6 +146,7 @@ pub(crate) async fn merge_base(
     action.commit(&base.id).map(Some)
 }
 
+/// Whether `commit` is `revision` or one of its ancestors, in which case it is their merge base.
 pub(crate) async fn contains(
     session: &Session,
     action: &Action,
@@ -160,18 +170,8 @@ pub(crate) async fn reviews(session: &Session, action: &Action, number: i64) -> 
     Ok(wire::decisions(approvals, reviewers))
 }
 
-pub(crate) async fn set_status(
-    session: &Session,
-    action: &Action,
-    target: &StatusTarget,
-    status: &CommitStatus,
-) -> Result<Timestamp> {
-    let commit = target.commit.as_str();
-    let state = match status.state {
-        StatusState::Pending => "pending",
-        StatusState::Success => "success",
-        StatusState::Failure => "failed",
-    };
+/// The body of a request that sets a status.
+fn status_body(target: &StatusTarget, status: &CommitStatus, state: &str) -> Value {
     let description = status.short_description(DESCRIPTION_CHARACTERS);
     let mut body = json!({"state": state, "name": status.context, "description": description});
     if let Some(url) = &status.target_url
@@ -185,6 +185,24 @@ pub(crate) async fn set_status(
     if let Some(pipeline) = target.pipeline {
         body["pipeline_id"] = pipeline.into();
     }
+
+    body
+}
+
+pub(crate) async fn set_status(
+    session: &Session,
+    action: &Action,
+    target: &StatusTarget,
+    status: &CommitStatus,
+) -> Result<Timestamp> {
+    let state = match status.state {
+        StatusState::Pending => "pending",
+        StatusState::Success => "success",
+        StatusState::Failure => "failed",
+    };
+    let mut body = status_body(target, status, state);
+
+    let commit = target.commit.as_str();
     let path = format!("/statuses/{commit}");
     let mut reply = session.write(action, Method::POST, &path, &body).await?;
     // A status belongs to a pipeline, which needs a ref. GitLab finds none for a fork's commit, but accepts any name.
@@ -192,13 +210,14 @@ pub(crate) async fn set_status(
         body["ref"] = commit.into();
         reply = session.write(action, Method::POST, &path, &body).await?;
     }
+
     // A pending status cannot be set to pending again, so it retains its earlier description.
-    let unchanged = format!("from :{state}");
-    if reply.is_error(400, "Cannot transition status")
-        && (status.state == StatusState::Pending || reply.is_error(400, &unchanged))
-    {
+    let is_same_state =
+        status.state == StatusState::Pending || reply.is_error(400, &format!("from :{state}"));
+    if reply.is_error(400, "Cannot transition status") && is_same_state {
         return Ok(reply.host_time());
     }
+
     // `created_at` can be the time of the preceding pending state.
     let updated: wire::Status = reply.json()?;
     Ok(updated
@@ -213,18 +232,17 @@ pub(crate) async fn statuses(
     prefix: &str,
 ) -> Result<BTreeMap<String, Option<StatusState>>> {
     let mut path = format!("/repository/commits/{}/statuses", target.commit);
-    path.extend(
-        target
-            .reference
-            .iter()
-            .map(|reference| format!("?ref={}", encode(reference))),
-    );
+    if let Some(reference) = &target.reference {
+        path.push_str(&format!("?ref={}", encode(reference)));
+    }
     let mut statuses: Vec<wire::Status> = session.list(action, &session.with_page_size(&path)).await?;
+
     statuses.retain(|status| {
         let pipelines = status.pipeline_id.zip(target.pipeline);
         status.name.starts_with(prefix) && pipelines.is_none_or(|(found, wanted)| found == wanted)
     });
-    // Each pipeline of the commit can have a status with the same name.
+
+    // Each pipeline of the commit can have a status with the same name. The newest one counts.
     statuses.sort_by_key(|status| status.id);
     let mut states = BTreeMap::new();
     for status in statuses {

@@ -51,6 +51,7 @@ struct Pipeline {
 }
 
 impl Gate {
+    /// Where the statuses for `head` belong: in the current pipeline if there is one, and otherwise on the commit.
     pub(super) fn target(self, head: &str) -> StatusTarget {
         let project = self.target_project_id;
         // A merged results pipeline does not name its head, and may be that of a later push.
@@ -59,9 +60,11 @@ impl Gate {
         let pipeline = self.head_pipeline.filter(|pipeline| {
             let kind = pipeline.reference.strip_prefix("refs/merge-requests/");
             let is_of_merge = kind.is_some_and(|kind| kind.ends_with("/merge") || kind.ends_with("/train"));
-            (pipeline.sha == head || (is_of_merge && is_current))
-                && pipeline.project_id.is_none_or(|id| id == project)
+            let is_for_head = pipeline.sha == head || (is_of_merge && is_current);
+            let is_in_project = pipeline.project_id.is_none_or(|id| id == project);
+            is_for_head && is_in_project
         });
+
         match pipeline {
             Some(pipeline) => StatusTarget {
                 commit: pipeline.sha,
@@ -118,6 +121,7 @@ impl MergeRequest {
             "closed" => PullRequestState::Closed,
             _ => return Err(action.malformed()),
         };
+
         let head_commit = action.head_commit(self.sha.as_deref())?;
         // A fast-forward merge has no merge commit. It moves the branch to the squashed commit or the head.
         let merge_commit = [self.merge_commit_sha, self.squash_commit_sha, self.sha]
@@ -125,6 +129,7 @@ impl MergeRequest {
             .flatten()
             .find(|sha| !sha.is_empty())
             .filter(|_| state == PullRequestState::Merged);
+
         Ok(Request {
             number: self.iid,
             state,
@@ -194,6 +199,7 @@ pub(super) fn decisions(approvals: Approvals, reviewers: Vec<Reviewer>) -> Vec<H
             commit: None,
             submitted_at: None,
         });
+
     let mut by_user = BTreeMap::new();
     for review in approved.chain(rejected) {
         by_user.insert(review.user.id, review);

@@ -31,6 +31,7 @@ impl Session {
         if let Some(token) = cached.as_ref().filter(|token| token.renew_at > Instant::now()) {
             return Ok(token.value.clone());
         }
+
         let action = self.action(Access::App, "authenticate as a GitHub App to");
         let mut exchange = TokenExchange::new(app, &PERMISSIONS, Some(&self.location.name));
         loop {
@@ -40,6 +41,7 @@ impl Session {
                 Some(body) => ApiRequest::new(Method::POST, &url).json(body),
                 None => ApiRequest::new(Method::GET, &url),
             };
+
             let reply = self.send_as_app(&action, app, request).await?;
             match exchange.receive(reply.status(), &reply.response.body) {
                 ExchangeProgress::Continue => {}
@@ -58,7 +60,7 @@ impl Session {
     }
 }
 
-/// Both times are the host's, so the result does not depend on the local clock.
+/// How long a token is used. Both times are the host's, so the result does not depend on the local clock.
 fn usable_for(expires_at: Option<Timestamp>, now: Timestamp) -> Duration {
     let seconds = expires_at.map_or(LIFETIME_SECONDS, |time| time.as_second() - now.as_second());
     let usable = (seconds - MARGIN_SECONDS).clamp(0, LIFETIME_SECONDS);

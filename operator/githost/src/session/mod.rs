@@ -33,6 +33,7 @@ const WRITE_INTERVAL: Duration = Duration::from_secs(1);
 /// Later versions omit `merge_commit_sha` from pull requests.
 const GITHUB_API_VERSION: &str = "2022-11-28";
 
+/// The connection to one repository's API.
 pub(crate) struct Session {
     pub(crate) provider: GitProvider,
     pub(crate) location: Location,
@@ -40,6 +41,7 @@ pub(crate) struct Session {
     client: ApiClient,
     /// Responses with an ETag, by URL.
     responses: Mutex<Cache<String, Arc<ApiResponse>, BySize>>,
+    /// The end of the pause that a rate limit has requested.
     paused_until: Mutex<Option<Instant>>,
     /// Locked during an exchange, so that concurrent requests share one token.
     app_token: AsyncMutex<Option<AppToken>>,
@@ -113,10 +115,13 @@ impl Session {
         if self.provider != GitProvider::GitHub {
             return self.send(action, request).await;
         }
+
+        // Writes to GitHub take turns. A rate limit can begin while this one waits.
         self.check_pause(action)?;
         let mut next_write = self.next_write.lock().await;
         self.check_pause(action)?;
         ashlar_clock::sleep_until(*next_write).await;
+
         // The first assignment takes effect if the caller cancels the write.
         *next_write = Instant::now() + WRITE_INTERVAL;
         let reply = self.send(action, request).await;
@@ -134,6 +139,7 @@ impl Session {
         if let Some(etag) = cached.as_ref().and_then(|response| response.header("etag")) {
             request = request.header("if-none-match", etag);
         }
+
         let mut reply = self.send(action, request).await?;
         match (reply.status(), cached) {
             (304, Some(cached)) => reply.response = cached,
@@ -151,6 +157,7 @@ impl Session {
         self.responses.lock().remove(url);
     }
 
+    /// Sends a request with the access token, or with the App's installation token.
     async fn send<'a>(&self, action: &'a Action, request: ApiRequest) -> Result<Reply<'a>> {
         self.check_pause(action)?;
         let token = match &self.secret.identity {
@@ -165,6 +172,7 @@ impl Session {
         Ok(reply)
     }
 
+    /// Sends a request that authenticates as the App itself.
     async fn send_as_app<'a>(
         &self,
         action: &'a Action,
@@ -195,12 +203,14 @@ impl Session {
         let request = request
             .header("authorization", &format!("Bearer {token}"))
             .authorities(self.secret.authorities.clone());
+
         let response = self
             .client
             .send(request)
             .await
             .map_err(|error| action.not_sent(&error))?;
         let reply = Reply::new(action, response, token);
+
         if let Some(delay) = rate_limit::pause(&reply.response, reply.host_time()) {
             let mut paused_until = self.paused_until.lock();
             *paused_until = (*paused_until).max(Some(Instant::now() + delay));
@@ -211,8 +221,10 @@ impl Session {
         Ok(reply)
     }
 
+    /// Fails while the host's rate limit lasts.
     fn check_pause(&self, action: &Action) -> Result<()> {
-        let (paused_until, now) = (*self.paused_until.lock(), Instant::now());
+        let paused_until = *self.paused_until.lock();
+        let now = Instant::now();
         match paused_until {
             Some(until) if until > now => Err(action.paused(until - now)),
             _ => Ok(()),

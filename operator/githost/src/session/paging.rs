@@ -94,6 +94,7 @@ impl Session {
             let items = items_of(reply.json()?);
             let count = items.len();
             all.extend(items);
+
             if !has_next_page(&reply.response, number, count, all.len()) {
                 // An ETag covers only the body, so a full page remains current when another page is added after it.
                 if count >= PAGE_SIZE {
@@ -126,12 +127,13 @@ fn has_next_page(response: &ApiResponse, number: usize, count: usize, received: 
     let has_number = response
         .header("x-next-page")
         .is_some_and(|next| !next.trim().is_empty());
+
     // Some of Gitea's listings have only a total. It includes items that the pages omit, such as pending reviews.
     let total = response
         .header("x-total-count")
         .and_then(|total| total.parse::<usize>().ok());
-    let is_incomplete =
-        total.is_some_and(|total| received < total && (count > 0 || number * GITEA_PAGE_SIZE < total));
+    let may_have_more = |total: usize| count > 0 || number * GITEA_PAGE_SIZE < total;
+    let is_incomplete = total.is_some_and(|total| received < total && may_have_more(total));
     has_link || has_number || is_incomplete
 }
 

@@ -24,14 +24,29 @@ pub(super) fn pause(response: &ApiResponse, now: Timestamp) -> Option<Duration> 
         Some(Duration::from_secs(seconds.max(0).unsigned_abs()))
     };
     let status = response.status;
-    let requested = response.retry_after().filter(|_| can_be_limit(status));
-    let github_reset = until("x-ratelimit-reset").filter(|_| number("x-ratelimit-remaining") == Some(0));
-    let gitlab_reset = until("ratelimit-reset")
-        .filter(|_| number("ratelimit-remaining") == Some(0) || (status == 429 && requested.is_none()));
+
+    let requested = if can_be_limit(status) {
+        response.retry_after()
+    } else {
+        None
+    };
+    let mut delay = requested;
+    let is_github_exhausted = number("x-ratelimit-remaining") == Some(0);
+    if is_github_exhausted {
+        delay = delay.max(until("x-ratelimit-reset"));
+    }
+    let is_gitlab_exhausted =
+        number("ratelimit-remaining") == Some(0) || (status == 429 && requested.is_none());
+    if is_gitlab_exhausted {
+        delay = delay.max(until("ratelimit-reset"));
+    }
+
     let is_limit = status == 429 || (status == 403 && mentions_rate_limit(&response.body));
-    let delay = requested.max(github_reset).max(gitlab_reset);
-    let delay = delay.or(is_limit.then_some(DEFAULT_PAUSE))?;
-    Some(delay.clamp(MIN_PAUSE, MAX_PAUSE))
+    match delay {
+        Some(delay) => Some(delay.clamp(MIN_PAUSE, MAX_PAUSE)),
+        None if is_limit => Some(DEFAULT_PAUSE),
+        None => None,
+    }
 }
 
 /// Only the message distinguishes GitHub's secondary rate limit from a missing permission.

@@ -87,13 +87,14 @@ fn explanation(body: &[u8]) -> Option<String> {
         message: Option<Value>,
         error: Option<Value>,
     }
+
     let ErrorBody { message, error } = serde_json::from_slice(body).ok()?;
     // GitLab reports validation errors as an object.
     let text = match message.or(error)? {
         Value::String(text) => text,
         other => other.to_string(),
     };
-    Some(text).filter(|text| !text.is_empty())
+    (!text.is_empty()).then_some(text)
 }
 
 #[cfg(test)]

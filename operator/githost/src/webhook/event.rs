@@ -88,6 +88,7 @@ pub fn parse(provider: GitProvider, headers: &HeaderMap, body: &[u8]) -> Event {
             ..Event::default()
         };
     }
+
     let push: Push = serde_json::from_slice(&payload(body)).unwrap_or_default();
     let data_center = push
         .changes
@@ -99,6 +100,7 @@ pub fn parse(provider: GitProvider, headers: &HeaderMap, body: &[u8]) -> Event {
         .into_iter()
         .flat_map(|push| push.changes)
         .filter_map(CloudChange::reference);
+
     let is_usable = |name: &String| (1..=MAX_NAME_BYTES).contains(&name.len());
     let references = push.reference.into_iter().chain(data_center).chain(cloud);
     let repository = push.project.or(push.repository);

@@ -11,11 +11,13 @@ use super::delivery::{header, payload};
 /// Checks a delivery's signature or token in constant time. `body` is the raw body. An empty secret matches nothing.
 pub fn verify(provider: GitProvider, headers: &HeaderMap, body: &[u8], secret: &[u8]) -> bool {
     let has_signature = |name: &str, prefix: &str, message: &[u8]| {
-        header(headers, name)
-            .and_then(|value| hex::decode(value.strip_prefix(prefix)?).ok())
-            .zip(sign(secret, &[message]))
-            .is_some_and(|(signature, mac)| mac.verify_slice(&signature).is_ok())
+        let signature = header(headers, name).and_then(|value| hex::decode(value.strip_prefix(prefix)?).ok());
+        match (signature, sign(secret, &[message])) {
+            (Some(signature), Some(mac)) => mac.verify_slice(&signature).is_ok(),
+            _ => false,
+        }
     };
+
     match provider {
         GitProvider::GitHub => has_signature("x-hub-signature-256", "sha256=", body),
         GitProvider::Bitbucket => has_signature("x-hub-signature", "sha256=", body),
@@ -33,16 +35,18 @@ pub fn verify(provider: GitProvider, headers: &HeaderMap, body: &[u8], secret: &
 
 /// Starts the HMAC-SHA256 of the concatenated parts. Returns `None` for an empty key.
 fn sign(key: &[u8], parts: &[&[u8]]) -> Option<Hmac<Sha256>> {
-    let mut mac = Hmac::<Sha256>::new_from_slice(key)
-        .ok()
-        .filter(|_| !key.is_empty())?;
+    if key.is_empty() {
+        return None;
+    }
+    let mut mac = Hmac::<Sha256>::new_from_slice(key).ok()?;
     for part in parts {
         mac.update(part);
     }
     Some(mac)
 }
 
-/// Compares MACs instead of the values, so that the time reveals neither a common prefix nor the secret's length.
+/// Whether GitLab's token header equals the secret. Compares MACs instead of the values, so that the time reveals
+/// neither a common prefix nor the secret's length.
 fn has_gitlab_token(headers: &HeaderMap, secret: &[u8]) -> Option<bool> {
     let token = headers.get("x-gitlab-token")?.as_bytes();
     let expected = sign(secret, &[secret])?.finalize().into_bytes();
@@ -61,6 +65,7 @@ fn has_standard_signature(headers: &HeaderMap, body: &[u8], secret: &[u8]) -> Op
         header(headers, "webhook-timestamp")?
     );
     let mac = sign(&key, &[prefix.as_bytes(), body])?;
+
     let is_valid = header(headers, "webhook-signature")?
         .split(' ')
         .filter_map(|entry| STANDARD.decode(entry.strip_prefix("v1,")?).ok())
