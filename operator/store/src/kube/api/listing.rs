@@ -10,7 +10,7 @@ use ::kube::{
 use k8s_openapi::api::core::v1::Secret;
 use serde::Deserialize;
 
-use super::request::{StoreResult, with_retries};
+use super::request::{StoreResult, Verb, with_retries};
 
 #[derive(Deserialize)]
 struct List {
@@ -57,7 +57,10 @@ pub(crate) async fn list_once(
 pub(crate) async fn list(client: &Client, namespace: &str, selector: &str) -> StoreResult<Vec<ObjectMeta>> {
     let params = ListParams::default().labels(selector);
     let object = format!("Secrets in {namespace}");
-    with_retries("list", &object, || list_once(client, Some(namespace), &params)).await
+    with_retries(Verb::List, &object, || {
+        list_once(client, Some(namespace), &params)
+    })
+    .await
 }
 
 pub(crate) fn label<'a>(object: &'a ObjectMeta, key: &str) -> Option<&'a str> {

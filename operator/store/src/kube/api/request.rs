@@ -3,7 +3,7 @@
 //! An error contains object names and the server's message, but never the contents of an object.
 
 use std::{
-    fmt::{Debug, Display},
+    fmt::{self, Debug, Display},
     future::Future,
     time::Duration,
 };
@@ -36,17 +36,47 @@ pub(crate) fn write_params() -> PostParams {
     }
 }
 
+/// What a request does to its object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Verb {
+    Read,
+    Write,
+    Create,
+    Delete,
+    List,
+    Claim,
+    Acquire,
+    Renew,
+    Release,
+}
+
+impl Display for Verb {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Read => "read",
+            Self::Write => "write",
+            Self::Create => "create",
+            Self::Delete => "delete",
+            Self::List => "list",
+            Self::Claim => "claim",
+            Self::Acquire => "acquire",
+            Self::Renew => "renew",
+            Self::Release => "release",
+        })
+    }
+}
+
 /// A failed operation on a Secret or Lease. Its text completes a sentence that starts with "Ashlar".
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum StoreError {
-    #[error("cannot {action} {object}")]
+    #[error("cannot {verb} {object}")]
     Api {
-        action: &'static str,
+        verb: Verb,
         object: String,
         source: Box<Error>,
     },
-    #[error("cannot {action} {object}: the API server request timed out")]
-    Timeout { action: &'static str, object: String },
+    #[error("cannot {verb} {object}: the API server request timed out")]
+    Timeout { verb: Verb, object: String },
     #[error("cannot use {object}: {reason}")]
     Unusable { object: String, reason: String },
     #[error("cannot write {object}: another run has taken over the state lock")]
@@ -105,9 +135,11 @@ impl StoreError {
     pub(crate) fn is_transient(&self) -> bool {
         match self {
             Self::Timeout { .. } => true,
-            Self::Api { action, source, .. } => match &**source {
+            Self::Api { verb, source, .. } => match &**source {
                 Error::Api(status) => {
-                    status.code == 429 || status.code >= 500 || is_quota_conflict(status, *action == "create")
+                    status.code == 429
+                        || status.code >= 500
+                        || is_quota_conflict(status, *verb == Verb::Create)
                 }
                 Error::HyperError(_) | Error::Service(_) | Error::ReadEvents(_) => true,
                 _ => false,
@@ -170,21 +202,21 @@ impl<T> OrDiags<T> for StoreResult<T> {
     }
 }
 
-/// Sends one request with a timeout. `action` and `object` describe it in an error.
+/// Sends one request with a timeout. `verb` and `object` describe it in an error.
 pub(crate) async fn send<T>(
-    action: &'static str,
+    verb: Verb,
     object: impl Display,
     request: impl Future<Output = Result<T, Error>>,
 ) -> StoreResult<T> {
     match tokio::time::timeout(REQUEST_TIMEOUT, request).await {
         Ok(Ok(result)) => Ok(result),
         Ok(Err(error)) => Err(StoreError::Api {
-            action,
+            verb,
             object: object.to_string(),
             source: Box::new(error),
         }),
         Err(_) => Err(StoreError::Timeout {
-            action,
+            verb,
             object: object.to_string(),
         }),
     }
@@ -192,17 +224,17 @@ pub(crate) async fn send<T>(
 
 /// Like [`send`], but retries transient errors. The request must be safe to repeat.
 pub(crate) async fn with_retries<T, F: Future<Output = Result<T, Error>>>(
-    action: &'static str,
+    verb: Verb,
     object: &str,
     mut request: impl FnMut() -> F,
 ) -> StoreResult<T> {
     for delay in RETRY_DELAYS {
-        match send(action, object, request()).await {
+        match send(verb, object, request()).await {
             Err(error) if error.is_transient() => tokio::time::sleep(delay).await,
             result => return result,
         }
     }
-    send(action, object, request()).await
+    send(verb, object, request()).await
 }
 
 /// A Secret or a Lease.
@@ -219,12 +251,12 @@ fn describe<K: Object>(api: &Api<K>, name: &str) -> String {
 
 /// Reads an object, with retries.
 pub(crate) async fn get_optional<K: Object>(api: &Api<K>, name: &str) -> StoreResult<Option<K>> {
-    with_retries("read", &describe(api, name), || api.get_opt(name)).await
+    with_retries(Verb::Read, &describe(api, name), || api.get_opt(name)).await
 }
 
 /// Reads an object's metadata, with retries.
 pub(crate) async fn get_metadata<K: Object>(api: &Api<K>, name: &str) -> StoreResult<Option<ObjectMeta>> {
-    let partial = with_retries("read", &describe(api, name), || api.get_metadata_opt(name)).await?;
+    let partial = with_retries(Verb::Read, &describe(api, name), || api.get_metadata_opt(name)).await?;
     Ok(partial.map(|partial| partial.metadata))
 }
 
@@ -234,7 +266,7 @@ pub(crate) async fn list_metadata<K: Object>(
     params: &ListParams,
 ) -> StoreResult<Vec<ObjectMeta>> {
     let object = format!("{}s in {}", K::kind(&()), api.namespace().unwrap_or_default());
-    let list = with_retries("list", &object, || api.list_metadata(params)).await?;
+    let list = with_retries(Verb::List, &object, || api.list_metadata(params)).await?;
     Ok(list.into_iter().map(|item| item.metadata).collect())
 }
 
@@ -245,25 +277,20 @@ pub(crate) async fn list_names<K: Object>(api: &Api<K>, params: &ListParams) -> 
 }
 
 /// Tries once to replace the resource version that `desired` names, or to create the object if it names none.
-/// `action` describes a replacement in an error.
-pub(crate) async fn put<K: Object>(
-    api: &Api<K>,
-    action: &'static str,
-    name: &str,
-    desired: &K,
-) -> StoreResult<K> {
+/// `verb` describes a replacement in an error.
+pub(crate) async fn put<K: Object>(api: &Api<K>, verb: Verb, name: &str, desired: &K) -> StoreResult<K> {
     let object = describe(api, name);
     let params = write_params();
     match desired.meta().resource_version {
-        Some(_) => send(action, object, api.replace(name, &params, desired)).await,
-        None => send("create", object, api.create(&params, desired)).await,
+        Some(_) => send(verb, object, api.replace(name, &params, desired)).await,
+        None => send(Verb::Create, object, api.create(&params, desired)).await,
     }
 }
 
 /// Tries once to delete an object, if it exists.
 pub(crate) async fn remove<K: Object>(api: &Api<K>, name: &str) -> StoreResult<()> {
     let params = DeleteParams::default();
-    match send("delete", describe(api, name), api.delete(name, &params)).await {
+    match send(Verb::Delete, describe(api, name), api.delete(name, &params)).await {
         Err(error) if !error.is_not_found() => Err(error),
         _ => Ok(()),
     }
@@ -279,6 +306,6 @@ pub(crate) async fn remove_unchanged<K: Object>(
         uid: metadata.uid.clone(),
         resource_version: metadata.resource_version.clone(),
     });
-    send("delete", describe(api, name), api.delete(name, &params)).await?;
+    send(Verb::Delete, describe(api, name), api.delete(name, &params)).await?;
     Ok(())
 }

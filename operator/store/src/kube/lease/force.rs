@@ -9,7 +9,7 @@ use super::{
     holder::Holder,
 };
 use crate::kube::{
-    api::request::{OrDiags, get_optional, with_retries, write_params},
+    api::request::{OrDiags, Verb, get_optional, with_retries, write_params},
     names::Slot,
 };
 
@@ -44,7 +44,7 @@ pub async fn force_unlock(client: &Client, slot: &Slot, id: &str) -> Result<Unlo
         LeaseStatus::Held(holder) if holder.replica.is_some() => UnlockOutcome::Active(holder),
         LeaseStatus::Held(holder) | LeaseStatus::Expired(holder) => {
             let lease = released(lease.unwrap_or_default());
-            with_retries("release", &object, || api.replace(&name, &params, &lease))
+            with_retries(Verb::Release, &object, || api.replace(&name, &params, &lease))
                 .await
                 .or_diags(SUMMARY)?;
             UnlockOutcome::Released(holder)

@@ -33,7 +33,7 @@ use self::{
     time::{LEASE_DURATION, OBSERVATION_PERIOD},
 };
 use super::{
-    api::request::{OrDiags, StoreResult, get_metadata, get_optional, put, send},
+    api::request::{OrDiags, StoreResult, Verb, get_metadata, get_optional, put, send},
     names::{FENCE, Slot},
 };
 use crate::LockInfo;
@@ -84,7 +84,7 @@ pub async fn is_unlocked(client: &Client, slot: &Slot) -> Result<bool, Diags> {
 async fn current_status(client: &Client, slot: &Slot) -> Result<LeaseStatus, Diags> {
     let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
     let name = slot.lease();
-    let current = send("read", slot.describe("Lease", &name), api.get_opt(&name))
+    let current = send(Verb::Read, slot.describe("Lease", &name), api.get_opt(&name))
         .await
         .or_diags(SUMMARY)?;
     Ok(classify(current.as_ref(), "", ashlar_clock::now()))
@@ -178,7 +178,7 @@ async fn try_acquire(
         let lease = acquired(current, slot, replica, &info, recorded);
         let started = Instant::now();
         first_write.get_or_insert(started);
-        match put(&api, "acquire", &name, &lease).await {
+        match put(&api, Verb::Acquire, &name, &lease).await {
             Ok(lease) => {
                 let mut lock = Lock::start(api, slot, info.id, lease, stop);
                 lock.previous = previous;

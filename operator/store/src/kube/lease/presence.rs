@@ -13,7 +13,7 @@ use k8s_openapi::api::coordination::v1::{Lease, LeaseSpec};
 
 use super::time::{RENEW_INTERVAL, RENEW_RETRY_DELAY, duration_seconds, expires_at, now};
 use crate::kube::{
-    api::request::{OrDiags, StoreResult, get_optional, put, remove, send, with_retries},
+    api::request::{OrDiags, StoreResult, Verb, get_optional, put, remove, send, with_retries},
     names::managed_metadata,
 };
 
@@ -161,7 +161,7 @@ impl Registry {
     async fn renew(&self, id: &str) -> StoreResult<()> {
         let name = format!("{PREFIX}{id}");
         let object = format!("Lease {}/{name}", self.namespace);
-        let mut lease = match send("read", &object, self.api.get_opt(&name)).await? {
+        let mut lease = match send(Verb::Read, &object, self.api.get_opt(&name)).await? {
             Some(lease) => lease,
             None => {
                 let mut metadata = managed_metadata(&name, None);
@@ -177,7 +177,7 @@ impl Registry {
         spec.holder_identity = Some(id.to_owned());
         spec.lease_duration_seconds = duration_seconds();
         spec.renew_time = Some(now());
-        put(&self.api, "renew", &name, &lease).await.map(drop)
+        put(&self.api, Verb::Renew, &name, &lease).await.map(drop)
     }
 
     /// Deletes the expired Leases of all replicas.
@@ -185,7 +185,7 @@ impl Registry {
         let time = ashlar_clock::now();
         let object = format!("Leases in {}", self.namespace);
         let params = ListParams::default().labels(&format!("{LABEL}=true"));
-        for lease in with_retries("list", &object, || self.api.list(&params)).await? {
+        for lease in with_retries(Verb::List, &object, || self.api.list(&params)).await? {
             let name = lease.metadata.name.as_deref().unwrap_or_default();
             if name.starts_with(PREFIX) && is_expired(&lease, time) {
                 remove(&self.api, name).await?;

@@ -19,7 +19,7 @@ use super::{
     time::{LEASE_DURATION, RENEW_INTERVAL, RENEW_RETRY_DELAY, now},
 };
 use crate::kube::{
-    api::request::{StoreError, StoreResult, remove_unchanged, send, write_params},
+    api::request::{StoreError, StoreResult, Verb, remove_unchanged, send, write_params},
     names::Slot,
 };
 
@@ -141,7 +141,7 @@ impl LockState {
             desired.spec.get_or_insert_default().renew_time = Some(now());
 
             let request = self.api.replace(&name, &params, &desired);
-            match send("renew", self.describe(), request).await {
+            match send(Verb::Renew, self.describe(), request).await {
                 Ok(written) => {
                     *lease = written;
                     self.hold_until(started + LEASE_DURATION);
@@ -154,7 +154,7 @@ impl LockState {
             }
         }
         Err(StoreError::Timeout {
-            action: "renew",
+            verb: Verb::Renew,
             object: self.describe(),
         })
     }
@@ -162,7 +162,7 @@ impl LockState {
     /// Reads the Lease, and fails if it no longer names this holder.
     async fn read_if_held(&self) -> StoreResult<Lease> {
         let name = self.slot.lease();
-        let current = send("read", self.describe(), self.api.get_opt(&name)).await?;
+        let current = send(Verb::Read, self.describe(), self.api.get_opt(&name)).await?;
         let holder = current
             .as_ref()
             .and_then(|lease| lease.spec.as_ref()?.holder_identity.clone());
@@ -184,7 +184,7 @@ impl LockState {
                 ReleaseMode::KeepLease => {
                     let free = released(lease.clone());
                     let request = self.api.replace(&name, &params, &free);
-                    send("release", self.describe(), request).await.map(drop)
+                    send(Verb::Release, self.describe(), request).await.map(drop)
                 }
                 ReleaseMode::DeleteLease => remove_unchanged(&self.api, &name, &lease.metadata).await,
             };

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 
 use crate::kube::{
-    api::request::{OrDiags, StoreError, StoreResult, get_optional, with_retries, write_params},
+    api::request::{OrDiags, StoreError, StoreResult, Verb, get_optional, with_retries, write_params},
     names::new_secret,
     secrets::guarded::into_entry,
 };
@@ -75,7 +75,7 @@ impl OperatorKey {
             secret.immutable = Some(true);
             secret.type_ = Some("Opaque".to_owned());
             let params = write_params();
-            match with_retries("create", &object, || api.create(&params, &secret)).await {
+            match with_retries(Verb::Create, &object, || api.create(&params, &secret)).await {
                 // Another replica may have created the Secret first, so always read the key back.
                 Ok(_) => {}
                 Err(error) if error.is_conflict() => {}

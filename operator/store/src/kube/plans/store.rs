@@ -18,8 +18,8 @@ use super::{
 };
 use crate::kube::{
     api::request::{
-        OrDiags, StoreError, StoreResult, get_metadata, get_optional, list_names, remove, send, with_retries,
-        write_params,
+        OrDiags, StoreError, StoreResult, Verb, get_metadata, get_optional, list_names, remove, send,
+        with_retries, write_params,
     },
     names::{Slot, new_secret, short_hash},
     secrets::{
@@ -221,15 +221,15 @@ impl PlanStore {
         secret.type_ = Some("Opaque".to_owned());
 
         let params = write_params();
-        match with_retries("create", &object, || self.api.create(&params, &secret)).await {
+        match with_retries(Verb::Create, &object, || self.api.create(&params, &secret)).await {
             Err(error) if error.is_already_exists() => {
-                let mut current = with_retries("read", &object, || self.api.get(&name)).await?;
+                let mut current = with_retries(Verb::Read, &object, || self.api.get(&name)).await?;
                 current.data = secret.data;
                 // A restore removes owner references.
                 if current.metadata.owner_references.is_none() {
                     current.metadata.owner_references = secret.metadata.owner_references;
                 }
-                send("write", &object, self.api.replace(&name, &params, &current)).await?;
+                send(Verb::Write, &object, self.api.replace(&name, &params, &current)).await?;
             }
             // After a definite rejection, such as by a quota, nothing refers to the chunks.
             Err(error) if !error.is_transient() => {

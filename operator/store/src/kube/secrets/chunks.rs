@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 
 use super::guarded::{GuardedSecret, into_entry};
 use crate::kube::{
-    api::request::{StoreError, StoreResult, list_metadata, remove, send, with_retries, write_params},
+    api::request::{StoreError, StoreResult, Verb, list_metadata, remove, send, with_retries, write_params},
     names::{GROUP, hash_parts, new_secret},
 };
 
@@ -116,7 +116,7 @@ impl Chunks {
 
         let object = format!("Secret {}/{}", self.namespace, chunk.name);
         let params = write_params();
-        match with_retries("create", &object, || self.api.create(&params, &secret)).await {
+        match with_retries(Verb::Create, &object, || self.api.create(&params, &secret)).await {
             Ok(_) => Ok(()),
             // The response to an earlier attempt was lost. Verify that the content is the same.
             Err(error) if error.is_already_exists() => self.fetch(chunk).await.map(drop),
@@ -148,7 +148,7 @@ impl Chunks {
 
     async fn fetch(&self, chunk: &Chunk) -> StoreResult<Vec<u8>> {
         let object = format!("Secret {}/{}", self.namespace, chunk.name);
-        let secret = with_retries("read", &object, || self.api.get(&chunk.name)).await?;
+        let secret = with_retries(Verb::Read, &object, || self.api.get(&chunk.name)).await?;
         let piece = into_entry(secret, KEY);
         if hex::encode(Sha256::digest(&piece)) != chunk.sha256 {
             return Err(StoreError::unusable(
@@ -221,11 +221,11 @@ pub(crate) async fn set_owner(
     owner: Option<&OwnerReference>,
 ) -> StoreResult<()> {
     let object = format!("Secret {name}");
-    let mut secret = with_retries("read", &object, || api.get(name)).await?;
+    let mut secret = with_retries(Verb::Read, &object, || api.get(name)).await?;
     let owners = owner.map(|owner| vec![owner.clone()]);
     if secret.metadata.owner_references != owners {
         secret.metadata.owner_references = owners;
-        send("write", &object, api.replace(name, &write_params(), &secret)).await?;
+        send(Verb::Write, &object, api.replace(name, &write_params(), &secret)).await?;
     }
     Ok(())
 }

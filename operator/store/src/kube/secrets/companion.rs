@@ -7,7 +7,7 @@ use ::kube::Client;
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 
 use crate::kube::{
-    api::request::{StoreResult, get_optional, with_retries, write_params},
+    api::request::{StoreResult, Verb, get_optional, with_retries, write_params},
     names::{Slot, managed_metadata},
 };
 
@@ -37,12 +37,12 @@ pub(crate) async fn write(client: &Client, slot: &Slot, secret: Secret) -> Store
     let object = slot.describe("Secret", name);
 
     // Unlike a creation, an update succeeds in a namespace that is at its quota.
-    match with_retries("write", &object, || api.replace(name, &params, &secret)).await {
+    match with_retries(Verb::Write, &object, || api.replace(name, &params, &secret)).await {
         Err(error) if error.is_not_found() => {}
         result => return result.map(drop),
     }
 
-    match with_retries("create", &object, || api.create(&params, &secret)).await {
+    match with_retries(Verb::Create, &object, || api.create(&params, &secret)).await {
         // The response to an earlier attempt was lost.
         Err(error) if error.is_already_exists() => Ok(()),
         result => result.map(drop),

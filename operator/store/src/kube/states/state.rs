@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     kube::{
-        api::request::{StoreError, StoreResult, list_names, remove, with_retries},
+        api::request::{StoreError, StoreResult, Verb, list_names, remove, with_retries},
         encryption::{Content, is_encrypted},
         lease::LockState,
         names::{COVERED, ENCRYPTION, REENCRYPTING, REPLICA, Slot},
@@ -307,7 +307,7 @@ pub(crate) async fn read_state(client: &Client, slot: &Slot, secret: &Secret) ->
     let parts = part_names(&api, slot, Consistency::Current).await?;
     let mut pieces = vec![first.0.clone()];
     for name in &parts {
-        let part = with_retries("read", &slot.describe("Secret", name), || api.get(name)).await?;
+        let part = with_retries(Verb::Read, &slot.describe("Secret", name), || api.get(name)).await?;
         pieces.push(into_entry(part, KEY));
     }
     let bytes =

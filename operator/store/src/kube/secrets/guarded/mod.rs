@@ -17,7 +17,7 @@ use k8s_openapi::api::core::v1::Secret;
 
 use self::fencing::{FailedWrite, Writer};
 use crate::kube::{
-    api::request::{RETRY_DELAYS, StoreError, StoreResult, get_optional, put, send, with_retries},
+    api::request::{RETRY_DELAYS, StoreError, StoreResult, Verb, get_optional, put, send, with_retries},
     names::FENCE,
 };
 
@@ -74,7 +74,7 @@ pub(crate) async fn remove_version(
         resource_version,
     });
     let object = format!("Secret {}/{name}", api.namespace().unwrap_or_default());
-    match with_retries("delete", &object, || api.delete(name, &params)).await {
+    match with_retries(Verb::Delete, &object, || api.delete(name, &params)).await {
         Err(error) if !error.is_not_found() => Err(error),
         _ => Ok(()),
     }
@@ -102,7 +102,7 @@ impl GuardedSecret {
             };
             let desired = fencing::claim(current, claimant, attempt)
                 .map_err(|rejection| rejection.into_error(&claimed.object))?;
-            match put(&claimed.api, "write", &claimed.name, &desired).await {
+            match put(&claimed.api, Verb::Write, &claimed.name, &desired).await {
                 Ok(written) => {
                     claimed.writer.record_success(written);
                     return Ok(claimed);
@@ -113,7 +113,7 @@ impl GuardedSecret {
             }
         }
         Err(StoreError::Timeout {
-            action: "claim",
+            verb: Verb::Claim,
             object: claimed.object,
         })
     }
@@ -144,7 +144,7 @@ impl GuardedSecret {
         loop {
             still_held()?;
             let desired = self.writer.prepare(&change);
-            let error = match put(&self.api, "write", &self.name, &desired).await {
+            let error = match put(&self.api, Verb::Write, &self.name, &desired).await {
                 Ok(written) => {
                     self.writer.record_success(written);
                     return still_held();
@@ -164,7 +164,7 @@ impl GuardedSecret {
             }
 
             // The write may have succeeded although it reported an error. The Secret's content shows whether it did.
-            match send("read", &self.object, self.api.get_opt(&self.name)).await {
+            match send(Verb::Read, &self.object, self.api.get_opt(&self.name)).await {
                 Ok(current) => match self.writer.resolve(current, &desired) {
                     Ok(FailedWrite::Stored) => return still_held(),
                     Ok(FailedWrite::Repeatable) => {}
@@ -187,7 +187,8 @@ impl GuardedSecret {
 
     /// The current metadata, if the Secret exists. Fails if it lacks this writer's fencing number.
     async fn read_claimed(&self) -> StoreResult<Option<ObjectMeta>> {
-        let current = with_retries("read", &self.object, || self.api.get_metadata_opt(&self.name)).await?;
+        let current =
+            with_retries(Verb::Read, &self.object, || self.api.get_metadata_opt(&self.name)).await?;
         match current {
             Some(secret) if secret.annotations().get(FENCE) != Some(&self.fence().to_string()) => {
                 Err(self.fenced())

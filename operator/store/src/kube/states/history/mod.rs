@@ -26,7 +26,7 @@ use crate::{
     kube::{
         api::{
             listing::{annotation, label},
-            request::{OrDiags, StoreResult, list_metadata, remove, with_retries},
+            request::{OrDiags, StoreResult, Verb, list_metadata, remove, with_retries},
         },
         names::{GROUP, Slot, short_hash},
         secrets::{
@@ -266,7 +266,7 @@ impl History {
     /// The state file in an entry.
     async fn read(&self, name: &str) -> StoreResult<Vec<u8>> {
         let object = self.slot.describe("Secret", name);
-        let secret = with_retries("read", &object, || self.api.get(name)).await?;
+        let secret = with_retries(Verb::Read, &object, || self.api.get(name)).await?;
         let value = into_entry(secret, KEY);
         let (stored, _) = blob::load(&self.chunks(name), &object, &value).await?;
         decode(&self.slot, &object, &stored)

@@ -9,7 +9,7 @@ use k8s_openapi::api::core::v1::Secret;
 
 use super::{CHUNKED, DESCRIPTION, Entry, History, KEY, PURPOSE};
 use crate::kube::{
-    api::request::{RETRY_DELAYS, StoreResult, put, send, with_retries},
+    api::request::{RETRY_DELAYS, StoreResult, Verb, put, send, with_retries},
     names::{FENCE, new_secret},
     secrets::{
         blob,
@@ -77,10 +77,10 @@ impl History {
 
     async fn try_store(&self, name: &str, secret: &mut Secret, claimed: &GuardedSecret) -> StoreResult<()> {
         let object = self.slot.describe("Secret", name);
-        let current = send("read", &object, self.api.get_metadata_opt(name)).await?;
+        let current = send(Verb::Read, &object, self.api.get_metadata_opt(name)).await?;
         claimed.confirm_claim().await?;
         secret.metadata.resource_version = current.and_then(|current| current.metadata.resource_version);
-        put(&self.api, "write", name, secret).await.map(drop)
+        put(&self.api, Verb::Write, name, secret).await.map(drop)
     }
 
     /// Deletes the entry and chunks of a failed write, unless a successor can use them.
@@ -93,7 +93,7 @@ impl History {
         let name = entry.name.as_str();
         let fence = claimed.fence().to_string();
         let object = self.slot.describe("Secret", name);
-        let current = with_retries("read", &object, || self.api.get_metadata_opt(name)).await?;
+        let current = with_retries(Verb::Read, &object, || self.api.get_metadata_opt(name)).await?;
 
         if let Some(own) = current.filter(|current| current.annotations().get(FENCE) == Some(&fence)) {
             let was_replaced = entry.resource_version.is_some();
