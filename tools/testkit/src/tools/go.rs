@@ -1,4 +1,4 @@
-//! Programs written in Go, built from the modules pinned under `tools/` and `tests/providers/`.
+//! Programs written in Go, built from the modules under `tools/pinned/`, `tools/` and `tests/providers/`.
 //!
 //! Each module's go.mod has the versions, and Go verifies every download against go.sum. Go itself is a pinned tool.
 
@@ -74,7 +74,7 @@ pub(super) enum Place {
 /// etcd. The version on conda-forge, 3.4, is too old for the API server.
 pub(super) const ETCD: Module = Module {
     name: "etcd",
-    directory: "tools/etcd",
+    directory: "tools/pinned/etcd",
     sources: Sources::Pins,
     flags: OPTIMIZED,
     programs: &[plain("etcd", "go.etcd.io/etcd/server/v3")],
@@ -84,7 +84,7 @@ pub(super) const ETCD: Module = Module {
 /// The source-controller of Flux. go.mod replaces one unavailable version of a library with the nearest available one.
 pub(super) const FLUX: Module = Module {
     name: "flux",
-    directory: "tools/flux",
+    directory: "tools/pinned/flux",
     sources: Sources::Pins,
     flags: UNOPTIMIZED,
     programs: &[plain("source-controller", "github.com/fluxcd/source-controller")],
@@ -98,7 +98,7 @@ pub(super) const FLUX: Module = Module {
 /// The kustomize-controller of Flux.
 pub(super) const KUSTOMIZE: Module = Module {
     name: "kustomize",
-    directory: "tools/kustomize",
+    directory: "tools/pinned/kustomize",
     sources: Sources::Pins,
     flags: UNOPTIMIZED,
     programs: &[plain(
@@ -115,7 +115,7 @@ pub(super) const KUSTOMIZE: Module = Module {
 /// Argo CD. One program serves as every component, and as the CLI. go.mod repeats the `replace` directives of its module.
 pub(super) const ARGO_CD: Module = Module {
     name: "argocd",
-    directory: "tools/argocd",
+    directory: "tools/pinned/argocd",
     sources: Sources::Pins,
     flags: UNOPTIMIZED,
     programs: &[plain("argocd", "github.com/argoproj/argo-cd/v3/cmd")],
@@ -147,7 +147,7 @@ pub(super) const GITOPS: Module = Module {
 /// An emulator of Google Cloud Storage.
 pub(super) const FAKE_GCS: Module = Module {
     name: "fake-gcs",
-    directory: "tools/fake-gcs",
+    directory: "tools/pinned/fake-gcs",
     sources: Sources::Pins,
     flags: UNOPTIMIZED,
     programs: &[plain("fake-gcs-server", "github.com/fsouza/fake-gcs-server")],

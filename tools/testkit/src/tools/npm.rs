@@ -1,4 +1,4 @@
-//! Packages from the npm registry, pinned by a lock file under `tools/` or by their version.
+//! Packages from the npm registry, pinned by a lock file under `tools/pinned/` or by their version.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,9 +10,9 @@ use super::cache::{self, Key};
 use super::conda;
 use crate::layout;
 
-/// Installs the dependencies of `tools/NAME` without running their scripts, and returns `node_modules`.
+/// Installs the dependencies of `tools/pinned/NAME` without running their scripts, and returns `node_modules`.
 pub(super) fn install(name: &str) -> Result<PathBuf> {
-    let source = layout::root().join("tools").join(name);
+    let source = layout::root().join("tools/pinned").join(name);
     let mut key = Key::new("npm ci");
     key.file(&source.join("package-lock.json"))?;
     let entry = cache::entry(name, &key.finish(), |draft| {
