@@ -106,6 +106,16 @@ pub(crate) fn argo_cd_suite(filter: &str) -> Suite {
     }
 }
 
+/// The node tests that match the filterset `filter`.
+pub(crate) fn node_suite(filter: &str) -> Suite {
+    Suite {
+        targets: "--test node".to_owned(),
+        filter: filter.to_owned(),
+        environment: Environment::Node,
+        ..Suite::default()
+    }
+}
+
 pub(crate) fn run(args: &Args) -> Result<()> {
     let is_long = args.name.as_deref() == Some("long");
     let filter = args.filter.as_deref();
@@ -148,7 +158,7 @@ fn select(args: &Args) -> Result<Suite> {
                     Vec::new()
                 },
                 ashlar: args.ashlar.clone(),
-                ..node::suite(&containing(filter))
+                ..node_suite(&containing(filter))
             });
         }
         Some("long") => ignored_suite(

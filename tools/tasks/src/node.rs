@@ -20,7 +20,6 @@ use ashlar_testkit::tools::{self, Group, Tools};
 use ashlar_testkit::{cargo, layout, process};
 
 use self::daemon::Daemon;
-use crate::suite::{Environment, Suite};
 
 /// Address of the node and gateway of its Pods. Mock servers listen here.
 const ADDRESS: &str = "10.244.0.1";
@@ -76,16 +75,6 @@ pub(crate) struct Args {
     /// The command. It receives KUBECONFIG, ASHLAR_BIN, ASHLAR_NODE_ADDRESS, ASHLAR_NODE_REGISTRY and tool paths such as ASHLAR_HELM.
     #[arg(last = true, required = true)]
     command: Vec<OsString>,
-}
-
-/// The node tests that match the filterset `filter`.
-pub(crate) fn suite(filter: &str) -> Suite {
-    Suite {
-        targets: "--test node".to_owned(),
-        filter: filter.to_owned(),
-        environment: Environment::Node,
-        ..Suite::default()
-    }
 }
 
 /// Returns a command that runs `command` against a node, whose images contain `ashlar`. `tools` can add the scanners and

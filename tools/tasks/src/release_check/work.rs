@@ -122,7 +122,7 @@ fn node_suite(filter: &str, tools: Vec<Group>) -> Result<Suite> {
     Ok(Suite {
         runs_ignored: true,
         tools,
-        ..node::suite(filter)
+        ..e2e::node_suite(filter)
     })
 }
 

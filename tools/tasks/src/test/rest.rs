@@ -133,7 +133,7 @@ fn node_tests(run: &mut Run<'_>) -> Result<()> {
         }
         result => result?,
     }
-    node::suite("all()").run(run)
+    e2e::node_suite("all()").run(run)
 }
 
 /// Builds a release archive from the debug binary, and runs both quickstarts from it.
