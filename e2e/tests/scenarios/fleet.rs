@@ -4,7 +4,7 @@ use anyhow::{Result, bail};
 use ashlar_e2e::{Bench, Namespace, Operator};
 use serde_json::{Value, json};
 
-use crate::{kiln, unattended::pot};
+use crate::{kiln, workspaces::unattended::pot};
 
 pub(crate) struct Fleet {
     _operator: Operator,

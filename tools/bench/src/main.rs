@@ -1,39 +1,21 @@
 //! `cargo xtask bench`: measures Ashlar's time and memory, and compares them with those of its *peers*, Terraform and OpenTofu.
 //!
-//! Each benchmark is a module with an `Args` type and a `run` function. `measure` and `watch` measure commands, and `table`
-//! stores the results in `benches/README.md`. `screenshots` is here because it shows the workload of a benchmark.
+//! Each benchmark is a module with an `Args` type and a `run` function, in `cli` or `operator`. `harness` measures commands,
+//! and stores the results in `benches/README.md`. `screenshots` is here because it shows the workload of a benchmark.
 #![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
 
-mod backend;
-mod console;
-mod engine;
-mod eval;
-mod eval_rows;
-mod fleet;
-mod instructions;
-mod isolation;
-mod layers;
-mod measure;
-mod monorepo;
-mod provider_configs;
-mod providers;
-mod pull_requests;
-mod refresh;
-mod schema;
+mod cli;
+mod harness;
+mod operator;
 mod screenshots;
-mod shapes;
-mod state;
-mod table;
-mod tree;
-mod tree_config;
-mod warm;
-mod watch;
-mod workdir;
 
 use std::process::ExitCode;
 
 use anyhow::Result;
 use clap::Parser;
+
+use crate::cli::{engine, eval, instructions, providers, schema, tree};
+use crate::operator::{console, fleet, isolation, monorepo, pull_requests, refresh, state, warm};
 
 /// Run Ashlar's benchmarks.
 #[derive(Parser)]

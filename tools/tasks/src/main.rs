@@ -1,37 +1,30 @@
 //! The tasks of `cargo xtask`: the quickstart, the tests, the linters and the release steps.
 //!
-//! Each subcommand is a module with an `Args` type and a `run` function. `test`, `lint` and `e2e` are lists of steps:
-//! `step` runs them with a log each, and totals the passed, failed and skipped tests. `suite` runs Rust tests.
-//! `release_check` runs its parts as steps too, and stores their results.
+//! Each subcommand is a module with an `Args` type and a `run` function. Except for the quickstart, they are grouped by
+//! purpose in `testing`, `repository`, `comparison` and `release`.
+//!
+//! `test`, `lint` and `e2e` are lists of steps: `step` runs them with a log each, and totals the passed, failed and skipped
+//! tests. `testing::suite` runs Rust tests. `release-check` runs its parts as steps too, and stores their results.
 //!
 //! Tasks only run other programs and work on the repository's files. Product logic does not belong here.
 #![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
 
-mod compare;
-mod control_plane;
-mod dist;
-mod e2e;
-mod fuzz;
-mod generate;
-mod lint;
-mod node;
-mod notices;
-mod oracle;
-mod publish;
+mod comparison;
 mod quickstart;
-mod record_api;
-mod release_check;
-mod site;
+mod release;
+mod repository;
 mod step;
-mod suite;
 mod supervise;
-mod test;
-mod tidy;
-mod tool_paths;
+mod testing;
 
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+
+use crate::comparison::{compare, oracle};
+use crate::release::{dist, notices, publish, record_api};
+use crate::repository::{generate, lint, site, tidy};
+use crate::testing::{control_plane, e2e, fuzz, node, release_check, test, tool_paths};
 
 /// The launcher passes these subcommands to other programs.
 const OTHER_PROGRAMS: &str = "\

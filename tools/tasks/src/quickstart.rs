@@ -19,7 +19,7 @@ use ashlar_testkit::tools::{self, Group, Tools};
 
 use self::sandbox::Sandbox;
 use self::terminal::Terminal;
-use crate::dist;
+use crate::release::dist;
 
 /// Run the operator on a temporary API server, and take a Workspace through plan, approval, drift and deletion.
 #[derive(clap::Args)]

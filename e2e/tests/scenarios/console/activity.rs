@@ -6,8 +6,8 @@ use serde_json::json;
 
 use super::{check_page, open_local, start_browser};
 use crate::{
-    attribution::{MODULE, edit, size},
-    plugin_state::apply_searchable,
+    kubectl::plugin_state::apply_searchable,
+    observability::attribution::{MODULE, edit, size},
     team::{APP, Team},
 };
 

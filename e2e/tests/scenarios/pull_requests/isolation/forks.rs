@@ -17,7 +17,7 @@ use crate::{
         },
     },
     team::{APP, assert_fails},
-    unattended::pots,
+    workspaces::unattended::pots,
 };
 
 /// A Workspace whose files the pull request does not change.

@@ -12,7 +12,7 @@ use crate::{
         stand_ins::{approve_preview, check_requests, commit, merge, start_gitlab, text, wait_preview},
     },
     team::APP,
-    unattended::pot,
+    workspaces::unattended::pot,
 };
 
 /// A Workspace that has no identity for previews.

@@ -13,7 +13,7 @@ use crate::{
         stand_ins::{approve_preview, check_requests, commit, merge, start_gitlab, text, wait_preview},
     },
     team::{APP, User},
-    unattended::{holds, pot, pots},
+    workspaces::unattended::{holds, pot, pots},
 };
 
 const HOLD: &str = "ApprovalRejected: delete kiln_pot.b";

@@ -6,17 +6,17 @@ use serde_json::{Value, json};
 
 use super::{create_provider_config, identity::allow_secrets};
 use crate::{
-    kiln::PROVIDERS,
-    late_approval::{
+    gate::late_approval::{
         LOGIN, PASSWORDS, assert_unpublished,
         vault::{Servers, is_secret},
     },
+    kiln::PROVIDERS,
     pull_requests::{
         fixture::Fixture,
         stand_ins::{approve_preview, commit, merge, start_gitlab},
     },
     team::APP,
-    unattended::pot,
+    workspaces::unattended::pot,
 };
 
 // Guards: guarantee a-previews-approval-covers-only-the-previewed-plan

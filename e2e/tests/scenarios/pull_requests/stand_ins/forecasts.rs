@@ -9,7 +9,7 @@ use super::{add_resource, check_requests, create_app, propose_resource, start_gi
 use crate::{
     pull_requests::fixture::{Fixture, entry},
     team::APP,
-    unattended::holds,
+    workspaces::unattended::holds,
 };
 
 /// Applies one module in each Workspace, and then patches their specs. Returns a previewed pull request that deletes a resource.

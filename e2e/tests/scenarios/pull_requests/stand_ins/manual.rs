@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::{commit, start_github};
 use crate::{
-    manual::{output, read_blocks},
+    docs::manual::{output, read_blocks},
     team::APP,
 };
 

@@ -1,0 +1,12 @@
+//! What permits or blocks an apply: approvals, policies, checks and holds.
+
+mod approval;
+mod authors;
+mod binding;
+mod checks;
+mod complete_review;
+mod freshness;
+mod holds;
+pub(crate) mod late_approval;
+mod policies;
+mod reviews;

@@ -1,0 +1,10 @@
+//! What users see and do with `kubectl` and its plugin.
+
+mod explain;
+mod generators;
+mod plan_diff;
+mod plugin;
+mod plugin_groups;
+pub(crate) mod plugin_state;
+mod plugin_text;
+mod views;

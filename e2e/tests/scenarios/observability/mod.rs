@@ -1,0 +1,8 @@
+//! What the operator reports: the status, events, Runs, metrics and notifications.
+
+pub(crate) mod attribution;
+mod error_locations;
+mod monitoring;
+mod notifiers;
+mod reporting;
+mod runs;

@@ -1,0 +1,13 @@
+//! A Workspace's own state: its locks, encryption, history, replica and recovery.
+
+mod adoption;
+mod cli_locks;
+mod encryption;
+mod interchange;
+mod module_backend;
+mod required_encryption;
+mod restore;
+mod state_guard;
+mod state_history;
+mod state_replica;
+mod succession;

@@ -1,0 +1,164 @@
+//! The linters, and the tests that the contributor's tests omit. A new test target runs here without being listed.
+
+use std::env;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Result, bail};
+use ashlar_testkit::cargo::{self, Profile, WORKSPACE, cargo};
+use ashlar_testkit::layout;
+use ashlar_testkit::tools::Group;
+
+use super::{conformance, core, install, program};
+use crate::release::dist;
+use crate::repository::lint;
+use crate::step::{Run, Skipped, Stage, Step};
+use crate::testing::suite::{Environment, Suite, any};
+use crate::testing::{e2e, node};
+
+const TARGETS: &str = "--bins --tests";
+/// The test targets that need a cluster.
+const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgrade"];
+/// The scenarios that are repeated with Jobs.
+const JOB_SAMPLE: [&str; 2] = ["approval::", "provider_configs::"];
+/// One written story for each area. `release-check` plays all of them.
+const STORY_SAMPLE: [&str; 12] = [
+    "approval-and-rotations",
+    "destroy-action-and-interruption",
+    "fleet-dependent-polls-first",
+    "fleet-restore-workspaces-first",
+    "import-in-child-module",
+    "mixed/late-approval",
+    // This story advances the operator's clock.
+    "mixed/rejection-and-reopening",
+    "rejection-and-another-commit",
+    "replica-conflict-and-recovery",
+    "review-approval-survives-merge",
+    "secret-in-output",
+    "wrong-credentials",
+];
+
+pub(super) fn stages() -> Vec<Stage> {
+    let mut compilation = vec![
+        Step::command(
+            "build the other tests",
+            cargo(&format!("build {WORKSPACE} {TARGETS}")),
+        )
+        .required(),
+    ];
+    compilation.extend(lint::rust());
+    compilation.extend(
+        has_doctests()
+            .then(|| Step::command("documentation tests", cargo(&format!("test {WORKSPACE} --doc")))),
+    );
+    let mut groups = e2e::TOOLS.concat();
+    groups.extend([Group::Nextest, Group::Node, Group::Recorder]);
+    let mut preparation = vec![install("other tools", groups)];
+    preparation.extend(lint::other_languages());
+
+    let integration = Suite {
+        targets: TARGETS.to_owned(),
+        filter: format!("!{} & !{}", core::unit_tests(), any("binary", CLUSTER_TESTS)),
+        tools: vec![Group::Providers, Group::Helm],
+        ..Suite::default()
+    };
+    let scenarios = Suite {
+        has_pool: true,
+        ..e2e::suite(
+            "--test scenarios --test upgrade",
+            format!("!{} & !{}", core::scenarios(), core::UPGRADES),
+        )
+    };
+    let with_jobs = Suite {
+        uses_jobs: true,
+        ..e2e::suite("--test scenarios", any("test", JOB_SAMPLE))
+    };
+    let stores = Suite {
+        targets: "--test real_cluster".to_owned(),
+        filter: "all()".to_owned(),
+        environment: Environment::Kubernetes,
+        ..Suite::default()
+    };
+
+    // The node tests and the campaigns mostly wait for Pods and timers, so steps that need the CPU run meanwhile.
+    let mut node_lane = vec![Step::new("scenarios on a node", node_tests)];
+    node_lane.extend(comparisons_and_release());
+    vec![
+        vec![compilation, preparation],
+        vec![vec![scenarios.step("other upgrades and scenarios")], node_lane],
+        vec![
+            campaigns(),
+            vec![
+                integration.step("integration tests"),
+                stores.step("stores on a cluster"),
+                with_jobs.step("scenarios with Jobs"),
+            ],
+        ],
+    ]
+}
+
+fn comparisons_and_release() -> Vec<Step> {
+    vec![
+        conformance("known differences", "differences"),
+        conformance("random configurations", "random --seed 1 --count 2 --no-shrink"),
+        conformance("random schemas", "schemas --seed 1 --count 60 --providers kilnv5"),
+        // `release-check` runs the slower cases, which use the aws and kubernetes providers.
+        conformance("offline providers", "real tests/real --filter offline"),
+        Step::new("release archive", release),
+    ]
+}
+
+/// Fixed samples of the campaigns.
+fn campaigns() -> Vec<Step> {
+    let campaign = |step, arguments: &str| program(step, "ashlar-campaigns", arguments);
+    let written = STORY_SAMPLE
+        .map(|name| format!("tests/stories/{name}.story"))
+        .join(" ");
+    vec![
+        // Sharing also covers private checks, which follow every apply and every shared check that finds a change.
+        // Seed 11 uses minimal refresh.
+        campaign(
+            "stories",
+            &format!(
+                "stories {written} --seed=10 --count=2 --events=20 --no-shrink --set warmProviders.shareForChecks=true"
+            ),
+        ),
+        campaign("fault injection", "faults --sample=1"),
+    ]
+}
+
+/// The node tests are skipped on a machine that cannot run a node, except in CI.
+fn node_tests(run: &mut Run<'_>) -> Result<()> {
+    match node::check_prerequisites() {
+        Err(error) if env::var_os("CI").is_none_or(|value| value != "true") => {
+            bail!(Skipped(error.to_string()))
+        }
+        result => result?,
+    }
+    e2e::node_suite("all()").run(run)
+}
+
+/// Builds a release archive from the debug binary, and runs both quickstarts from it.
+fn release(run: &mut Run<'_>) -> Result<()> {
+    let directory = tempfile::tempdir()?;
+    let archive = dist::build(&cargo::build("ashlar", Profile::Dev)?, directory.path())?;
+    ["--local", "--cluster"]
+        .into_iter()
+        .try_for_each(|mode| run.command(&mut quickstart(mode, &archive)?))
+}
+
+fn quickstart(mode: &str, archive: &Path) -> Result<Command> {
+    let mut command = Command::new(cargo::this_program()?);
+    command.args(["quickstart", mode, "--archive"]).arg(archive);
+    Ok(command)
+}
+
+/// Whether a documentation comment may contain a code block. rustdoc processes every crate even if none does.
+fn has_doctests() -> bool {
+    let mut grep = Command::new("git");
+    grep.args(["grep", "--untracked", "-qE", "^ *//[/!] *```", "--", "*.rs"]);
+    !grep
+        .current_dir(layout::root())
+        .status()
+        .is_ok_and(|status| status.code() == Some(1))
+}
