@@ -1,4 +1,6 @@
 //! The reasons that the controller reports in conditions, events and `status.lastFailure`.
+//!
+//! A new reason also needs a class in `ashlar-status`, which does not compile without one.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +18,7 @@ macro_rules! reasons {
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
             /// The value of the `reason` field.
-            pub fn as_str(self) -> &'static str {
+            pub const fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$name => stringify!($name),)*
                 }

@@ -1,0 +1,145 @@
+//! What the gate has decided about the pending plan, according to the obstacles that it reported.
+//!
+//! The *gate* is the part of the reconciler that decides whether a plan may be applied. A *veto* is an obstacle to the plan
+//! that no further approval removes.
+
+use ashlar_api::{ApprovalState, CheckResult, Obstacle, ObstacleEffect, Reason, Standing};
+
+use crate::{
+    reason::{ReasonClass, Veto, Wait},
+    ruling::{Ruling, is_check_stalled},
+    view::StatusView,
+};
+
+/// Where the latest plan stands at the gate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GateState {
+    /// No plan is pending, or only a window, a freeze or `PlanOnly` mode withholds it.
+    Open,
+    /// The plan awaits approval, for this reason.
+    AwaitingApproval(Reason),
+    /// The plan has a veto with this reason.
+    Vetoed(Reason),
+    /// A check has no result yet, or is inconclusive and still likely to get one from a retry.
+    Checking,
+    /// The status does not show a decision. The spec may have changed, a run may be in progress, or something other than the
+    /// gate may have stopped the Workspace.
+    Undetermined,
+}
+
+impl<'a> StatusView<'a> {
+    /// The decision on which the Workspace has come to rest.
+    pub fn gate(self) -> GateState {
+        let Some(plan) = &self.status.plan else {
+            return GateState::Undetermined;
+        };
+        if plan.standing != Standing::Pending {
+            return GateState::Open;
+        }
+        // The edit may be an approval.
+        if !self.is_current() {
+            return GateState::Undetermined;
+        }
+        // Checks end one after another, and each can add a cause to the decision.
+        if self.checks_with(Ruling::Pending).next().is_some() {
+            return GateState::Checking;
+        }
+
+        let without_veto = match self.class() {
+            Some(ReasonClass::NeedsApproval) => self.awaited_approval(),
+            Some(ReasonClass::Waiting(Wait::Schedule | Wait::PlanOnly)) => GateState::Open,
+            // A Workspace that only reports drift asks for no approval, but its plan can have a veto.
+            Some(ReasonClass::Vetoed(_) | ReasonClass::Drifted) => GateState::Undetermined,
+            _ => return GateState::Undetermined,
+        };
+
+        match self.veto() {
+            Some(reason) if self.may_retry_lift(reason) => GateState::Checking,
+            Some(reason) => GateState::Vetoed(reason),
+            None if self.has_unrecognized_denial() => GateState::Undetermined,
+            None => without_veto,
+        }
+    }
+
+    /// The reason of the first veto that the gate last reported, even if something else stops the Workspace first.
+    pub fn veto(self) -> Option<Reason> {
+        if self.status.obstacles.is_empty() {
+            return self.veto_without_obstacles();
+        }
+
+        let mut reasons = self
+            .denials()
+            .filter_map(|obstacle| Reason::parse(&obstacle.reason));
+        reasons.find(|reason| matches!(ReasonClass::of(*reason), ReasonClass::Vetoed(_)))
+    }
+
+    /// Whether `Ready` or an obstacle reports that `PlanOnly` mode withholds the plan.
+    pub fn is_plan_only(self) -> bool {
+        let plan_only = ReasonClass::Waiting(Wait::PlanOnly);
+        let is_listed = self
+            .denials()
+            .any(|obstacle| ReasonClass::parse(&obstacle.reason) == plan_only);
+        is_listed || self.class() == Some(plan_only)
+    }
+
+    /// The results of the latest plan's checks that have this ruling.
+    pub fn checks_with(self, ruling: Ruling) -> impl Iterator<Item = &'a CheckResult> {
+        let plan = self.status.plan.iter();
+        let checks = plan.flat_map(move |plan| self.checks_of(&plan.digest));
+        checks.filter(move |check| Ruling::of_check(check) == ruling)
+    }
+
+    /// The obstacles that no approval removes.
+    fn denials(self) -> impl Iterator<Item = &'a Obstacle> {
+        let obstacles = self.status.obstacles.iter();
+        obstacles.filter(|obstacle| obstacle.effect == ObstacleEffect::Deny)
+    }
+
+    fn has_unrecognized_denial(self) -> bool {
+        self.denials()
+            .any(|obstacle| Reason::parse(&obstacle.reason).is_none())
+    }
+
+    /// The state of a plan for which `Ready` asks for approval.
+    fn awaited_approval(self) -> GateState {
+        // A periodic check updates the obstacles but not `Ready`, so the plan may have been approved since.
+        let obstacles = &self.status.obstacles;
+        let needs_approval = |obstacle: &Obstacle| obstacle.effect == ObstacleEffect::NeedsApproval;
+        if !obstacles.is_empty() && !obstacles.iter().any(needs_approval) {
+            return GateState::Undetermined;
+        }
+
+        let cause = self
+            .approval_request()
+            .and_then(|request| Reason::parse(&request.reason));
+        GateState::AwaitingApproval(cause.unwrap_or(Reason::AwaitingApproval))
+    }
+
+    /// Whether the veto comes from inconclusive checks that are all still in their first retries.
+    fn may_retry_lift(self, veto: Reason) -> bool {
+        ReasonClass::of(veto) == ReasonClass::Vetoed(Veto::InconclusiveCheck)
+            && !self.checks_with(Ruling::Inconclusive).any(is_check_stalled)
+    }
+
+    /// Reconstructs the veto of a status that an older operator or an outdated CRD left without obstacles.
+    fn veto_without_obstacles(self) -> Option<Reason> {
+        let is_denied_by_rule =
+            Ruling::strictest(self.rule_results(), self.checks_with(Ruling::Denied)) == Ruling::Denied;
+        let has_inconclusive_check = self.checks_with(Ruling::Inconclusive).next().is_some();
+
+        match (self.class()?, self.approval_state()) {
+            // `Ready` still describes an earlier evaluation of the rules.
+            (ReasonClass::Vetoed(Veto::Rule), _) if !is_denied_by_rule => None,
+            (ReasonClass::Vetoed(_), _) => self.reason(),
+            // A Workspace that only reports drift stays ready, so only its approval state shows the veto.
+            (ReasonClass::Drifted, Some(ApprovalState::Rejected)) => Some(Reason::ApprovalRejected),
+            (ReasonClass::Drifted, Some(ApprovalState::Denied))
+                if has_inconclusive_check && !is_denied_by_rule =>
+            {
+                Some(Reason::CheckInconclusive)
+            }
+            (ReasonClass::Drifted, Some(ApprovalState::Denied)) => Some(Reason::PolicyDenied),
+            _ => None,
+        }
+    }
+}
