@@ -1,20 +1,18 @@
 //! Selects the results of a plan's checks, and reads their output.
 
 use anyhow::{Context, anyhow};
-use ashlar_api::{
-    CheckPhase, CheckResult, MaskedAttributes, Plan, PlanDiff, PlanRef, Reason, Workspace, WorkspacePreview,
-};
+use ashlar_api::{CheckResult, MaskedAttributes, Plan, PlanDiff, PlanRef, Workspace, WorkspacePreview};
+use ashlar_status::{ReasonClass, Ruling, StatusView, Work};
 use kube::{Api, Client};
 
-use crate::{error::needs_role, obstacles, plan};
+use crate::{error::needs_role, plan};
 
 /// The operator publishes 64 KiB, and escaping can turn one byte into six.
 const MAX_OUTPUT_BYTES: usize = 512 << 10;
 
 /// The results for the Workspace's plan with this digest. A status can also have those of an earlier plan.
 pub fn of_plan<'a>(workspace: &'a Workspace, digest: &str) -> Vec<&'a CheckResult> {
-    let results = workspace.status.iter().flat_map(|status| &status.checks);
-    results.filter(|result| result.digest == digest).collect()
+    StatusView::of(workspace).checks_of(digest).collect()
 }
 
 /// The results for the latest plan of a preview.
@@ -29,14 +27,19 @@ pub fn of_preview(entry: &WorkspacePreview) -> Vec<&CheckResult> {
 
 /// Whether a check is queued or in its first attempt.
 pub fn has_pending(results: &[&CheckResult]) -> bool {
-    results.iter().any(|result| result.phase == CheckPhase::Pending)
+    results
+        .iter()
+        .any(|result| Ruling::of_check(result) == Ruling::Pending)
 }
 
 /// Whether a result is expected for the current plan. `Ready` can have another reason meanwhile, such as `PlanOnly`.
 pub fn are_running(workspace: &Workspace) -> bool {
-    let mut obstacles = obstacles::current(workspace).iter();
-    !workspace.is_suspended()
-        && obstacles.any(|obstacle| obstacle.reason == Reason::CheckPending.as_str())
+    let mut obstacles = StatusView::of(workspace).current_obstacles().iter();
+    let awaits_check = obstacles
+        .any(|obstacle| ReasonClass::parse(&obstacle.reason) == ReasonClass::Working(Work::Checking));
+
+    awaits_check
+        && !workspace.is_suspended()
         && plan::current(workspace).is_ok_and(|plan| has_pending(&of_plan(workspace, &plan.digest)))
 }
 

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{DriftStatus, Standing, Workspace, WorkspaceKey};
+use ashlar_api::{DriftStatus, Workspace, WorkspaceKey};
+use ashlar_status::StatusView;
 
 /// The resources of one type in which the same attribute has drifted.
 #[non_exhaustive]
@@ -19,8 +20,7 @@ pub struct Group<'a> {
 
 /// The drift that the Workspace has not corrected or recorded yet.
 pub fn pending(workspace: &Workspace) -> Option<&DriftStatus> {
-    let plan = workspace.status.as_ref()?.plan.as_ref()?;
-    plan.drift.as_ref().filter(|_| plan.standing == Standing::Pending)
+    StatusView::of(workspace).pending_drift()
 }
 
 /// Returns the groups, most resources first, and the number of resources that no status lists.

@@ -2,19 +2,17 @@
 
 pub use ashlar_api::approval_progress as progress;
 use ashlar_api::{ApprovalProgress, Obstacle, Workspace};
+use ashlar_status::StatusView;
 use k8s_openapi::{api::authentication::v1::UserInfo, apimachinery::pkg::apis::meta::v1::Condition};
 
 /// The Workspace's obstacles, or none if its status describes an earlier spec.
 pub fn current(workspace: &Workspace) -> &[Obstacle] {
-    let status = workspace.status.as_ref();
-    let status = status.filter(|status| Some(status.observed_generation) == workspace.metadata.generation);
-    status.map_or(&[], |status| &status.obstacles)
+    StatusView::of(workspace).current_obstacles()
 }
 
 /// The `Applied` condition, if the last apply failed. It remains until an apply succeeds or a plan is empty.
 pub fn failed_apply(workspace: &Workspace) -> Option<&Condition> {
-    let mut conditions = workspace.status.as_ref()?.conditions.iter();
-    conditions.find(|condition| condition.type_ == "Applied" && condition.status == "False")
+    StatusView::of(workspace).failed_apply()
 }
 
 /// Explains why the user's approval would meet none of the open requirements, and who can approve.

@@ -2,9 +2,10 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalPolicy, ApprovalState, CheckPhase, Hold, Mode, Obstacle, PlanReview, PlanStatus, PreviewPhase,
-    PullRequestState, Reason, RuleResult, Standing, Workspace, WorkspacePreview, plugin_command,
+    ApprovalPolicy, ApprovalState, Hold, Mode, Obstacle, PlanReview, PlanStatus, PreviewPhase,
+    PullRequestState, RuleResult, Standing, Workspace, WorkspacePreview, plugin_command,
 };
+use ashlar_status::{ReasonClass, Ruling, StatusView};
 use jiff::Timestamp;
 use kube::ResourceExt;
 
@@ -65,12 +66,8 @@ pub fn earlier<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> Option<
 
 /// Fails if a PlanPolicy denies the pending plan.
 pub fn ensure_approvable(workspace: &Workspace) -> anyhow::Result<()> {
-    let approval = workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.approval.as_ref());
     ensure!(
-        approval.is_none_or(|approval| approval.state != ApprovalState::Denied),
+        StatusView::of(workspace).approval_state() != Some(ApprovalState::Denied),
         "This plan cannot be approved, because a PlanPolicy denies it. {}",
         describe(workspace)
     );
@@ -90,14 +87,9 @@ pub fn other_results<'a>(results: &'a [RuleResult], obstacles: &[Obstacle]) -> V
 /// The Workspace's holds, if `obstacles` may omit them: an older operator or CRD lists no obstacles, and an `Unreadable`
 /// or `AwaitingHandover` one can hide others.
 pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &'a [Hold] {
-    let is_unreadable = |obstacle: &Obstacle| {
-        matches!(
-            Reason::parse(&obstacle.reason),
-            Some(Reason::Unreadable | Reason::AwaitingHandover)
-        )
-    };
+    let hides_others = |obstacle: &Obstacle| ReasonClass::parse(&obstacle.reason).hides_obstacles();
     match &workspace.status {
-        Some(status) if obstacles.is_empty() || obstacles.iter().any(is_unreadable) => &status.holds,
+        Some(status) if obstacles.is_empty() || obstacles.iter().any(hides_others) => &status.holds,
         _ => &[],
     }
 }
@@ -131,13 +123,8 @@ pub fn preview_outlook(
         (Mode::PlanOnly, _) => {
             return Some("The Workspace is in PlanOnly mode, so it applies no plan.".to_owned());
         }
-        _ if entry
-            .checks
-            .iter()
-            .any(|check| check.phase == CheckPhase::Pending) =>
-        {
-            return None;
-        }
+        // A check that is pending or inconclusive has yet to decide what the merge does.
+        _ if Ruling::strictest(&entry.rules, &entry.checks) >= Ruling::Pending => return None,
         (_, ApprovalPolicy::Manual) => {
             "The approval policy is Manual, so the merge applies this plan only with an approval."
         }
@@ -208,6 +195,13 @@ mod tests {
             None
         );
 
+        entry.checks.push(ashlar_api::CheckResult {
+            phase: ashlar_api::CheckPhase::Inconclusive,
+            ..Default::default()
+        });
+        assert_eq!(preview_outlook(PullRequestState::Open, &workspace, &entry), None);
+
+        entry.checks.clear();
         entry.obstacles.push(delay("Frozen"));
         assert_eq!(preview_outlook(PullRequestState::Open, &workspace, &entry), None);
 

@@ -2,8 +2,9 @@
 
 use anyhow::Context;
 use ashlar_api::{
-    HANDOVER, REQUESTED_AT, Reason, SUSPENSION, WORKSPACE_LABEL, Workspace, WorkspaceKey, WorkspaceStatus,
+    HANDOVER, REQUESTED_AT, SUSPENSION, WORKSPACE_LABEL, Workspace, WorkspaceKey, WorkspaceStatus,
 };
+use ashlar_status::StatusView;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{
@@ -49,26 +50,17 @@ pub async fn read(client: &Client, name: &str) -> anyhow::Result<Workspace> {
 
 /// The `Ready` condition.
 pub fn ready(status: &WorkspaceStatus) -> Option<&Condition> {
-    status
-        .conditions
-        .iter()
-        .find(|condition| condition.type_ == "Ready")
+    StatusView::of_status(status).ready()
 }
 
 /// `Ready`, if it describes the current spec.
 pub fn current_ready(workspace: &Workspace) -> Option<&Condition> {
-    ready(workspace.status.as_ref()?)
-        .filter(|ready| ready.observed_generation == workspace.metadata.generation)
+    StatusView::of(workspace).current_ready()
 }
 
 /// Whether the operator has yet to process the spec, or is working towards a plan or the results of its checks.
 pub fn is_working(workspace: &Workspace) -> bool {
-    current_ready(workspace).is_none_or(|ready| {
-        matches!(
-            Reason::parse(&ready.reason),
-            Some(Reason::Progressing | Reason::Fetching | Reason::Planning | Reason::CheckPending)
-        )
-    })
+    StatusView::of(workspace).is_preparing_plan()
 }
 
 /// The reason and message of `Ready`, if it describes the current spec.

@@ -9,6 +9,7 @@ use ashlar_controller_model::{
     result::{Outcome, RunError, RunResult},
     run_state::Run,
 };
+use ashlar_status::StatusView;
 use parking_lot::Mutex;
 use prometheus_client::{
     encoding::{EncodeMetric, MetricEncoder, NoLabelSet},
@@ -170,7 +171,7 @@ impl RunMetrics {
     pub fn record_veto(&self, old: &WorkspaceStatus, new: &WorkspaceStatus) {
         let decision = |status: &WorkspaceStatus| {
             let digest = status.plan.as_ref().map(|plan| plan.digest.clone());
-            Some((status.approval.as_ref()?.state, digest))
+            Some((StatusView::of_status(status).approval_state()?, digest))
         };
         let labels = match decision(new).filter(|new| Some(new) != decision(old).as_ref()) {
             Some((ApprovalState::Rejected, _)) => ("rejected", "PlanApproval"),

@@ -2,7 +2,8 @@
 
 use std::{collections::BTreeMap, fmt, sync::Arc};
 
-use ashlar_api::{Reason, RunPhase, Standing, Workspace, WorkspaceStatus};
+use ashlar_api::{Workspace, WorkspaceStatus};
+use ashlar_status::{ReasonClass, StatusView};
 use jiff::Timestamp;
 use kube::ResourceExt;
 use parking_lot::Mutex;
@@ -104,46 +105,41 @@ struct Summary {
 impl Summary {
     /// `wait_start` is used if the Workspace is waiting for the state lock.
     fn new(suspended: bool, status: &WorkspaceStatus, wait_start: Timestamp) -> Self {
-        let condition = |type_: &str| status.conditions.iter().find(|found| found.type_ == type_);
+        let view = StatusView::of_status(status);
         let conditions = status.conditions.iter().filter_map(|condition| {
             let mut statuses = ["True", "False", "Unknown"].into_iter();
             let status = statuses.find(|status| condition.status == *status)?;
             let is_name = condition.type_.len() <= 32 && condition.type_.chars().all(char::is_alphanumeric);
             is_name.then(|| (condition.type_.clone(), status))
         });
-        let pending = status
-            .plan
-            .as_ref()
-            .filter(|plan| plan.standing == Standing::Pending);
-        let drift = pending.and_then(|plan| plan.drift.as_ref());
-        let planned = pending.iter().map(|plan| &plan.summary).flat_map(|changes| {
-            [
-                ("create", changes.creates),
-                ("update", changes.updates),
-                ("delete", changes.deletes),
-                ("replace", changes.replaces),
-                ("move", changes.moves),
-                ("import", changes.imports),
-                ("forget", changes.forgets),
-            ]
-        });
+        let planned = view
+            .pending_plan()
+            .into_iter()
+            .map(|plan| &plan.summary)
+            .flat_map(|changes| {
+                [
+                    ("create", changes.creates),
+                    ("update", changes.updates),
+                    ("delete", changes.deletes),
+                    ("replace", changes.replaces),
+                    ("move", changes.moves),
+                    ("import", changes.imports),
+                    ("forget", changes.forgets),
+                ]
+            });
         let run = status.run.as_ref();
+        let awaits_lock = view.class().is_some_and(ReasonClass::awaits_state_lock);
         Self {
             conditions: conditions.collect(),
             suspended,
-            // A plan can be stopping too, but only an apply has a name.
-            applying: run.is_some_and(|run| {
-                run.phase == RunPhase::Applying || (run.phase == RunPhase::Stopping && run.name.is_some())
-            }),
+            applying: view.is_applying(),
             planned: planned.collect(),
-            awaiting_approval_since: condition("AwaitingApproval")
-                .filter(|awaiting| awaiting.status == "True")
-                .map(|awaiting| awaiting.last_transition_time.0),
-            locked_out_since: condition("Ready")
-                .filter(|ready| ready.reason == Reason::LockHeld.as_str())
-                .map(|_| wait_start),
+            awaiting_approval_since: view
+                .approval_request()
+                .map(|request| request.last_transition_time.0),
+            locked_out_since: awaits_lock.then_some(wait_start),
             uncertain: run.map_or(0, |run| run.uncertain.len().try_into().unwrap_or(i64::MAX)),
-            drifted: drift.map_or(0, |drift| drift.count),
+            drifted: view.pending_drift().map_or(0, |drift| drift.count),
             state_bytes: status.state.as_ref().map_or(0, |state| state.bytes),
         }
     }

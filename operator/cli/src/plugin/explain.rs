@@ -3,10 +3,11 @@
 //! The operator supplies the remedies and commands of all obstacles. This module adds none.
 
 use ashlar_api::{
-    Obstacle, ObstacleEffect, PlanKind, Reason, Remover, RunOutcome, RunType, Standing, Workspace,
-    escape_line, escape_message, plugin_command,
+    Obstacle, ObstacleEffect, PlanKind, Remover, RunOutcome, RunType, Standing, Workspace, escape_line,
+    escape_message, plugin_command,
 };
 use ashlar_client::{obstacles, workspace::key};
+use ashlar_status::{ReasonClass, StatusView, Wait, Work};
 use kube::{Client, ResourceExt};
 
 use super::{cluster, holds, names, plan::EDIT_TIMEOUT, runs};
@@ -65,18 +66,15 @@ fn describe_obstacles(workspace: &Workspace) -> String {
     if !obstacles.is_empty() {
         return render(obstacles, apply_error(workspace));
     }
-    let ready = cluster::current_ready(workspace);
-    let reason = ready.and_then(|ready| Reason::parse(&ready.reason));
-    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    let source_failure =
-        conditions.find(|condition| condition.type_ == "SourceReady" && condition.status == "False");
-    let summary = match reason {
-        Some(Reason::Fetching | Reason::Planning | Reason::Applying | Reason::Stopping) => {
+    let view = StatusView::of(workspace);
+    let ready = view.current_ready();
+    let class = view.current_class();
+    let source_failure = view.failed_source();
+    let summary = match class {
+        Some(ReasonClass::Working(Work::Planning | Work::Applying | Work::Stopping)) => {
             "A run is in progress.\n"
         }
-        Some(Reason::Applied | Reason::NoChanges) if source_failure.is_none() => {
-            "The Workspace is up to date.\n"
-        }
+        Some(ReasonClass::UpToDate) if source_failure.is_none() => "The Workspace is up to date.\n",
         _ => "",
     };
     let line = |text: String| escape_line(&text.replace('\n', " ")) + "\n";
@@ -92,7 +90,8 @@ fn describe_obstacles(workspace: &Workspace) -> String {
             failure.reason, failure.message
         ));
     }
-    if ready.is_some_and(|ready| ready.status == "False") && reason != Some(Reason::ChangesDeferred) {
+    let is_stopped = ready.is_some() && view.not_ready().is_some();
+    if is_stopped && class != Some(ReasonClass::Waiting(Wait::NextRound)) {
         text += "The status lists no obstacles. The operator or its CRDs may be older than this plugin.\n";
     }
     text

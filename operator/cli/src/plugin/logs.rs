@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{
-    PULL_REQUEST_LABEL, Reason, Run, RunOutcome, RunReport, RunType, escape_line, escape_message,
-};
+use ashlar_api::{PULL_REQUEST_LABEL, Run, RunOutcome, RunReport, RunType, escape_line, escape_message};
+use ashlar_status::{ReasonClass, StatusView, Work};
 use kube::{Api, Client, ResourceExt};
 
 use super::{
@@ -87,12 +86,10 @@ async fn latest(client: &Client, args: &Args, printer: &Printer) -> anyhow::Resu
     loop {
         let workspace = cluster::workspace(client, &args.name).await?;
         let latest = runs::list(client, workspace.uid().as_deref(), false).await?.pop();
-        let is_working = cluster::current_ready(&workspace).is_none_or(|ready| {
-            matches!(
-                Reason::parse(&ready.reason),
-                Some(Reason::Fetching | Reason::Planning | Reason::Applying)
-            )
-        });
+        let is_working = matches!(
+            StatusView::of(&workspace).current_class(),
+            None | Some(ReasonClass::Working(Work::Planning | Work::Applying))
+        );
         let waits = args.follow && is_working;
         match latest {
             Some((run, _)) if !waits || run.status.outcome == RunOutcome::Running => {

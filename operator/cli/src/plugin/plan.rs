@@ -7,7 +7,7 @@ use std::{
 
 use anyhow::Context;
 use ashlar_api::{
-    Hold, Obstacle, PlanDiff, PlanReview, PlanStatus, Reason, RuleResult, Standing, Variable, Workspace,
+    Hold, Obstacle, PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Variable, Workspace,
     escape_controls, escape_line, escape_message,
 };
 pub(super) use ashlar_client::plan::current;
@@ -17,6 +17,7 @@ use ashlar_client::{
     plan::{last_full_check, other_results, unlisted_holds},
 };
 use ashlar_review::ChangeList;
+use ashlar_status::{ReasonClass, StatusView, Work};
 use kube::Client;
 
 use super::{checks, cluster, differences, explain, output::document, plan_request, selection::Selection};
@@ -52,10 +53,10 @@ pub(super) async fn wait_for_plan(
     printer: &Printer,
 ) -> anyhow::Result<Workspace> {
     let start = Instant::now();
-    let is_planned = |workspace: &Workspace| match cluster::current_ready(workspace) {
+    let is_planned = |workspace: &Workspace| match StatusView::of(workspace).current_class() {
         _ if plan_request::is_plan_expected(workspace, start.elapsed()) => false,
         // An Operation succeeds just before the Workspace's status says so, and a new plan follows it.
-        Some(ready) if ready.reason == Reason::Applying.as_str() => {
+        Some(ReasonClass::Working(Work::Applying)) => {
             !current(workspace).is_ok_and(|plan| plan.operation.is_some())
         }
         Some(_) => !cluster::is_working(workspace) && !are_running(workspace),
@@ -182,11 +183,7 @@ pub(super) async fn print_context(
     print_rules_and_holds(results, workspace, obstacles::current(workspace), printer);
     if plan.standing == Standing::Applied {
         printer.note("This plan has already been applied.");
-    } else if workspace
-        .status
-        .iter()
-        .any(|status| status.spent_plans.contains(&plan.digest))
-    {
+    } else if StatusView::of(workspace).has_apply_started(&plan.digest) {
         printer.note("An apply of this plan has started, so some of its changes may already be applied. It is not applied again.");
     }
     printer.note(&escape_line(&format!("Digest: {}", plan.digest)));

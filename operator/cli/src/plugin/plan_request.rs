@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Reason, Workspace};
-use ashlar_client::obstacles;
+use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Workspace};
+use ashlar_status::{ReasonClass, StatusView, Work};
 use kube::ResourceExt;
 
-use super::{cluster, plan::EDIT_TIMEOUT};
+use super::plan::EDIT_TIMEOUT;
 
 /// How long to wait for the fetch of a Workspace that may be blocked. The status does not show a running fetch.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(30);
@@ -26,25 +26,25 @@ pub(super) fn unhandled(workspace: &Workspace) -> Option<&String> {
 
 /// Whether a requested plan is still likely to start. `Ready` is unchanged until then.
 pub(super) fn is_plan_expected(workspace: &Workspace, waited: Duration) -> bool {
-    let (Some(request), Some(ready)) = (unhandled(workspace), cluster::current_ready(workspace)) else {
+    let view = StatusView::of(workspace);
+    let (Some(request), Some(class)) = (unhandled(workspace), view.current_class()) else {
         return false;
     };
-    let mut source = workspace.status.iter().flat_map(|status| &status.source);
-    let awaits_fetch = source.any(|source| source.last_handled_reconcile_at.as_ref() != Some(request));
-    match Reason::parse(&ready.reason) {
-        _ if workspace.spec.suspend => false,
-        Some(
-            Reason::Suspended
-            | Reason::StateConflict
-            | Reason::Unreadable
-            | Reason::AwaitingHandover
-            | Reason::DeletionProtected,
-        ) => false,
-        Some(Reason::Applying) => true,
-        _ if ready.status == "True" && obstacles::current(workspace).is_empty() => true,
-        _ if awaits_fetch => waited < FETCH_TIMEOUT,
-        _ => waited < EDIT_TIMEOUT,
+    if workspace.is_suspended() || class.prevents_plans() {
+        return false;
     }
+
+    let is_unobstructed = view.is_ready() && view.current_obstacles().is_empty();
+    if is_unobstructed || class == ReasonClass::Working(Work::Applying) {
+        return true;
+    }
+
+    // An obstacle may or may not stop the plan, so the wait is limited.
+    let source = view.fields().source.as_ref();
+    let awaits_fetch =
+        source.is_some_and(|source| source.last_handled_reconcile_at.as_ref() != Some(request));
+    let timeout = if awaits_fetch { FETCH_TIMEOUT } else { EDIT_TIMEOUT };
+    waited < timeout
 }
 
 #[cfg(test)]
@@ -87,6 +87,15 @@ mod tests {
             });
             let actual = is_plan_expected(&workspace, Duration::from_secs(seconds));
             assert_eq!(actual, expected, "{reason} {suspend} {fetched} {planned}");
+
+            // A sync has removed spec.suspend, but the recorded suspension continues.
+            let recorded = json!({
+                "type": "Suspended", "status": "True", "reason": "Suspended", "message": "",
+                "lastTransitionTime": "2026-01-01T00:00:00Z",
+            });
+            let conditions = &mut workspace.status.as_mut().unwrap().conditions;
+            conditions.push(from_value(recorded).unwrap());
+            assert!(!is_plan_expected(&workspace, Duration::ZERO), "{reason}");
         }
     }
 }

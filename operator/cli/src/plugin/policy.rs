@@ -7,8 +7,9 @@ use std::{
 };
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{PlanPolicy, PlanPolicySpec, RuleEffect, Workspace, escape_line};
+use ashlar_api::{PlanPolicy, PlanPolicySpec, Workspace, escape_line};
 use ashlar_policy::{NameKind, Rules, closure, covers, needs_masked_value, validate, window_mistakes};
+use ashlar_status::Ruling;
 use jiff::Timestamp;
 use kube::ResourceExt;
 use serde_json::Value as Json;
@@ -109,12 +110,10 @@ pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> a
             print(&closure.describe(&origin));
         }
     }
-    let (verdict, code) = if results.iter().any(|result| result.effect == RuleEffect::Deny) {
+    let ruling = Ruling::strictest(&results, []);
+    let (verdict, code) = if ruling == Ruling::Denied {
         ("The plan is denied.", DENIED)
-    } else if results
-        .iter()
-        .any(|result| result.effect == RuleEffect::RequireApproval || result.inconclusive)
-    {
+    } else if ruling == Ruling::NeedsApproval {
         ("The plan needs approval.", NEEDS_APPROVAL)
     } else if !checks.is_empty() {
         (

@@ -1,23 +1,15 @@
 //! The badge of a plan whose checks have no verdict.
 
-use ashlar_api::{
-    CheckPhase, CheckResult, PreviewPhase, PullRequestState, PullRequestStatus, RuleEffect, WorkspacePreview,
-};
-use ashlar_client::checks::{has_pending, of_preview};
+use ashlar_api::{CheckResult, PreviewPhase, PullRequestState, PullRequestStatus, WorkspacePreview};
+use ashlar_client::checks::of_preview;
+use ashlar_status::Ruling;
 
 /// The label and the CSS class, while a check is pending or blocks the plan without having matched.
 pub(crate) fn badge(results: &[&CheckResult]) -> Option<(&'static str, &'static str)> {
-    let denies = |phase| {
-        results
-            .iter()
-            .any(|result| result.phase == phase && result.effect == Some(RuleEffect::Deny))
-    };
-    if denies(CheckPhase::Matched) {
-        None
-    } else if denies(CheckPhase::Inconclusive) {
-        Some(("Check inconclusive", "danger"))
-    } else {
-        has_pending(results).then_some(("Checking", "info"))
+    match Ruling::strictest(&[], results.iter().copied()) {
+        Ruling::Inconclusive => Some(("Check inconclusive", "danger")),
+        Ruling::Pending => Some(("Checking", "info")),
+        Ruling::Allowed | Ruling::NeedsApproval | Ruling::Denied => None,
     }
 }
 
@@ -32,7 +24,18 @@ pub(crate) fn preview_badge(
 
 #[cfg(test)]
 mod tests {
+    use ashlar_api::{CheckPhase, RuleEffect};
+
     use super::*;
+
+    #[test]
+    fn a_check_without_an_effect_blocks_as_it_does_at_the_gate() {
+        let result = CheckResult {
+            phase: CheckPhase::Inconclusive,
+            ..CheckResult::default()
+        };
+        assert_eq!(badge(&[&result]), Some(("Check inconclusive", "danger")));
+    }
 
     #[test]
     fn a_denial_takes_precedence_over_a_pending_check() {

@@ -5,6 +5,7 @@ pub(crate) mod checks;
 pub(crate) mod diff_lines;
 pub(crate) mod filter;
 pub(crate) mod graph;
+pub(crate) mod health;
 pub(crate) mod summary;
 pub(crate) mod text;
 pub(crate) mod timeline;

@@ -3,139 +3,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{
-    ApprovalState, DriftStatus, Obstacle, ObstacleEffect, PlanSummary, Reason, Remover, RunOutcome, RunPhase,
-    RunSpec, RunType, Standing, Workspace, WorkspaceKey, WorkspaceStatus,
+    DriftStatus, Obstacle, PlanSummary, RunOutcome, RunSpec, RunType, Standing, Workspace, WorkspaceKey,
 };
-use ashlar_client::{addresses::ListedAddresses, drift, obstacles, plan, workspace};
+use ashlar_client::{addresses::ListedAddresses, obstacles, plan, workspace};
+use ashlar_status::StatusView;
 use jiff::Timestamp;
 use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{ResourceExt, api::ObjectMeta};
 
-use super::text::{clip, words};
+use super::{
+    health::{Explanation, Health},
+    text::{clip, words},
+};
 
 const MAX_MESSAGE_CHARACTERS: usize = 240;
-
-/// What a Workspace needs, most urgent first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Health {
-    Uncertain,
-    Failed,
-    Blocked,
-    Approval,
-    Drifted,
-    Running,
-    Waiting,
-    Suspended,
-    Ready,
-}
-
-impl Health {
-    pub(crate) const ALL: [Self; 9] = [
-        Self::Uncertain,
-        Self::Failed,
-        Self::Blocked,
-        Self::Approval,
-        Self::Drifted,
-        Self::Running,
-        Self::Waiting,
-        Self::Suspended,
-        Self::Ready,
-    ];
-
-    /// The value in a URL, the label, and the CSS class of its color.
-    fn names(self) -> [&'static str; 3] {
-        match self {
-            Self::Uncertain => ["uncertain", "Uncertain changes", "danger"],
-            Self::Approval => ["approval", "Needs approval", "warning"],
-            Self::Failed => ["failed", "Failed", "danger"],
-            Self::Blocked => ["blocked", "Blocked", "danger"],
-            Self::Drifted => ["drifted", "Drifted", "accent"],
-            Self::Running => ["running", "Running", "info"],
-            Self::Waiting => ["waiting", "Waiting", "neutral"],
-            Self::Suspended => ["suspended", "Suspended", "neutral"],
-            Self::Ready => ["ready", "Ready", "success"],
-        }
-    }
-
-    pub(crate) fn id(self) -> &'static str {
-        self.names()[0]
-    }
-
-    pub(crate) fn label(self) -> &'static str {
-        self.names()[1]
-    }
-
-    pub(crate) fn tone(self) -> &'static str {
-        self.names()[2]
-    }
-
-    pub(crate) fn needs_person(self) -> bool {
-        self <= Self::Drifted
-    }
-
-    fn of(workspace: &Workspace, status: &WorkspaceStatus) -> Self {
-        let has = |ty: &str, value: &str| find_condition(status, ty, value).is_some();
-        let approval = status.approval.as_ref().map(|approval| approval.state);
-        let (run, obstacles) = (status.run.as_ref(), obstacles::current(workspace));
-        let needs_check = |obstacle: &Obstacle| {
-            obstacle.effect == ObstacleEffect::NeedsApproval && obstacle.removed_by == Remover::StateAdmin
-        };
-        // An intended wait has neither condition, unless the operator polls for its end.
-        let is_stuck = has("Stalled", "True") || has("Reconciling", "True");
-        let stopped = find_condition(status, "Ready", "False").and_then(|(reason, _)| {
-            match obstacles.iter().find(|obstacle| obstacle.reason == reason) {
-                Some(obstacle) => is_stuck.then(|| Self::of_obstacle(obstacle, status)),
-                None => Self::of_ready(reason, is_stuck),
-            }
-        });
-        let is_check_retried = !has("Stalled", "True")
-            && find_condition(status, "Ready", "False")
-                .is_some_and(|(reason, _)| reason == Reason::CheckInconclusive.as_str());
-        match stopped {
-            _ if obstacles.iter().any(needs_check) => Self::Uncertain,
-            _ if run.is_some_and(|run| run.phase == RunPhase::Ended && !run.uncertain.is_empty()) => {
-                Self::Uncertain
-            }
-            _ if run.is_some_and(|run| matches!(run.phase, RunPhase::Applying | RunPhase::Stopping)) => {
-                Self::Running
-            }
-            _ if obstacles::failed_apply(workspace).is_some() => Self::Failed,
-            _ if has("AwaitingApproval", "True") => Self::Approval,
-            _ if workspace.is_suspended() => Self::Suspended,
-            // A retry replaces the failure in `Ready`.
-            _ if status.last_failure.is_some() && !has("Ready", "True") => Self::Failed,
-            // The first retries of a check need no user.
-            _ if is_check_retried => Self::Waiting,
-            _ if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => Self::Blocked,
-            _ if workspace::is_working(workspace) => Self::Running,
-            _ if has("SourceReady", "False") => Self::Failed,
-            Some(health) => health,
-            None if has("Drifted", "True") => Self::Drifted,
-            None if has("Ready", "True") => Self::Ready,
-            None => Self::Waiting,
-        }
-    }
-
-    /// For the obstacle on which the operator has stalled or is retrying.
-    fn of_obstacle(obstacle: &Obstacle, status: &WorkspaceStatus) -> Self {
-        match obstacle.removed_by {
-            Remover::Dependency => Self::Waiting,
-            Remover::Operator if status.lock.is_some() => Self::Waiting,
-            Remover::Operator => Self::Failed,
-            _ => Self::Blocked,
-        }
-    }
-
-    /// The fallback if `Ready` is false and no obstacle explains it, as with an older operator.
-    fn of_ready(reason: &str, is_stuck: bool) -> Option<Self> {
-        match Reason::parse(reason) {
-            Some(Reason::UncertainChanges) => Some(Self::Uncertain),
-            Some(Reason::DependentsExist) => Some(Self::Blocked),
-            Some(Reason::DependencyNotReady | Reason::LockHeld | Reason::ChangesDeferred) => None,
-            _ => is_stuck.then_some(Self::Failed),
-        }
-    }
-}
 
 /// The numbers of a plan's changes.
 #[derive(Clone, Debug, PartialEq)]
@@ -216,32 +97,37 @@ pub(crate) struct Summary {
 
 impl Summary {
     pub(crate) fn of(workspace: &Workspace) -> Self {
-        let absent = WorkspaceStatus::default();
-        let status = workspace.status.as_ref().unwrap_or(&absent);
-        let (key, health) = (workspace::key(workspace), Health::of(workspace, status));
-        let (obstacles, failure) = (obstacles::current(workspace), obstacles::failed_apply(workspace));
-        let (reason, message) = match (health, failure, obstacles.first()) {
-            (Health::Failed | Health::Uncertain, Some(failure), _) => (&*failure.reason, &*failure.message),
-            (Health::Approval, _, Some(first)) => (&*first.reason, &*first.message),
-            _ => explanation(status, health),
+        let view = StatusView::of(workspace);
+        let status = view.fields();
+        let key = workspace::key(workspace);
+        let health = Health::of(workspace);
+        let obstacles = view.current_obstacles();
+        let failure = view.failed_apply();
+
+        let Explanation { reason, message } = match (health, failure, obstacles.first()) {
+            (Health::Failed | Health::Uncertain, Some(failure), _) => Explanation::of_condition(failure),
+            (Health::Approval, _, Some(first)) => Explanation {
+                reason: &first.reason,
+                message: &first.message,
+            },
+            _ => health.explain(view),
         };
-        let plan = plan::current(workspace).ok();
+
         // A plan whose apply failed or was stopped remains `Pending` in the status, but is never applied again.
-        let is_applying = status
-            .run
-            .as_ref()
-            .is_some_and(|run| matches!(run.phase, RunPhase::Applying | RunPhase::Stopping));
-        let pending = plan.filter(|plan| {
-            plan.standing == Standing::Pending && (is_applying || !status.spent_plans.contains(&plan.digest))
+        let is_applying = view.is_applying() || view.is_stopping();
+        let pending = plan::current(workspace).ok().filter(|plan| {
+            plan.standing == Standing::Pending && (is_applying || !view.has_apply_started(&plan.digest))
         });
-        let changed_at = workspace::ready(status).map(|ready| ready.last_transition_time.0);
-        let drift = drift::pending(workspace).filter(|drift| drift.count > 0);
+        let changed_at = view.ready().map(|ready| ready.last_transition_time.0);
+
+        let drift = view.pending_drift().filter(|drift| drift.count > 0);
         let origin = drift
             .map(|_| "Drift")
             .or(pending.and_then(|plan| plan.cause.as_deref()));
         let reasons = obstacles.iter().map(|obstacle| &*obstacle.reason);
         let mut causes = Vec::from_iter(origin.into_iter().chain(reasons).map(words));
         causes.dedup();
+
         let approvers = status.approval.iter().flat_map(|approval| &approval.approvers);
         let requirements = obstacles.iter().filter(|obstacle| obstacle.approvals.is_some());
         Self {
@@ -301,43 +187,6 @@ impl Summary {
             .is_some_and(|name| self.approvers.contains(name))
             || obstacles::why_ignored(&self.requirements, user).is_some()
     }
-}
-
-/// The reason and message of a condition, if it has the status `value`.
-fn find_condition<'a>(status: &'a WorkspaceStatus, ty: &str, value: &str) -> Option<(&'a str, &'a str)> {
-    let condition = status
-        .conditions
-        .iter()
-        .find(|own| own.type_ == ty && own.status == value)?;
-    Some((&condition.reason, &condition.message))
-}
-
-/// The reason and message that explain `health`. `Ready` can be true despite a failed poll, and unknown during a retry.
-pub(crate) fn explanation(status: &WorkspaceStatus, health: Health) -> (&str, &str) {
-    let find = |ty: &str, value: &str| find_condition(status, ty, value);
-    let failure = status
-        .last_failure
-        .as_ref()
-        .map(|failure| (&*failure.reason, &*failure.message));
-    let specific = match health {
-        Health::Approval => find("AwaitingApproval", "True"),
-        Health::Uncertain => Some((
-            "UncertainChanges",
-            "A run was interrupted, and some of its changes may have taken effect.",
-        )),
-        Health::Suspended => Some((
-            "Suspended",
-            "No plan or apply starts until the Workspace is resumed.",
-        )),
-        Health::Failed => find("Ready", "False")
-            .or(failure)
-            .or(find("SourceReady", "False")),
-        _ => None,
-    };
-    let ready = workspace::ready(status).map(|ready| (&*ready.reason, &*ready.message));
-    specific
-        .or(ready)
-        .unwrap_or(("Pending", "The operator has not processed this Workspace yet."))
 }
 
 #[cfg(test)]

@@ -24,7 +24,8 @@ use crate::{
     model::{
         filter::Filter,
         graph::{Graph, NODE_HEIGHT, NODE_WIDTH},
-        summary::{Health, Summary},
+        health::Health,
+        summary::Summary,
         text,
     },
     problem::{Problem, Result},

@@ -4,6 +4,7 @@ use ashlar_api::{
     CheckPhase, CheckResult, MergePhase, ObstacleEffect, PreviewPhase, PullRequestState, RuleEffect,
     RunOutcome,
 };
+use ashlar_status::Ruling;
 
 pub(super) trait Tone {
     fn tone(&self) -> &'static str;
@@ -32,11 +33,11 @@ impl Tone for RuleEffect {
 
 impl Tone for CheckResult {
     fn tone(&self) -> &'static str {
-        match (self.phase, self.effect) {
-            (CheckPhase::Pending, _) => "info",
-            (CheckPhase::Passed, _) => "success",
-            (CheckPhase::Matched | CheckPhase::Inconclusive, Some(RuleEffect::Deny)) => "danger",
-            (CheckPhase::Matched | CheckPhase::Inconclusive, _) => "warning",
+        match Ruling::of_check(self) {
+            Ruling::Pending => "info",
+            Ruling::Allowed if self.phase == CheckPhase::Passed => "success",
+            Ruling::Allowed | Ruling::NeedsApproval => "warning",
+            Ruling::Inconclusive | Ruling::Denied => "danger",
         }
     }
 }

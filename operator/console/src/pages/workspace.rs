@@ -8,6 +8,7 @@ use ashlar_api::{
 };
 use ashlar_client::{obstacles, workspace};
 use ashlar_review::split_module;
+use ashlar_status::StatusView;
 use askama::Template;
 use axum::{
     Extension,
@@ -27,7 +28,8 @@ use crate::{
     auth::Visitor,
     cluster::access::Access,
     model::{
-        summary::{Counts, Summary, explanation},
+        health::Explanation,
+        summary::{Counts, Summary},
         text,
     },
     problem::Result,
@@ -83,12 +85,16 @@ impl Header {
         TABS
     }
 
+    fn explanation(&self) -> Explanation<'_> {
+        self.summary.health.explain(StatusView::of(&self.workspace))
+    }
+
     fn reason(&self) -> String {
-        text::words(explanation(&self.status, self.summary.health).0)
+        text::words(self.explanation().reason)
     }
 
     pub(super) fn message(&self) -> &str {
-        explanation(&self.status, self.summary.health).1
+        self.explanation().message
     }
 
     fn obstacles(&self) -> &[Obstacle] {

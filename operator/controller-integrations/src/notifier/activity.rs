@@ -1,11 +1,11 @@
 //! The evidence that a Workspace is about to have an event. Pure.
 
-use ashlar_api::{Reason, Source, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{Source, Workspace};
+use ashlar_status::{ReasonClass, StatusView, Wait};
 use jiff::Timestamp;
-use kube::api::ObjectMeta;
 use serde_json::json;
 
-use super::{health::reason, record::hash};
+use super::record::hash;
 
 #[derive(Clone, Debug)]
 pub(super) struct Activity {
@@ -28,18 +28,20 @@ pub(super) enum Phase {
 }
 
 impl Activity {
-    pub(super) fn of(metadata: &ObjectMeta, spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Self {
-        let namespace = metadata.namespace.as_deref().unwrap_or_default();
-        let dependencies = spec.dependencies(namespace).into_iter();
-        let is_fetching = !spec.suspend
-            && metadata.deletion_timestamp.is_none()
-            && status
-                .source
-                .as_ref()
-                .is_some_and(|source| source.failure.is_none());
+    pub(super) fn of(workspace: &Workspace) -> Self {
+        let view = StatusView::of(workspace);
+        let status = view.fields();
+        let namespace = workspace.metadata.namespace.as_deref().unwrap_or_default();
+        let dependencies = workspace.spec.dependencies(namespace).into_iter();
+
+        let is_source_healthy = status
+            .source
+            .as_ref()
+            .is_some_and(|source| source.failure.is_none());
+        let is_fetching = is_source_healthy && !workspace.is_suspended() && !view.is_deleted();
         Self {
-            phase: phase(metadata, status),
-            source: followed(&spec.source, namespace).filter(|_| is_fetching),
+            phase: phase(view),
+            source: followed(&workspace.spec.source, namespace).filter(|_| is_fetching),
             planned_at: status.plan.as_ref().map(|plan| plan.created_at.0),
             dependencies: dependencies
                 .filter(|key| key.namespace == namespace)
@@ -49,15 +51,18 @@ impl Activity {
     }
 }
 
-fn phase(metadata: &ObjectMeta, status: &WorkspaceStatus) -> Phase {
-    let failed = status.last_failure.as_ref().zip(status.inputs.as_ref());
-    let is_retry = failed.is_some_and(|(failure, inputs)| failure.inputs == inputs.digest);
-    let is_running = reason(status, "Reconciling", "True") == Some(Reason::Progressing);
-    if metadata.generation != Some(status.observed_generation) || (is_running && !is_retry) {
+fn phase(view: StatusView<'_>) -> Phase {
+    let status = view.fields();
+    let is_retry = match (&status.last_failure, &status.inputs) {
+        (Some(failure), Some(inputs)) => failure.inputs == inputs.digest,
+        _ => false,
+    };
+
+    if !view.is_current() || (view.is_progressing() && !is_retry) {
         Phase::Working
-    } else if reason(status, "Ready", "False") == Some(Reason::DependencyNotReady) {
+    } else if view.class() == Some(ReasonClass::Waiting(Wait::Dependency)) {
         Phase::AwaitingDependency
-    } else if reason(status, "Ready", "True").is_some() {
+    } else if view.is_ready() {
         Phase::Ready
     } else {
         Phase::Blocked

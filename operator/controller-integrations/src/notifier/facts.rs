@@ -2,20 +2,13 @@
 //!
 //! A status says little while a run is in progress. Each kind of fact can therefore be unknown, which is not a transition.
 
-use ashlar_api::{
-    NotifiedChanges, PlanKind, PlanStatus, Reason, RunPhase, Standing, WorkspaceSpec, WorkspaceStatus,
-};
+use ashlar_api::{NotifiedChanges, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::message::truncate_to;
+use ashlar_status::StatusView;
 use jiff::Timestamp;
-use kube::api::ObjectMeta;
 use serde_json::json;
 
-use super::{
-    activity::Activity,
-    gate::Gate,
-    health::{Health, reason},
-    record::hash,
-};
+use super::{activity::Activity, gate::Gate, health::Health, record::hash};
 
 const MAX_REVISION_BYTES: usize = 160;
 
@@ -73,7 +66,11 @@ pub(super) struct Apply {
 }
 
 impl Facts {
-    pub(super) fn of(metadata: &ObjectMeta, spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Self {
+    pub(super) fn of(workspace: &Workspace) -> Self {
+        let metadata = &workspace.metadata;
+        let view = StatusView::of(workspace);
+        let status = view.fields();
+
         let source = status.source.as_ref();
         let unfetched = source.and_then(|source| source.failure.as_ref()?.revision.as_deref());
         let revision = unfetched.or_else(|| source?.revision.as_deref());
@@ -84,14 +81,14 @@ impl Facts {
             uid: metadata.uid.clone().unwrap_or_default(),
             version: version.and_then(|text| text.parse().ok()),
             created_at: created_at.map_or(Timestamp::UNIX_EPOCH, |time| time.0),
-            health: Health::of(status, metadata.deletion_timestamp.is_some()),
-            activity: Activity::of(metadata, spec, status),
-            gate: Gate::of(status, metadata.generation),
-            drift: drift(status),
-            uncertain: uncertain(status),
+            health: Health::of(view),
+            activity: Activity::of(workspace),
+            gate: Gate::of(view),
+            drift: drift(view),
+            uncertain: uncertain(view),
             last_attempt: hash(&json!([status.spent_plans.first()])),
             is_after_operation: plan.is_some_and(|plan| plan.kind == PlanKind::Operation),
-            last_apply: last_apply(status),
+            last_apply: last_apply(view),
             plan: plan.map(|plan| details(status, plan)).unwrap_or_default(),
             revision: revision.map(|text| truncate_to(text, MAX_REVISION_BYTES)),
         }
@@ -123,34 +120,33 @@ fn details(status: &WorkspaceStatus, plan: &PlanStatus) -> Details {
     }
 }
 
-fn drift(status: &WorkspaceStatus) -> Finding {
-    match &status.plan {
+fn drift(view: StatusView<'_>) -> Finding {
+    match &view.fields().plan {
         None => Finding::Unknown,
         Some(plan) if plan.kind == PlanKind::Operation => Finding::Unknown,
         Some(plan) if plan.standing != Standing::Pending => Finding::Absent,
-        Some(plan) => drifted_resources(status, plan).map_or(Finding::Absent, Finding::Present),
+        Some(plan) => drifted_resources(view, plan).map_or(Finding::Absent, Finding::Present),
     }
 }
 
-fn drifted_resources(status: &WorkspaceStatus, plan: &PlanStatus) -> Option<Resources> {
-    let mut conditions = status.conditions.iter();
-    let is_detected = conditions.any(|condition| condition.type_ == "Drifted");
-    let drift = plan
-        .drift
-        .as_ref()
-        .filter(|drift| is_detected && drift.count > 0)?;
+fn drifted_resources(view: StatusView<'_>, plan: &PlanStatus) -> Option<Resources> {
+    let drift = plan.drift.as_ref()?;
+    if drift.count <= 0 || !view.reports_drift() {
+        return None;
+    }
+
     Some(Resources {
         count: u32::try_from(drift.count).unwrap_or(u32::MAX),
         hash: hash(&json!([drift.count, drift.resources])),
     })
 }
 
-fn uncertain(status: &WorkspaceStatus) -> Finding {
-    let Some(run) = status.run.as_ref().filter(|run| !run.uncertain.is_empty()) else {
+fn uncertain(view: StatusView<'_>) -> Finding {
+    let Some(run) = view.fields().run.as_ref().filter(|run| !run.uncertain.is_empty()) else {
         return Finding::Absent;
     };
     // The plan in progress may resolve them.
-    if run.phase != RunPhase::Ended || reason(status, "Reconciling", "True") == Some(Reason::Progressing) {
+    if !view.has_uncertain_changes() || view.is_progressing() {
         return Finding::Unknown;
     }
     Finding::Present(Resources {
@@ -159,7 +155,8 @@ fn uncertain(status: &WorkspaceStatus) -> Finding {
     })
 }
 
-fn last_apply(status: &WorkspaceStatus) -> Option<Apply> {
+fn last_apply(view: StatusView<'_>) -> Option<Apply> {
+    let status = view.fields();
     let digest = status.last_applied_plan.as_ref()?;
     let plan = status.plan.as_ref().filter(|plan| plan.digest == *digest);
     Some(Apply {
@@ -173,6 +170,6 @@ fn last_apply(status: &WorkspaceStatus) -> Option<Apply> {
             digest: Some(digest.clone()),
             ..plan.map(|plan| details(status, plan)).unwrap_or_default()
         },
-        drift: plan.and_then(|plan| drifted_resources(status, plan)),
+        drift: plan.and_then(|plan| drifted_resources(view, plan)),
     })
 }

@@ -2,6 +2,7 @@
 //!
 //! A line is `NAME UID KEY=HEX…`, because objects with named fields would not fit thousands of Workspaces in one status.
 
+use ashlar_status::FailureClass;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -26,12 +27,12 @@ pub(super) struct Record {
     pub(super) uncertain_count: u32,
     /// The hash of the last plan that had started when the uncertain changes were seen. Earlier releases omit it.
     pub(super) uncertain_attempt: u32,
-    /// One bit for each reason that was reported since the Workspace last succeeded, and [`APPLY_FAILED`].
+    /// The bit of each [`FailureClass::id`] that was reported since the Workspace last succeeded, and [`APPLY_FAILED`].
     pub(super) failures: u32,
 }
 
 /// Set while a successful plan is not a recovery, because it was an apply that failed.
-pub(super) const APPLY_FAILED: u32 = 1 << 31;
+pub(super) const APPLY_FAILED: u32 = 1 << FailureClass::ID_LIMIT;
 
 impl Record {
     fn fields(&mut self) -> [(&'static str, &mut u32); 10] {

@@ -74,12 +74,6 @@ fn view(selector: LabelSelector) -> WorkspaceView<Facts> {
         // The schema rejects an invalid selector.
         let is_selected = access != Access::OtherShard
             && ashlar_policy::selects(&selector, workspace.labels()).unwrap_or(false);
-        is_selected.then(|| {
-            Facts::of(
-                &workspace.metadata,
-                &workspace.spec,
-                &workspace.status.unwrap_or_default(),
-            )
-        })
+        is_selected.then(|| Facts::of(&workspace))
     })
 }

@@ -4,12 +4,13 @@ use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{Notification, NotifierEvent, NotifierSpec, NotifierType, Reason};
 use ashlar_controller_model::time::{spec_duration, status_time, status_time_after};
+use ashlar_status::Failure;
 use jiff::Timestamp;
 
 use super::{
     facts::{Details, Facts, Finding, Resources},
     gate::Gate,
-    health::{Failure, Health},
+    health::{Health, grace_period},
     record::{APPLY_FAILED, Record},
 };
 
@@ -150,8 +151,9 @@ impl Observation<'_> {
         if !self.rules.wants(NotifierEvent::Failed) && !self.rules.wants(NotifierEvent::Recovered) {
             return;
         }
-        let since = *next.timers.failures.entry(failure.bit).or_insert(self.now);
-        if next.record.failures & failure.bit == 0 && self.is_due(next, since + failure.grace) {
+        let bit = 1 << failure.class.id;
+        let since = *next.timers.failures.entry(bit).or_insert(self.now);
+        if next.record.failures & bit == 0 && self.is_due(next, since + grace_period(failure)) {
             // Otherwise the latest plan is older than the failure, and unrelated to it.
             let details = match failure.is_of_apply {
                 true => self.facts.plan.clone(),
@@ -162,9 +164,9 @@ impl Observation<'_> {
             };
             next.messages
                 .push(self.message(NotifierEvent::Failed, failure.reason, &details));
-            next.record.failures |= failure.bit;
+            next.record.failures |= bit;
         }
-        next.expects_failure = next.record.failures & failure.bit == 0;
+        next.expects_failure = next.record.failures & bit == 0;
         if failure.is_of_apply && next.record.failures != 0 {
             next.record.failures |= APPLY_FAILED;
         }

@@ -57,6 +57,7 @@ fn conditions_determine_what_a_workspace_needs() {
         ("Ready=False:UncertainChanges", Health::Uncertain),
         ("Ready=False:AwaitingWindow", Health::Waiting),
         ("Ready=False:ALaterWait", Health::Waiting),
+        ("Ready=True:ALaterSuccess", Health::Waiting),
         (
             "Ready=False:DependencyNotReady Reconciling=True:ProgressingWithRetry",
             Health::Waiting,

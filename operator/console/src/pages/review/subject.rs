@@ -5,6 +5,7 @@ use ashlar_api::{
     PullRequest, PullRequestState, RuleResult, Run, RunApproval, RunOutcome, RunType, Standing, Workspace,
 };
 use ashlar_client::{checks, obstacles, plan, workspace};
+use ashlar_status::StatusView;
 use jiff::Timestamp;
 use kube::ResourceExt;
 
@@ -98,7 +99,8 @@ impl<'a> Records<'a> {
             .and_then(|run| run.status.as_ref())
             .map(|report| report.outcome);
         let has_failed = matches!(outcome, Some(RunOutcome::Failed | RunOutcome::Interrupted));
-        let is_spent = status.spent_plans.iter().any(|spent| spent == digest);
+        let view = StatusView::of(self.workspace);
+        let is_spent = view.has_apply_started(digest);
         let is_current = plan::current(self.workspace).is_ok_and(|current| current.digest == digest);
         let is_applying = plan.is_some() && status.run.as_ref().is_some_and(|run| run.name.is_some());
         let stage = match plan.map(|plan| plan.standing) {

@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use ashlar_api::{
     ApprovalState, ChangeCause, Hold, Obstacle, ObstacleEffect, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX,
-    PlanKind, PlanReview, Reason, RuleResult, WorkspaceKey, plugin_command,
+    PlanKind, PlanReview, RuleResult, WorkspaceKey, plugin_command,
 };
 use ashlar_client::{plan, workspace};
 use ashlar_review::{ChangeList, cause_names};
+use ashlar_status::{ReasonClass, StatusView, Veto};
 use askama::Template;
 use jiff::Timestamp;
 use kube::ResourceExt;
@@ -69,11 +70,11 @@ pub(super) struct Comparison {
 impl Review<'_> {
     /// The label and the CSS class of the plan's badge.
     fn badge(&self) -> (&'static str, &'static str) {
-        let state = self
-            .subject
-            .status
-            .and(self.header.status.approval.as_ref())
-            .map(|approval| approval.state);
+        // The approval state is about the Workspace's own plan.
+        let state = match self.subject.status {
+            Some(_) => StatusView::of(&self.header.workspace).approval_state(),
+            None => None,
+        };
         if let Some(badge) = checks::badge(&self.subject.checks)
             && self.subject.stage == Stage::Open
             && state != Some(ApprovalState::Rejected)
@@ -183,7 +184,8 @@ impl Review<'_> {
             obstacle
                 .commands
                 .retain(|command| Some(command) != approve.as_ref());
-            if Reason::parse(&obstacle.reason) == Some(Reason::ApprovalRejected) && !users.is_empty() {
+            let is_rejection = ReasonClass::parse(&obstacle.reason) == ReasonClass::Vetoed(Veto::Rejection);
+            if is_rejection && !users.is_empty() {
                 obstacle.message = format!("The plan was rejected by {users}.");
             }
         }

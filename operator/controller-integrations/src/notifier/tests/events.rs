@@ -155,6 +155,42 @@ fn an_inconclusive_check_is_sent_once_if_retries_do_not_help() {
 }
 
 #[test]
+fn a_check_without_an_effect_denies_as_it_does_at_the_gate() {
+    let mut app = with_checks("a", "PolicyDenied", &["Matched"], 1);
+    app.status.checks[0].effect = None;
+    check(&[(app, 9, "Denied/PolicyDenied")]);
+}
+
+#[test]
+fn a_denial_has_the_reason_of_its_obstacle() {
+    let mut app = denied("a", "one", "a.a").ready("True", "DriftDetected");
+    app.status.approval = Some(ashlar_api::ApprovalState::Denied.into());
+    app.status.obstacles = parse(json!([
+        {"effect": "Deny", "reason": "PolicyInconclusive", "message": "", "removedBy": "Editor", "remedy": ""},
+    ]));
+    check(&[(app, 9, "Denied/PolicyInconclusive")]);
+}
+
+#[test]
+fn a_reason_of_a_newer_operator_ends_no_failure() {
+    check(&[
+        (App::new().failed("PlanFailed"), 9, "Failed/PlanFailed"),
+        (App::new().in_sync().ready("True", "Later"), 9, ""),
+    ]);
+}
+
+#[test]
+fn a_suspension_that_a_sync_removed_from_the_spec_still_stops_fetches() {
+    let mut app = App::new().in_sync();
+    app.spec.source = parse(json!({"git": {"url": "https://example.com/all"}}));
+    app.status.source = Some(parse(json!({"revision": "a"})));
+    assert!(app.facts().activity.source.is_some());
+
+    let suspended = app.condition("Suspended", "True", "Suspended");
+    assert_eq!(suspended.facts().activity.source, None);
+}
+
+#[test]
 fn a_lifted_denial_is_not_sent_while_ready_still_shows_it() {
     for (digest, reason) in [
         ("a", "PolicyDenied"),

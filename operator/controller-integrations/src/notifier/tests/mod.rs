@@ -7,7 +7,7 @@ mod summaries;
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{NotifierSpec, Standing, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{NotifierSpec, Standing, Workspace, WorkspaceSpec, WorkspaceStatus};
 use jiff::Timestamp;
 use kube::api::ObjectMeta;
 use serde::de::DeserializeOwned;
@@ -73,7 +73,11 @@ impl App {
     }
 
     fn facts(&self) -> Facts {
-        Facts::of(&self.metadata, &self.spec, &self.status)
+        Facts::of(&Workspace {
+            metadata: self.metadata.clone(),
+            spec: self.spec.clone(),
+            status: Some(self.status.clone()),
+        })
     }
 
     fn selected(&self) -> BTreeMap<String, Facts> {
