@@ -14,7 +14,7 @@ use kube::{
 };
 
 use crate::{
-    error::needs_role,
+    error::{is_namespace_terminating, needs_role},
     workspace::{FIELD_MANAGER, metadata_for},
 };
 
@@ -84,9 +84,7 @@ pub async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> an
     let created = Api::default_namespaced(client.clone())
         .create(&params, object)
         .await;
-    if let Err(kube::Error::Api(status)) = &created
-        && status.message.contains("is being terminated")
-    {
+    if created.as_ref().is_err_and(is_namespace_terminating) {
         anyhow::bail!(
             "A PlanApproval cannot be created in a terminating namespace. For the remedy, run: kubectl ashlar explain {} -n {}",
             object.spec.workspace,

@@ -40,3 +40,12 @@ pub fn needs_role(role: &str) -> impl Fn(kube::Error) -> anyhow::Error {
         api_error(error)
     }
 }
+
+/// Whether the API server rejected a new object because its namespace is being deleted.
+pub(crate) fn is_namespace_terminating(error: &kube::Error) -> bool {
+    let kube::Error::Api(status) = error else {
+        return false;
+    };
+    let mut causes = status.details.iter().flat_map(|details| &details.causes);
+    causes.any(|cause| cause.reason == "NamespaceTerminating")
+}

@@ -2,10 +2,11 @@
 
 use anyhow::Context;
 use ashlar_api::{Operation, OperationSpec, OperationType, Workspace};
+use ashlar_status::released_text::preview_role;
 use kube::{Api, Client, Resource, ResourceExt, api::PostParams};
 
 use crate::{
-    error::needs_role,
+    error::{is_namespace_terminating, needs_role},
     user::current_user,
     workspace::{FIELD_MANAGER, metadata_for},
 };
@@ -58,21 +59,12 @@ pub async fn create(
         .context("Failed to create the Operation")
 }
 
-/// Corrects the role in a denial of the verb `preview`. The admission policy's message names `state-admin` for every
-/// verb, but only `approver` grants this one.
+/// Makes a denial of the verb `preview` name the role that grants it.
 fn correct_preview_role(mut error: kube::Error) -> kube::Error {
     if let kube::Error::Api(status) = &mut error
-        && status.message.contains("needs the verb preview ")
+        && let Some(corrected) = preview_role::correct(&status.message)
     {
-        status.message = status.message.replace("-state-admin grants", "-approver grants");
+        status.message = corrected;
     }
     error
-}
-
-fn is_namespace_terminating(error: &kube::Error) -> bool {
-    let kube::Error::Api(status) = error else {
-        return false;
-    };
-    let mut causes = status.details.iter().flat_map(|details| &details.causes);
-    causes.any(|cause| cause.reason == "NamespaceTerminating")
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{PULL_REQUEST_LABEL, Run, RunOutcome, RunReport, RunType, escape_line, escape_message};
-use ashlar_status::{ReasonClass, StatusView, Work};
+use ashlar_status::{ReasonClass, StatusView, Work, released_text::omitted_errors};
 use kube::{Api, Client, ResourceExt};
 
 use super::{
@@ -155,9 +155,9 @@ fn conclusion(report: &RunReport) -> String {
 
 /// Removes the diagnostics in `shown` from a failure message, which can repeat them in truncated form or as a count.
 fn without_shown(message: &str, shown: &str) -> String {
-    let is_count = |entry: &str| entry.starts_with("(and ") && entry.ends_with(" more errors)");
-    let is_shown =
-        |entry: &str| !shown.is_empty() && (shown.contains(entry.trim_end_matches('…')) || is_count(entry));
+    let is_shown = |entry: &str| {
+        !shown.is_empty() && (shown.contains(entry.trim_end_matches('…')) || omitted_errors::is_count(entry))
+    };
     let lines = Vec::from_iter(message.lines());
     let entries = lines
         .chunk_by(|_, next| next.starts_with(' '))

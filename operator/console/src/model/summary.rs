@@ -6,7 +6,7 @@ use ashlar_api::{
     DriftStatus, Obstacle, PlanSummary, RunOutcome, RunSpec, RunType, Standing, Workspace, WorkspaceKey,
 };
 use ashlar_client::{addresses::ListedAddresses, obstacles, plan, workspace};
-use ashlar_status::StatusView;
+use ashlar_status::{StatusView, released_text::plan_summary::SummaryLine};
 use jiff::Timestamp;
 use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{ResourceExt, api::ObjectMeta};
@@ -31,36 +31,16 @@ pub(crate) struct Counts {
 impl Counts {
     /// Reads the one-line summary, which is all that Runs and previews have, as changes that are still planned.
     pub(crate) fn parse(text: &str) -> Self {
-        let planned = text
-            .replace(" imported", " to import")
-            .replace(" forgotten", " to forget")
-            .replace(" invoked", " to invoke");
-        Self::parse_verbatim(&planned)
+        Self::of_line(SummaryLine::of_planned(text))
     }
 
     /// Only a successful apply retains the past tense of its summary.
     pub(crate) fn of_run(spec: &RunSpec, outcome: Option<RunOutcome>) -> Option<Self> {
         let text = spec.summary.as_deref()?;
         Some(match (spec.ty, outcome) {
-            (RunType::Apply, Some(RunOutcome::Succeeded)) => Self::parse_verbatim(text),
+            (RunType::Apply, Some(RunOutcome::Succeeded)) => Self::of_line(SummaryLine::of_applied(text)),
             _ => Self::parse(text),
         })
-    }
-
-    fn parse_verbatim(text: &str) -> Self {
-        let mut rest = text;
-        let [add, change, destroy] = ['+', '~', '-'].map(|sign| {
-            let after = rest.trim_start().strip_prefix(sign).unwrap_or_default();
-            let (digits, others) =
-                after.split_at(after.find(|c: char| !c.is_ascii_digit()).unwrap_or(after.len()));
-            digits.parse().inspect(|_| rest = others).unwrap_or(0)
-        });
-        Self {
-            add,
-            change,
-            destroy,
-            others: rest.trim_start_matches([' ', ',']).to_owned(),
-        }
     }
 
     /// Adds the moves, which the one-line summary omits.
@@ -68,6 +48,15 @@ impl Counts {
         match summary.moves {
             0 => Self::parse(&summary.text),
             moves => Self::parse(&format!("{}, {moves} to move", summary.text)),
+        }
+    }
+
+    fn of_line(line: SummaryLine) -> Self {
+        Self {
+            add: line.add,
+            change: line.change,
+            destroy: line.destroy,
+            others: line.others,
         }
     }
 }

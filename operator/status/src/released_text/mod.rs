@@ -2,3 +2,8 @@
 //!
 //! Earlier releases recorded some facts only in a sentence. The current operator records them in typed form, so the text
 //! in this module is frozen, and rewording a current message never requires a change here.
+
+pub mod hcp_cutover;
+pub mod omitted_errors;
+pub mod plan_summary;
+pub mod preview_role;

@@ -5,6 +5,7 @@ use ashlar_api::{
     AUTHOR, BackendType, HCP_CUTOVER_ADVICE, Mode, OperationPhase, OperationType, ReplicaPhase, Standing,
     Workspace, escape_message, to_yaml,
 };
+use ashlar_status::{StatusView, released_text::hcp_cutover};
 use kube::{
     Api, Client, ResourceExt,
     api::{Patch, PatchParams},
@@ -179,15 +180,21 @@ fn may_be_object_store(workspace: &Workspace) -> bool {
         && !is_from_hcp(workspace)
 }
 
-/// Without a trial, only the operator's messages name the backend's location.
+/// Whether the state comes from HCP Terraform or Terraform Enterprise.
 fn is_from_hcp(workspace: &Workspace) -> bool {
-    let plan = workspace.status.iter().flat_map(|status| &status.plan);
-    let warnings = plan.flat_map(|plan| &plan.warnings).map(String::as_str);
-    let description = cluster::describe(workspace);
-    let mut texts = warnings
-        .chain(trial_location(workspace))
-        .chain([description.as_str()]);
-    texts.any(|text| text.contains("hcp://") || text == HCP_CUTOVER_ADVICE)
+    let declared = workspace.spec.backend().and_then(|backend| backend.ty);
+    let is_trial_of_hcp = trial_location(workspace).is_some_and(|location| location.starts_with("hcp://"));
+    if declared == Some(BackendType::Remote) || is_trial_of_hcp {
+        return true;
+    }
+
+    // Without a trial, only the operator's messages name a backend that the module declares.
+    let view = StatusView::of(workspace);
+    let mut warnings = view.fields().plan.iter().flat_map(|plan| &plan.warnings);
+    warnings.any(|warning| hcp_cutover::is_mentioned(warning))
+        || view
+            .current_ready()
+            .is_some_and(|ready| hcp_cutover::is_mentioned(&ready.message))
 }
 
 /// The tool that would revert an edit to the spec.
@@ -286,6 +293,14 @@ mod tests {
             edit(encrypted, true, true).unwrap(),
             Some(json!({"spec": {"state": {"replica": {"allowPlaintext": true}}}}))
         );
+    }
+
+    #[test]
+    fn a_declared_remote_backend_is_recognized_without_a_message() {
+        for (ty, expected) in [("remote", true), ("s3", false)] {
+            let spec = json!({"state": {"backend": {"type": ty}}});
+            assert_eq!(is_from_hcp(&workspace(json!({}), spec)), expected);
+        }
     }
 
     #[test]

@@ -166,8 +166,15 @@ impl Review<'_> {
     /// Omits a preview's notes that have their own notice.
     fn warnings(&self) -> Vec<&String> {
         let notice = self.last_full_check().map(PlanReview::minimal_refresh_notice);
-        let all = self.subject.warnings.iter();
-        all.filter(|warning| Some(*warning) != notice.as_ref() && *warning != PROVISIONAL_NOTICE)
+        let repeats_notice = |warning: &str| {
+            warning.contains(PROVISIONAL_NOTICE)
+                || notice.as_ref().is_some_and(|notice| warning.contains(notice))
+        };
+
+        self.subject
+            .warnings
+            .iter()
+            .filter(|warning| !repeats_notice(warning))
             .collect()
     }
 
