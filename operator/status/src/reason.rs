@@ -303,8 +303,7 @@ const _: () = {
 
     while let [reason, rest @ ..] = remaining {
         let Some(class) = classify(*reason) else {
-            // The compiler's error names the reason. Add that reason to `classify`.
-            panic!("{}", reason.as_str());
+            panic!("a new reason has no class; add it to `classify`");
         };
         if let ReasonClass::Failed(FailureClass { id, .. }) = class {
             assert!(id < FailureClass::ID_LIMIT, "the ID of a failure is too large");
