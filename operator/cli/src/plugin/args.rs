@@ -3,8 +3,16 @@
 use clap::{Parser, Subcommand};
 
 use super::{
-    connection::ConnectionArgs, create, decide, drift, edit, explain, graph, logs, onboard, operation,
-    output::ListArgs, output_values, plan, policy, transfer,
+    connection::ConnectionArgs,
+    create,
+    inspect::{drift, graph, logs, output_values},
+    lifecycle::{edit, handover},
+    migrate, onboard, operation,
+    output::ListArgs,
+    policy,
+    review::{decide, dismiss, explain, plan},
+    state::transfer,
+    ui,
 };
 
 /// Work with Ashlar Workspaces in a cluster.
@@ -38,7 +46,7 @@ pub(super) enum Command {
     /// Open the web console on this computer, with your kubeconfig. Nothing is installed in the cluster.
     ///
     /// The link that it prints signs in one browser, once. Press Enter for another link, and Ctrl+C to stop.
-    Ui(super::ui::Args),
+    Ui(ui::Args),
     /// List Workspaces with their plans and approvers.
     Get(ListArgs),
     /// Show why a Workspace is not applied: every obstacle, who can remove it, and how.
@@ -63,7 +71,7 @@ pub(super) enum Command {
     ///
     /// The command shows the held changes and asks. The user who rejected them can dismiss them alone. Other approvers must
     /// meet the Workspace's spec.approval.require.
-    Dismiss(super::dismiss::Args),
+    Dismiss(dismiss::Args),
     /// Group the drift of Workspaces by resource type and attribute.
     Drift(drift::Args),
     /// Show the dependencies between Workspaces, with each one below those that it depends on.
@@ -89,14 +97,14 @@ pub(super) enum Command {
     ///
     /// Use it if a sync has deleted the Workspace to rename, move or recreate it. The command waits until the Workspace is
     /// gone, so that the sync can continue.
-    Handover(super::handover::Args),
+    Handover(handover::Args),
     #[command(flatten)]
     Operation(operation::Command),
     /// Print a Workspace for each tofu-controller Terraform object, and list the fields that cannot be mapped.
     ///
     /// The Workspaces adopt the existing state and start in PlanOnly mode. Manifests go to standard output, and the list
     /// to standard error. Nothing in the cluster is changed.
-    Migrate(super::migrate::Args),
+    Migrate(migrate::Args),
     /// Work with PlanPolicies.
     #[command(subcommand)]
     Policy(PolicyCommand),

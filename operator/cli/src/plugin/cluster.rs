@@ -1,4 +1,4 @@
-//! Requests that several commands share.
+//! Requests to the API server that several commands share, and how long the commands wait for the operator.
 
 use std::time::{Duration, Instant};
 
@@ -9,6 +9,7 @@ pub(super) use ashlar_client::{
     user::current_user,
     workspace::{FIELD_MANAGER, current_ready, describe, is_working, read as workspace, ready},
 };
+use ashlar_diag::Diags;
 use k8s_openapi::NamespaceResourceScope;
 use kube::{Client, Resource, api::ListParams, core::Request};
 use serde::{Deserialize, de::DeserializeOwned};
@@ -19,6 +20,32 @@ use crate::ui::Printer;
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// A wait that is longer than this is reported.
 pub(super) const QUIET_WAIT: Duration = Duration::from_secs(2);
+/// After this time without a response to an edit, the earlier status is shown.
+pub(super) const EDIT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The namespaces that a list covers.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Scope {
+    /// The namespace of the context, or that of `--namespace`.
+    Namespace,
+    AllNamespaces,
+}
+
+impl Scope {
+    /// The scope that the flag `--all-namespaces` selects.
+    pub(super) fn from_flag(all_namespaces: bool) -> Self {
+        if all_namespaces {
+            Self::AllNamespaces
+        } else {
+            Self::Namespace
+        }
+    }
+}
+
+/// Converts the diagnostics of the state store.
+pub(super) fn to_error(diags: Diags) -> anyhow::Error {
+    anyhow::anyhow!("{diags}")
+}
 
 pub(super) fn parse_timeout(text: &str) -> Result<Duration, &'static str> {
     parse_duration(text).ok_or("expected a duration such as 30s or 5m")
@@ -27,7 +54,7 @@ pub(super) fn parse_timeout(text: &str) -> Result<Duration, &'static str> {
 /// Lists objects as JSON text, so that one that cannot be decoded does not hide the others.
 pub(super) async fn list<K>(
     client: &Client,
-    all_namespaces: bool,
+    scope: Scope,
     params: &ListParams,
 ) -> anyhow::Result<Vec<Box<RawValue>>>
 where
@@ -37,29 +64,31 @@ where
     struct List {
         items: Vec<Box<RawValue>>,
     }
-    let namespace = (!all_namespaces).then(|| client.default_namespace());
+
+    let namespace = (scope == Scope::Namespace).then(|| client.default_namespace());
     let request = Request::new(K::url_path(&(), namespace)).list(params)?;
-    let text = client.request_text(request).await.map_err(api_error);
-    let list: List =
-        serde_json::from_str(&text.with_context(|| format!("Failed to list {}", K::plural(&())))?)?;
+    let response = client.request_text(request).await.map_err(api_error);
+    let text = response.with_context(|| format!("Failed to list {}", K::plural(&())))?;
+
+    let list: List = serde_json::from_str(&text)?;
     Ok(list.items)
 }
 
 /// Lists the objects that can be decoded.
 pub(super) async fn list_decoded<K>(
     client: &Client,
-    all_namespaces: bool,
+    scope: Scope,
     params: &ListParams,
 ) -> anyhow::Result<Vec<K>>
 where
     K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + DeserializeOwned,
 {
-    let objects = list::<K>(client, all_namespaces, params).await?;
+    let objects = list::<K>(client, scope, params).await?;
     Ok(objects.iter().filter_map(|object| decode(object)).collect())
 }
 
-pub(super) async fn workspaces(client: &Client, all_namespaces: bool) -> anyhow::Result<Vec<Workspace>> {
-    list_decoded(client, all_namespaces, &ListParams::default()).await
+pub(super) async fn workspaces(client: &Client, scope: Scope) -> anyhow::Result<Vec<Workspace>> {
+    list_decoded(client, scope, &ListParams::default()).await
 }
 
 pub(super) fn decode<T: DeserializeOwned>(object: &RawValue) -> Option<T> {
@@ -74,12 +103,14 @@ pub(super) async fn wait_until(
     printer: &Printer,
     is_done: impl Fn(&Workspace) -> bool,
 ) -> anyhow::Result<Workspace> {
-    let (start, mut is_reported) = (Instant::now(), false);
+    let start = Instant::now();
+    let mut is_reported = false;
     loop {
         let workspace = workspace(client, name).await?;
         if is_done(&workspace) || start.elapsed() >= timeout {
             return Ok(workspace);
         }
+
         if !is_reported && start.elapsed() >= QUIET_WAIT {
             printer.note(&format!("Waiting for the operator to process Workspace {name}."));
             is_reported = true;

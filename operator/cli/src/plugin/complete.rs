@@ -15,6 +15,22 @@ const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
 /// The last line of the output tells kubectl whether the shell may complete file names.
 const FILES: &str = ":0\n";
 const NO_FILES: &str = ":4\n";
+/// The IDs of the arguments whose values are paths.
+const PATH_ARGUMENTS: [&str; 6] = [
+    "filenames",
+    "plan",
+    "kubeconfig",
+    "directory",
+    "var_file",
+    "backend_config",
+];
+
+/// The kinds of objects whose names are completed.
+#[derive(Clone, Copy)]
+enum NamedKind {
+    Namespace,
+    Workspace,
+}
 
 pub(super) fn script(shell: clap_complete::Shell, printer: &Printer) {
     let mut script = Vec::new();
@@ -28,32 +44,27 @@ pub(super) async fn print_candidates(words: &[OsString], printer: &Printer) {
         .iter()
         .map(|word| word.to_string_lossy().into_owned())
         .collect();
-    let (partial, before) = words
-        .split_last()
-        .map_or(("", &[][..]), |(last, before)| (last, before));
+    let (partial, before) = match words.split_last() {
+        Some((last, before)) => (last.as_str(), before),
+        None => ("", &[][..]),
+    };
+
     let mut root = Cli::command();
     root.build();
     let (command, option) = locate(&root, before);
-    let positional = command.get_positionals().next();
-    let candidates = match option.or(positional.filter(|_| !partial.starts_with('-'))) {
-        Some(arg) if matches!(arg.get_id().as_str(), "name" | "namespace") => {
-            let names = tokio::time::timeout(LOOKUP_TIMEOUT, lookup(before, arg.get_id() == "namespace"));
-            names.await.ok().flatten().unwrap_or_default()
-        }
-        Some(arg)
-            if matches!(
-                arg.get_id().as_str(),
-                "filenames" | "plan" | "kubeconfig" | "directory" | "var_file" | "backend_config"
-            ) =>
-        {
+    let is_flag = partial.starts_with('-');
+    let positional = if is_flag {
+        None
+    } else {
+        command.get_positionals().next()
+    };
+
+    let candidates = match option.or(positional) {
+        Some(argument) if PATH_ARGUMENTS.contains(&argument.get_id().as_str()) => {
             return printer.result(FILES);
         }
-        Some(arg) => arg
-            .get_possible_values()
-            .iter()
-            .map(|value| value.get_name().to_owned())
-            .collect(),
-        None if partial.starts_with('-') => command
+        Some(argument) => values_of(argument, before).await,
+        None if is_flag => command
             .get_arguments()
             .filter_map(Arg::get_long)
             .map(|name| format!("--{name}"))
@@ -63,39 +74,58 @@ pub(super) async fn print_candidates(words: &[OsString], printer: &Printer) {
             .map(|child| child.get_name().to_owned())
             .collect(),
     };
-    for candidate in candidates
-        .iter()
-        .filter(|candidate| candidate.starts_with(partial))
-    {
-        printer.result(&format!("{candidate}\n"));
+
+    for candidate in candidates {
+        if candidate.starts_with(partial) {
+            printer.result(&format!("{candidate}\n"));
+        }
     }
     printer.result(NO_FILES);
+}
+
+/// The values that an argument accepts. Names come from the cluster, and are omitted if it does not answer in time.
+async fn values_of(argument: &Arg, words: &[String]) -> Vec<String> {
+    let kind = match argument.get_id().as_str() {
+        "name" => NamedKind::Workspace,
+        "namespace" => NamedKind::Namespace,
+        _ => {
+            let values = argument.get_possible_values();
+            return values.iter().map(|value| value.get_name().to_owned()).collect();
+        }
+    };
+
+    let names = tokio::time::timeout(LOOKUP_TIMEOUT, lookup(words, kind)).await;
+    names.ok().flatten().unwrap_or_default()
 }
 
 /// The innermost command that `words` name, and the option that is waiting for its value.
 fn locate<'a>(mut command: &'a Command, words: &[String]) -> (&'a Command, Option<&'a Arg>) {
     let mut option: Option<&Arg> = None;
     for word in words {
+        // This word is the value of the previous option.
         if option.take().is_some() {
             continue;
         }
+
         option = command
             .get_arguments()
-            .filter(|arg| arg.get_action().takes_values())
-            .find(|arg| {
-                let spellings = [
-                    arg.get_long().map(|name| format!("--{name}")),
-                    arg.get_short().map(|letter| format!("-{letter}")),
-                ];
-                spellings.iter().flatten().any(|spelling| spelling == word)
-            });
+            .find(|argument| argument.get_action().takes_values() && is_spelled(argument, word));
         command = command.find_subcommand(word).unwrap_or(command);
     }
     (command, option)
 }
 
+fn is_spelled(argument: &Arg, word: &str) -> bool {
+    argument
+        .get_long()
+        .is_some_and(|name| word == format!("--{name}"))
+        || argument
+            .get_short()
+            .is_some_and(|letter| word == format!("-{letter}"))
+}
+
 /// Lists the names of namespaces or Workspaces, using the connection options among `words`.
-async fn lookup(words: &[String], namespaces: bool) -> Option<Vec<String>> {
+async fn lookup(words: &[String], kind: NamedKind) -> Option<Vec<String>> {
     let arguments = ["kubectl-ashlar"]
         .into_iter()
         .chain(words.iter().map(String::as_str));
@@ -103,14 +133,12 @@ async fn lookup(words: &[String], namespaces: bool) -> Option<Vec<String>> {
         .ignore_errors(true)
         .try_get_matches_from(arguments)
         .ok()?;
-    let client = ConnectionArgs::from_arg_matches(&matches)
-        .unwrap_or_default()
-        .client()
-        .await
-        .ok()?;
-    match namespaces {
-        true => list_names(Api::<Namespace>::all(client)).await,
-        false => list_names(Api::<Workspace>::default_namespaced(client)).await,
+    let connection = ConnectionArgs::from_arg_matches(&matches).unwrap_or_default();
+    let client = connection.client().await.ok()?;
+
+    match kind {
+        NamedKind::Namespace => list_names(Api::<Namespace>::all(client)).await,
+        NamedKind::Workspace => list_names(Api::<Workspace>::default_namespaced(client)).await,
     }
 }
 

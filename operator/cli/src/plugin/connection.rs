@@ -39,6 +39,7 @@ impl ConnectionArgs {
             .load()
             .await
             .context("Failed to load the kubeconfig (check `kubectl config get-contexts`)")?;
+
         if let Some(namespace) = self.namespace {
             config.default_namespace = namespace;
         }
@@ -46,6 +47,7 @@ impl ConnectionArgs {
             config.auth_info.impersonate = self.user;
             config.auth_info.impersonate_groups = Some(self.groups);
         }
+
         Ok(request_client(config)?)
     }
 

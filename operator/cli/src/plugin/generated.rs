@@ -5,13 +5,17 @@ use std::sync::LazyLock;
 use ashlar_api::{Workspace, escape_controls, to_yaml};
 use serde_json::Value as Json;
 
-use super::output::document;
+use super::output::json_text;
 use crate::manifest::{self, schema};
 
 /// Escaping a character for the terminal can change an unquoted YAML string, so such a manifest is printed as JSON.
 pub(super) fn render(object: &Json) -> String {
     let yaml = to_yaml(object);
-    format!("---\n{}", document(object, escape_controls(&yaml) == yaml))
+    if escape_controls(&yaml) == yaml {
+        format!("---\n{yaml}")
+    } else {
+        format!("---\n{}", json_text(object))
+    }
 }
 
 pub(super) fn workspace_violations(workspace: &Json) -> Vec<String> {
@@ -21,8 +25,10 @@ pub(super) fn workspace_violations(workspace: &Json) -> Vec<String> {
 
 /// The path that leads from a directory to a file. Both are relative to the root of a source, which `..` cannot leave.
 pub(super) fn relative_path(directory: &str, file: &str) -> String {
-    let (directory, file) = (segments(directory), segments(file));
+    let directory = segments(directory);
+    let file = segments(file);
     let shared = directory.iter().zip(&file).take_while(|(a, b)| a == b).count();
+
     let mut path = vec![".."; directory.len() - shared];
     path.extend(&file[shared..]);
     path.join("/")

@@ -2,41 +2,36 @@
 //!
 //! Only `state list`, `state adopt`, `create --env-from` and `output --show-sensitive` read Secrets.
 //! Every request has the user's own permissions.
+//!
+//! | Modules | Purpose |
+//! |---|---|
+//! | `args`, `connection`, `complete` | The command line and its completion |
+//! | `inspect` | `get`, `runs`, `logs`, `output`, `drift` and `graph` |
+//! | `review` | `plan`, `explain`, `approve`, `reject` and `dismiss` |
+//! | `lifecycle` | `reconcile`, `suspend`, `resume` and `handover` |
+//! | `operation` | The commands that create an Operation, such as `import` and `state mv` |
+//! | `state` | `state list`, `state find`, `state adopt`, `cutover` and `recover` |
+//! | `create`, `migrate`, `onboard` | The commands that print manifests |
+//! | `policy`, `ui` | `policy test`, and the local web console |
+//! | `cluster`, `run_records`, `names`, `output`, `generated` | The requests and the formatting that commands share |
 
-mod adopt;
 pub(crate) mod args;
-mod checks;
 mod cluster;
 mod complete;
 mod connection;
 mod create;
-mod decide;
-mod differences;
-mod dismiss;
-mod drift;
-mod edit;
-mod explain;
-mod find;
 mod generated;
-mod get;
-mod graph;
-mod handover;
-mod holds;
-mod logs;
+mod inspect;
+mod lifecycle;
 mod migrate;
 mod names;
 mod onboard;
 mod operation;
 mod output;
-mod output_values;
-mod plan;
-mod plan_request;
 mod policy;
-mod pull_request;
-mod runs;
-mod selection;
+mod review;
+mod run_records;
 mod state;
-mod transfer;
 mod ui;
 
 use std::{
@@ -47,9 +42,14 @@ use std::{
 
 use ashlar_api::{ApprovalDecision, escape_message};
 use clap::Parser;
-use kube::Client;
 
-use self::args::{Cli, Command, PolicyCommand};
+use self::{
+    args::{Cli, Command, PolicyCommand},
+    inspect::{drift, get, graph, logs, output_values, runs},
+    lifecycle::{edit, handover},
+    review::{decide, dismiss, explain},
+    state::transfer,
+};
 use crate::{
     runtime::{self, Role},
     ui::Printer,
@@ -84,6 +84,7 @@ async fn parse_and_run(arguments: Vec<OsString>, printer: &Printer) -> anyhow::R
         complete::print_candidates(words, printer).await;
         return Ok(ExitCode::SUCCESS);
     }
+
     let cli = match Cli::try_parse_from(arguments) {
         Ok(cli) => cli,
         // Like kubectl, exit with 1. `policy test` gives 2 another meaning.
@@ -103,6 +104,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
     let namespace = connection.namespace().map(str::to_owned);
     // Offline commands never await the client.
     let client = connection.client();
+
     match command {
         Command::Policy(PolicyCommand::Test(args)) => {
             return policy::test(&args, namespace.as_deref(), printer);
@@ -115,10 +117,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Completion { shell } => complete::script(shell, printer),
         Command::Get(args) => get::run(client.await?, &args, printer).await?,
         Command::Explain(args) => explain::run(client.await?, &args, printer).await?,
-        Command::Plan(args) => match args.selection.pull_request {
-            Some(number) => pull_request::plan::run(client.await?, number, &args, printer).await?,
-            None => plan::run(client.await?, &args, printer).await?,
-        },
+        Command::Plan(args) => review::show(client.await?, &args, printer).await?,
         Command::Approve(args) => decide(client.await?, ApprovalDecision::Approve, &args, printer).await?,
         Command::Reject(args) => decide(client.await?, ApprovalDecision::Reject, &args, printer).await?,
         Command::Dismiss(args) => dismiss::run(client.await?, &args, printer).await?,
@@ -135,16 +134,4 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Resume(args) => edit::resume(client.await?, &args, printer).await?,
     }
     Ok(ExitCode::SUCCESS)
-}
-
-async fn decide(
-    client: Client,
-    decision: ApprovalDecision,
-    args: &decide::Args,
-    printer: &Printer,
-) -> anyhow::Result<()> {
-    match args.selection.pull_request {
-        Some(number) => pull_request::decide::run(client, number, decision, args, printer).await,
-        None => decide::run(client, decision, args, printer).await,
-    }
 }

@@ -14,7 +14,7 @@ const RBAC: &str = "rbac.authorization.k8s.io";
 /// Lets the named Workspace adopt an existing object for its outputs.
 const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
 /// Argo CD deletes the lowest wave last, so the objects outlast the Workspaces whose destroys need them.
-const SYNC_WAVE: (&str, &str) = ("argocd.argoproj.io/sync-wave", "-100");
+const SYNC_WAVE: &str = "-100";
 const FLUX_SOURCES: [&str; 4] = [
     "buckets",
     "externalartifacts",
@@ -85,7 +85,8 @@ fn parse_subject(text: &str) -> Result<Json, &'static str> {
         Some(("user", name)) => Ok(json!({"apiGroup": RBAC, "kind": "User", "name": name})),
         Some(("serviceaccount", account)) => {
             let (namespace, name) = account.split_once(':').ok_or(EXPECTED)?;
-            let (namespace, name) = (names::parse(namespace)?, names::parse(name)?);
+            let namespace = names::parse(namespace)?;
+            let name = names::parse(name)?;
             Ok(json!({"kind": "ServiceAccount", "namespace": namespace, "name": name}))
         }
         _ => Err(EXPECTED),
@@ -98,7 +99,14 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
         "--namespace differs from the team's namespace {:?}. Remove the option.",
         args.team
     );
+
     printer.result(&objects(args).iter().map(render).collect::<String>());
+    print_advice(args, printer);
+    Ok(())
+}
+
+/// Prints the next steps, and what the objects do not permit.
+fn print_advice(args: &Args, printer: &Printer) {
     let account = &args.service_account;
     printer.note(&format!(
         "After you apply these objects, pass --service-account {account} to `kubectl ashlar \
@@ -108,35 +116,31 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
         "  - The chart value identity.serviceAccounts must be optional or required, and \
              identity.allowedNames, if set, must list {account}."
     ));
-    for (applies, note) in [
-        (
-            args.secret.is_empty(),
-            "The account can read no credentials. Pass --secret for each Secret that a Workspace refers \
-             to.",
-        ),
-        (
-            !args.output_secret.is_empty(),
+
+    let note = |text: &str| printer.note(&format!("  - {text}"));
+    if args.secret.is_empty() {
+        note(
+            "The account can read no credentials. Pass --secret for each Secret that a Workspace refers to.",
+        );
+    }
+    if !args.output_secret.is_empty() {
+        note(
             "An outputs Secret is empty until its Workspace has outputs. The account cannot create Secrets, so \
              apply these objects again if the Secret or its Workspace is deleted.",
-        ),
-        (
-            args.editor.is_empty(),
-            "These objects let no user edit Workspaces. Pass --editor.",
-        ),
-        (
-            args.approver.is_empty(),
-            "These objects let no user approve plans. Pass --approver.",
-        ),
-    ] {
-        if applies {
-            printer.note(&format!("  - {note}"));
-        }
+        );
     }
-    Ok(())
+    if args.editor.is_empty() {
+        note("These objects let no user edit Workspaces. Pass --editor.");
+    }
+    if args.approver.is_empty() {
+        note("These objects let no user approve plans. Pass --approver.");
+    }
 }
 
 fn objects(args: &Args) -> Vec<Json> {
-    let (namespace, account, version) = (&args.team, &args.service_account, format!("{RBAC}/v1"));
+    let namespace = &args.team;
+    let account = &args.service_account;
+    let version = format!("{RBAC}/v1");
     let metadata = |name: &str| json!({"name": name, "namespace": namespace});
     let binding = |name: &str, kind: &str, role: &str, subjects: &[Json]| {
         json!({
@@ -144,10 +148,12 @@ fn objects(args: &Args) -> Vec<Json> {
             "roleRef": {"apiGroup": RBAC, "kind": kind, "name": role}, "subjects": subjects,
         })
     };
+
     let mut objects = Vec::new();
     if args.create_namespace {
         objects.push(json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}));
     }
+
     let role = format!("ashlar-account-{account}");
     let subject = json!({"kind": "ServiceAccount", "namespace": namespace, "name": account});
     objects.extend([
@@ -158,6 +164,7 @@ fn objects(args: &Args) -> Vec<Json> {
         json!({"apiVersion": version, "kind": "Role", "metadata": metadata(&role), "rules": rules(args)}),
         binding(&role, "Role", &role, &[subject]),
     ]);
+
     // Without `data`, applying the Secret again does not remove the outputs.
     objects.extend(args.output_secret.iter().map(|secret| {
         json!({
@@ -165,6 +172,7 @@ fn objects(args: &Args) -> Vec<Json> {
             "metadata": {"name": secret.name, "namespace": namespace, "annotations": {OUTPUTS_OF: secret.workspace}},
         })
     }));
+
     for (role, subjects) in [
         ("editor", &args.editor),
         ("approver", &args.approver),
@@ -177,8 +185,9 @@ fn objects(args: &Args) -> Vec<Json> {
             objects.push(binding(&role, "ClusterRole", &role, subjects));
         }
     }
+
     for object in &mut objects {
-        object["metadata"]["annotations"][SYNC_WAVE.0] = json!(SYNC_WAVE.1);
+        object["metadata"]["annotations"]["argocd.argoproj.io/sync-wave"] = json!(SYNC_WAVE);
     }
     objects
 }
@@ -194,6 +203,7 @@ fn rules(args: &Args) -> Vec<Json> {
             ("resourceNames", json!(names)),
         ])
     };
+
     let mut rules = vec![
         rule("", &["configmaps"], &["get"], &[]),
         rule("source.toolkit.fluxcd.io", &FLUX_SOURCES, &["get"], &[]),
@@ -202,7 +212,11 @@ fn rules(args: &Args) -> Vec<Json> {
         rules.push(rule("", &["secrets"], &["get"], &args.secret));
     }
     if !args.output_secret.is_empty() {
-        let names = Vec::from_iter(args.output_secret.iter().map(|secret| secret.name.clone()));
+        let names: Vec<_> = args
+            .output_secret
+            .iter()
+            .map(|secret| secret.name.clone())
+            .collect();
         rules.push(rule("", &["secrets"], &["get", "update"], &names));
     }
     if !args.output_configmap.is_empty() {
@@ -251,7 +265,7 @@ mod tests {
         args.create_namespace = true;
         let waves = objects(&args)
             .into_iter()
-            .map(|object| object["metadata"]["annotations"][SYNC_WAVE.0].clone());
+            .map(|object| object["metadata"]["annotations"]["argocd.argoproj.io/sync-wave"].clone());
         assert_eq!(Vec::from_iter(waves), ["-100"; 5]);
     }
 

@@ -4,20 +4,21 @@ use std::time::{Duration, Instant};
 
 use anyhow::bail;
 use ashlar_addr::{ResourceInstance, Target};
-use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationType, escape_line, escape_message};
+use ashlar_api::{
+    Operation, OperationPhase, OperationSpec, OperationType, Workspace, escape_line, escape_message,
+};
 use ashlar_client::operation::create;
 use ashlar_controller::state_slot;
 use ashlar_store::kube::force_unlock;
 use kube::{Api, Client, ResourceExt};
 
 use super::{
-    adopt,
-    cluster::{self, POLL_INTERVAL, api_error, current_user, parse_timeout},
-    decide, find, handover, names,
+    cluster::{self, POLL_INTERVAL, api_error, current_user, parse_timeout, to_error},
+    lifecycle::handover,
+    names,
     output::table,
-    pull_request::lookup,
-    selection::parse_number,
-    state::{self, to_error},
+    review::{decide, pull_request::lookup, selection::parse_number},
+    state::{adopt, contents, find},
 };
 use crate::{commands::unlock, ui::Printer};
 
@@ -88,7 +89,7 @@ pub(super) enum StateCommand {
     /// List the resource instances in the state.
     ///
     /// If you may not get the state's Secrets, the command lists the managed instances in the Workspace's status.
-    List(state::ListArgs),
+    List(contents::ListArgs),
     /// Find the Workspaces that manage an address. The command reads no Secrets, and fails if nothing matches.
     Find(find::Args),
     /// List the earlier versions of the state.
@@ -150,23 +151,25 @@ pub(super) struct Request {
 }
 
 fn parse_import_id(text: &str) -> Result<String, &'static str> {
-    (text != ashlar_api::ID_PLACEHOLDER)
-        .then(|| text.to_owned())
-        .ok_or("replace this placeholder with the ID of the object")
+    if text == ashlar_api::ID_PLACEHOLDER {
+        return Err("replace this placeholder with the ID of the object");
+    }
+    Ok(text.to_owned())
 }
 
 /// The author of a pull request could push another commit with the same abbreviated ID.
 fn parse_commit(text: &str) -> Result<String, &'static str> {
     let is_complete = text.len() == 40 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    is_complete
-        .then(|| text.to_ascii_lowercase())
-        .ok_or("expected the full commit ID: 40 hexadecimal digits")
+    if !is_complete {
+        return Err("expected the full commit ID: 40 hexadecimal digits");
+    }
+    Ok(text.to_ascii_lowercase())
 }
 
 pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> anyhow::Result<()> {
     let mut spec = OperationSpec::default();
     let (request, ty, address) = match command {
-        Command::State(StateCommand::List(args)) => return state::list(&client, &args, printer).await,
+        Command::State(StateCommand::List(args)) => return contents::list(&client, &args, printer).await,
         Command::State(StateCommand::Find(args)) => return find::run(&client, &args, printer).await,
         Command::State(StateCommand::History { name }) => return history(&client, &name, printer).await,
         Command::State(StateCommand::Adopt(args)) => return adopt::run(&client, &args, printer).await,
@@ -221,32 +224,56 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
             (request, OperationType::ForceUnlock, None)
         }
     };
-    let lock_id = spec.lock_id.clone();
-    let workspace = cluster::workspace(&client, &request.name).await?;
+
+    submit(&client, &request, OperationSpec { ty, address, ..spec }, printer).await
+}
+
+/// Creates the Operation, and waits until it ends or needs approval.
+async fn submit(
+    client: &Client,
+    request: &Request,
+    mut spec: OperationSpec,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    let workspace = cluster::workspace(client, &request.name).await?;
     spec.comment.clone_from(&request.comment);
-    let Some(created) = create(&client, &workspace, OperationSpec { ty, address, ..spec }).await? else {
-        let reason = format!(
-            "Namespace {:?} is being deleted, so no Operation can be created.",
-            client.default_namespace()
-        );
-        if ty == OperationType::Cancel && workspace.metadata.deletion_timestamp.is_some() {
-            bail!("{reason} {}", handover::instead_of_cancel(&workspace));
-        }
-        let Some(lock_id) = lock_id else { bail!("{reason}") };
-        printer.note(&format!("{reason} Updating the Lease with your own permissions."));
-        let slot = state_slot(&workspace).map_err(to_error)?;
-        let unlocked = force_unlock(&client, &slot, &lock_id).await.map_err(to_error)?;
-        return unlock::report(unlocked, &slot, &lock_id, printer);
+    let Some(created) = create(client, &workspace, spec.clone()).await? else {
+        return act_without_operation(client, &workspace, &spec, printer).await;
     };
+
     printer.result(&format!("operation.ashlar.dev/{} created\n", created.name_any()));
     if !request.timeout.is_zero() {
-        printer.note(&escape_message(
-            &wait(&client, &created.name_any(), &request).await?,
-        ));
+        let outcome = wait(client, &created.name_any(), request).await?;
+        printer.note(&escape_message(&outcome));
     }
     Ok(())
 }
 
+/// A terminating namespace accepts no Operation. Only a lock can be released without one, so any other request fails.
+async fn act_without_operation(
+    client: &Client,
+    workspace: &Workspace,
+    spec: &OperationSpec,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    let reason = format!(
+        "Namespace {:?} is being deleted, so no Operation can be created.",
+        client.default_namespace()
+    );
+    if spec.ty == OperationType::Cancel && workspace.metadata.deletion_timestamp.is_some() {
+        bail!("{reason} {}", handover::instead_of_cancel(workspace));
+    }
+    let Some(lock_id) = &spec.lock_id else {
+        bail!("{reason}")
+    };
+
+    printer.note(&format!("{reason} Updating the Lease with your own permissions."));
+    let slot = state_slot(workspace).map_err(to_error)?;
+    let unlocked = force_unlock(client, &slot, lock_id).await.map_err(to_error)?;
+    unlock::report(unlocked, &slot, lock_id, printer)
+}
+
+/// Returns the message for the user once the Operation has succeeded or needs approval.
 async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<String> {
     let api = Api::<Operation>::default_namespaced(client.clone());
     let start = Instant::now();
@@ -256,18 +283,18 @@ async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<
         let message = status
             .as_ref()
             .map_or("The operator has not processed it yet.", |status| &status.message);
+
         match status.as_ref().map(|status| status.phase) {
             Some(OperationPhase::Succeeded) => return Ok(message.to_owned()),
             Some(OperationPhase::AwaitingApproval) if is_published(client, &request.name, name).await? => {
                 let workspace = cluster::workspace(client, &request.name).await?;
-                return Ok(
-                    match decide::refer_to_others(&workspace, &current_user(client).await?) {
-                        Some(referral) => {
-                            format!("The Operation continues when its plan is approved. {referral}")
-                        }
-                        None => message.to_owned(),
-                    },
-                );
+                let user = current_user(client).await?;
+                return Ok(match decide::refer_to_others(&workspace, &user) {
+                    Some(referral) => {
+                        format!("The Operation continues when its plan is approved. {referral}")
+                    }
+                    None => message.to_owned(),
+                });
             }
             Some(OperationPhase::Failed | OperationPhase::Skipped) => {
                 bail!("The Operation was not carried out. {message}")
@@ -287,9 +314,8 @@ async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<
 /// The Workspace's status is written after the Operation's, and `approve` reads it.
 async fn is_published(client: &Client, workspace: &str, operation: &str) -> anyhow::Result<bool> {
     let status = cluster::workspace(client, workspace).await?.status;
-    Ok(status
-        .and_then(|status| status.plan?.operation)
-        .is_some_and(|planned| planned.name == operation))
+    let planned = status.and_then(|status| status.plan?.operation);
+    Ok(planned.is_some_and(|planned| planned.name == operation))
 }
 
 async fn history(client: &Client, name: &str, printer: &Printer) -> anyhow::Result<()> {
@@ -300,6 +326,7 @@ async fn history(client: &Client, name: &str, printer: &Printer) -> anyhow::Resu
         )));
         return Ok(());
     }
+
     let versions = status.state_history.iter().map(|version| {
         vec![
             version.serial.to_string(),

@@ -62,9 +62,8 @@ pub(super) struct Listing {
 impl Listing {
     pub(super) fn print(self, args: &ListArgs, namespace: &str, printer: &Printer) {
         match args.output {
-            Some(format @ (ListFormat::Json | ListFormat::Yaml)) => {
-                printer.result(&document(&self.into_json(printer), format == ListFormat::Yaml))
-            }
+            Some(ListFormat::Json) => printer.result(&json_text(&self.into_json(printer))),
+            Some(ListFormat::Yaml) => printer.result(&yaml_text(&self.into_json(printer))),
             _ if self.rows.is_empty() && args.all_namespaces => printer.note("No resources found"),
             _ if self.rows.is_empty() => {
                 printer.note(&format!("No resources found in {namespace} namespace."))
@@ -95,79 +94,90 @@ impl Listing {
             }
             items.push(item);
         }
-        match items.pop_if(|_| self.is_single) {
-            Some(item) => item,
-            None => json!({"apiVersion": "v1", "kind": "List", "items": items}),
+
+        if self.is_single
+            && let Some(item) = items.pop()
+        {
+            return item;
         }
+        json!({"apiVersion": "v1", "kind": "List", "items": items})
     }
 
     fn table(&self, args: &ListArgs, now: Timestamp) -> String {
-        let line = |namespace: &str, name: &str, cells: Vec<&str>, age: &str, wide: Vec<&str>| {
-            let leading = args.all_namespaces.then_some(namespace).into_iter().chain([name]);
-            let trailing = [age]
-                .into_iter()
-                .chain(wide.into_iter().filter(|_| args.output.is_some()));
-            let cells = leading.chain(cells).chain(trailing);
-            Vec::from_iter(cells.map(|cell| {
-                if cell.is_empty() {
-                    "<none>".to_owned()
-                } else {
-                    escape_line(cell)
-                }
-            }))
+        // Selects and escapes the cells of the heading or of a row.
+        let line = |namespace: &str, name: &str, cells: &[&str], age: &str, wide: &[&str]| -> Vec<String> {
+            let mut shown = Vec::new();
+            if args.all_namespaces {
+                shown.push(namespace);
+            }
+            shown.push(name);
+            shown.extend(cells);
+            shown.push(age);
+            if args.output == Some(ListFormat::Wide) {
+                shown.extend(wide);
+            }
+            shown.into_iter().map(format_cell).collect()
         };
-        let columns = self.columns.to_vec();
-        let mut lines = vec![line(
-            "NAMESPACE",
-            "NAME",
-            columns,
-            "AGE",
-            self.wide_columns.to_vec(),
-        )];
+
+        let mut lines = vec![line("NAMESPACE", "NAME", self.columns, "AGE", self.wide_columns)];
         for row in &self.rows {
             let metadata = &row.metadata;
             let age = duration(now.duration_since(metadata.creation_timestamp.0));
-            let cells = row.cells.iter().map(String::as_str).collect();
-            let wide = row.wide.iter().map(String::as_str).collect();
-            lines.push(line(&metadata.namespace, &metadata.name, cells, &age, wide));
+            let cells: Vec<_> = row.cells.iter().map(String::as_str).collect();
+            let wide: Vec<_> = row.wide.iter().map(String::as_str).collect();
+            lines.push(line(&metadata.namespace, &metadata.name, &cells, &age, &wide));
         }
         align(&lines)
     }
 }
 
+fn format_cell(text: &str) -> String {
+    if text.is_empty() {
+        "<none>".to_owned()
+    } else {
+        escape_line(text)
+    }
+}
+
 /// Aligns the rows below their heading.
 pub(super) fn table(heading: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
-    let heading = heading.iter().map(ToString::to_string).collect();
-    align(&Vec::from_iter([heading].into_iter().chain(rows)))
+    let mut lines = vec![heading.iter().map(ToString::to_string).collect()];
+    lines.extend(rows);
+    align(&lines)
 }
 
 fn align(lines: &[Vec<String>]) -> String {
-    let width = |column: usize| {
-        lines
-            .iter()
-            .map(|cells| cells[column].chars().count())
-            .max()
-            .unwrap_or(0)
-    };
-    let widths = Vec::from_iter((0..lines.first().map_or(0, Vec::len)).map(width));
-    let format = |cells: &Vec<String>| {
-        let padded = cells
-            .iter()
-            .zip(&widths)
-            .map(|(cell, width)| format!("{cell}{}", " ".repeat(width + COLUMN_GAP - cell.chars().count())));
-        format!("{}\n", padded.collect::<String>().trim_end())
-    };
-    lines.iter().map(format).collect()
+    let mut widths = vec![0; lines.first().map_or(0, Vec::len)];
+    for cells in lines {
+        for (width, cell) in widths.iter_mut().zip(cells) {
+            *width = cell.chars().count().max(*width);
+        }
+    }
+
+    let mut text = String::new();
+    for cells in lines {
+        let mut line = String::new();
+        for (cell, width) in cells.iter().zip(&widths) {
+            line += cell;
+            line += &" ".repeat(width + COLUMN_GAP - cell.chars().count());
+        }
+        text += line.trim_end();
+        text += "\n";
+    }
+    text
 }
 
-pub(super) fn document(json: &Json, as_yaml: bool) -> String {
-    escape_controls(&if as_yaml {
-        to_yaml(json)
-    } else {
-        format!("{json:#}\n")
-    })
+/// Indented JSON that is safe to print on a terminal.
+pub(super) fn json_text(json: &Json) -> String {
+    escape_controls(&format!("{json:#}\n"))
 }
 
+/// YAML that is safe to print on a terminal.
+pub(super) fn yaml_text(json: &Json) -> String {
+    escape_controls(&to_yaml(json))
+}
+
+/// Rounds down to the largest unit that leaves at least two of it, or three hours.
 pub(super) fn duration(elapsed: SignedDuration) -> String {
     match elapsed.as_secs().max(0) {
         seconds @ ..120 => format!("{seconds}s"),
@@ -178,5 +188,9 @@ pub(super) fn duration(elapsed: SignedDuration) -> String {
 }
 
 pub(super) fn usernames(approvers: &[Approver]) -> String {
-    Vec::from_iter(approvers.iter().map(|approver| &*approver.username)).join(",")
+    let names: Vec<_> = approvers
+        .iter()
+        .map(|approver| approver.username.as_str())
+        .collect();
+    names.join(",")
 }

@@ -52,19 +52,23 @@ fn parse_label(text: &str) -> Result<(String, String), &'static str> {
     Ok((key.to_owned(), value.to_owned()))
 }
 
+/// The PlanPolicies by name.
+type Policies = BTreeMap<String, PlanPolicySpec>;
+
 pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> anyhow::Result<ExitCode> {
     let (mut policies, workspace) = load(&args.filenames)?;
-    let print = |line: &str| printer.result(&(escape_line(line) + "\n"));
     let plan = args.plan.as_deref().map(read_plan).transpose()?;
-    let all_rules = Rules::new(
-        policies.iter().map(|(name, policy)| (&**name, policy)),
-        &workspace.spec.approval,
-    );
+    let print = |line: &str| printer.result(&(escape_line(line) + "\n"));
+
+    let all_rules = rules_of(&policies, &workspace);
     let mut warnings = all_rules.warnings();
-    warnings.extend(plan.iter().flat_map(|plan| misspelled_names(&all_rules, plan)));
+    if let Some(plan) = &plan {
+        warnings.extend(misspelled_names(&all_rules, plan));
+    }
     for warning in &warnings {
         printer.note(&escape_line(&format!("Warning: {warning}.")));
     }
+
     let Some(plan) = plan else {
         print(match warnings.is_empty() {
             true => "The manifests are valid. Pass --plan to evaluate them.",
@@ -72,56 +76,38 @@ pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> a
         });
         return Ok(ExitCode::SUCCESS);
     };
-    let selects = !args.labels.is_empty();
+
     let namespace = namespace
         .or(workspace.metadata.namespace.as_deref())
         .unwrap_or("default");
-    let mut labels = BTreeMap::from_iter(args.labels.clone());
-    labels
-        .entry("kubernetes.io/metadata.name".to_owned())
-        .or_insert(namespace.to_owned());
-    for (name, _) in policies.extract_if(.., |_, policy| selects && covers(policy, &labels) == Ok(false)) {
+    for name in remove_uncovering(&mut policies, &args.labels, namespace) {
         print(&format!(
             "PlanPolicy {name} does not cover a namespace with these labels."
         ));
     }
 
-    let rules = Rules::new(
-        policies.iter().map(|(name, policy)| (&**name, policy)),
-        &workspace.spec.approval,
-    );
+    let rules = rules_of(&policies, &workspace);
     let (results, checks) = rules.evaluate_with_checks(&plan, namespace, &workspace.name_any());
-    results
-        .iter()
-        .for_each(|result| print(&format!("{:?}: {}", result.effect, result.message)));
+    for result in &results {
+        print(&format!("{:?}: {}", result.effect, result.message));
+    }
     for rule in &checks {
         print(&format!(
             "The operator would run the check of rule {rule}. This command does not run it."
         ));
     }
-    for (name, _) in policies.iter().filter(|(_, policy)| policy.freeze) {
-        print(&format!("PlanPolicy {name} blocks all applies."));
+    for delay in delays(&policies, &workspace, args.at.unwrap_or_else(Timestamp::now)) {
+        print(&delay);
     }
-    let lists = policies
-        .iter()
-        .map(|(name, policy)| (format!("PlanPolicy {name}"), &policy.apply_windows));
-    for (origin, windows) in lists.chain([("spec.applyWindows".to_owned(), &workspace.spec.apply_windows)]) {
-        if let Ok(Some(closure)) = closure(windows, args.at.unwrap_or_else(Timestamp::now)) {
-            print(&closure.describe(&origin));
-        }
-    }
-    let ruling = Ruling::strictest(&results, []);
-    let (verdict, code) = if ruling == Ruling::Denied {
-        ("The plan is denied.", DENIED)
-    } else if ruling == Ruling::NeedsApproval {
-        ("The plan needs approval.", NEEDS_APPROVAL)
-    } else if !checks.is_empty() {
-        (
+
+    let (verdict, code) = match Ruling::strictest(&results, []) {
+        Ruling::Denied => ("The plan is denied.", DENIED),
+        Ruling::NeedsApproval => ("The plan needs approval.", NEEDS_APPROVAL),
+        _ if checks.is_empty() => ("No rule denies the plan or requires approval.", 0),
+        _ => (
             "The result depends on the checks. No other rule denies the plan or requires approval.",
             0,
-        )
-    } else {
-        ("No rule denies the plan or requires approval.", 0)
+        ),
     };
     print(verdict);
     if results.iter().any(needs_masked_value) {
@@ -130,13 +116,60 @@ pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> a
     Ok(code.into())
 }
 
+fn rules_of(policies: &Policies, workspace: &Workspace) -> Rules {
+    let policies = policies.iter().map(|(name, policy)| (name.as_str(), policy));
+    Rules::new(policies, &workspace.spec.approval)
+}
+
+/// Removes the policies that do not cover the namespace, and returns their names. Without labels, every policy applies.
+fn remove_uncovering(policies: &mut Policies, labels: &[(String, String)], namespace: &str) -> Vec<String> {
+    if labels.is_empty() {
+        return Vec::new();
+    }
+
+    let mut labels: BTreeMap<_, _> = labels.iter().cloned().collect();
+    labels
+        .entry("kubernetes.io/metadata.name".to_owned())
+        .or_insert(namespace.to_owned());
+    let removed = policies.extract_if(.., |_, policy| covers(policy, &labels) == Ok(false));
+    removed.map(|(name, _)| name).collect()
+}
+
+/// Describes the freezes, and the windows that are closed at `time`.
+fn delays(policies: &Policies, workspace: &Workspace, time: Timestamp) -> Vec<String> {
+    let mut delays = Vec::new();
+    for (name, policy) in policies {
+        if policy.freeze {
+            delays.push(format!("PlanPolicy {name} blocks all applies."));
+        }
+    }
+
+    let of_policies = policies
+        .iter()
+        .map(|(name, policy)| (format!("PlanPolicy {name}"), &policy.apply_windows));
+    let of_workspace = ("spec.applyWindows".to_owned(), &workspace.spec.apply_windows);
+    for (origin, windows) in of_policies.chain([of_workspace]) {
+        if let Ok(Some(closure)) = closure(windows, time) {
+            delays.push(closure.describe(&origin));
+        }
+    }
+    delays
+}
+
 /// A plan's JSON has no schemas, so only a name that resembles one in the plan is suspect.
 fn misspelled_names(rules: &Rules, plan: &Json) -> Vec<String> {
     let lists = ["resource_changes", "action_invocations"].map(|list| plan[list].as_array());
-    let changes = Vec::from_iter(lists.into_iter().flatten().flatten());
-    let [types, providers] = ["type", "provider_name"]
-        .map(|field| BTreeSet::from_iter(changes.iter().filter_map(|change| change[field].as_str())));
-    let [types, providers] = [Vec::from_iter(types), Vec::from_iter(providers)];
+    let changes: Vec<_> = lists.into_iter().flatten().flatten().collect();
+    let distinct_values = |field: &str| -> Vec<&str> {
+        let values: BTreeSet<_> = changes
+            .iter()
+            .filter_map(|change| change[field].as_str())
+            .collect();
+        values.into_iter().collect()
+    };
+    let types = distinct_values("type");
+    let providers = distinct_values("provider_name");
+
     rules.check_names(|name| {
         let similar = match name.kind {
             NameKind::ResourceType => name.intended(&types),
@@ -149,7 +182,8 @@ fn misspelled_names(rules: &Rules, plan: &Json) -> Vec<String> {
                     ["before", "after", "after_unknown"].map(|side| &change["change"][side])
                 });
                 let attributes = sides.filter_map(Json::as_object).flat_map(|object| object.keys());
-                name.intended(&Vec::from_iter(attributes.map(String::as_str)))
+                let attributes: Vec<_> = attributes.map(String::as_str).collect();
+                name.intended(&attributes)
             }
             _ => None,
         }?;
@@ -157,7 +191,8 @@ fn misspelled_names(rules: &Rules, plan: &Json) -> Vec<String> {
     })
 }
 
-fn load(paths: &[PathBuf]) -> anyhow::Result<(BTreeMap<String, PlanPolicySpec>, Workspace)> {
+/// Reads and validates the manifests. If they have no Workspace, a default one takes its place.
+fn load(paths: &[PathBuf]) -> anyhow::Result<(Policies, Workspace)> {
     let documents = manifest::read(paths, |version, kind| {
         version.starts_with("ashlar.dev/") && matches!(kind, "PlanPolicy" | "Workspace")
     })?;
@@ -165,7 +200,10 @@ fn load(paths: &[PathBuf]) -> anyhow::Result<(BTreeMap<String, PlanPolicySpec>, 
         !documents.is_empty(),
         "The input contains no PlanPolicy or Workspace with apiVersion ashlar.dev/v1alpha1."
     );
-    let (mut policies, mut workspaces, mut errors) = (BTreeMap::new(), Vec::new(), Vec::new());
+
+    let mut policies = BTreeMap::new();
+    let mut workspaces = Vec::new();
+    let mut errors = Vec::new();
     for document in &documents {
         let mut mistakes = Vec::new();
         if document.kind == "Workspace" {
@@ -185,6 +223,7 @@ fn load(paths: &[PathBuf]) -> anyhow::Result<(BTreeMap<String, PlanPolicySpec>, 
             errors.push(format!("{} {}: {mistake}", document.kind, document.name));
         }
     }
+
     if !errors.is_empty() {
         bail!("Invalid manifest:{}", bullets(&errors));
     }

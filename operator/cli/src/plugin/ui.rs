@@ -35,16 +35,19 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         .map_err(explain_spawn_error)
         .context("Failed to create a thread")?;
     let (console, server) = LocalConsole::bind(client, args.port).await?;
+
     printer.note("The console is running. Press Enter for a new sign-in link, and Ctrl+C to stop.");
     let link = console.new_link();
     printer.result(&format!("{link}\n"));
     if !args.no_browser {
         drop(thread::Builder::new().spawn(move || open(&link)));
     }
+
     let print_links = async {
         while requests.recv().await.is_some() {
             printer.result(&format!("{}\n", console.new_link()));
         }
+        // The console keeps running after the end of standard input.
         std::future::pending().await
     };
     tokio::select! {

@@ -10,11 +10,7 @@ use ashlar_value::Dialect;
 use kube::Resource;
 use serde_json::{Value as Json, json};
 
-use super::{
-    dependencies,
-    fields::{Fields, Report},
-    input, metadata, runner_pod, state, variables,
-};
+use super::{dependencies, fields::Fields, input, metadata, report::Report, runner_pod, state, variables};
 use crate::plugin::generated::{compact, workspace_violations};
 
 const MAX_INTERVAL: Duration = Duration::from_secs(8760 * 3600);
@@ -34,16 +30,20 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
     if !input::is_supported(&root.required("apiVersion", &mut report)) {
         report.error("apiVersion", "only v1alpha1 and v1alpha2 are supported.");
     }
+    // Taking a field marks it as handled.
     root.raw("kind");
     root.raw("status");
+
     let (Some(metadata), Some(mut spec)) = (
         root.object("metadata", &mut report),
         root.object("spec", &mut report),
     ) else {
         return Err(vec!["metadata and spec must be objects.".to_owned()]);
     };
+
     let metadata = metadata::map(metadata, &mut report);
-    let (name, namespace) = (metadata["name"].as_str(), metadata["namespace"].as_str());
+    let name = metadata["name"].as_str();
+    let namespace = metadata["namespace"].as_str();
     let state = state::locate(&mut spec, name.unwrap_or_default(), namespace, &mut report);
     let variables = variables::map(&mut spec, &mut report);
     let source = source(&mut spec, namespace, &mut report);
@@ -54,6 +54,7 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
     let retry_interval = duration(&mut spec, "retryInterval", 1, &mut report);
     let plan = plan(&mut spec, &mut report);
     let depends_on = dependencies::depends_on(&mut spec, namespace, &mut report);
+
     let mapped = compact([
         ("mode", json!("PlanOnly")),
         ("suspend", json!(state.is_elsewhere)),
@@ -73,9 +74,11 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
         ("env", json!(pod.env)),
         ("execution", pod.execution),
     ]);
+
     describe_approval(&mut spec, &mut report);
     spec.finish(&mut report);
     root.finish(&mut report);
+
     let workspace = json!({
         "apiVersion": Workspace::api_version(&()), "kind": "Workspace", "metadata": metadata, "spec": mapped,
     });
@@ -92,6 +95,7 @@ fn finish(workspace: Json, state: String, mut report: Report) -> Result<Migratio
     if !report.errors.is_empty() {
         return Err(report.errors);
     }
+
     if !report.without_effect.is_empty() {
         let paths = report.without_effect.join(", ");
         report
@@ -114,12 +118,14 @@ fn source(spec: &mut Fields, own_namespace: Option<&str>, report: &mut Report) -
             "a Workspace's path cannot contain \"..\". Name the directory directly.",
         );
     }
+
     let Some(mut reference) = spec.object("sourceRef", report) else {
         report.error("spec.sourceRef", "required field is missing.");
         return Json::Null;
     };
     // The operator discovers the version that Flux serves.
     reference.raw("apiVersion");
+
     let namespace = reference.string("namespace", report);
     if namespace.is_some() && namespace.as_deref() != own_namespace {
         report.note(
@@ -127,6 +133,7 @@ fn source(spec: &mut Fields, own_namespace: Option<&str>, report: &mut Report) -
             "mapped, but a source in another namespace requires the chart value sources.allowCrossNamespaceRefs.",
         );
     }
+
     let mapped = compact([
         ("kind", json!(reference.required("kind", report))),
         ("name", json!(reference.required("name", report))),
@@ -139,8 +146,10 @@ fn source(spec: &mut Fields, own_namespace: Option<&str>, report: &mut Report) -
     ])
 }
 
+/// Maps an interval, and limits it to the range that a Workspace allows.
 fn duration(spec: &mut Fields, name: &str, min_seconds: u64, report: &mut Report) -> Option<String> {
-    let (text, path) = (spec.string(name, report)?, spec.path_of(name));
+    let text = spec.string(name, report)?;
+    let path = spec.path_of(name);
     let limit = match parse_duration(&text) {
         Some(duration) if duration.as_secs() < min_seconds => format!("{min_seconds}s"),
         Some(duration) if duration > MAX_INTERVAL => "8760h".to_owned(),
@@ -153,6 +162,7 @@ fn duration(spec: &mut Fields, name: &str, min_seconds: u64, report: &mut Report
             return None;
         }
     };
+
     report.note(
         &path,
         format!("changed to {limit}, the nearest value that a Workspace allows."),
@@ -165,8 +175,11 @@ fn plan(spec: &mut Fields, report: &mut Report) -> Json {
     targets.sort();
     targets.dedup();
     // Zero selects the default.
-    let parallelism = Some(spec.count("parallelism", report)).filter(|count| *count > 0);
-    compact([("targets", json!(targets)), ("parallelism", json!(parallelism))])
+    let parallelism = spec.count("parallelism", report);
+    compact([
+        ("targets", json!(targets)),
+        ("parallelism", json!((parallelism > 0).then_some(parallelism))),
+    ])
 }
 
 fn describe_approval(spec: &mut Fields, report: &mut Report) {
@@ -176,6 +189,7 @@ fn describe_approval(spec: &mut Fields, report: &mut Report) {
             "mapped to spec.mode. Leave the Workspace in PlanOnly mode.",
         );
     }
+
     let advice = match spec.string("approvePlan", report).as_deref() {
         None => return,
         Some("auto") => {

@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::fields::{Fields, Report};
+use super::{fields::Fields, report::Report};
 use crate::plugin::generated::compact;
 
 pub(super) fn depends_on(spec: &mut Fields, own_namespace: Option<&str>, report: &mut Report) -> Json {
@@ -11,6 +11,7 @@ pub(super) fn depends_on(spec: &mut Fields, own_namespace: Option<&str>, report:
         let namespace = entry
             .string("namespace", report)
             .filter(|namespace| Some(namespace.as_str()) != own_namespace);
+
         let consent = match namespace {
             Some(_) => {
                 " Its spec.outputs.shareWith must list this namespace, which can then read all of its \
@@ -25,6 +26,7 @@ pub(super) fn depends_on(spec: &mut Fields, own_namespace: Option<&str>, report:
              ready.{consent}"
             ),
         );
+
         entry.finish(report);
         compact([("name", json!(name)), ("namespace", json!(namespace))])
     });
@@ -44,6 +46,7 @@ pub(super) fn outputs(spec: &mut Fields, report: &mut Report) -> Json {
              ashlar.dev/outputs-of, and set spec.outputs.secretRef.name to {name}."
         ),
     );
+
     let mut selected = Vec::new();
     let patterns = outputs.strings("outputs", report);
     for pattern in &patterns {
@@ -58,12 +61,14 @@ pub(super) fn outputs(spec: &mut Fields, report: &mut Report) -> Json {
         selected.retain(|(_, other)| *other != key);
         selected.push((name, key));
     }
+
     let include = selected.into_iter().map(|(name, key)| {
         compact([
             ("name", json!(name)),
             ("key", json!((key != name).then_some(key))),
         ])
     });
+
     let labels = outputs.object("labels", report).map(Fields::into_remaining);
     outputs.finish(report);
     // Without type keys, the remaining Terraform objects would read every output as a string.

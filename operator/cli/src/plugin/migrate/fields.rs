@@ -3,25 +3,7 @@
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value as Json};
 
-/// Messages about one object. They name fields, and never quote a value that could be sensitive.
-#[derive(Default)]
-pub(super) struct Report {
-    pub(super) notes: Vec<String>,
-    /// Any error prevents the conversion.
-    pub(super) errors: Vec<String>,
-    /// Paths of the unmapped fields whose value matches what a Workspace already does.
-    pub(super) without_effect: Vec<String>,
-}
-
-impl Report {
-    pub(super) fn note(&mut self, path: &str, message: impl AsRef<str>) {
-        self.notes.push(format!("{path}: {}", message.as_ref()));
-    }
-
-    pub(super) fn error(&mut self, path: &str, message: impl AsRef<str>) {
-        self.errors.push(format!("{path}: {}", message.as_ref()));
-    }
-}
+use super::{report::Report, unmapped};
 
 /// The remaining fields of an object. A null field counts as absent.
 pub(super) struct Fields {
@@ -39,6 +21,7 @@ impl Fields {
         format!("{}.{name}", self.path).trim_start_matches('.').to_owned()
     }
 
+    /// Removes a field, which marks it as handled. The typed methods below do the same, and report a value of another type.
     pub(super) fn raw(&mut self, name: &str) -> Option<Json> {
         self.remaining.remove(name)
     }
@@ -100,7 +83,7 @@ impl Fields {
     /// Lists the fields that were not mapped.
     pub(super) fn finish(self, report: &mut Report) {
         for (name, value) in &self.remaining {
-            super::unmapped::describe(self.path_of(name), value, report);
+            unmapped::describe(self.path_of(name), value, report);
         }
     }
 }

@@ -35,6 +35,7 @@ pub(super) fn from_files(
             files.push(path.clone());
         }
     }
+
     let documents = manifest::read(&files, |version, kind| {
         kind == "Terraform" && version.split('/').next() == Some(GROUP)
     })?;
@@ -44,6 +45,7 @@ pub(super) fn from_files(
          with --recursive.",
         VERSIONS[0]
     );
+
     let objects = documents.iter().map(|document| {
         let mut object = document.node.to_json();
         if let (None, Some(namespace)) = (document.namespace(), namespace) {
@@ -60,23 +62,28 @@ fn manifests_in(directory: &Path, recursive: bool) -> anyhow::Result<Vec<PathBuf
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).with_context(context)? {
         let entry = entry.with_context(context)?;
-        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+        let path = entry.path();
+        let name = entry.file_name().to_string_lossy().into_owned();
         if name.starts_with('.') || name.starts_with("kustomization.") {
             continue;
         }
-        if recursive && entry.file_type().with_context(context)?.is_dir() {
-            files.extend(manifests_in(&path, true)?);
-        } else if [".yaml", ".yml", ".json"]
+
+        let has_extension = [".yaml", ".yml", ".json"]
             .iter()
-            .any(|suffix| name.ends_with(suffix))
-            && path.is_file()
-            && manifest::read_file(&path)?.1.contains(GROUP)
-        {
+            .any(|suffix| name.ends_with(suffix));
+        if recursive && entry.file_type().with_context(context)?.is_dir() {
+            files.extend(manifests_in(&path, recursive)?);
+        } else if has_extension && path.is_file() && mentions_group(&path)? {
             files.push(path);
         }
     }
     files.sort();
     Ok(files)
+}
+
+fn mentions_group(path: &Path) -> anyhow::Result<bool> {
+    let (_, text) = manifest::read_file(path)?;
+    Ok(text.contains(GROUP))
 }
 
 pub(super) async fn from_cluster(
@@ -89,6 +96,7 @@ pub(super) async fn from_cluster(
     let mut objects = list(client, namespace)
         .await
         .with_context(|| format!("Failed to list the Terraform objects in {scope}"))?;
+
     let is_named = |object: &Json, name: &String| object["metadata"]["name"] == **name;
     if let Some(name) = names
         .iter()
@@ -96,6 +104,7 @@ pub(super) async fn from_cluster(
     {
         bail!("Terraform {name:?} was not found in {scope}.");
     }
+
     objects.retain(|object| names.is_empty() || names.iter().any(|name| is_named(object, name)));
     ensure!(!objects.is_empty(), "No Terraform objects were found in {scope}.");
     Ok(objects)
@@ -106,6 +115,7 @@ async fn list(client: &Client, namespace: Option<&str>) -> anyhow::Result<Vec<Js
     struct List {
         items: Vec<Json>,
     }
+
     let scope = namespace
         .map(|name| format!("namespaces/{name}/"))
         .unwrap_or_default();

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value as Json, json};
 
-use super::fields::{Fields, Report};
+use super::{fields::Fields, report::Report};
 use crate::plugin::generated::compact;
 
 /// Prefixes of label and annotation keys. With these, a GitOps tool could prune the Workspace as one of its own
@@ -44,6 +44,7 @@ pub(super) fn map(mut metadata: Fields, report: &mut Report) -> Json {
             "not mapped: another object owns this one, and may create it again. Change the owner's template instead.",
         );
     }
+
     compact([
         ("name", json!(metadata.required("name", report))),
         ("namespace", json!(metadata.string("namespace", report))),
@@ -58,8 +59,10 @@ fn copy(metadata: &mut Fields, name: &str, report: &mut Report) -> Json {
         .into_iter()
         .flatten()
         .partition(|(key, _)| NOT_COPIED.iter().any(|prefix| key.starts_with(prefix)));
+
     if !dropped.is_empty() {
-        let keys = Vec::from_iter(dropped.keys().map(String::as_str)).join(", ");
+        let keys: Vec<_> = dropped.keys().map(String::as_str).collect();
+        let keys = keys.join(", ");
         report.note(
             &metadata.path_of(name),
             format!(

@@ -5,6 +5,7 @@ mod dependencies;
 mod fields;
 mod input;
 mod metadata;
+mod report;
 mod runner_pod;
 mod state;
 #[cfg(test)]
@@ -59,8 +60,11 @@ pub(super) async fn run(
     } else {
         input::from_files(&args.filenames, args.recursive, namespace)?
     };
+
     let note = |line: &str| printer.note(&escape_line(line));
-    let (mut states, mut failures) = (BTreeMap::new(), 0);
+    // The object that uses each state Secret, by the Secret's namespace and name.
+    let mut states = BTreeMap::new();
+    let mut failures = 0;
     for object in &objects {
         let name = display_name(object);
         if metadata::is_branch_plan(object) {
@@ -69,6 +73,7 @@ pub(super) async fn run(
             ));
             continue;
         }
+
         match convert(object, args.dialect) {
             Ok(Migration {
                 workspace,
@@ -79,7 +84,10 @@ pub(super) async fn run(
                 note(&format!(
                     "Terraform {name}: converted to a PlanOnly Workspace with the state Secret {state}."
                 ));
-                notes.iter().for_each(|line| note(&format!("  - {line}")));
+                for line in &notes {
+                    note(&format!("  - {line}"));
+                }
+
                 let namespace = object["metadata"]["namespace"].as_str();
                 if let Some(other) = states.insert((namespace, state), name) {
                     note(&format!(
@@ -90,10 +98,13 @@ pub(super) async fn run(
             Err(errors) => {
                 failures += 1;
                 note(&format!("Terraform {name}: not converted."));
-                errors.iter().for_each(|line| note(&format!("  - {line}")));
+                for line in &errors {
+                    note(&format!("  - {line}"));
+                }
             }
         }
     }
+
     if !states.is_empty() {
         note(NEXT_STEPS);
     }
@@ -107,5 +118,6 @@ pub(super) async fn run(
 
 fn display_name(object: &Json) -> String {
     let parts = ["namespace", "name"].map(|field| object["metadata"][field].as_str());
-    Vec::from_iter(parts.into_iter().flatten()).join("/")
+    let parts: Vec<_> = parts.into_iter().flatten().collect();
+    parts.join("/")
 }

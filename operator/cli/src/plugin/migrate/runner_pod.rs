@@ -2,10 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::{
-    fields::{Fields, Report},
-    variables::upsert,
-};
+use super::{fields::Fields, report::Report, variables::upsert};
 use crate::plugin::generated::{compact, is_empty, is_variable_name};
 
 /// Prefixes of the variables that configure the Terraform or OpenTofu binary.
@@ -29,6 +26,7 @@ pub(super) fn map(spec: &mut Fields, report: &mut Report) -> RunnerPod {
     let Some(mut template) = spec.object("runnerPodTemplate", report) else {
         return mapped;
     };
+
     if let Some(mut pod) = template.object("spec", report) {
         for variable in pod.objects("env", report) {
             if let Some(entry) = env_entry(variable, report) {
@@ -54,6 +52,7 @@ fn execution(pod: &mut Fields, report: &mut Report) -> Json {
         ("resources", json!(resources)),
         ("tolerations", json!(pod.raw("tolerations"))),
     ]);
+
     if !is_empty(&execution) {
         report.note(
             &pod.path,
@@ -67,24 +66,36 @@ fn execution(pod: &mut Fields, report: &mut Report) -> Json {
 fn env_entry(mut variable: Fields, report: &mut Report) -> Option<Json> {
     let name = variable.required("name", report);
     let value = variable.string("value", report).unwrap_or_default();
-    let entry = match variable.raw("valueFrom") {
-        _ if CLI_VARIABLES.iter().any(|prefix| name.starts_with(prefix)) => Err(match &*name {
-            "TF_ENCRYPTION" => {
-                "Ashlar cannot read a state that OpenTofu has encrypted. Decrypt the state first."
-            }
-            _ => "it configures a binary that Ashlar does not run. See spec.plan and spec.moduleCredentials.",
-        }),
-        _ if !is_variable_name(&name) => Err("use a name of letters, digits and underscores."),
-        None => Ok(json!({"name": name, "value": value})),
-        Some(source) if source.get("secretKeyRef").is_some() || source.get("configMapKeyRef").is_some() => {
-            Ok(json!({"name": name, "valueFrom": source}))
-        }
-        Some(_) => Err("only Secret and ConfigMap keys can be referenced. Set a literal value in spec.env."),
-    };
+    let source = variable.raw("valueFrom");
+    let entry = map_variable(&name, &value, source);
+
     if let Err(advice) = entry {
         let path = format!("{} ({name})", variable.path);
         report.note(&path, format!("not mapped: {advice}"));
     }
     variable.finish(report);
     entry.ok()
+}
+
+/// The entry of `spec.env`, or the advice for a variable that cannot have one.
+fn map_variable(name: &str, value: &str, source: Option<Json>) -> Result<Json, &'static str> {
+    if name == "TF_ENCRYPTION" {
+        return Err("Ashlar cannot read a state that OpenTofu has encrypted. Decrypt the state first.");
+    }
+    if CLI_VARIABLES.iter().any(|prefix| name.starts_with(prefix)) {
+        return Err(
+            "it configures a binary that Ashlar does not run. See spec.plan and spec.moduleCredentials.",
+        );
+    }
+    if !is_variable_name(name) {
+        return Err("use a name of letters, digits and underscores.");
+    }
+
+    match source {
+        None => Ok(json!({"name": name, "value": value})),
+        Some(source) if source.get("secretKeyRef").is_some() || source.get("configMapKeyRef").is_some() => {
+            Ok(json!({"name": name, "valueFrom": source}))
+        }
+        Some(_) => Err("only Secret and ConfigMap keys can be referenced. Set a literal value in spec.env."),
+    }
 }

@@ -6,7 +6,7 @@
 use ashlar_api::shell_word;
 use ashlar_store::kube::Slot;
 
-use super::fields::{Fields, Report};
+use super::{fields::Fields, report::Report};
 
 pub(super) struct StateLocation {
     pub(super) workspace: String,
@@ -34,6 +34,8 @@ pub(super) fn locate(
         suffix: name.to_owned(),
         is_elsewhere: false,
     };
+
+    // The path of each field that suggests another location, and why it does.
     let mut evidence = Vec::new();
     if spec.raw("cloud").is_some() {
         evidence.push((
@@ -52,6 +54,7 @@ pub(super) fn locate(
         let is_in_cluster = backend.bool("inClusterConfig", report);
         let has_kubeconfig = backend.string("configPath", report).is_some();
         let is_custom = backend.string("customConfiguration", report).is_some();
+
         if backend.bool("disable", report) {
             evidence.push(("spec.backendConfig.disable", "the module selects its own backend"));
         } else if is_custom {
@@ -78,6 +81,7 @@ pub(super) fn locate(
         location.suffix = suffix.unwrap_or(location.suffix);
         backend.finish(report);
     }
+
     location.is_elsewhere = !evidence.is_empty();
     for (path, reason) in evidence {
         report.note(path, format!("not mapped: {reason}."));

@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use super::fields::Report;
+use super::report::Report;
 use crate::plugin::generated::is_empty;
 
 const BACKOFF: &str = "a failed run is retried without limit, and the delay doubles up to one hour. Adjust \

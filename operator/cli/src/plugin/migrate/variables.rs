@@ -2,7 +2,7 @@
 
 use serde_json::{Value as Json, json};
 
-use super::fields::{Fields, Report};
+use super::{fields::Fields, report::Report};
 use crate::plugin::generated::{compact, relative_path};
 
 #[derive(Default)]
@@ -32,6 +32,7 @@ pub(super) fn map(spec: &mut Fields, report: &mut Report) -> Variables {
         Some(values) => variables.named.push(json!({"name": "values", "value": values})),
         None => {}
     }
+
     for mut variable in spec.objects("vars", report) {
         let name = variable.required("name", report);
         let entry = match variable.raw("value") {
@@ -48,6 +49,7 @@ pub(super) fn map(spec: &mut Fields, report: &mut Report) -> Variables {
         }
         variable.finish(report);
     }
+
     for reference in spec.objects("varsFrom", report) {
         add_reference(reference, &mut variables, report);
     }
@@ -76,17 +78,17 @@ pub(super) fn files(
         .collect()
 }
 
+/// Maps one entry of `varsFrom`: a whole Secret or ConfigMap, or each of its `varsKeys`.
 fn add_reference(mut reference: Fields, variables: &mut Variables, report: &mut Report) {
-    let (kind, name) = (
-        reference.required("kind", report),
-        reference.required("name", report),
-    );
+    let kind = reference.required("kind", report);
+    let name = reference.required("name", report);
     let optional = reference.bool("optional", report);
     let selector = match &*kind {
         "Secret" => "secretKeyRef",
         "ConfigMap" => "configMapKeyRef",
         _ => return report.error(&reference.path_of("kind"), "expected Secret or ConfigMap."),
     };
+
     let keys = reference.strings("varsKeys", report);
     if keys.is_empty() {
         let entry = [
@@ -96,7 +98,11 @@ fn add_reference(mut reference: Fields, variables: &mut Variables, report: &mut 
         ];
         variables.from.push(compact(entry));
         if !variables.named.is_empty() {
-            let names = Vec::from_iter(variables.named.iter().filter_map(|entry| entry["name"].as_str()));
+            let names: Vec<_> = variables
+                .named
+                .iter()
+                .filter_map(|entry| entry["name"].as_str())
+                .collect();
             report.note(
                 &reference.path,
                 format!(
@@ -107,6 +113,7 @@ fn add_reference(mut reference: Fields, variables: &mut Variables, report: &mut 
             );
         }
     }
+
     for pattern in &keys {
         let (key, variable) = pattern.split_once(':').unwrap_or((pattern, pattern));
         if key.is_empty() || variable.is_empty() || variable.contains(':') {
@@ -115,13 +122,15 @@ fn add_reference(mut reference: Fields, variables: &mut Variables, report: &mut 
                 "expected entries of the form KEY or KEY:VARIABLE.",
             );
         }
+
         let source = compact([
             ("name", json!(name)),
             ("key", json!(key)),
             ("optional", json!(optional)),
         ]);
         let entry = json!({"name": variable, "valueFrom": {selector: source}});
-        if upsert(&mut variables.named, entry) && (optional || kind == "ConfigMap") {
+        let has_replaced = upsert(&mut variables.named, entry);
+        if has_replaced && (optional || kind == "ConfigMap") {
             report.note(
                 &reference.path,
                 format!(

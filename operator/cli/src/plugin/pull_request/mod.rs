@@ -1,6 +1,0 @@
-//! The commands with `--pull-request`. `lookup` reads the objects, and `previews` interprets them without I/O.
-
-pub(super) mod decide;
-pub(super) mod lookup;
-pub(super) mod plan;
-mod previews;

@@ -1,0 +1,143 @@
+//! `kubectl ashlar dismiss`: ends the holds of rejected previews, with a PlanApproval for each.
+
+use anyhow::{Context, ensure};
+use ashlar_api::{ApprovalDecision, Hold, PlanApproval, Workspace, escape_line};
+use ashlar_client::approval;
+use ashlar_status::StatusView;
+use kube::{Client, ResourceExt};
+
+use super::{
+    approvals::{self, MAX_POLLS},
+    prompt::ask,
+    selection::parse_number,
+};
+use crate::{
+    plugin::{
+        cluster::{self, POLL_INTERVAL, current_user},
+        names,
+    },
+    ui::Printer,
+};
+
+#[derive(clap::Args)]
+pub(in crate::plugin) struct Args {
+    /// Name of the Workspace.
+    #[arg(value_parser = names::parse)]
+    name: String,
+    /// Dismiss only the rejections of this pull request.
+    #[arg(long, value_name = "NUMBER", value_parser = parse_number)]
+    pull_request: Option<i64>,
+    /// Do not ask for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+    /// Reason for the decision, which is recorded with it.
+    #[arg(short = 'm', long)]
+    comment: Option<String>,
+}
+
+pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
+    let workspace = cluster::workspace(&client, &args.name).await?;
+    let holds: Vec<_> = selected(&workspace, args.pull_request).collect();
+    let origin = args
+        .pull_request
+        .map(|number| format!(" of pull request {number}"));
+    ensure!(
+        !holds.is_empty(),
+        "Workspace {:?} has no hold from a rejected preview{}. Other holds end when you approve a plan.",
+        args.name,
+        origin.unwrap_or_default()
+    );
+
+    let user = current_user(&client).await?;
+    let mut objects = Vec::new();
+    for hold in &holds {
+        let mut object = approval::new(
+            &workspace,
+            None,
+            &user,
+            ApprovalDecision::Approve,
+            &hold.digest(),
+            None,
+        );
+        object.spec.comment.clone_from(&args.comment);
+        approvals::check_permission(&client, &object).await?;
+        printer.result(&describe(hold));
+        objects.push(object);
+    }
+
+    if let Some(plan) = StatusView::of(&workspace).pending_plan() {
+        printer.note(&escape_line(&format!(
+            "Warning: A plan is pending ({}). Under an automatic approval policy, it may be applied immediately.",
+            plan.summary.text
+        )));
+    }
+    if !args.yes {
+        let answer = ask(
+            "Do you want to leave these changes to the approval policy again?",
+            printer,
+        )?;
+        let is_confirmed =
+            answer.context("Nothing was dismissed, because there is no input. In a script, use --yes.")?;
+        ensure!(is_confirmed, "Nothing was dismissed.");
+    }
+
+    for object in &objects {
+        let created = approvals::create(&client, object).await?;
+        printer.result(&format!(
+            "planapproval.ashlar.dev/{} created\n",
+            created.name_any()
+        ));
+    }
+
+    if await_release(&client, args, &objects).await? {
+        printer.note("The changes are no longer held.");
+        return Ok(());
+    }
+    printer.note(match workspace.spec.approval.require {
+        Some(_) => {
+            "Your dismissal is recorded. The changes stay held until the user who rejected them, or enough approvers for \
+             spec.approval.require, have dismissed them."
+        }
+        None => "Your dismissal is recorded. The operator counts it when it is running and no plan or apply is in progress.",
+    });
+    Ok(())
+}
+
+/// Waits until the holds that `dismissals` name have ended. Returns whether they have.
+async fn await_release(client: &Client, args: &Args, dismissals: &[PlanApproval]) -> anyhow::Result<bool> {
+    let is_dismissed = |hold: &Hold| {
+        dismissals
+            .iter()
+            .any(|object| object.spec.digest == hold.digest())
+    };
+    for _ in 0..MAX_POLLS {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let current = cluster::workspace(client, &args.name).await?;
+        if !selected(&current, args.pull_request).any(is_dismissed) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The holds of rejected previews, of one pull request or of all.
+fn selected(workspace: &Workspace, number: Option<i64>) -> impl Iterator<Item = &Hold> {
+    let holds = workspace.status.iter().flat_map(|status| &status.holds);
+    // The name of a PullRequest ends in its number.
+    let suffix = number.map(|number| format!("-{number}")).unwrap_or_default();
+    holds.filter(move |hold| hold.rejected_previews().any(|(name, _)| name.ends_with(&suffix)))
+}
+
+fn describe(hold: &Hold) -> String {
+    let requests: Vec<_> = hold.rejected_previews().map(|(name, _)| name).collect();
+    let user = hold.user.as_deref().unwrap_or("several users");
+
+    let mut lines = vec![format!(
+        "Rejected by {user} on PullRequest {}:",
+        requests.join(", ")
+    )];
+    for (action, addresses) in &hold.changes {
+        lines.extend(addresses.iter().map(|address| format!("  {action} {address}")));
+    }
+    lines.iter().map(|line| escape_line(line) + "\n").collect()
+}

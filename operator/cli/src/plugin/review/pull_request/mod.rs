@@ -1,0 +1,6 @@
+//! The commands with `--pull-request`. `lookup` reads the objects, and `previews` interprets them without I/O.
+
+pub(super) mod decide;
+pub(in crate::plugin) mod lookup;
+pub(super) mod plan;
+mod previews;

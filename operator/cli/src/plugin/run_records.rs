@@ -1,0 +1,41 @@
+//! Lists the Runs of Workspaces, for `runs`, `logs` and `explain`.
+
+use ashlar_api::{PULL_REQUEST_LABEL, Run, RunReport, RunSpec, WORKSPACE_LABEL};
+use kube::{Client, api::ListParams};
+use serde::Deserialize;
+use serde_json::value::RawValue;
+
+use super::{
+    cluster::{self, Scope, decode},
+    output::Metadata,
+};
+
+/// The fields of a Run that the commands show.
+#[derive(Deserialize)]
+pub(super) struct RunRecord {
+    pub(super) metadata: Metadata,
+    pub(super) spec: RunSpec,
+    #[serde(default)]
+    pub(super) status: RunReport,
+}
+
+/// Returns the Workspaces' own Runs, oldest first, each with its JSON text.
+pub(super) async fn list(
+    client: &Client,
+    workspace_uid: Option<&str>,
+    scope: Scope,
+) -> anyhow::Result<Vec<(RunRecord, Box<RawValue>)>> {
+    // The Run of a preview has only the label of its PullRequest.
+    let selector = match workspace_uid {
+        Some(uid) => format!("{WORKSPACE_LABEL}={uid}"),
+        None => format!("!{PULL_REQUEST_LABEL}"),
+    };
+    let objects = cluster::list::<Run>(client, scope, &ListParams::default().labels(&selector)).await?;
+
+    let mut runs: Vec<(RunRecord, _)> = objects
+        .into_iter()
+        .filter_map(|object| Some((decode(&object)?, object)))
+        .collect();
+    runs.sort_by_key(|(record, _)| record.spec.requested_at.0);
+    Ok(runs)
+}

@@ -1,0 +1,83 @@
+//! Combines the record of an adopted state with the holds of the Workspace that adopts it.
+//!
+//! The *record* is the JSON object that the operator stores with a state. It has a copy of the holds, and their version.
+
+use serde_json::{Map, Value as Json, json};
+
+const HOLDS: &str = "holds";
+const HOLDS_VERSION_KEY: &str = "holdsVersion";
+
+/// Adds the holds in `existing` to `adopted`, and preserves all other fields, including those of a newer operator.
+///
+/// The operator takes holds from a state only if their version is higher than `status_version`, and then adds those of the status.
+pub(super) fn merge(adopted: Option<&str>, existing: Option<&str>, status_version: i32) -> Option<String> {
+    let parse = |text: Option<&str>| serde_json::from_str::<Map<String, Json>>(text?).ok();
+    let Some(mut record) = parse(adopted) else {
+        return existing.map(str::to_owned);
+    };
+
+    let existing = parse(existing).unwrap_or_default();
+    let existing_version = version(&existing).max(status_version.into());
+    if existing_version == 0 {
+        return adopted.map(str::to_owned);
+    }
+
+    let mut all = holds(&record);
+    for hold in holds(&existing) {
+        if !all.contains(&hold) {
+            all.push(hold);
+        }
+    }
+
+    let next = version(&record)
+        .max(existing_version)
+        .saturating_add(1)
+        .min(i32::MAX.into());
+    record.insert(HOLDS.to_owned(), Json::Array(all));
+    record.insert(HOLDS_VERSION_KEY.to_owned(), json!(next));
+    Some(Json::Object(record).to_string())
+}
+
+fn version(record: &Map<String, Json>) -> i64 {
+    record.get(HOLDS_VERSION_KEY).and_then(Json::as_i64).unwrap_or(0)
+}
+
+fn holds(record: &Map<String, Json>) -> Vec<Json> {
+    record
+        .get(HOLDS)
+        .and_then(Json::as_array)
+        .cloned()
+        .unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn both_sides_keep_their_holds() {
+        let record =
+            |holds: &[&str], version: i32| json!({"future": true, HOLDS: holds, HOLDS_VERSION_KEY: version});
+        let existing = json!({HOLDS: ["a", "b"], HOLDS_VERSION_KEY: 3, "providers": []});
+        for (adopted, existing, status_version, expected) in [
+            (record(&["a"], 2), Json::Null, 0, record(&["a"], 2)),
+            (record(&["a"], 2), Json::Null, 5, record(&["a"], 6)),
+            (record(&["a"], 2), existing.clone(), 0, record(&["a", "b"], 4)),
+            (
+                record(&["c"], 7),
+                existing.clone(),
+                4,
+                record(&["c", "a", "b"], 8),
+            ),
+            (Json::Null, existing.clone(), 3, existing),
+        ] {
+            let text = |record: &Json| (!record.is_null()).then(|| record.to_string());
+            let merged = merge(
+                text(&adopted).as_deref(),
+                text(&existing).as_deref(),
+                status_version,
+            );
+            assert_eq!(serde_json::from_str::<Json>(&merged.unwrap()).unwrap(), expected);
+        }
+    }
+}
