@@ -1,4 +1,4 @@
-//! The evidence that a Workspace is about to have an event. Pure.
+//! What a Workspace is doing, from which `waves` predicts whether it is about to have an event. Pure.
 
 use ashlar_api::{Source, Workspace};
 use ashlar_status::{ReasonClass, StatusView, Wait};
@@ -69,6 +69,7 @@ fn phase(view: StatusView<'_>) -> Phase {
     }
 }
 
+/// A hash that Workspaces share if they follow the same branch, tag or artifact. `None` for a source that is not fetched.
 fn followed(source: &Source, namespace: &str) -> Option<u32> {
     let identity = match (&source.git, &source.oci, &source.source_ref) {
         (Some(git), _, _) => json!([

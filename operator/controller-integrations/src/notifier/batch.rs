@@ -12,7 +12,7 @@ use ashlar_api::{Notification, NotifierEvent};
 use jiff::Timestamp;
 
 use super::{
-    facts::Facts,
+    facts::WorkspaceFacts,
     outbox::is_full,
     waves::{Remainder, Wave, Waves},
 };
@@ -24,7 +24,11 @@ const MAX_STALL: Duration = Duration::from_secs(3600);
 const STALL_PER_WORKSPACE: Duration = Duration::from_secs(60);
 
 /// The messages that are held together.
-type Group = (Wave, NotifierEvent);
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Group {
+    wave: Wave,
+    event: NotifierEvent,
+}
 
 #[derive(Default)]
 pub(super) struct Batcher {
@@ -35,68 +39,104 @@ pub(super) struct Batcher {
     first: BTreeMap<Group, Option<String>>,
     /// When each Workspace first had the event of a group. A repetition does not extend the wait.
     joined: BTreeMap<(Group, String), Timestamp>,
+    /// The groups whose messages are not sent yet.
     held: BTreeSet<Group>,
 }
 
 impl Batcher {
-    /// The first `stored` messages were queued before this observation. Returns when to observe again.
+    /// Decides which groups are held. Returns when to observe again.
+    ///
+    /// The first `stored` messages were queued before this observation. `expected` names the Workspaces with a message in its
+    /// grace period.
     pub(super) fn observe(
         &mut self,
         outbox: &[Notification],
         stored: usize,
-        workspaces: &BTreeMap<String, Facts>,
+        workspaces: &BTreeMap<String, WorkspaceFacts>,
         expected: &BTreeSet<&str>,
         now: Timestamp,
     ) -> Option<Timestamp> {
-        let known = std::mem::take(&mut self.groups);
-        let messages = || outbox.iter().filter(|message| !message.reminder);
-        let new = messages().filter(|message| !known.contains_key(&message.id));
+        let new = outbox
+            .iter()
+            .filter(|message| !message.reminder && !self.groups.contains_key(&message.id));
         let reporting = new.map(|message| message.workspace.as_str()).collect();
         self.waves.observe(workspaces, &reporting, expected, now);
+        let members = self.assign_groups(outbox);
+
+        // Forget the waves that have ended.
+        let remainders = self.waves.remainders();
+        self.first.retain(|group, _| remainders.contains_key(&group.wave));
+        self.joined
+            .retain(|(group, _), _| remainders.contains_key(&group.wave));
+
+        // A full outbox releases its largest group.
+        let largest = members.iter().max_by_key(|(_, messages)| messages.len());
+        let overflowing = if is_full(outbox) {
+            largest.map(|(group, _)| *group)
+        } else {
+            None
+        };
+
+        self.held.clear();
+        let mut due = Vec::new();
+        for (group, messages) in members {
+            let Some(remainder) = remainders.get(&group.wave) else {
+                continue;
+            };
+            let is_urgent = self.is_urgent(group, &messages, &outbox[..stored]);
+            let times = self.join_times(group, &messages);
+            let stalls_at = stall_time(group.wave, remainder, &times);
+
+            if !is_urgent && overflowing != Some(group) && now < stalls_at {
+                self.held.insert(group);
+                due.push(stalls_at);
+                due.extend(remainder.shrinks_at);
+            }
+        }
+        due.into_iter().min()
+    }
+
+    /// Returns the messages of each group. A message stays in the group that it first had.
+    fn assign_groups<'a>(&mut self, outbox: &'a [Notification]) -> BTreeMap<Group, Vec<&'a Notification>> {
+        let known = std::mem::take(&mut self.groups);
 
         let mut members = BTreeMap::<Group, Vec<&Notification>>::new();
-        for message in messages() {
-            let current = || Some((self.waves.wave_of(&message.workspace)?, message.event));
+        for message in outbox.iter().filter(|message| !message.reminder) {
+            let current = || {
+                let wave = self.waves.wave_of(&message.workspace)?;
+                Some(Group {
+                    wave,
+                    event: message.event,
+                })
+            };
             if let Some(group) = known.get(&message.id).copied().or_else(current) {
                 self.groups.insert(message.id.clone(), group);
                 members.entry(group).or_default().push(message);
             }
         }
-        let largest = members.iter().max_by_key(|(_, messages)| messages.len());
-        let overflowing = largest.map(|(group, _)| *group).filter(|_| is_full(outbox));
-        let remainders = self.waves.remainders();
-        self.first.retain(|(wave, _), _| remainders.contains_key(wave));
-        self.joined
-            .retain(|((wave, _), _), _| remainders.contains_key(wave));
-        self.held.clear();
-        let mut due = Vec::new();
-        for (group, messages) in members {
-            let Some(remainder) = remainders.get(&group.0) else {
-                continue;
-            };
-            let first = self.first.entry(group).or_insert_with(|| {
-                let was_held = messages
-                    .get(1)
-                    .is_some_and(|second| outbox[..stored].contains(second));
-                messages
-                    .first()
-                    .filter(|_| !was_held)
-                    .map(|message| message.workspace.clone())
-            });
-            let is_urgent = messages
-                .iter()
-                .any(|message| message.attempts > 0 || first.as_ref() == Some(&message.workspace));
-            let times = Vec::from_iter(messages.iter().map(|message| {
-                let key = (group, message.workspace.clone());
-                *self.joined.entry(key).or_insert(message.time.0)
-            }));
-            let stalls_at = stall_time(group.0, remainder, &times);
-            if !is_urgent && overflowing != Some(group) && now < stalls_at {
-                self.held.insert(group);
-                due.extend(remainder.shrinks_at.into_iter().chain([stalls_at]));
-            }
-        }
-        due.into_iter().min()
+        members
+    }
+
+    /// Whether the group has a message of its first Workspace, or one that is being retried.
+    fn is_urgent(&mut self, group: Group, messages: &[&Notification], stored: &[Notification]) -> bool {
+        let first = self.first.entry(group).or_insert_with(|| match messages {
+            // An earlier task held these messages, so it has reported the first Workspace.
+            [_, second, ..] if stored.contains(second) => None,
+            _ => messages.first().map(|message| message.workspace.clone()),
+        });
+
+        messages
+            .iter()
+            .any(|message| message.attempts > 0 || first.as_ref() == Some(&message.workspace))
+    }
+
+    /// When the Workspace of each message joined the group.
+    fn join_times(&mut self, group: Group, messages: &[&Notification]) -> Vec<Timestamp> {
+        let times = messages.iter().map(|message| {
+            let key = (group, message.workspace.clone());
+            *self.joined.entry(key).or_insert(message.time.0)
+        });
+        times.collect()
     }
 
     /// The IDs of the messages for the next request, as of the last observation.
@@ -106,21 +146,25 @@ impl Batcher {
         let Some(due) = outbox.iter().position(is_due) else {
             return BTreeSet::new();
         };
-        // A message releases those that it overrides.
-        let first = outbox[..due].iter().rfold(&outbox[due], |later, earlier| {
-            match earlier.workspace == later.workspace && overridden(later.event).contains(&earlier.event) {
-                true => earlier,
-                false => later,
+
+        // A message releases the earlier ones that it overrides, and the earliest of those is sent first.
+        let mut first = &outbox[due];
+        for earlier in outbox[..due].iter().rev() {
+            if earlier.workspace == first.workspace && overridden(first.event).contains(&earlier.event) {
+                first = earlier;
             }
-        });
-        let (mut batch, mut skipped) = (BTreeSet::new(), BTreeSet::new());
+        }
+
+        let mut batch = BTreeSet::new();
+        let mut skipped = BTreeSet::new();
         for message in outbox {
-            if (message.event, message.reminder) == (first.event, first.reminder)
-                && (is_due(message) || group(message) == group(first))
-                && !overridden(message.event)
-                    .iter()
-                    .any(|event| skipped.contains(&(&message.workspace, *event)))
-            {
+            let is_same_kind = message.event == first.event && message.reminder == first.reminder;
+            let is_released = is_due(message) || group(message) == group(first);
+            let would_overtake = overridden(message.event)
+                .iter()
+                .any(|event| skipped.contains(&(&message.workspace, *event)));
+
+            if is_same_kind && is_released && !would_overtake {
                 batch.insert(message.id.clone());
             } else {
                 skipped.insert((&message.workspace, message.event));
@@ -135,10 +179,9 @@ fn stall_time(wave: Wave, remainder: &Remainder, times: &[Timestamp]) -> Timesta
     let latest = times.iter().copied().max().unwrap_or(wave);
     let began = times.iter().copied().fold(wave, Timestamp::min);
     let age = latest.duration_since(began).unsigned_abs();
-    latest
-        + (2 * age)
-            .max(STALL_PER_WORKSPACE * remainder.working)
-            .clamp(MIN_STALL, MAX_STALL)
+
+    let patience = (2 * age).max(STALL_PER_WORKSPACE * remainder.working);
+    latest + patience.clamp(MIN_STALL, MAX_STALL)
 }
 
 /// The earlier events of a Workspace that would mislead a reader if they arrived after this one.

@@ -13,8 +13,9 @@ use super::{activity::Activity, gate::Gate, health::Health, record::hash};
 const MAX_REVISION_BYTES: usize = 160;
 
 #[derive(Clone, Debug)]
-pub(super) struct Facts {
+pub(super) struct WorkspaceFacts {
     pub(super) uid: String,
+    /// The object's resource version.
     version: Option<u64>,
     pub(super) created_at: Timestamp,
     pub(super) activity: Activity,
@@ -65,7 +66,7 @@ pub(super) struct Apply {
     pub(super) drift: Option<Resources>,
 }
 
-impl Facts {
+impl WorkspaceFacts {
     pub(super) fn of(workspace: &Workspace) -> Self {
         let metadata = &workspace.metadata;
         let view = StatusView::of(workspace);
@@ -74,6 +75,7 @@ impl Facts {
         let source = status.source.as_ref();
         let unfetched = source.and_then(|source| source.failure.as_ref()?.revision.as_deref());
         let revision = unfetched.or_else(|| source?.revision.as_deref());
+
         let version = metadata.resource_version.as_ref();
         let created_at = metadata.creation_timestamp.as_ref();
         let plan = status.plan.as_ref();
@@ -106,6 +108,7 @@ fn details(status: &WorkspaceStatus, plan: &PlanStatus) -> Details {
     let is_current = inputs.is_some_and(|inputs| inputs.digest == plan.basis.inputs);
     let source = status.source.as_ref().filter(|_| is_current);
     let revision = source.and_then(|source| source.revision.as_deref());
+
     let summary = &plan.summary;
     Details {
         digest: Some(plan.digest.clone()),
@@ -145,10 +148,11 @@ fn uncertain(view: StatusView<'_>) -> Finding {
     let Some(run) = view.fields().run.as_ref().filter(|run| !run.uncertain.is_empty()) else {
         return Finding::Absent;
     };
-    // The plan in progress may resolve them.
+    // The run has not ended, or the plan in progress may resolve them.
     if !view.has_uncertain_changes() || view.is_progressing() {
         return Finding::Unknown;
     }
+
     Finding::Present(Resources {
         count: u32::try_from(run.uncertain.len()).unwrap_or(u32::MAX),
         hash: hash(&json!(run.uncertain)),
@@ -159,6 +163,7 @@ fn last_apply(view: StatusView<'_>) -> Option<Apply> {
     let status = view.fields();
     let digest = status.last_applied_plan.as_ref()?;
     let plan = status.plan.as_ref().filter(|plan| plan.digest == *digest);
+
     Some(Apply {
         hash: hash(&json!([digest])),
         reason: match plan.map(|plan| plan.kind) {

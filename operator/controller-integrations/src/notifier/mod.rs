@@ -2,8 +2,23 @@
 //!
 //! `Workspace -> facts -> transitions -> outbox -> batch -> sender -> receiver`
 //!
-//! The Notifier's status is the only record of messages. One conditional write records a transition and queues its message, and an attempt
-//! is written before its request starts. Only this file, `worker` and `selection` perform I/O.
+//! Each Notifier has one task, on the replica that owns it. The task reads Workspaces, and never writes to them.
+//!
+//! 1. `facts` reduces each Workspace's status to what messages depend on.
+//! 2. `transitions` compares the facts with the `record` of the last report, and `tracker` does so for all Workspaces.
+//! 3. Each transition adds a message to the `outbox`.
+//! 4. For Slack and Teams, Workspaces that work on one change form a *wave*, and `batch` combines their messages.
+//! 5. `sender` claims a message in the status before `worker` sends it.
+//!
+//! Records, outbox and claim are all in the Notifier's status. Waves are not stored. Only this file, `worker` and `selection`
+//! perform I/O.
+//!
+//! # Invariants
+//!
+//! - One conditional write records a transition and queues its message.
+//! - A message leaves the outbox only as delivered, as failed, or as a chat request whose plan is gone.
+//! - A message repeats only after a send without a recorded acknowledgement.
+//! - A message contains no values, errors or resource addresses.
 
 mod activity;
 mod batch;
@@ -44,7 +59,8 @@ pub fn serve(task: Task) -> BoxFuture<'static, ()> {
 }
 
 async fn run(task: &Task, notifier: Notifier) {
-    let (namespace, name) = (task.namespace.clone(), task.name.clone());
+    let namespace = task.namespace.clone();
+    let name = task.name.clone();
     let secret = notifier.spec.secret_ref.name.clone();
     let changes = task.context().changes.subscribe(move |key| {
         key.namespace == namespace
@@ -55,6 +71,7 @@ async fn run(task: &Task, notifier: Notifier) {
                 _ => false,
             }
     });
+
     let mut worker = Worker::new(task, notifier).await;
     loop {
         let delay = match worker.update(changes.take()).await {
@@ -69,6 +86,7 @@ async fn run(task: &Task, notifier: Notifier) {
                 ERROR_DELAY
             }
         };
+
         tokio::select! {
             biased;
             () = task.stopped() => break,
@@ -77,5 +95,6 @@ async fn run(task: &Task, notifier: Notifier) {
             () = ashlar_clock::sleep(delay) => {}
         }
     }
+
     worker.stop().await;
 }

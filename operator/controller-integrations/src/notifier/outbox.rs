@@ -22,10 +22,12 @@ pub(super) const MAX_ATTEMPTS: i32 = 10;
 const MAX_BACKOFF: Duration = Duration::from_secs(300);
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(600);
 const MAX_ERROR_BYTES: usize = 400;
+/// The most messages that one status of a Workspace can cause.
+const MAX_EVENTS_PER_WORKSPACE: usize = 6;
 
 /// Whether the events of one more Workspace may not fit.
 pub(super) fn is_full(outbox: &[Notification]) -> bool {
-    outbox.len() > MAX_QUEUED - 6
+    outbox.len() > MAX_QUEUED - MAX_EVENTS_PER_WORKSPACE
 }
 
 /// Gives the message its ID, and queues it. It fails if the outbox is full.
@@ -39,6 +41,7 @@ pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message:
     if message.reminder && status.outbox.iter().any(is_same) {
         return;
     }
+
     // The counts and the subject make the ID unique, and the time keeps it so if the status is reset.
     let seed = json!([
         notifier_uid,
@@ -50,6 +53,7 @@ pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message:
         message.time
     ]);
     message.id = format!("msg_{:.32}", hex::encode(Sha256::digest(seed.to_string())));
+
     if status.outbox.len() < MAX_QUEUED {
         status.outbox.push(message);
     } else {
@@ -84,6 +88,7 @@ pub(super) fn fail(
 pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Option<Duration>, now: Timestamp) {
     let claimed = status.outbox.iter().filter(|message| message.sender.is_some());
     let attempts = claimed.map(|message| message.attempts).max().unwrap_or(0);
+
     let mut delay = retry_after.unwrap_or_default().min(MAX_RETRY_AFTER);
     if attempts < MAX_ATTEMPTS {
         let backoff = Duration::from_secs(2_u64.saturating_pow(attempts.unsigned_abs()));
@@ -95,6 +100,7 @@ pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Optio
         let error = format!("All {MAX_ATTEMPTS} attempts failed. {error}");
         fail(status, |message| message.attempts >= MAX_ATTEMPTS, &error, now);
     }
+
     clear_claim(status);
     // A `Retry-After` also applies to the next message.
     if let Some(message) = status.outbox.first_mut() {
@@ -114,7 +120,8 @@ pub(super) fn retry_now(status: &mut NotifierStatus) {
 
 pub(super) fn clear_claim(status: &mut NotifierStatus) {
     for message in &mut status.outbox {
-        (message.sender, message.next_attempt_at) = (None, None);
+        message.sender = None;
+        message.next_attempt_at = None;
     }
 }
 
@@ -130,6 +137,7 @@ fn report_failure(status: &mut NotifierStatus, message: Notification, error: Str
         error,
         time: status_time(now),
     };
+
     status.failed = status.failed.saturating_add(1);
     status.failures.insert(0, failure);
     status.failures.truncate(MAX_FAILURES);

@@ -22,7 +22,9 @@ pub(super) struct Record {
     pub(super) gate_denial: u32,
     /// The Unix time of the last message about `gate`.
     pub(super) gate_reported_at: u32,
+    /// The hash of the drifted resources.
     pub(super) drift: u32,
+    /// The hash of the uncertain changes.
     pub(super) uncertain: u32,
     pub(super) uncertain_count: u32,
     /// The hash of the last plan that had started when the uncertain changes were seen. Earlier releases omit it.
@@ -35,6 +37,7 @@ pub(super) struct Record {
 pub(super) const APPLY_FAILED: u32 = 1 << FailureClass::ID_LIMIT;
 
 impl Record {
+    /// Each field with its key in the stored line.
     fn fields(&mut self) -> [(&'static str, &mut u32); 10] {
         [
             ("a", &mut self.applied),
@@ -51,12 +54,16 @@ impl Record {
     }
 
     pub(super) fn clear_gate(&mut self) {
-        (
-            self.gate,
-            self.gate_changes,
-            self.gate_denial,
-            self.gate_reported_at,
-        ) = (0, 0, 0, 0);
+        self.gate = 0;
+        self.gate_changes = 0;
+        self.gate_denial = 0;
+        self.gate_reported_at = 0;
+    }
+
+    pub(super) fn clear_uncertain(&mut self) {
+        self.uncertain = 0;
+        self.uncertain_count = 0;
+        self.uncertain_attempt = 0;
     }
 
     pub(super) fn encode(mut self, name: &str, uid: &str) -> String {
@@ -72,7 +79,8 @@ impl Record {
     /// Returns the UID and the record. Unknown keys are ignored, because a later version may add some.
     pub(super) fn decode(line: &str) -> Option<(&str, Self)> {
         let mut words = line.split(' ');
-        let (uid, mut record) = (words.nth(1)?, Self::default());
+        let uid = words.nth(1)?;
+        let mut record = Self::default();
         for (stored, text) in words.filter_map(|word| word.split_once('=')) {
             if let Some((_, value)) = record.fields().into_iter().find(|(key, _)| *key == stored) {
                 *value = u32::from_str_radix(text, 16).ok()?;

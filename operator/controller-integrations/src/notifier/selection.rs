@@ -7,7 +7,7 @@ use ashlar_controller_reconciler::cluster::index::ObjectKey;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use kube::ResourceExt;
 
-use super::facts::Facts;
+use super::facts::WorkspaceFacts;
 use crate::{
     task::Task,
     workspaces::{Access, WorkspaceView},
@@ -15,9 +15,9 @@ use crate::{
 
 pub(super) struct Selection {
     selector: LabelSelector,
-    view: WorkspaceView<Facts>,
+    view: WorkspaceView<WorkspaceFacts>,
     changed: BTreeSet<ObjectKey>,
-    newest: BTreeMap<String, Facts>,
+    newest: BTreeMap<String, WorkspaceFacts>,
     /// The value of `status.workspaces` that this task last read or wrote.
     records: Vec<String>,
 }
@@ -34,7 +34,7 @@ impl Selection {
     }
 
     /// The facts by name, as of the last successful refresh.
-    pub(super) fn workspaces(&self) -> &BTreeMap<String, Facts> {
+    pub(super) fn workspaces(&self) -> &BTreeMap<String, WorkspaceFacts> {
         &self.newest
     }
 
@@ -55,8 +55,10 @@ impl Selection {
             *self = Self::new(self.selector.clone());
             self.records = records.to_vec();
         }
+
         let changed = std::mem::take(&mut self.changed);
         self.view.refresh(task, &changed).await?;
+
         let read = &self.view.by_name;
         self.newest.retain(|name, _| read.contains_key(name));
         for (name, facts) in read {
@@ -69,11 +71,11 @@ impl Selection {
     }
 }
 
-fn view(selector: LabelSelector) -> WorkspaceView<Facts> {
+fn view(selector: LabelSelector) -> WorkspaceView<WorkspaceFacts> {
     WorkspaceView::new(move |workspace: Workspace, access: Access| {
         // The schema rejects an invalid selector.
         let is_selected = access != Access::OtherShard
             && ashlar_policy::selects(&selector, workspace.labels()).unwrap_or(false);
-        is_selected.then(|| Facts::of(&workspace))
+        is_selected.then(|| WorkspaceFacts::of(&workspace))
     })
 }

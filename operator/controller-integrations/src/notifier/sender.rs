@@ -56,6 +56,7 @@ impl Sender {
         {
             let was_sent = |message: &Notification| numbers.contains_key(&message.id);
             let first = status.outbox.first().filter(|_| self.has_claim(status));
+            // A failure counts only while the status still has this attempt's claim. Otherwise it is already recorded.
             let is_latest = first.is_some_and(|message| numbers.get(&message.id) == Some(&message.attempts));
             match outcome {
                 Outcome::Delivered => outbox::deliver(status, was_sent),
@@ -66,6 +67,7 @@ impl Sender {
                 Outcome::Rejected(_) | Outcome::Unavailable { .. } => {}
             }
         }
+
         if !self.is_sending() && self.has_claim(status) {
             for message in status.outbox.iter_mut().filter(|message| self.owns(message)) {
                 message.attempts -= 1;
@@ -79,9 +81,11 @@ impl Sender {
         if self.next_due(status).is_none_or(|due| due > now) {
             return;
         }
+
         let error = "The operator was stopped during the last attempt.";
         outbox::fail(status, |message| message.attempts >= MAX_ATTEMPTS, error, now);
         outbox::clear_claim(status);
+
         for message in status
             .outbox
             .iter_mut()
@@ -100,11 +104,18 @@ impl Sender {
         stored: &'a NotifierStatus,
         now: Timestamp,
     ) -> Option<&'a [Notification]> {
-        let batch = stored.outbox.split(|message| !self.owns(message)).next()?;
+        let claimed = stored
+            .outbox
+            .iter()
+            .take_while(|message| self.owns(message))
+            .count();
+        let batch = &stored.outbox[..claimed];
+        let claim_expires_at = batch.first()?.next_attempt_at.as_ref()?.0;
         // The claim must outlast the attempt.
-        if self.is_sending() || batch.first()?.next_attempt_at.as_ref()?.0 < now + ATTEMPT_DURATION {
+        if self.is_sending() || claim_expires_at < now + ATTEMPT_DURATION {
             return None;
         }
+
         self.last = Some(Attempt {
             numbers: batch
                 .iter()
@@ -124,7 +135,11 @@ impl Sender {
 
     /// When a batch can be claimed. `None` if the outbox is empty, or a request is in progress.
     pub(super) fn next_due(&self, status: &NotifierStatus) -> Option<Timestamp> {
-        let message = status.outbox.first().filter(|_| !self.is_sending())?;
+        if self.is_sending() {
+            return None;
+        }
+
+        let message = status.outbox.first()?;
         match &message.next_attempt_at {
             Some(due) if !self.has_claim(status) => Some(due.0.max(self.resume_at)),
             _ => Some(self.resume_at),

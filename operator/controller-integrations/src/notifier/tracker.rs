@@ -7,10 +7,10 @@ use jiff::Timestamp;
 
 use super::{
     batch::Batcher,
-    facts::Facts,
+    facts::WorkspaceFacts,
     outbox::{self, MAX_QUEUED},
     record::Record,
-    transitions::{Observation, Rules, Timers},
+    transitions::{Comparison, Rules, Timers},
 };
 
 /// The size limit of `status.workspaces`. With a full outbox, the Notifier stays below etcd's limit of 1.5 MiB.
@@ -39,7 +39,7 @@ impl Tracker {
     pub(super) fn observe(
         &mut self,
         status: &mut NotifierStatus,
-        workspaces: &BTreeMap<String, Facts>,
+        workspaces: &BTreeMap<String, WorkspaceFacts>,
         now: Timestamp,
     ) -> Option<Timestamp> {
         let lines = std::mem::take(&mut status.workspaces);
@@ -47,18 +47,17 @@ impl Tracker {
         if self.rules.is_chat {
             withdraw_requests(status, workspaces, &mut records, now);
         }
-        let joins_reminders = self.rules.is_chat
-            && workspaces.values().any(|facts| {
-                let record = records.get(facts.uid.as_str());
-                record.is_some_and(|record| self.rules.is_reminder_due(facts, record, now))
-            });
-        let (stored, mut expected) = (status.outbox.len(), BTreeSet::new());
-        let mut timers = std::mem::take(&mut self.timers);
+        let joins_reminders = self.rules.is_chat && self.is_any_reminder_due(workspaces, &records, now);
+
         // A Workspace keeps its record when there are too many, because a new record repeats its messages.
         let recorded = workspaces
             .values()
             .filter(|facts| records.contains_key(facts.uid.as_str()));
         let mut capacity = MAX_WORKSPACES.saturating_sub(recorded.count());
+
+        let queued_before = status.outbox.len();
+        let mut timers = std::mem::take(&mut self.timers);
+        let mut expecting_failure = BTreeSet::new();
         let mut due: Option<Timestamp> = None;
         for (name, facts) in workspaces {
             let record = records.get(facts.uid.as_str()).copied();
@@ -67,15 +66,17 @@ impl Tracker {
                 None => capacity -= 1,
                 Some(_) => {}
             }
-            let observation = Observation {
+
+            let comparison = Comparison {
                 name,
                 facts,
                 rules: &self.rules,
                 joins_reminders,
                 now,
             };
-            let mut record = record.unwrap_or_else(|| observation.first_record());
-            let next = observation.compare(record, timers.remove(&facts.uid).unwrap_or_default());
+            let mut record = record.unwrap_or_else(|| comparison.first_record());
+            let next = comparison.compare(record, timers.remove(&facts.uid).unwrap_or_default());
+
             // A transition that does not fit leaves the record unchanged, and is found again later. That would hide the events
             // that end during a long outage, so a Webhook reports them as failed instead.
             let can_defer = self.rules.is_chat || status.last_error.is_none();
@@ -85,15 +86,32 @@ impl Tracker {
                     outbox::push(status, &self.notifier_uid, message);
                 }
             }
+
             status.workspaces.push(record.encode(name, &facts.uid));
-            expected.extend(next.expects_failure.then_some(name.as_str()));
+            if next.expects_failure {
+                expecting_failure.insert(name.as_str());
+            }
             self.timers.insert(facts.uid.clone(), next.timers);
             due = due.into_iter().chain(next.due).min();
         }
+
         let batcher = self.batcher.as_mut();
-        let held_until =
-            batcher.and_then(|batcher| batcher.observe(&status.outbox, stored, workspaces, &expected, now));
+        let held_until = batcher.and_then(|batcher| {
+            batcher.observe(&status.outbox, queued_before, workspaces, &expecting_failure, now)
+        });
         due.into_iter().chain(held_until).min()
+    }
+
+    fn is_any_reminder_due(
+        &self,
+        workspaces: &BTreeMap<String, WorkspaceFacts>,
+        records: &BTreeMap<&str, Record>,
+        now: Timestamp,
+    ) -> bool {
+        workspaces.values().any(|facts| {
+            let record = records.get(facts.uid.as_str());
+            record.is_some_and(|record| self.rules.is_reminder_due(facts, record, now))
+        })
     }
 
     /// The IDs of the messages for the next request. For a chat service, `status` must have just been observed.
@@ -113,7 +131,7 @@ impl Tracker {
 /// Removes the requests for plans that do not await approval now. They count as unreported, in case such a plan returns.
 fn withdraw_requests(
     status: &mut NotifierStatus,
-    workspaces: &BTreeMap<String, Facts>,
+    workspaces: &BTreeMap<String, WorkspaceFacts>,
     records: &mut BTreeMap<&str, Record>,
     now: Timestamp,
 ) {
@@ -125,7 +143,10 @@ fn withdraw_requests(
     if paused_until.is_some_and(|time| time.0 > now) {
         return;
     }
-    let (mut current, mut withdrawn) = (BTreeSet::new(), Vec::new());
+
+    // The UIDs of the Workspaces whose request stays.
+    let mut current = BTreeSet::new();
+    let mut withdrawn = Vec::new();
     // Of two requests for one plan, the later one stays.
     status.outbox.reverse();
     status.outbox.retain(|message| {
@@ -142,6 +163,8 @@ fn withdraw_requests(
         false
     });
     status.outbox.reverse();
+
+    // The record of a denial, or of a request that stays, must not be cleared.
     for (facts, is_reminder) in withdrawn {
         if let Some(record) = records.get_mut(facts.uid.as_str())
             && !current.contains(&facts.uid)

@@ -1,4 +1,6 @@
 //! Compares the facts about one Workspace with its record, and decides which messages are due. Pure.
+//!
+//! The records make each message appear once. A grace period delays the message about a condition that often ends by itself.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -8,8 +10,8 @@ use ashlar_status::Failure;
 use jiff::Timestamp;
 
 use super::{
-    facts::{Details, Facts, Finding, Resources},
-    gate::Gate,
+    facts::{Details, Finding, Resources, WorkspaceFacts},
+    gate::{Gate, StoppedPlan},
     health::{Health, grace_period},
     record::{APPLY_FAILED, Record},
 };
@@ -18,6 +20,8 @@ use super::{
 const APPROVAL_GRACE: Duration = Duration::from_secs(5);
 /// An older Workspace without a record was selected by a new label, so its last apply is in the past.
 const NEW_WORKSPACE_AGE: Duration = Duration::from_secs(3600);
+/// The reminder interval if `spec.remindAfter` cannot be parsed.
+const FALLBACK_REMINDER_SECONDS: u64 = 24 * 3600;
 
 /// The settings of a Notifier that decide on messages.
 pub(super) struct Rules {
@@ -36,17 +40,18 @@ impl Rules {
             remind_after: spec
                 .remind_after
                 .as_deref()
-                .map(|text| spec_duration(text, 24 * 3600, 1)),
+                .map(|text| spec_duration(text, FALLBACK_REMINDER_SECONDS, 1)),
             created_at,
         }
     }
 
-    pub(super) fn is_reminder_due(&self, facts: &Facts, record: &Record, now: Timestamp) -> bool {
-        facts.gate.is(NotifierEvent::AwaitingApproval)
-            && matches!(facts.gate, Gate::Closed(plan) if plan.is_reported(record, self.is_chat))
-            && self
-                .remind_after
-                .is_some_and(|delay| gate_reported_at(record) + delay <= now)
+    pub(super) fn is_reminder_due(&self, facts: &WorkspaceFacts, record: &Record, now: Timestamp) -> bool {
+        let (Gate::Closed(plan), Some(delay)) = (facts.gate, self.remind_after) else {
+            return false;
+        };
+        plan.event == NotifierEvent::AwaitingApproval
+            && plan.is_reported(record, self.is_chat)
+            && gate_reported_at(record) + delay <= now
     }
 
     fn wants(&self, event: NotifierEvent) -> bool {
@@ -76,22 +81,24 @@ pub(super) struct Transition {
     pub(super) expects_failure: bool,
 }
 
-pub(super) struct Observation<'a> {
+/// Compares one Workspace with its record. Each kind of event has a method that adds its messages and updates the record.
+pub(super) struct Comparison<'a> {
     pub(super) name: &'a str,
-    pub(super) facts: &'a Facts,
+    pub(super) facts: &'a WorkspaceFacts,
     pub(super) rules: &'a Rules,
     /// Whether a summary of reminders is due. It includes those that are half due, so that they stay together afterwards.
     pub(super) joins_reminders: bool,
     pub(super) now: Timestamp,
 }
 
-impl Observation<'_> {
+impl Comparison<'_> {
     pub(super) fn compare(&self, record: Record, timers: Timers) -> Transition {
         let mut next = Transition {
             record,
             timers,
             ..Transition::default()
         };
+
         // The order is that in which the events of one status have happened.
         self.apply(&mut next);
         self.recovery(&mut next);
@@ -101,6 +108,7 @@ impl Observation<'_> {
         }
         self.uncertain(&mut next);
         self.gate(&mut next);
+
         next.messages.retain(|message| self.rules.wants(message.event));
         next
     }
@@ -121,12 +129,14 @@ impl Observation<'_> {
         let Some(apply) = last_apply.filter(|apply| apply.hash != next.record.applied) else {
             return;
         };
+
         // An automatic correction can end before the drift is observed.
         if let Some(drift) = apply.drift.filter(|drift| drift.hash != next.record.drift) {
             next.messages.push(self.drift_message(drift));
         }
         next.messages
             .push(self.message(NotifierEvent::Applied, apply.reason, &apply.details));
+
         next.record.applied = apply.hash;
         // If the same drift is found after this apply, it has happened again.
         next.record.drift = 0;
@@ -139,6 +149,7 @@ impl Observation<'_> {
             Health::Planned(reason) => (reason, next.record.failures & APPLY_FAILED == 0),
             Health::Failing(_) | Health::Unknown => return,
         };
+
         next.timers.failures.clear();
         if is_recovery && next.record.failures != 0 {
             next.messages
@@ -151,10 +162,11 @@ impl Observation<'_> {
         if !self.rules.wants(NotifierEvent::Failed) && !self.rules.wants(NotifierEvent::Recovered) {
             return;
         }
+
         let bit = 1 << failure.class.id;
         let since = *next.timers.failures.entry(bit).or_insert(self.now);
         if next.record.failures & bit == 0 && self.is_due(next, since + grace_period(failure)) {
-            // Otherwise the latest plan is older than the failure, and unrelated to it.
+            // Unless the apply failed, the latest plan is older than the failure, and unrelated to it.
             let details = match failure.is_of_apply {
                 true => self.facts.plan.clone(),
                 false => Details {
@@ -166,6 +178,7 @@ impl Observation<'_> {
                 .push(self.message(NotifierEvent::Failed, failure.reason, &details));
             next.record.failures |= bit;
         }
+
         next.expects_failure = next.record.failures & bit == 0;
         if failure.is_of_apply && next.record.failures != 0 {
             next.record.failures |= APPLY_FAILED;
@@ -187,26 +200,27 @@ impl Observation<'_> {
 
     fn uncertain(&self, next: &mut Transition) {
         let event = NotifierEvent::UncertainChanges;
+        let Resources { count, hash } = match self.facts.uncertain {
+            Finding::Present(changes) if self.rules.wants(event) => changes,
+            Finding::Present(_) | Finding::Absent => return next.record.clear_uncertain(),
+            Finding::Unknown => return,
+        };
+
+        // The list of one apply shrinks while a user resolves its changes, which needs no further message.
         let record = &mut next.record;
-        match self.facts.uncertain {
-            Finding::Present(Resources { count, hash }) if self.rules.wants(event) => {
-                // The list shrinks while a user resolves the changes.
-                let attempt = self.facts.last_attempt;
-                let is_same_apply =
-                    self.facts.is_after_operation || [0, attempt].contains(&record.uncertain_attempt);
-                if hash != record.uncertain && (count >= record.uncertain_count || !is_same_apply) {
-                    next.messages.push(Notification {
-                        resources: Some(count.into()),
-                        ..self.message(event, Reason::UncertainChanges, &Details::default())
-                    });
-                }
-                (record.uncertain, record.uncertain_count, record.uncertain_attempt) = (hash, count, attempt);
-            }
-            Finding::Present(_) | Finding::Absent => {
-                (record.uncertain, record.uncertain_count, record.uncertain_attempt) = (0, 0, 0);
-            }
-            Finding::Unknown => {}
+        let attempt = self.facts.last_attempt;
+        let is_same_apply = self.facts.is_after_operation || [0, attempt].contains(&record.uncertain_attempt);
+        let is_being_resolved = is_same_apply && count < record.uncertain_count;
+        if hash != record.uncertain && !is_being_resolved {
+            next.messages.push(Notification {
+                resources: Some(count.into()),
+                ..self.message(event, Reason::UncertainChanges, &Details::default())
+            });
         }
+
+        record.uncertain = hash;
+        record.uncertain_count = count;
+        record.uncertain_attempt = attempt;
     }
 
     fn gate(&self, next: &mut Transition) {
@@ -216,20 +230,31 @@ impl Observation<'_> {
             Gate::Closed(_) | Gate::Open => return next.record.clear_gate(),
             Gate::Unknown => return,
         };
-        let (event, reason, hash) = (plan.event, plan.reason, plan.hash);
+
+        let StoppedPlan {
+            event, reason, hash, ..
+        } = plan;
         let is_reported = plan.is_reported(&next.record, self.rules.is_chat);
         let remind_after = self
             .rules
             .remind_after
             .filter(|_| event == NotifierEvent::AwaitingApproval);
+
+        // A reminder is due after its interval, a new request after its grace period, and a new denial immediately.
         let due = if is_reported {
             plan.record(&mut next.record);
-            let Some(delay) = remind_after else { return };
-            gate_reported_at(&next.record) + if self.joins_reminders { delay / 2 } else { delay }
+            let Some(interval) = remind_after else { return };
+            let delay = if self.joins_reminders {
+                interval / 2
+            } else {
+                interval
+            };
+            gate_reported_at(&next.record) + delay
         } else if event == NotifierEvent::AwaitingApproval {
-            let since = timer
-                .filter(|timer| timer.0 == hash)
-                .map_or(self.now, |timer| timer.1);
+            let since = match timer {
+                Some((timed_plan, since)) if timed_plan == hash => since,
+                _ => self.now,
+            };
             next.timers.approval = Some((hash, since));
             since + APPROVAL_GRACE
         } else {
@@ -238,10 +263,12 @@ impl Observation<'_> {
         if !self.is_due(next, due) {
             return;
         }
+
         next.messages.push(Notification {
             reminder: is_reported,
             ..self.message(event, reason, &self.facts.plan)
         });
+
         let reported_at = status_time_after(self.now, Duration::ZERO).0;
         plan.record(&mut next.record);
         next.record.gate_reported_at = u32::try_from(reported_at.as_second()).unwrap_or(u32::MAX);

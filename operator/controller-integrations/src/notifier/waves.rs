@@ -11,7 +11,7 @@ use std::{
 
 use jiff::Timestamp;
 
-use super::{activity::Phase, facts::Facts};
+use super::{activity::Phase, facts::WorkspaceFacts};
 
 /// Bridges the gaps that no status shows: between two edits of one sync, or before a dependent notices new outputs.
 const GAP: Duration = Duration::from_secs(20);
@@ -29,6 +29,7 @@ pub(super) struct Waves {
     members: BTreeMap<String, Member>,
     /// The latest wave, and when it last accepted an unrelated Workspace.
     gathering: Option<(Wave, Timestamp)>,
+    /// By the hash of the source.
     sources: BTreeMap<u32, Revisions>,
     /// When each Workspace began to wait for a dependency. A fetch or plan in between does not end the wait.
     waiting_since: BTreeMap<String, Timestamp>,
@@ -39,6 +40,23 @@ struct Member {
     /// `None` while it is busy.
     leaves_at: Option<Timestamp>,
     awaits_dependency: bool,
+}
+
+/// A Workspace that follows a source.
+struct Follower<'a> {
+    name: &'a String,
+    revision: &'a String,
+    planned_at: Option<Timestamp>,
+}
+
+/// How likely a revision is the latest of its source. The fields are compared in this order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Recency<'a> {
+    /// Whether a Workspace has fetched it since the last observation.
+    is_new: bool,
+    was_latest: bool,
+    planned_at: Option<Timestamp>,
+    revision: &'a String,
 }
 
 /// The revisions that the Workspaces of one source have.
@@ -61,14 +79,14 @@ impl Waves {
     /// `reporting` names the Workspaces with a new message, and `expected` those with a message in its grace period.
     pub(super) fn observe(
         &mut self,
-        workspaces: &BTreeMap<String, Facts>,
+        workspaces: &BTreeMap<String, WorkspaceFacts>,
         reporting: &BTreeSet<&str>,
         expected: &BTreeSet<&str>,
         now: Timestamp,
     ) {
         let updated = self.update_sources(workspaces);
         // A new revision is another change, even for a Workspace that is busy with the previous one.
-        let is_updated = |facts: &Facts| {
+        let is_updated = |facts: &WorkspaceFacts| {
             facts
                 .activity
                 .source
@@ -78,8 +96,12 @@ impl Waves {
             Some(facts) => !is_updated(facts) && member.leaves_at.is_none_or(|time| time > now),
             None => *member.leaves_at.get_or_insert(now + GAP) > now,
         });
-        let blocked = blocked(workspaces, self.update_waits(workspaces, now));
-        let (mut joining, mut upstream) = (Vec::new(), None);
+
+        let overdue = self.update_waits(workspaces, now);
+        let blocked = blocked(workspaces, overdue);
+        let mut joining = Vec::new();
+        // The latest wave of a dependency of any joining Workspace.
+        let mut upstream = None;
         for (name, facts) in workspaces {
             let awaits_dependency = facts.activity.phase == Phase::AwaitingDependency;
             let is_busy = facts.activity.phase == Phase::Working
@@ -88,8 +110,12 @@ impl Waves {
                 || self.is_behind(facts);
             let is_active = is_busy || reporting.contains(name.as_str());
             let leaves_at = (!is_busy).then(|| now + GAP);
+
             if let Some(member) = self.members.get_mut(name) {
-                member.leaves_at = member.leaves_at.filter(|_| !is_active).or(leaves_at);
+                // An idle member keeps the time at which it leaves.
+                if is_active || member.leaves_at.is_none() {
+                    member.leaves_at = leaves_at;
+                }
                 member.awaits_dependency = awaits_dependency;
             } else if is_active || is_updated(facts) {
                 let dependencies = facts.activity.dependencies.iter();
@@ -97,6 +123,7 @@ impl Waves {
                 joining.push((name, leaves_at, awaits_dependency));
             }
         }
+
         for (name, leaves_at, awaits_dependency) in joining {
             let wave = upstream.unwrap_or_else(|| self.gather(now));
             self.members.insert(
@@ -119,14 +146,20 @@ impl Waves {
         let mut remainders = BTreeMap::<Wave, Remainder>::new();
         for member in self.members.values() {
             let remainder = remainders.entry(member.wave).or_default();
-            remainder.working += u32::from(member.leaves_at.is_none() && !member.awaits_dependency);
+            if member.leaves_at.is_none() && !member.awaits_dependency {
+                remainder.working += 1;
+            }
             remainder.shrinks_at = remainder.shrinks_at.into_iter().chain(member.leaves_at).min();
         }
         remainders
     }
 
     /// Returns the Workspaces that have waited too long although their selected dependencies are ready.
-    fn update_waits<'a>(&mut self, workspaces: &'a BTreeMap<String, Facts>, now: Timestamp) -> Vec<&'a str> {
+    fn update_waits<'a>(
+        &mut self,
+        workspaces: &'a BTreeMap<String, WorkspaceFacts>,
+        now: Timestamp,
+    ) -> Vec<&'a str> {
         let phase = |name: &String| {
             workspaces
                 .get(name)
@@ -134,21 +167,26 @@ impl Waves {
         };
         self.waiting_since
             .retain(|name, _| matches!(phase(name), Phase::Working | Phase::AwaitingDependency));
+
         let mut overdue = Vec::new();
-        for (name, Facts { activity, .. }) in workspaces {
-            if activity.phase == Phase::AwaitingDependency
-                && activity
+        for (name, WorkspaceFacts { activity, .. }) in workspaces {
+            let are_dependencies_ready = || {
+                activity
                     .dependencies
                     .iter()
                     .all(|name| phase(name) == Phase::Ready)
-            {
+            };
+            if activity.phase == Phase::AwaitingDependency && are_dependencies_ready() {
                 let since = *self.waiting_since.entry(name.clone()).or_insert(now);
-                overdue.extend((since + MAX_UNEXPLAINED_WAIT <= now).then_some(name.as_str()));
+                if since + MAX_UNEXPLAINED_WAIT <= now {
+                    overdue.push(name.as_str());
+                }
             }
         }
         overdue
     }
 
+    /// The wave for a Workspace that follows no other. It is the latest one while that accepts more, and otherwise a new one.
     fn gather(&mut self, now: Timestamp) -> Wave {
         let open = self
             .gathering
@@ -159,42 +197,40 @@ impl Waves {
     }
 
     /// Whether another Workspace has fetched a revision that this one has yet to poll for.
-    fn is_behind(&self, facts: &Facts) -> bool {
+    fn is_behind(&self, facts: &WorkspaceFacts) -> bool {
         let revisions = facts.activity.source.and_then(|source| self.sources.get(&source));
         revisions.is_some_and(|revisions| facts.revision.as_ref() != Some(&revisions.latest))
     }
 
     /// Returns the shared sources that have a new revision.
-    fn update_sources(&mut self, workspaces: &BTreeMap<String, Facts>) -> BTreeSet<u32> {
+    fn update_sources(&mut self, workspaces: &BTreeMap<String, WorkspaceFacts>) -> BTreeSet<u32> {
         let mut followers = BTreeMap::<u32, Vec<_>>::new();
         for (name, facts) in workspaces {
             if let (Some(source), Some(revision)) = (facts.activity.source, &facts.revision) {
-                followers
-                    .entry(source)
-                    .or_default()
-                    .push((name, revision, facts.activity.planned_at));
+                followers.entry(source).or_default().push(Follower {
+                    name,
+                    revision,
+                    planned_at: facts.activity.planned_at,
+                });
             }
         }
-        let (before, mut updated) = (std::mem::take(&mut self.sources), BTreeSet::new());
+
+        let before = std::mem::take(&mut self.sources);
+        let mut updated = BTreeSet::new();
         for (source, followers) in followers {
             let known = before.get(&source);
-            let ranked = followers.iter().map(|&(name, revision, planned_at)| {
-                // Only a fetch counts. A Workspace that was resumed, or moved to this source, brings an old revision.
-                let is_new = known.is_some_and(|known| {
-                    known.latest != *revision && known.fetched.get(name).is_some_and(|old| old != revision)
-                });
-                let was_latest = known.is_some_and(|known| known.latest == *revision);
-                (is_new, was_latest, planned_at, revision)
-            });
-            let Some((is_new, _, _, latest)) = ranked.max() else {
+            let Some(latest) = followers.iter().map(|follower| follower.recency(known)).max() else {
                 continue;
             };
-            updated.extend((is_new && followers.len() > 1).then_some(source));
+            if latest.is_new && followers.len() > 1 {
+                updated.insert(source);
+            }
+
             let fetched = followers
                 .iter()
-                .map(|&(name, revision, _)| (name.clone(), revision.clone()));
+                .map(|follower| (follower.name.clone(), follower.revision.clone()));
             let revisions = Revisions {
-                latest: latest.clone(),
+                latest: latest.revision.clone(),
                 fetched: fetched.collect(),
             };
             self.sources.insert(source, revisions);
@@ -203,9 +239,28 @@ impl Waves {
     }
 }
 
+impl Follower<'_> {
+    /// `known` is the last observation of the source.
+    fn recency(&self, known: Option<&Revisions>) -> Recency<'_> {
+        let was_latest = known.is_some_and(|known| known.latest == *self.revision);
+        // Only a fetch counts. A Workspace that was resumed, or moved to this source, brings an old revision.
+        let previous = known.and_then(|known| known.fetched.get(self.name));
+        let has_fetched = previous.is_some_and(|previous| previous != self.revision);
+
+        Recency {
+            is_new: has_fetched && !was_latest,
+            was_latest,
+            planned_at: self.planned_at,
+            revision: self.revision,
+        }
+    }
+}
+
 /// The Workspaces that are blocked, or wait for one that is. Their messages may follow only after a user reads an earlier one.
-fn blocked<'a>(workspaces: &'a BTreeMap<String, Facts>, overdue: Vec<&'a str>) -> BTreeSet<&'a str> {
-    let (mut waiting, mut open) = (BTreeMap::<&str, Vec<&str>>::new(), overdue);
+fn blocked<'a>(workspaces: &'a BTreeMap<String, WorkspaceFacts>, overdue: Vec<&'a str>) -> BTreeSet<&'a str> {
+    // The waiting dependents of each Workspace.
+    let mut waiting = BTreeMap::<&str, Vec<&str>>::new();
+    let mut open = overdue;
     for (name, facts) in workspaces {
         match facts.activity.phase {
             Phase::Blocked => open.push(name.as_str()),
@@ -217,6 +272,7 @@ fn blocked<'a>(workspaces: &'a BTreeMap<String, Facts>, overdue: Vec<&'a str>) -
             Phase::Ready | Phase::Working => {}
         }
     }
+
     let mut blocked = BTreeSet::new();
     while let Some(name) = open.pop() {
         blocked.insert(name);

@@ -79,6 +79,7 @@ impl<'a> Worker<'a> {
         else {
             return Ok(None);
         };
+
         let mut status = notifier.status.clone().unwrap_or_default();
         self.sender.record(&mut status, ashlar_clock::now());
         if self.spec.suspend {
@@ -95,6 +96,7 @@ impl<'a> Worker<'a> {
         if is_new_secret || status.observed_generation != self.generation {
             outbox::retry_now(&mut status);
         }
+
         let destination = self.destination(&secret);
         let refreshed = self.selection.refresh(self.task, &status.workspaces).await;
         // Only the Workspaces show whether a chat message is outdated, or part of a summary.
@@ -107,11 +109,14 @@ impl<'a> Worker<'a> {
                 Some(Problem::unreadable(failed_to("read the Workspaces")(error))),
             ),
         };
-        let batch = Some(self.tracker.batch(&status)).filter(|batch| can_send && !batch.is_empty());
-        if let Some(batch) = &batch {
-            self.sender.claim(&mut status, batch, now);
+
+        let batch = self.tracker.batch(&status);
+        let has_batch = can_send && !batch.is_empty();
+        if has_batch {
+            self.sender.claim(&mut status, &batch, now);
         }
         self.has_open_attempt |= self.sender.has_claim(&status);
+
         let problems = [destination.as_ref().err(), selection_problem.as_ref()];
         self.describe(&mut status, problems.into_iter().flatten().next());
         write(self.task, notifier, &status).await?;
@@ -120,16 +125,17 @@ impl<'a> Worker<'a> {
 
         let now = ashlar_clock::now();
         if let Ok(destination) = &destination
-            && let Some(messages @ [first, ..]) = self.sender.start(&status, now)
+            && let Some(request) = self.start_request(destination, &status, now)
         {
-            let console = self.task.services.console.as_ref();
-            let summary = destination.summary(&self.task.namespace, messages, console);
-            let request =
-                summary.unwrap_or_else(|| destination.request(&self.task.namespace, first, console, now));
             self.attempt = Some(tokio::spawn(send(self.task.services.clone(), request)));
             self.used_secret = secret.ok();
         }
-        let send_at = self.sender.next_due(&status).filter(|_| batch.is_some());
+
+        let send_at = if has_batch {
+            self.sender.next_due(&status)
+        } else {
+            None
+        };
         let is_unreadable = |problem: &Problem| problem.reason == Reason::Unreadable;
         let longest = match problems.into_iter().flatten().any(is_unreadable) {
             true => READ_RETRY_DELAY,
@@ -138,6 +144,22 @@ impl<'a> Worker<'a> {
         let due = observe_at.into_iter().chain(send_at).min();
         let delay = due.map(|due| due.max(now).duration_since(now).unsigned_abs());
         Ok(Some(delay.map_or(longest, |delay| delay.min(longest))))
+    }
+
+    /// Begins an attempt for the messages that this task has claimed in `stored`, if there are any.
+    fn start_request(
+        &mut self,
+        destination: &Destination,
+        stored: &NotifierStatus,
+        now: Timestamp,
+    ) -> Option<Request> {
+        let messages = self.sender.start(stored, now)?;
+        let first = messages.first()?;
+        let namespace = &self.task.namespace;
+        let console = self.task.services.console.as_ref();
+
+        let summary = destination.summary(namespace, messages, console);
+        Some(summary.unwrap_or_else(|| destination.request(namespace, first, console, now)))
     }
 
     fn destination(&self, secret: &Result<ObjectData, Problem>) -> Result<Destination, Problem> {
@@ -171,6 +193,7 @@ impl<'a> Worker<'a> {
         (due, problem)
     }
 
+    /// Sets the Notifier's conditions. `problem` takes precedence over a failed delivery.
     fn describe(&self, status: &mut NotifierStatus, problem: Option<&Problem>) {
         let last_error = status
             .last_error
@@ -180,6 +203,7 @@ impl<'a> Worker<'a> {
                 false => error,
             });
         let failure = last_error.map(|error| Problem::new(Reason::DeliveryFailed, error));
+
         let health = problem
             .or(failure.as_ref())
             .map_or(Ok("The Notifier is ready to send messages."), Err);
@@ -192,6 +216,7 @@ impl<'a> Worker<'a> {
         let Some(attempt) = &mut self.attempt else {
             return pending().await;
         };
+
         let outcome = attempt.await.unwrap_or_else(|_| Outcome::Unavailable {
             error: "The request ended unexpectedly.".to_owned(),
             retry_after: None,
@@ -199,6 +224,7 @@ impl<'a> Worker<'a> {
         if let Outcome::Unavailable { error, .. } | Outcome::Rejected(error) = &outcome {
             tracing::warn!(%error, "failed to send a notification");
         }
+
         self.attempt = None;
         self.has_open_attempt = true;
         self.sender.finish(outcome, ashlar_clock::now());
@@ -209,6 +235,7 @@ impl<'a> Worker<'a> {
         if self.attempt.is_some() {
             self.attempt_ended().await;
         }
+
         let deadline = Instant::now() + STOP_TIMEOUT;
         while self.has_open_attempt
             && let Err(error) = self.record_last_attempt().await
@@ -244,6 +271,7 @@ async fn write(task: &Task, mut notifier: Notifier, status: &NotifierStatus) -> 
     if before == *status {
         return Ok(());
     }
+
     notifier.status = Some(status.clone());
     let context = task.context();
     custom::replace_status(&context.client, notifier).await?;
@@ -263,6 +291,7 @@ async fn send(services: Arc<Services>, request: Request) -> Outcome {
     for (name, value) in request.headers {
         post = post.header(name, &value);
     }
+
     match services.http.send(post).await {
         Ok(response) => Outcome::of_response(response.status, response.retry_after()),
         Err(error) if error.is_transient() => Outcome::Unavailable {

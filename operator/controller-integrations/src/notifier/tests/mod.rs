@@ -13,7 +13,7 @@ use kube::api::ObjectMeta;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::{facts::Facts, tracker::Tracker, transitions::Rules};
+use super::{facts::WorkspaceFacts, tracker::Tracker, transitions::Rules};
 
 /// The Notifier is created at this second.
 const START: u64 = 1000;
@@ -72,15 +72,15 @@ impl App {
         self
     }
 
-    fn facts(&self) -> Facts {
-        Facts::of(&Workspace {
+    fn facts(&self) -> WorkspaceFacts {
+        WorkspaceFacts::of(&Workspace {
             metadata: self.metadata.clone(),
             spec: self.spec.clone(),
             status: Some(self.status.clone()),
         })
     }
 
-    fn selected(&self) -> BTreeMap<String, Facts> {
+    fn selected(&self) -> BTreeMap<String, WorkspaceFacts> {
         [("app".to_owned(), self.facts())].into()
     }
 

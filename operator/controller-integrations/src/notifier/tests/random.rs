@@ -14,7 +14,7 @@ use ashlar_notify::Outcome;
 use serde_json::json;
 
 use super::{App, START, at, tracker};
-use crate::notifier::{facts::Facts, sender::Sender, tracker::Tracker};
+use crate::notifier::{facts::WorkspaceFacts, sender::Sender, tracker::Tracker};
 
 /// A linear congruential generator, so that a seed always gives the same run.
 struct Dice(u64);
@@ -158,7 +158,7 @@ struct Simulation {
 
 impl Simulation {
     /// One second, in which both replicas read the same status.
-    fn tick(&mut self, workspaces: &BTreeMap<String, Facts>, has_faults: bool) {
+    fn tick(&mut self, workspaces: &BTreeMap<String, WorkspaceFacts>, has_faults: bool) {
         self.now += 1;
         let (now, ledger) = (self.now, &mut self.ledger);
         let read = ledger.status.clone();

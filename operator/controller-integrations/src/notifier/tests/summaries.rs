@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::{App, START, at, parse, tracker};
-use crate::notifier::{facts::Facts, sender::Sender, tracker::Tracker};
+use crate::notifier::{facts::WorkspaceFacts, sender::Sender, tracker::Tracker};
 
 /// A Notifier's task, which wakes only for changes and at the times that it asks for.
 struct Channel {
@@ -16,7 +16,7 @@ struct Channel {
     tracker: Tracker,
     sender: Sender,
     status: NotifierStatus,
-    workspaces: BTreeMap<String, Facts>,
+    workspaces: BTreeMap<String, WorkspaceFacts>,
     now: Timestamp,
     answer: Outcome,
     received: Vec<Vec<Notification>>,
