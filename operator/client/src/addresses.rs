@@ -13,43 +13,32 @@ impl FromStr for AddressQuery {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let query = Self(text.trim().parse().map_err(|error| format!("{error}"))?);
-        match &query.0 {
-            Target::Resource(address)
-            | Target::Instance(ResourceInstance {
-                resource: address, ..
-            }) if address.resource.mode != Mode::Managed => Err(
+        let target = text.trim().parse().map_err(|error| format!("{error}"))?;
+        let mode = match &target {
+            Target::Module(_) => Mode::Managed,
+            Target::Resource(address) => address.resource.mode,
+            Target::Instance(instance) => instance.resource.resource.mode,
+        };
+
+        if mode != Mode::Managed {
+            return Err(
                 "the status lists only managed resources; give the address of a resource block or a module"
                     .to_owned(),
-            ),
-            _ => Ok(query),
+            );
         }
+        Ok(Self(target))
     }
 }
 
 impl AddressQuery {
     fn matches(&self, address: &str) -> bool {
-        // Most addresses are rejected without being parsed.
-        let parse = |name: &str| {
-            address
-                .contains(name)
-                .then(|| address.parse::<ResourceInstance>().ok())?
-        };
         let (wanted, key) = match &self.0 {
-            Target::Module(module) => {
-                return module
-                    .0
-                    .last()
-                    .and_then(|(name, _)| parse(name))
-                    .is_some_and(|found| {
-                        let mut parts = found.resource.module.0.windows(module.0.len());
-                        parts.any(|part| ends_with(part, &module.0))
-                    });
-            }
+            Target::Module(module) => return is_in_module(address, &module.0),
             Target::Resource(resource) => (resource, &InstanceKey::None),
             Target::Instance(instance) => (&instance.resource, &instance.key),
         };
-        parse(&wanted.resource.kind).is_some_and(|found| {
+
+        parse_if_contains(address, &wanted.resource.kind).is_some_and(|found| {
             found.resource.resource == wanted.resource
                 && has_key(&found.key, key)
                 && ends_with(&found.resource.module.0, &wanted.module.0)
@@ -57,10 +46,34 @@ impl AddressQuery {
     }
 }
 
-fn ends_with(calls: &[(Arc<str>, InstanceKey)], wanted: &[(Arc<str>, InstanceKey)]) -> bool {
+/// The name and the key of one call in a module path.
+type ModuleCall = (Arc<str>, InstanceKey);
+
+/// Whether the module path of `address` contains the `wanted` calls.
+fn is_in_module(address: &str, wanted: &[ModuleCall]) -> bool {
+    let Some((innermost, _)) = wanted.last() else {
+        return false;
+    };
+
+    parse_if_contains(address, innermost).is_some_and(|found| {
+        let mut parts = found.resource.module.0.windows(wanted.len());
+        parts.any(|part| ends_with(part, wanted))
+    })
+}
+
+/// Most addresses lack the name that a query asks for, and are rejected without being parsed.
+fn parse_if_contains(address: &str, name: &str) -> Option<ResourceInstance> {
+    if !address.contains(name) {
+        return None;
+    }
+    address.parse().ok()
+}
+
+fn ends_with(calls: &[ModuleCall], wanted: &[ModuleCall]) -> bool {
     let mut pairs = calls.iter().rev().zip(wanted.iter().rev());
     calls.len() >= wanted.len()
-        && pairs.all(|(call, wanted)| call.0 == wanted.0 && has_key(&call.1, &wanted.1))
+        && pairs
+            .all(|((name, key), (wanted_name, wanted_key))| name == wanted_name && has_key(key, wanted_key))
 }
 
 fn has_key(key: &InstanceKey, wanted: &InstanceKey) -> bool {
@@ -88,6 +101,7 @@ impl ListedAddresses {
                 ..Self::default()
             };
         };
+
         // An older operator or CRD omits the list.
         let is_listed = !state.addresses.is_empty() || state.resource_count == 0;
         Self {

@@ -34,6 +34,7 @@ pub fn new(
         None => workspace.owner_ref(&()),
     };
     let rejected = pull_request.filter(|_| decision == ApprovalDecision::Reject);
+
     PlanApproval {
         metadata: ObjectMeta {
             annotations: rejected.map(|pull_request| describe_rejection(workspace, pull_request, digest)),
@@ -66,13 +67,19 @@ fn describe_rejection(
 ) -> BTreeMap<String, String> {
     let entries = pull_request.status.iter().flat_map(|status| &status.workspaces);
     let mut plans = entries.flat_map(|entry| entry.plans());
-    let changes = plans
-        .find(|plan| plan.digest == digest)
-        .map(|plan| serde_json::json!(plan.changes));
     let state = workspace.status.as_ref().and_then(|status| status.state.as_ref());
-    let changes = changes.map(|changes| (REJECTED_CHANGES.to_owned(), changes.to_string()));
-    let state = state.map(|state| (REJECTED_STATE.to_owned(), state.secret.clone()));
-    changes.into_iter().chain(state).collect()
+
+    let mut annotations = BTreeMap::new();
+    if let Some(plan) = plans.find(|plan| plan.digest == digest) {
+        annotations.insert(
+            REJECTED_CHANGES.to_owned(),
+            serde_json::json!(plan.changes).to_string(),
+        );
+    }
+    if let Some(state) = state {
+        annotations.insert(REJECTED_STATE.to_owned(), state.secret.clone());
+    }
+    annotations
 }
 
 /// Creates the object, or with `dry_run` checks that the user may.
@@ -84,6 +91,7 @@ pub async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> an
     let created = Api::default_namespaced(client.clone())
         .create(&params, object)
         .await;
+
     if created.as_ref().is_err_and(is_namespace_terminating) {
         anyhow::bail!(
             "A PlanApproval cannot be created in a terminating namespace. For the remedy, run: kubectl ashlar explain {} -n {}",

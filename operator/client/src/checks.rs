@@ -57,7 +57,8 @@ pub fn describe_masked(masked: &MaskedAttributes) -> String {
 
 /// Reads and verifies the output of a check of the plan with this digest. The text is not escaped.
 pub async fn read_output(client: &Client, reference: &PlanRef, digest: &str) -> anyhow::Result<String> {
-    let (api, name) = (Api::<Plan>::default_namespaced(client.clone()), &reference.name);
+    let api = Api::<Plan>::default_namespaced(client.clone());
+    let name = &reference.name;
     let object = api.get_opt(name).await.map_err(needs_role("plan-viewer"))?;
     let object = object.with_context(|| format!("Plan {name:?} was deleted."))?;
     let output = PlanDiff::unpack_within(reference, digest, &[object.spec], MAX_OUTPUT_BYTES)

@@ -20,6 +20,7 @@ pub async fn read(
         let object = object.with_context(|| format!("Plan {name:?} was deleted. {advice}"))?;
         parts.push(object.spec);
     }
+
     PlanDiff::unpack(reference, digest, &parts)
         .map_err(|error| anyhow!("Do not rely on Plan {:?}: {error}. {advice}", reference.name))
 }
@@ -27,11 +28,13 @@ pub async fn read(
 /// Completes the name of a diff, as a Run has it, to a reference. Returns `None` if the diff was pruned or modified.
 pub async fn find(client: &Client, name: &str) -> anyhow::Result<Option<PlanRef>> {
     let api: Api<Plan> = Api::default_namespaced(client.clone());
+    // The number of parts is unknown, so they are read until one is missing.
     let all = PlanRef {
         name: name.to_owned(),
         parts: i32::MAX,
         checksum: String::new(),
     };
+
     let mut parts = Vec::new();
     for part in all.names() {
         match api.get_opt(&part).await.map_err(needs_role("plan-viewer"))? {

@@ -27,11 +27,13 @@ pub fn pending(workspace: &Workspace) -> Option<&DriftStatus> {
 pub fn group<'a>(
     drifts: impl IntoIterator<Item = (&'a WorkspaceKey, &'a DriftStatus)>,
 ) -> (Vec<Group<'a>>, usize) {
-    let (mut groups, mut omitted) = (BTreeMap::new(), 0);
+    let mut groups = BTreeMap::new();
+    let mut omitted = 0;
     for (key, drift) in drifts {
         omitted += usize::try_from(drift.count)
             .unwrap_or(0)
             .saturating_sub(drift.resources.len());
+
         for resource in &drift.resources {
             let attributes = resource.attributes.iter().map(String::as_str);
             for attribute in attributes.chain(resource.deleted.then_some("(deleted)")) {
@@ -46,7 +48,8 @@ pub fn group<'a>(
             }
         }
     }
-    let mut groups = Vec::from_iter(groups.into_values());
+
+    let mut groups: Vec<_> = groups.into_values().collect();
     groups.sort_by_key(|group| std::cmp::Reverse(group.resources));
     (groups, omitted)
 }

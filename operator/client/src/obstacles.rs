@@ -17,29 +17,35 @@ pub fn failed_apply(workspace: &Workspace) -> Option<&Condition> {
 
 /// Explains why the user's approval would meet none of the open requirements, and who can approve.
 pub fn why_ignored(obstacles: &[Obstacle], user: &UserInfo) -> Option<String> {
-    let groups = user.groups.as_deref().unwrap_or_default();
-    let objection = |progress: &ApprovalProgress| {
-        let is_member = groups.iter().any(|group| progress.groups.contains(group));
-        let is_author = user
-            .username
-            .iter()
-            .any(|name| progress.excluded_users.contains(name));
-        let others = match progress.groups.is_empty() {
-            true => "Another approver".to_owned(),
-            false => format!("A member of the group {}", progress.groups.join(" or ")),
-        };
-        if is_author {
-            Some(format!(
-                "Your approval would not count, because you are an author of the change. {others} who is not an author must approve."
-            ))
-        } else {
-            (!progress.groups.is_empty() && !is_member)
-                .then(|| format!("Your approval would not count. {others} must approve."))
-        }
-    };
     let requirements = obstacles
         .iter()
         .filter_map(|obstacle| obstacle.approvals.as_ref());
-    let objections: Option<Vec<_>> = requirements.map(objection).collect();
+
+    // The approval counts if one requirement has no objection.
+    let objections: Option<Vec<_>> = requirements.map(|progress| objection(progress, user)).collect();
     objections?.into_iter().next()
+}
+
+/// Why the user's approval would not count towards this requirement.
+fn objection(progress: &ApprovalProgress, user: &UserInfo) -> Option<String> {
+    let mut groups = user.groups.iter().flatten();
+    let is_eligible = progress.groups.is_empty() || groups.any(|group| progress.groups.contains(group));
+    let is_author = user
+        .username
+        .as_ref()
+        .is_some_and(|name| progress.excluded_users.contains(name));
+    let others = match progress.groups.is_empty() {
+        true => "Another approver".to_owned(),
+        false => format!("A member of the group {}", progress.groups.join(" or ")),
+    };
+
+    if is_author {
+        Some(format!(
+            "Your approval would not count, because you are an author of the change. {others} who is not an author must approve."
+        ))
+    } else if !is_eligible {
+        Some(format!("Your approval would not count. {others} must approve."))
+    } else {
+        None
+    }
 }

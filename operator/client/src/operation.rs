@@ -26,17 +26,20 @@ pub async fn create(
     if workspace.metadata.deletion_timestamp.is_none() {
         metadata.owner_references = workspace.owner_ref(&()).map(|owner| vec![owner]);
     }
+
     let spec = OperationSpec {
         workspace: workspace.name_any(),
         requester: current_user(client).await?.username.unwrap_or_default(),
         run: run.filter(|_| spec.ty == OperationType::Cancel),
         ..spec
     };
+
     let role = match spec.ty {
         OperationType::ForceUnlock | OperationType::RestoreState | OperationType::Recover => "state-admin",
         OperationType::Preview => "approver",
         _ => "editor",
     };
+
     let params = PostParams {
         dry_run: false,
         field_manager: Some(FIELD_MANAGER.to_owned()),
@@ -49,6 +52,7 @@ pub async fn create(
     let created = Api::default_namespaced(client.clone())
         .create(&params, &object)
         .await;
+
     if created.as_ref().is_err_and(is_namespace_terminating) {
         return Ok(None);
     }

@@ -11,21 +11,21 @@ use kube::ResourceExt;
 
 use crate::workspace::{describe, key};
 
+/// Starts `basis.inputs` of a destroy plan that uses the inputs of the last applied plan.
+const RECORDED_INPUTS: &str = "recorded:";
+
 /// The latest plan, unless the inputs have changed since it was created.
 pub fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
-    let plan = workspace.status.as_ref().and_then(|status| {
-        let inputs = status.inputs.as_ref().map(|inputs| &inputs.digest);
-        let is_deleted = workspace.metadata.deletion_timestamp.is_some();
-        // A destroy plan can be based on the last applied plan.
-        let is_current = |plan: &PlanStatus| {
-            inputs == Some(&plan.basis.inputs)
-                || (workspace.spec.mode == Mode::Destroy && plan.basis.inputs.starts_with("recorded:"))
-        };
-        status
-            .plan
-            .as_ref()
-            .filter(|plan| is_deleted || plan.operation.is_some() || is_current(plan))
-    });
+    let view = StatusView::of(workspace);
+    let inputs = view.fields().inputs.as_ref().map(|inputs| &inputs.digest);
+    let is_current = |plan: &&PlanStatus| {
+        let has_current_inputs = inputs == Some(&plan.basis.inputs);
+        let is_recorded_destroy =
+            workspace.spec.mode == Mode::Destroy && plan.basis.inputs.starts_with(RECORDED_INPUTS);
+        has_current_inputs || is_recorded_destroy || view.is_deleted() || plan.operation.is_some()
+    };
+
+    let plan = view.fields().plan.as_ref().filter(is_current);
     plan.with_context(|| {
         format!(
             "Workspace {:?} has no plan for its current inputs. {}",
@@ -38,13 +38,14 @@ pub fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
 /// The plan that awaits a decision. Fails unless it has the `wanted` digest.
 pub fn pending<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow::Result<&'a PlanStatus> {
     let plan = current(workspace)?;
+    let can_be_applied = workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some();
     ensure!(
-        plan.standing == Standing::Pending
-            && (workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some()),
+        plan.standing == Standing::Pending && can_be_applied,
         "Workspace {:?} has no plan that awaits approval. {}",
         workspace.name_any(),
         describe(workspace)
     );
+
     if let Some(digest) = wanted.filter(|digest| **digest != plan.digest) {
         bail!(
             "The pending plan is {}, not {digest:?}. Review it with: {}",
@@ -119,13 +120,16 @@ pub fn preview_outlook(
     {
         return None;
     }
-    let expectation = match (workspace.spec.mode, workspace.spec.approval.policy) {
-        (Mode::PlanOnly, _) => {
-            return Some("The Workspace is in PlanOnly mode, so it applies no plan.".to_owned());
-        }
-        // A check that is pending or inconclusive has yet to decide what the merge does.
-        _ if Ruling::strictest(&entry.rules, &entry.checks) >= Ruling::Pending => return None,
-        (_, ApprovalPolicy::Manual) => {
+    if workspace.spec.mode == Mode::PlanOnly {
+        return Some("The Workspace is in PlanOnly mode, so it applies no plan.".to_owned());
+    }
+    // A check that is pending or inconclusive has yet to decide what the merge does.
+    if Ruling::strictest(&entry.rules, &entry.checks) >= Ruling::Pending {
+        return None;
+    }
+
+    let expectation = match workspace.spec.approval.policy {
+        ApprovalPolicy::Manual => {
             "The approval policy is Manual, so the merge applies this plan only with an approval."
         }
         _ => "No obstacle is known, so the merge is expected to apply this plan without further approval.",
