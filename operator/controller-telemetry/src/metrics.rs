@@ -65,6 +65,7 @@ impl Default for Metrics {
 impl Metrics {
     pub fn new(pool: Option<Arc<WarmPool>>) -> Self {
         use ReconcileResult::{Conflict, Failed, Succeeded};
+
         let mut registry = Registry::default();
         let build = Family::<[Label; 1], Gauge>::default();
         build
@@ -113,6 +114,7 @@ impl Metrics {
         if let Some(pool) = pool {
             registry.register_collector(Box::new(ProviderPool(pool)));
         }
+
         Self {
             registry,
             reconciles,

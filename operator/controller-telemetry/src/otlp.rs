@@ -26,14 +26,20 @@ pub fn export_request(spans: &[TraceSpan]) -> Value {
         attribute("service.name", "ashlar"),
         attribute("service.version", env!("CARGO_PKG_VERSION")),
     ];
+    let spans: Vec<_> = spans.iter().map(encode).collect();
+
     json!({"resourceSpans": [{
         "resource": {"attributes": service},
-        "scopeSpans": [{"scope": {"name": "ashlar"}, "spans": Vec::from_iter(spans.iter().map(encode))}],
+        "scopeSpans": [{"scope": {"name": "ashlar"}, "spans": spans}],
     }]})
 }
 
 fn encode(span: &TraceSpan) -> Value {
-    let attributes = span.attributes.iter().map(|(key, value)| attribute(key, value));
+    let attributes: Vec<_> = span
+        .attributes
+        .iter()
+        .map(|(key, value)| attribute(key, value))
+        .collect();
     json!({
         "traceId": span.trace_id,
         "spanId": span.id,
@@ -42,7 +48,7 @@ fn encode(span: &TraceSpan) -> Value {
         "kind": SPAN_KIND_INTERNAL,
         "startTimeUnixNano": span.start.as_nanosecond().to_string(),
         "endTimeUnixNano": span.end.as_nanosecond().to_string(),
-        "attributes": Vec::from_iter(attributes),
+        "attributes": attributes,
         "status": {"code": if span.failed { STATUS_ERROR } else { STATUS_UNSET }},
     })
 }

@@ -29,6 +29,7 @@ impl Collector for RetainedStatesGauge {
         if counts.is_empty() {
             return Ok(());
         }
+
         let mut family = encoder.encode_descriptor(NAME, HELP, None, MetricType::Gauge)?;
         for (namespace, count) in counts.iter() {
             let labels = [("namespace", namespace.as_str())];

@@ -19,9 +19,10 @@ use prometheus_client::{
 
 use crate::operation::ACTIONS;
 
+/// The name and the value of a label.
 pub(crate) type Label = (&'static str, &'static str);
 
-const RESULTS: [&str; 4] = ["succeeded", "failed", "interrupted", "abandoned"];
+/// Every pair of the labels `decision` and `path` of `ashlar_approval`.
 const APPROVALS: [(&str, &str); 7] = [
     ("approved", "PlanApproval"),
     ("approved", "ApprovedPlan"),
@@ -51,7 +52,12 @@ impl KindMetrics {
     fn register(registry: &mut Registry, name: &str, plural: &str) -> Self {
         let duration = Histogram::new(DURATION_BOUNDS);
         let help = format!("Finished {plural}, by result");
-        let results = result_counters(registry, name, &help, &RESULTS);
+        let results = result_counters(
+            registry,
+            name,
+            &help,
+            &RunConclusion::ALL.map(RunConclusion::label),
+        );
         registry.register(
             format!("{name}_duration_seconds"),
             format!("Duration of {plural}, without the time in the queue"),
@@ -94,11 +100,13 @@ impl RunMetrics {
                 &["unchanged", "repeated"],
             ),
         };
+
         registry.register(
             "ashlar_check_delay_seconds",
             "Time from when a periodic check was due until it began, recorded when it ends",
             metrics.check_delay.clone(),
         );
+        // Create the counters at zero.
         for approval in APPROVALS {
             metrics.approval(approval);
         }
@@ -123,13 +131,16 @@ impl RunMetrics {
     /// Records a finished run. Call it once, when the run is discarded.
     pub fn record(&self, run: &Run) {
         let Some(result) = run.result() else { return };
+        let conclusion = RunConclusion::of(result);
         let transcript = &run.transcript;
+
         self.operations.merge(&transcript.measurements.operations);
         self.lock_takeovers
             .inc_by(transcript.measurements.took_over_lock.into());
+
         // An abandoned check is repeated, for example every few seconds while the state is locked.
         if let Some(delay_ms) = transcript.measurements.check_delay_ms
-            && result_label(result) != "abandoned"
+            && conclusion != RunConclusion::Abandoned
         {
             self.check_delay.observe(delay_ms as f64 / 1000.0);
         }
@@ -137,6 +148,7 @@ impl RunMetrics {
             let result = if is_unchanged { "unchanged" } else { "repeated" };
             self.shared_checks.get_or_create(&[("result", result)]).inc();
         }
+
         let kind = match run.info.kind {
             RunKind::Plan(..) => &self.plans,
             RunKind::Apply(_) => &self.applies,
@@ -148,13 +160,15 @@ impl RunMetrics {
             | RunKind::Finalize => return,
         };
         kind.results
-            .get_or_create(&[("result", result_label(result))])
+            .get_or_create(&[("result", conclusion.label())])
             .inc();
+
         let Some((start, end)) = transcript.started_at.zip(transcript.finished_at) else {
             return;
         };
         kind.duration
             .observe(end.duration_since(start).as_secs_f64().max(0.0));
+
         if let Some(approval) = run.info.approval() {
             let path = match approval.method {
                 ApprovalMethod::PlanApproval => "PlanApproval",
@@ -173,7 +187,12 @@ impl RunMetrics {
             let digest = status.plan.as_ref().map(|plan| plan.digest.clone());
             Some((StatusView::of_status(status).approval_state()?, digest))
         };
-        let labels = match decision(new).filter(|new| Some(new) != decision(old).as_ref()) {
+        let decided = decision(new);
+        if decided == decision(old) {
+            return;
+        }
+
+        let labels = match decided {
             Some((ApprovalState::Rejected, _)) => ("rejected", "PlanApproval"),
             Some((ApprovalState::Denied, _)) => ("denied", "PlanPolicy"),
             _ => return,
@@ -187,13 +206,37 @@ impl RunMetrics {
     }
 }
 
-/// One of [`RESULTS`]. An abandoned run changed nothing, because it was outdated or the state was locked.
-pub(crate) fn result_label(result: &RunResult) -> &'static str {
-    match &result.outcome {
-        Ok(Outcome::OperationFailed(_)) | Err(RunError::Failed { .. } | RunError::FetchFailed(_)) => "failed",
-        Ok(_) => "succeeded",
-        Err(RunError::Cancelled(_)) => "interrupted",
-        Err(RunError::LockHeld(_) | RunError::Superseded { .. } | RunError::Abandoned) => "abandoned",
+/// How a run ended, as the label `result` reports it.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum RunConclusion {
+    Succeeded,
+    Failed,
+    Interrupted,
+    /// The run changed nothing, because it was outdated or the state was locked.
+    Abandoned,
+}
+
+impl RunConclusion {
+    const ALL: [Self; 4] = [Self::Succeeded, Self::Failed, Self::Interrupted, Self::Abandoned];
+
+    pub(crate) fn of(result: &RunResult) -> Self {
+        match &result.outcome {
+            Ok(Outcome::OperationFailed(_)) | Err(RunError::Failed { .. } | RunError::FetchFailed(_)) => {
+                Self::Failed
+            }
+            Ok(_) => Self::Succeeded,
+            Err(RunError::Cancelled(_)) => Self::Interrupted,
+            Err(RunError::LockHeld(_) | RunError::Superseded { .. } | RunError::Abandoned) => Self::Abandoned,
+        }
+    }
+
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            Self::Succeeded => "succeeded",
+            Self::Failed => "failed",
+            Self::Interrupted => "interrupted",
+            Self::Abandoned => "abandoned",
+        }
     }
 }
 

@@ -14,7 +14,7 @@ use jiff::Timestamp;
 use sha2::{Digest, Sha256};
 use tokio::sync::mpsc::Sender;
 
-use crate::{operation::Operation, otlp::TraceSpan, runs::result_label};
+use crate::{operation::Operation, otlp::TraceSpan, runs::RunConclusion};
 
 /// The number of the root span within its trace.
 const ROOT: u64 = 0;
@@ -23,7 +23,9 @@ pub struct RunTrace {
     exporter: Sender<TraceSpan>,
     info: RunInfo,
     id: String,
+    /// The number of operations so far, which numbers their spans.
     operations: AtomicU64,
+    /// The number of spans that did not fit in the export queue.
     dropped: AtomicU64,
 }
 
@@ -49,6 +51,7 @@ impl RunTrace {
     pub fn record(&self, operation: &Operation<'_>, now: Timestamp) {
         let number = self.operations.fetch_add(1, Ordering::Relaxed) + 1;
         let resource_type = truncate(&operation.task.address.resource.resource.kind);
+
         self.send(TraceSpan {
             trace_id: self.id.clone(),
             id: self.span_id(number),
@@ -68,7 +71,8 @@ impl RunTrace {
     }
 
     pub fn finish(&self, result: &RunResult, now: Timestamp) {
-        let (info, result) = (&self.info, result_label(result));
+        let info = &self.info;
+        let result = RunConclusion::of(result);
         let name = match info.kind {
             RunKind::Fetch(_) => "fetch",
             RunKind::Plan(..) => "plan",
@@ -79,6 +83,7 @@ impl RunTrace {
             RunKind::Reencrypt => "reencrypt",
             RunKind::Finalize => "finalize",
         };
+
         self.send(TraceSpan {
             trace_id: self.id.clone(),
             id: self.span_id(ROOT),
@@ -90,10 +95,11 @@ impl RunTrace {
                 ("k8s.namespace.name", info.workspace.namespace.clone()),
                 ("ashlar.workspace", info.workspace.name.clone()),
                 ("ashlar.run", info.object_name()),
-                ("ashlar.result", result.to_owned()),
+                ("ashlar.result", result.label().to_owned()),
             ],
-            failed: result == "failed",
+            failed: result == RunConclusion::Failed,
         });
+
         let dropped = self.dropped.load(Ordering::Relaxed);
         if dropped > 0 {
             tracing::warn!(

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, fmt, sync::Arc};
 
-use ashlar_api::{Workspace, WorkspaceStatus};
+use ashlar_api::{PlanSummary, Workspace, WorkspaceStatus};
 use ashlar_status::{ReasonClass, StatusView};
 use jiff::Timestamp;
 use kube::ResourceExt;
@@ -12,6 +12,8 @@ use prometheus_client::{
     encoding::{DescriptorEncoder, EncodeMetric},
     metrics::{MetricType, gauge::ConstGauge},
 };
+
+const MAX_CONDITION_TYPE_BYTES: usize = 32;
 
 /// The labels other than `namespace` and `name`, and the value.
 type Sample<'a> = (Vec<(&'static str, &'a str)>, i64);
@@ -106,34 +108,17 @@ impl Summary {
     /// `wait_start` is used if the Workspace is waiting for the state lock.
     fn new(suspended: bool, status: &WorkspaceStatus, wait_start: Timestamp) -> Self {
         let view = StatusView::of_status(status);
-        let conditions = status.conditions.iter().filter_map(|condition| {
-            let mut statuses = ["True", "False", "Unknown"].into_iter();
-            let status = statuses.find(|status| condition.status == *status)?;
-            let is_name = condition.type_.len() <= 32 && condition.type_.chars().all(char::is_alphanumeric);
-            is_name.then(|| (condition.type_.clone(), status))
-        });
-        let planned = view
-            .pending_plan()
-            .into_iter()
-            .map(|plan| &plan.summary)
-            .flat_map(|changes| {
-                [
-                    ("create", changes.creates),
-                    ("update", changes.updates),
-                    ("delete", changes.deletes),
-                    ("replace", changes.replaces),
-                    ("move", changes.moves),
-                    ("import", changes.imports),
-                    ("forget", changes.forgets),
-                ]
-            });
         let run = status.run.as_ref();
         let awaits_lock = view.class().is_some_and(ReasonClass::awaits_state_lock);
+
         Self {
-            conditions: conditions.collect(),
+            conditions: condition_labels(status),
             suspended,
             applying: view.is_applying(),
-            planned: planned.collect(),
+            planned: view
+                .pending_plan()
+                .map(|plan| counts_by_action(&plan.summary))
+                .unwrap_or_default(),
             awaiting_approval_since: view
                 .approval_request()
                 .map(|request| request.last_transition_time.0),
@@ -145,6 +130,34 @@ impl Summary {
     }
 }
 
+/// The status of each condition, by its type. A malformed condition is omitted, because both become label values.
+fn condition_labels(status: &WorkspaceStatus) -> BTreeMap<String, &'static str> {
+    let mut labels = BTreeMap::new();
+    for condition in &status.conditions {
+        let type_ = &condition.type_;
+        let is_name = type_.len() <= MAX_CONDITION_TYPE_BYTES && type_.chars().all(char::is_alphanumeric);
+        let value = ["True", "False", "Unknown"]
+            .into_iter()
+            .find(|value| condition.status == *value);
+        if is_name && let Some(value) = value {
+            labels.insert(type_.clone(), value);
+        }
+    }
+    labels
+}
+
+fn counts_by_action(changes: &PlanSummary) -> Vec<(&'static str, i64)> {
+    vec![
+        ("create", changes.creates),
+        ("update", changes.updates),
+        ("delete", changes.deletes),
+        ("replace", changes.replaces),
+        ("move", changes.moves),
+        ("import", changes.imports),
+        ("forget", changes.forgets),
+    ]
+}
+
 /// Summaries by namespace and name.
 type Summaries = BTreeMap<(String, String), Summary>;
 
@@ -153,7 +166,8 @@ pub struct WorkspaceGauges(Arc<Mutex<Summaries>>);
 
 impl WorkspaceGauges {
     pub fn observe(&self, workspace: &Workspace, now: Timestamp) {
-        let (namespace, name) = (workspace.namespace().unwrap_or_default(), workspace.name_any());
+        let namespace = workspace.namespace().unwrap_or_default();
+        let name = workspace.name_any();
         let status = workspace.status.as_ref();
         self.set(&namespace, &name, workspace.is_suspended(), status, now);
     }
@@ -200,6 +214,7 @@ impl Collector for WorkspaceGauges {
         if summaries.is_empty() {
             return Ok(());
         }
+
         let now = ashlar_clock::now();
         for gauge in GAUGES {
             let mut family = encoder.encode_descriptor(gauge.name, gauge.help, None, MetricType::Gauge)?;
