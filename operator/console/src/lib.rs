@@ -15,12 +15,14 @@
 //!
 //! # Invariants
 //!
-//! - A page reaches the cluster only through the user's `Access`, and cached data only after a check of the user's permission.
+//! - A page reaches the cluster only through the user's `Access`. Every request has the user's credentials, or follows a
+//!   SubjectAccessReview for the user. Cached data is read only after a check of the user's permission.
+//! - Pages present what the operator's gate reports, through `ashlar_status`, and have no rules of their own.
 //! - A decision names the digest that its form was rendered with. No script changes a form's fields.
 //! - Templates escape every value, and none is marked as safe.
 //!
 //! `docs/console.md` lists the access rules; add each new one there. `cargo xtask tidy` requires a test for every rule, route and
-//! variant of `Credentials`.
+//! variant of `Credentials`. To test a page, run `e2e/tests/scenarios/console` in Chromium, and look at `cargo xtask screenshots`.
 
 mod args;
 mod auth;

@@ -43,6 +43,7 @@ impl LocalConsole {
             bound => bound,
         };
         let listener = listener.context("Failed to listen on 127.0.0.1; choose another --port")?;
+
         let console = Console::new(Vec::new(), Some(client.default_namespace().to_owned()));
         let local = Arc::new(Local::new(client, listener.local_addr()?.port()).await?);
         let router = router(Authenticator::Local(local.clone()), console);
@@ -67,8 +68,10 @@ pub async fn serve_hosted(args: HostedArgs) -> anyhow::Result<()> {
         // Each request carries the user's token, and nothing else that identifies a caller.
         config.auth_info = AuthInfo::default();
     }
+
     let hosted = Arc::new(Hosted::new(&args, ashlar_store::kube::request_client(config)?)?);
     tokio::spawn(hosted.clone().check_issuer());
+
     let listener = match TcpListener::bind(args.address).await {
         // The node may have IPv6 disabled.
         Err(_) if args.address.ip() == Ipv6Addr::UNSPECIFIED => {
@@ -78,6 +81,7 @@ pub async fn serve_hosted(args: HostedArgs) -> anyhow::Result<()> {
     };
     let listener =
         listener.with_context(|| format!("failed to listen on {}; check --address", args.address))?;
+
     let router = router(Authenticator::Hosted(hosted), Console::new(args.namespaces, None));
     let mut terminated = signal(SignalKind::terminate())?;
     tracing::info!(address = %args.address, url = args.url.origin(), "serving the console");

@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use crate::{args::ClaimMapping, cluster::access::User};
+use crate::{args::ClaimMapping, cluster::user::User};
 
 /// Kubernetes reserves these names. A user who can name a group at the issuer could otherwise join `system:masters`.
 const RESERVED: &str = "system:";
@@ -21,10 +21,13 @@ pub(super) fn user(claims: &Json, mapping: &ClaimMapping) -> Result<User, String
     if claim == "email" && !is_verified {
         return Err("The issuer has not verified your email address.".to_owned());
     }
+
     let name = format!("{}{name}", mapping.username_prefix);
     if name.starts_with(RESERVED) {
         return Err(format!("The username {name:?} is reserved."));
     }
+
+    // The claim is a list, or a single group.
     let groups = match &claims[&mapping.groups_claim] {
         Json::Array(groups) => groups.as_slice(),
         group => std::slice::from_ref(group),

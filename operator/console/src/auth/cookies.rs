@@ -1,4 +1,4 @@
-//! Reads cookies, and stores encrypted values in them.
+//! Reads cookies, and stores encrypted values in them. A value is split into parts, which are the cookies `NAME.0`, `NAME.1` and so on.
 
 use axum::http::{HeaderMap, HeaderValue, header::COOKIE};
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD as BASE64};
@@ -43,7 +43,9 @@ fn header(name: &str, value: &str, max_age: i64) -> Option<HeaderValue> {
 
 /// Removes all parts of a value.
 pub(super) fn remove(name: &str) -> Vec<HeaderValue> {
-    Vec::from_iter((0..MAX_PARTS).filter_map(|part| header(&format!("{name}.{part}"), "", 0)))
+    (0..MAX_PARTS)
+        .filter_map(|part| header(&format!("{name}.{part}"), "", 0))
+        .collect()
 }
 
 pub(super) struct Jar {
@@ -70,23 +72,30 @@ impl Jar {
         };
         let encrypted = self.cipher.encrypt(&nonce.into(), payload).ok()?;
         let text = BASE64.encode([&nonce[..], &encrypted].concat());
-        let mut parts = text.as_bytes().chunks(PART_BYTES);
-        let mut headers = remove(name);
-        for ((index, header_of_part), part) in headers.iter_mut().enumerate().zip(&mut parts) {
-            *header_of_part = header(&format!("{name}.{index}"), str::from_utf8(part).ok()?, max_age)?;
+        let parts = text.as_bytes().chunks(PART_BYTES);
+        if parts.len() > MAX_PARTS {
+            return None;
         }
-        parts.next().is_none().then_some(headers)
+
+        // The headers of the unused parts remove those of an earlier, longer value.
+        let mut headers = remove(name);
+        for (index, (slot, part)) in headers.iter_mut().zip(parts).enumerate() {
+            *slot = header(&format!("{name}.{index}"), str::from_utf8(part).ok()?, max_age)?;
+        }
+        Some(headers)
     }
 
     pub(super) fn read<T: DeserializeOwned>(&self, headers: &HeaderMap, name: &str) -> Option<T> {
         let parts = (0..MAX_PARTS).map_while(|part| find(headers, &format!("__Host-{name}.{part}")));
-        let bytes = BASE64.decode(String::from_iter(parts)).ok()?;
-        let (nonce, msg) = bytes.split_first_chunk::<NONCE_BYTES>()?;
+        let bytes = BASE64.decode(parts.collect::<String>()).ok()?;
+        let (nonce, encrypted) = bytes.split_first_chunk::<NONCE_BYTES>()?;
+
         let payload = Payload {
-            msg,
+            msg: encrypted,
             aad: name.as_bytes(),
         };
-        serde_json::from_slice(&self.cipher.decrypt(&XNonce::from(*nonce), payload).ok()?).ok()
+        let json = self.cipher.decrypt(&XNonce::from(*nonce), payload).ok()?;
+        serde_json::from_slice(&json).ok()
     }
 }
 

@@ -32,6 +32,7 @@ pub(crate) async fn check_request(State(origin): State<String>, request: Request
         Some(rejection) => rejection.into_response(),
         None => next.run(request).await,
     };
+
     for (name, value) in RESPONSE_HEADERS {
         response
             .headers_mut()
@@ -41,30 +42,35 @@ pub(crate) async fn check_request(State(origin): State<String>, request: Request
     response
 }
 
+/// Why the request is rejected, if it is.
 fn obstacle(origin: &str, method: &Method, headers: &HeaderMap) -> Option<(StatusCode, String)> {
     let header = |name| headers.get(name).map(|value| value.to_str().unwrap_or_default());
+
     // A site whose DNS name resolves to the console's address would otherwise have the same origin.
-    let host = origin.split_once("//").map(|(_, host)| host);
-    if !header("host")
-        .zip(host)
-        .is_some_and(|(given, host)| given.eq_ignore_ascii_case(host))
-    {
+    let own_host = origin.split_once("//").map(|(_, host)| host);
+    let is_own_host = header("host")
+        .zip(own_host)
+        .is_some_and(|(given, own)| given.eq_ignore_ascii_case(own));
+    if !is_own_host {
         return Some((
             StatusCode::MISDIRECTED_REQUEST,
             format!("Open the console at {origin}.\n"),
         ));
     }
+
+    // At least one of these headers must show that the console sent the request, and neither may contradict that.
     let evidence = [
         header("sec-fetch-site").map(|site| site == "same-origin"),
         header("origin").map(|given| given == origin),
     ];
     let is_own = evidence.contains(&Some(true)) && !evidence.contains(&Some(false));
-    (!method.is_safe() && !is_own).then(|| {
-        (
-            StatusCode::FORBIDDEN,
-            "The form was not sent from the console. Nothing was changed.\n".to_owned(),
-        )
-    })
+    if method.is_safe() || is_own {
+        return None;
+    }
+    Some((
+        StatusCode::FORBIDDEN,
+        "The form was not sent from the console. Nothing was changed.\n".to_owned(),
+    ))
 }
 
 /// Returns the request if its form has the session's CSRF token.
@@ -73,6 +79,7 @@ pub(super) async fn check_form(request: Request, token: &str) -> Result<Request>
     struct Form {
         csrf: String,
     }
+
     let (head, body) = request.into_parts();
     let body = to_bytes(body, MAX_FORM_BYTES).await;
     let body = body.map_err(|_| Problem::invalid("The form is too large. Nothing was changed."))?;

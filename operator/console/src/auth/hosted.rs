@@ -22,7 +22,7 @@ use super::{
 };
 use crate::{
     args::{ClaimMapping, HostedArgs},
-    cluster::access::{Access, User},
+    cluster::{access::Access, user::User},
     problem::{Problem, Result},
 };
 
@@ -38,6 +38,7 @@ const MAX_RETURN_PATH_BYTES: usize = 700;
 /// A token must outlast the requests of one page.
 const EXPIRY_MARGIN: SignedDuration = SignedDuration::from_secs(2);
 const MIN_COOKIE_KEY_BYTES: usize = 32;
+const CACHED_SUCCESSORS: usize = 256;
 
 pub(crate) struct Hosted {
     pub(super) url: ConsoleUrl,
@@ -88,13 +89,8 @@ impl Hosted {
                 directory.display()
             );
         }
-        let directory = args.secret_dir.as_ref();
-        let read = |name| match directory.map(|directory| std::fs::read(directory.join(name))) {
-            Some(Err(error)) if error.kind() == ErrorKind::NotFound => Ok(None),
-            content => content
-                .transpose()
-                .with_context(|| format!("failed to read {name} in --secret-dir")),
-        };
+        let read = |name| read_secret_file(args, name);
+
         let key = read("cookieKey")?.unwrap_or_else(|| {
             tracing::warn!("there is no cookieKey, so a restart ends all sessions");
             random_token().into()
@@ -103,6 +99,7 @@ impl Hosted {
             key.len() >= MIN_COOKIE_KEY_BYTES,
             "cookieKey must have at least {MIN_COOKIE_KEY_BYTES} bytes; generate it with: openssl rand -base64 32"
         );
+
         let secret = read("clientSecret")?.map(|secret| String::from_utf8_lossy(&secret).trim().to_owned());
         let redirect = format!("{}{CALLBACK_PATH}", args.url.origin());
         let mapping = args.read_only.then(|| args.claims.clone());
@@ -115,7 +112,7 @@ impl Hosted {
             ),
             client,
             mapping,
-            successors: Cache::new(256),
+            successors: Cache::new(CACHED_SUCCESSORS),
         })
     }
 
@@ -133,6 +130,7 @@ impl Hosted {
         let Some(mut session) = session.filter(|session| is_future(session.ends_at)) else {
             return Ok(None);
         };
+
         let mut cookies = Vec::new();
         if !is_future(session.expires_at) {
             let key = (session.csrf.clone(), session.expires_at);
@@ -143,8 +141,10 @@ impl Hosted {
                 .get_or_insert_async(&key, self.refresh(&session))
                 .await;
             let Ok(successor) = successor else { return Ok(None) };
-            (cookies, session) = (self.store(&successor)?, successor);
+            cookies = self.store(&successor)?;
+            session = successor;
         }
+
         let access = match &session.token {
             Some(token) => Access::with_token(&self.client, session.user, token)?,
             None => Access::read_only(&self.client, session.user),
@@ -163,14 +163,15 @@ impl Hosted {
         let tokens = tokens
             .map_err(|error| tracing::info!(error = format!("{error:#}"), "failed to refresh a session"))?;
         let successor = self.new_session(tokens).await.map_err(drop)?;
-        match successor.subject == session.subject {
-            true => Ok(Session {
-                ends_at: session.ends_at,
-                csrf: session.csrf.clone(),
-                ..successor
-            }),
-            false => Err(()),
+
+        if successor.subject != session.subject {
+            return Err(());
         }
+        Ok(Session {
+            ends_at: session.ends_at,
+            csrf: session.csrf.clone(),
+            ..successor
+        })
     }
 
     async fn new_session(&self, tokens: Tokens) -> Result<Session> {
@@ -228,6 +229,7 @@ impl Hosted {
                 message,
             ));
         }
+
         let (url, challenge) = self.issuer.challenge().await.map_err(issuer_error)?;
         let path = head.uri.path_and_query().map(|path| path.as_str());
         let return_path = path.filter(|path| path.starts_with('/') && path.len() <= MAX_RETURN_PATH_BYTES);
@@ -240,13 +242,33 @@ impl Hosted {
             .jar
             .write(&name, &sign_in, SIGN_IN_SECONDS)
             .unwrap_or_default();
-        let names = cookies::all(&head.headers)
-            .filter_map(|(name, _)| name.strip_prefix("__Host-")?.strip_suffix(".0"));
-        let earlier = Vec::from_iter(names.filter(|name| name.starts_with(SIGN_IN_COOKIE)));
-        let surplus = earlier.iter().rev().skip(MAX_SIGN_INS - 1);
-        cookies.extend(surplus.flat_map(|name| cookies::remove(name)));
+
+        cookies.extend(remove_oldest_sign_ins(&head.headers));
         Ok(redirect(&url, cookies))
     }
+}
+
+/// Returns `None` if there is no `--secret-dir`, or no such file in it.
+fn read_secret_file(args: &HostedArgs, name: &str) -> anyhow::Result<Option<Vec<u8>>> {
+    let Some(directory) = &args.secret_dir else {
+        return Ok(None);
+    };
+
+    match std::fs::read(directory.join(name)) {
+        Ok(content) => Ok(Some(content)),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error).with_context(|| format!("failed to read {name} in --secret-dir")),
+    }
+}
+
+/// The headers that make room for the cookie of one more sign-in.
+fn remove_oldest_sign_ins(headers: &HeaderMap) -> Vec<HeaderValue> {
+    let names =
+        cookies::all(headers).filter_map(|(name, _)| name.strip_prefix("__Host-")?.strip_suffix(".0"));
+    let earlier: Vec<_> = names.filter(|name| name.starts_with(SIGN_IN_COOKIE)).collect();
+
+    let surplus = earlier.iter().rev().skip(MAX_SIGN_INS - 1);
+    surplus.flat_map(|name| cookies::remove(name)).collect()
 }
 
 pub(super) async fn finish_sign_in(
@@ -259,13 +281,16 @@ pub(super) async fn finish_sign_in(
     let sign_in = sign_in.filter(|sign_in| is_same_token(&sign_in.challenge.state, &callback.state));
     let sign_in =
         sign_in.ok_or_else(|| failed("The sign-in has expired, or was started in another browser."))?;
+
     let code = callback.code.ok_or_else(|| {
         let cause = callback.error_description.or(callback.error).unwrap_or_default();
         failed(format!("The issuer did not sign you in: {cause:.300}"))
     })?;
+
     let tokens = hosted.issuer.redeem(code, sign_in.challenge).await;
     let session = hosted.new_session(tokens.map_err(issuer_error)?).await?;
     tracing::info!(user = session.user.name, "signed in");
+
     // With the origin, a path that starts with two slashes cannot name another host.
     let target = format!("{}{}", hosted.url.origin(), sign_in.return_path);
     Ok(redirect(

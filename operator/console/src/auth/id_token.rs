@@ -22,30 +22,54 @@ pub(super) struct Verifier<'a> {
     pub(super) now: Timestamp,
 }
 
+/// The decoded parts of a signed JWT.
+struct Jwt<'a> {
+    /// The encoded header and claims, which the signature covers.
+    message: &'a str,
+    header: Json,
+    claims: Json,
+    signature: Vec<u8>,
+}
+
+impl<'a> Jwt<'a> {
+    fn parse(token: &'a str) -> Option<Self> {
+        let (message, signature) = token.rsplit_once('.')?;
+        let (header, claims) = message.split_once('.')?;
+        Some(Self {
+            message,
+            header: decode(header)?,
+            claims: decode(claims)?,
+            signature: BASE64.decode(signature).ok()?,
+        })
+    }
+}
+
 impl Verifier<'_> {
     /// Returns the claims and their expiry.
     pub(super) fn verify(&self, token: &str) -> Result<(Json, Timestamp)> {
         let claims = self.signed_claims(token)?;
         let text = |name: &str| claims[name].as_str().unwrap_or_default();
+
         let issuer = self.metadata.issuer().as_str();
         ensure!(
             is_issuer(text("iss"), issuer),
             "the claim iss is {:?}, not {issuer:?}",
             text("iss")
         );
+
         // Like the API server, accept a token that has further audiences.
-        let has_audience = claims["aud"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .chain([&claims["aud"]])
-            .any(|audience| audience == self.client_id);
+        let has_audience = match &claims["aud"] {
+            Json::Array(audiences) => audiences.iter().any(|audience| audience == self.client_id),
+            audience => audience == self.client_id,
+        };
         ensure!(has_audience, "the claim aud does not include the client ID");
+
         ensure!(!text("sub").is_empty(), "the claim sub is missing");
         ensure!(
             self.nonce.is_none_or(|nonce| claims["nonce"] == nonce),
             "the claim nonce does not belong to this sign-in"
         );
+
         let expiry = timestamp(&claims["exp"]).context("the claim exp is not a number of seconds")?;
         ensure!(
             self.now < expiry,
@@ -55,18 +79,14 @@ impl Verifier<'_> {
     }
 
     fn signed_claims(&self, token: &str) -> Result<Json> {
-        let parts = token.rsplit_once('.').and_then(|(message, signature)| {
-            let (header, claims) = message.split_once('.')?;
-            Some((
-                message,
-                decode(header)?,
-                decode(claims)?,
-                BASE64.decode(signature).ok()?,
-            ))
-        });
-        let (message, header, claims, signature) =
-            parts.context("it is not a signed JWT. Encrypted tokens are not supported")?;
+        let Jwt {
+            message,
+            header,
+            claims,
+            signature,
+        } = Jwt::parse(token).context("it is not a signed JWT. Encrypted tokens are not supported")?;
         ensure!(header["crit"].is_null(), "the header crit is not supported");
+
         let algorithm = CoreJwsSigningAlgorithm::deserialize(&header["alg"])
             .ok()
             .filter(|algorithm| {
@@ -80,6 +100,7 @@ impl Verifier<'_> {
                     header["alg"]
                 )
             })?;
+
         // This also checks that the key is meant for the algorithm, and no key is meant for `none`.
         let has_signed = |key: &CoreJsonWebKey| {
             key.verify_signature(&algorithm, message.as_bytes(), &signature)
@@ -108,7 +129,8 @@ fn is_issuer(claim: &str, issuer: &str) -> bool {
 }
 
 fn timestamp(seconds: &Json) -> Option<Timestamp> {
-    Timestamp::from_duration(jiff::SignedDuration::try_from_secs_f64(seconds.as_f64()?).ok()?).ok()
+    let since_epoch = jiff::SignedDuration::try_from_secs_f64(seconds.as_f64()?).ok()?;
+    Timestamp::from_duration(since_epoch).ok()
 }
 
 #[cfg(test)]

@@ -59,6 +59,7 @@ impl Issuer {
         let url = IssuerUrl::new(args.issuer.clone())
             .ok()
             .filter(|url| url.url().scheme() == "https");
+
         // This fails only if a provider is already installed.
         drop(rustls::crypto::ring::default_provider().install_default());
         let mut http = reqwest::Client::builder()
@@ -71,6 +72,7 @@ impl Issuer {
                 .filter(|all| !all.is_empty());
             http = http.tls_certs_only(certificates.context("ca.crt has no certificate in PEM format")?);
         }
+
         let mut scopes = args.scopes.clone();
         scopes.retain(|scope| !scope.is_empty() && scope != "openid");
         Ok(Self {
@@ -89,6 +91,7 @@ impl Issuer {
         if let Some((_, metadata)) = cached.filter(|(time, _)| time.elapsed() < METADATA_LIFETIME) {
             return Ok(metadata);
         }
+
         let metadata = CoreProviderMetadata::discover_async(self.url.clone(), &self.http)
             .await
             .with_context(|| format!("Failed to read the configuration of the issuer {}", *self.url))?;
@@ -110,6 +113,7 @@ impl Issuer {
             .add_scopes(self.scopes.iter().cloned().map(Scope::new))
             .set_pkce_challenge(challenge)
             .url();
+
         let challenge = Challenge {
             state: state.into_secret(),
             nonce: nonce.secret().clone(),
@@ -145,6 +149,7 @@ impl Issuer {
         let id = response["id_token"]
             .as_str()
             .context("The issuer's response has no field id_token with a string.")?;
+
         let verifier = Verifier {
             metadata: &metadata,
             client_id: &self.client_id,
@@ -162,18 +167,21 @@ impl Issuer {
     }
 
     async fn post(&self, endpoint: &str, form: &[(&str, &str)]) -> anyhow::Result<Json> {
-        let (mut request, mut form) = (self.http.0.post(endpoint), form.to_vec());
+        let mut request = self.http.0.post(endpoint);
+        let mut form = form.to_vec();
         // RFC 6749, section 2.3.1, encodes the credentials before basic authentication does.
-        let encode = |text: &str| String::from_iter(byte_serialize(text.as_bytes()));
+        let encode = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
         match &self.client_secret {
             Some(secret) => request = request.basic_auth(encode(&self.client_id), Some(encode(secret))),
             None => form.push(("client_id", self.client_id.as_str())),
         }
+
         let request = request
             .header(ACCEPT, "application/json")
             .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
             .body(serde_urlencoded::to_string(form)?);
         let response = request.send().await.context("The issuer is unreachable")?;
+
         let status = response.status();
         let body = response
             .bytes()
@@ -193,7 +201,11 @@ impl Issuer {
 /// Quotes only the error fields of OAuth and Okta, because others can contain tokens.
 fn describe_error(response: &Json) -> String {
     let fields = ["error", "error_description", "errorCode", "errorSummary"];
-    Vec::from_iter(fields.into_iter().filter_map(|field| response[field].as_str())).join(": ")
+    let texts: Vec<_> = fields
+        .into_iter()
+        .filter_map(|field| response[field].as_str())
+        .collect();
+    texts.join(": ")
 }
 
 struct Http(reqwest::Client);
@@ -206,8 +218,8 @@ impl<'c> AsyncHttpClient<'c> for Http {
         Box::pin(async {
             let received = self.0.execute(request.try_into()?).await?;
             let mut response = HttpResponse::default();
-            (*response.status_mut(), *response.headers_mut()) =
-                (received.status(), received.headers().clone());
+            *response.status_mut() = received.status();
+            *response.headers_mut() = received.headers().clone();
             *response.body_mut() = received.bytes().await?.into();
             Ok(response)
         })

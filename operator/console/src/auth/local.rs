@@ -17,7 +17,7 @@ use super::{
     cookies::{self, is_same_token, random_token},
 };
 use crate::{
-    cluster::access::{Access, User},
+    cluster::{access::Access, user::User},
     problem::{Problem, Result},
 };
 
@@ -84,9 +84,11 @@ pub(super) async fn redeem(
         .unused_link
         .lock()
         .take_if(|token| is_same_token(token, &link.token));
+    // A browser that is already signed in may open a used link again.
     if redeemed.is_none() {
         local.visitor(&headers)?;
     }
+
     let cookie = format!(
         "{}={}; Path=/; HttpOnly; SameSite=Lax",
         local.cookie_name, local.session

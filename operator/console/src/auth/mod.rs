@@ -76,13 +76,14 @@ pub(crate) async fn require_session(
     next: Next,
 ) -> Result<Response> {
     let (head, body) = request.into_parts();
-    let (visitor, cookies): (_, Vec<HeaderValue>) = match &authenticator {
+    let (visitor, refreshed_cookies): (_, Vec<HeaderValue>) = match &authenticator {
         Authenticator::Local(local) => (local.visitor(&head.headers)?, Vec::new()),
         Authenticator::Hosted(hosted) => match hosted.visitor(&head.headers).await? {
             Some(found) => found,
             None => return hosted.start_sign_in(&head).await,
         },
     };
+
     let mut request = Request::from_parts(head, body);
     request.extensions_mut().insert(visitor.clone());
     let checked = match *request.method() {
@@ -93,10 +94,11 @@ pub(crate) async fn require_session(
         Ok(request) => next.run(request).await,
         Err(problem) => problem.into_response(),
     };
+
     // The cookies of a sign-out replace those of a refresh.
-    let own = Vec::from_iter(response.headers().get_all(SET_COOKIE).iter().cloned());
+    let own: Vec<_> = response.headers().get_all(SET_COOKIE).iter().cloned().collect();
     response.headers_mut().remove(SET_COOKIE);
-    for cookie in cookies.into_iter().chain(own) {
+    for cookie in refreshed_cookies.into_iter().chain(own) {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
     Ok((Extension(visitor), response).into_response())

@@ -34,15 +34,20 @@ impl Listener for OwnUserListener {
     }
 }
 
+/// Whether this user or root owns the socket with the peer's port and the console's port.
 fn is_own(ports: [u16; 2]) -> bool {
     let own = fs::metadata("/proc/self").map_or(ROOT, |process| process.uid());
     for _ in 0..MAX_READS {
-        let tables = String::from_iter(TABLES.iter().filter_map(|path| fs::read_to_string(path).ok()));
-        let users = Vec::from_iter(owners(&tables, ports));
+        let tables: String = TABLES
+            .iter()
+            .filter_map(|path| fs::read_to_string(path).ok())
+            .collect();
+        let users: Vec<_> = owners(&tables, ports).collect();
         if !users.is_empty() {
             return users.iter().all(|&uid| uid == own || uid == ROOT);
         }
     }
+
     // Accept an unknown owner outside Linux, and on WSL, where the socket tables may omit a Windows browser.
     !cfg!(target_os = "linux") || env::var_os("WSL_DISTRO_NAME").is_some()
 }
@@ -50,16 +55,14 @@ fn is_own(ports: [u16; 2]) -> bool {
 /// The user IDs of the sockets with this local and this remote port. A closed socket has no inode, and appears as root's.
 fn owners(table: &str, ports: [u16; 2]) -> impl Iterator<Item = u32> {
     let [from, to] = ports.map(|port| format!(":{port:04X}"));
-    table
-        .lines()
-        .filter_map(move |line| match Vec::from_iter(line.split_whitespace())[..] {
-            [_, local, remote, _, _, _, _, uid, _, inode, ..]
-                if inode != "0" && local.ends_with(&from) && remote.ends_with(&to) =>
-            {
-                uid.parse().ok()
-            }
-            _ => None,
-        })
+    table.lines().filter_map(move |line| {
+        let columns: Vec<_> = line.split_whitespace().collect();
+        let [_, local, remote, _, _, _, _, uid, _, inode, ..] = columns[..] else {
+            return None;
+        };
+        let is_wanted = inode != "0" && local.ends_with(&from) && remote.ends_with(&to);
+        if is_wanted { uid.parse().ok() } else { None }
+    })
 }
 
 #[cfg(test)]

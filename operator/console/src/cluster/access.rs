@@ -6,25 +6,10 @@ use ashlar_client::user::{current_user, is_allowed};
 use axum::http::{HeaderValue, Request, Response, header::AUTHORIZATION};
 use k8s_openapi::{NamespaceResourceScope, api::authentication::v1::UserInfo};
 use kube::{Api, Client, Resource, api::ListParams, client::Body};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::de::DeserializeOwned;
 
-use super::read_only;
+use super::{read_only, user::User};
 use crate::problem::{Problem, Result};
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct User {
-    pub(crate) name: String,
-    pub(crate) groups: Vec<String>,
-}
-
-impl From<UserInfo> for User {
-    fn from(user: UserInfo) -> Self {
-        Self {
-            name: user.username.unwrap_or_default(),
-            groups: user.groups.unwrap_or_default(),
-        }
-    }
-}
 
 #[derive(Clone)]
 pub(crate) struct Access {

@@ -20,6 +20,8 @@ use crate::{
 };
 
 const CACHE_BYTES: u64 = 64 << 20;
+/// What a cached diff weighs in addition to its content.
+const ENTRY_OVERHEAD_BYTES: u64 = 1024;
 /// A larger diff would not stay in the cache, and each update of its page would decode it again.
 const MAX_LIST_BYTES: usize = 56 << 20;
 const CACHED_RESULTS: usize = 128;
@@ -61,10 +63,12 @@ impl DiffKey {
 
 /// Fails unless the user may read the Plan object.
 pub(crate) async fn authorize(access: &Access, namespace: &str, name: &str) -> Result<()> {
-    let is_allowed = is_valid_name(name) && access.may("get", "plans", namespace, name).await?;
-    is_allowed.then_some(()).ok_or_else(|| {
-        Problem::forbidden("You may not read Plans in this namespace. The ClusterRole ashlar-plan-viewer grants this permission.")
-    })
+    if is_valid_name(name) && access.may("get", "plans", namespace, name).await? {
+        return Ok(());
+    }
+    Err(Problem::forbidden(
+        "You may not read Plans in this namespace. The ClusterRole ashlar-plan-viewer grants this permission.",
+    ))
 }
 
 /// How one plan differs from another.
@@ -81,7 +85,7 @@ struct Size;
 
 impl Weighter<DiffKey, CachedList> for Size {
     fn weight(&self, _: &DiffKey, list: &CachedList) -> u64 {
-        1024 + list.as_ref().map_or(0, |list| list.size() as u64)
+        ENTRY_OVERHEAD_BYTES + list.as_ref().map_or(0, |list| list.size() as u64)
     }
 }
 
@@ -112,23 +116,30 @@ impl Diffs {
     /// Completes the name of a diff, as a Run has it. Returns `None` if the diff has been pruned.
     pub(crate) async fn find(&self, access: &Access, namespace: &str, name: &str) -> Result<Option<PlanRef>> {
         authorize(access, namespace, name).await?;
+
         let key = [namespace, name].map(str::to_owned);
         if let Some(reference) = self.references.get(&key) {
             return Ok(Some(reference));
         }
+
         let _permit = self.reading.acquire().await;
         let found = diff::find(&access.client(namespace), name).await?;
-        Ok(found.inspect(|reference| self.references.insert(key, reference.clone())))
+        if let Some(reference) = &found {
+            self.references.insert(key, reference.clone());
+        }
+        Ok(found)
     }
 
     pub(crate) async fn changes(&self, access: &Access, key: &DiffKey) -> Result<Arc<ChangeList>> {
         authorize(access, &key.namespace, &key.name).await?;
+
         let read = async {
             let permit = self.reading.clone().acquire_owned().await.ok();
             let diff = key.read(access).await?;
             let list = decode(permit, || ChangeList::of(diff)).await?;
             Result::<_>::Ok((list.size() <= MAX_LIST_BYTES).then(|| Arc::new(list)))
         };
+
         let list = self.lists.get_or_insert_async(key, read).await?;
         list.ok_or_else(|| {
             Problem::new(
@@ -144,6 +155,7 @@ impl Diffs {
         for key in &keys {
             authorize(access, &key.namespace, &key.name).await?;
         }
+
         let read = async {
             let permit = self.reading.clone().acquire_owned().await.ok();
             let without_text = |diff| PlanDiff {
@@ -153,6 +165,7 @@ impl Diffs {
             let earlier = without_text(keys[0].read(access).await?);
             let later = without_text(keys[1].read(access).await?);
             let all = decode(permit, move || compare_plans(&earlier, &later)).await?;
+
             let first = all
                 .iter()
                 .take(MAX_DIFFERENCES)
@@ -176,6 +189,7 @@ impl Diffs {
                 self.0.text.as_bytes()
             }
         }
+
         let busy = |_| {
             Problem::new(
                 StatusCode::TOO_MANY_REQUESTS,

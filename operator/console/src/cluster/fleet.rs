@@ -1,4 +1,6 @@
 //! Keeps the summaries of many Workspaces or Runs current with a watch. Each user has their own, with their own credentials.
+//!
+//! A *fleet* is the watched objects of one kind in one namespace, or in the whole cluster.
 
 use std::{
     collections::BTreeMap,
@@ -16,8 +18,9 @@ use parking_lot::Mutex;
 use tokio::sync::watch::{Receiver, Sender};
 
 use super::{
-    access::{Access, User},
+    access::Access,
     row::{Row, Summarized},
+    user::User,
     watch::{self, Changes},
 };
 use crate::problem::{Problem, Result};
@@ -31,12 +34,24 @@ const LIST_PAGE_SIZE: usize = 500;
 type Summaries<T> = BTreeMap<<T as Row>::Key, Arc<T>>;
 /// `None` until the first list, or the first page of it, has arrived.
 type Snapshot<T> = Option<Result<Listed<T>>>;
-/// A user, and a namespace that is empty for the whole cluster.
-type Scope = (Arc<User>, String);
+/// Identifies a watch.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Scope {
+    user: Arc<User>,
+    /// Empty for the whole cluster.
+    namespace: String,
+}
 
 struct Listed<T: Row> {
     all: Summaries<T>,
     is_complete: bool,
+}
+
+/// The rows of a fleet.
+pub(crate) struct Rows<T> {
+    pub(crate) items: Vec<Arc<T>>,
+    /// False while more are being listed. The API server needs more than a second to list thousands.
+    pub(crate) is_complete: bool,
 }
 
 #[derive(Clone)]
@@ -62,10 +77,15 @@ impl<T: Row> Fleets<T> {
         if !access.may("list", &T::Object::plural(&()), namespace, "").await? {
             return Ok(None);
         }
-        let scope = (access.user.clone(), namespace.to_owned());
+
+        let scope = Scope {
+            user: access.user.clone(),
+            namespace: namespace.to_owned(),
+        };
         let mut entries = self.0.lock();
         let entry = entries.entry(scope.clone()).or_insert_with(|| {
-            let (snapshot, access) = (Sender::new(None), Arc::new(Mutex::new(access.clone())));
+            let snapshot = Sender::new(None);
+            let access = Arc::new(Mutex::new(access.clone()));
             tokio::spawn(self.clone().follow(scope, access.clone(), snapshot.clone()));
             Entry {
                 snapshot,
@@ -73,7 +93,9 @@ impl<T: Row> Fleets<T> {
                 used_at: Instant::now(),
             }
         });
-        (*entry.access.lock(), entry.used_at) = (access.clone(), Instant::now());
+
+        *entry.access.lock() = access.clone();
+        entry.used_at = Instant::now();
         Ok(Some(Fleet(entry.snapshot.subscribe())))
     }
 
@@ -81,14 +103,17 @@ impl<T: Row> Fleets<T> {
     async fn follow(self, scope: Scope, access: Arc<Mutex<Access>>, snapshot: Sender<Snapshot<T>>) {
         let client = Client::new(
             tower::service_fn(move |request| access.lock().clone().send(request)),
-            &scope.1,
+            &scope.namespace,
         );
-        let api: Api<Summarized<T>> = match scope.1.is_empty() {
+        let api: Api<Summarized<T>> = match scope.namespace.is_empty() {
             true => Api::all(client),
             false => Api::default_namespaced(client),
         };
-        let (mut events, mut listed) = (pin!(watcher(api, T::select(watch::config()))), BTreeMap::new());
+
+        let mut events = pin!(watcher(api, T::select(watch::config())));
+        let mut listed = BTreeMap::new();
         let mut checks = tokio::time::interval(IDLE_TIME / 4);
+
         loop {
             tokio::select! {
                 Some(event) = events.next() => match event {
@@ -96,7 +121,8 @@ impl<T: Row> Fleets<T> {
                     Err(error) if watch::is_expired(&error) => {}
                     Err(error) => {
                         self.0.lock().remove(&scope);
-                        return drop(snapshot.send_replace(Some(Err(problem(error)))));
+                        snapshot.send_replace(Some(Err(problem(error))));
+                        return;
                     }
                 },
                 _ = checks.tick() => if self.remove_if_idle(&scope) {
@@ -113,6 +139,7 @@ impl<T: Row> Fleets<T> {
     }
 }
 
+/// Updates the snapshot with an event. `listed` collects the objects of a list in progress.
 fn apply<T: Row>(event: Event<Summarized<T>>, listed: &mut Summaries<T>, snapshot: &Sender<Snapshot<T>>) {
     let publish = |all, is_complete| drop(snapshot.send_replace(Some(Ok(Listed { all, is_complete }))));
     let (summary, exists) = match event {
@@ -133,6 +160,7 @@ fn apply<T: Row>(event: Event<Summarized<T>>, listed: &mut Summaries<T>, snapsho
         Event::Apply(object) => (object.summary, true),
         Event::Delete(object) => (object.summary, false),
     };
+
     snapshot.send_if_modified(|snapshot| match snapshot {
         Some(Ok(Listed { all, .. })) if exists => insert(all, summary.clone()) != Some(summary),
         Some(Ok(Listed { all, .. })) => all.remove(&summary.key()).is_some(),
@@ -167,14 +195,21 @@ fn problem(error: Error) -> Problem {
 }
 
 impl<T: Row> Fleet<T> {
-    /// Also returns whether these are all. The API server needs more than a second to list thousands.
-    pub(crate) async fn summaries(mut self) -> Result<(Vec<Arc<T>>, bool)> {
+    /// Waits briefly for the complete list, and otherwise returns the part that has arrived.
+    pub(crate) async fn summaries(mut self) -> Result<Rows<T>> {
         drop(tokio::time::timeout(LIST_PATIENCE, self.0.wait_for(is_final)).await);
         let arrived = self.0.wait_for(Option::is_some).await;
+
         match &*arrived.map_err(anyhow::Error::new)? {
-            Some(Ok(listed)) => Ok((listed.all.values().cloned().collect(), listed.is_complete)),
+            Some(Ok(listed)) => Ok(Rows {
+                items: listed.all.values().cloned().collect(),
+                is_complete: listed.is_complete,
+            }),
             Some(Err(problem)) => Err(problem.clone()),
-            None => Ok((Vec::new(), false)),
+            None => Ok(Rows {
+                items: Vec::new(),
+                is_complete: false,
+            }),
         }
     }
 
@@ -183,7 +218,8 @@ impl<T: Row> Fleet<T> {
         let changes = futures::stream::unfold(self.0, async |mut snapshot| {
             let is_open = snapshot.changed().await.is_ok();
             let is_healthy = is_open && !matches!(*snapshot.borrow(), Some(Err(_)));
-            Some((is_healthy.then_some(()).ok_or(()), snapshot))
+            let change = if is_healthy { Ok(()) } else { Err(()) };
+            Some((change, snapshot))
         });
         changes.boxed()
     }
@@ -229,7 +265,7 @@ mod tests {
                 fleet
                     .summaries()
                     .await
-                    .map(|(all, is_complete)| (all.len(), is_complete))
+                    .map(|rows| (rows.items.len(), rows.is_complete))
                     .unwrap()
             }
         };

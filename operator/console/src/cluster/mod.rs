@@ -5,4 +5,5 @@ pub(crate) mod diffs;
 pub(crate) mod fleet;
 mod read_only;
 pub(crate) mod row;
+pub(crate) mod user;
 pub(crate) mod watch;

@@ -5,7 +5,7 @@ use k8s_openapi::api::authorization::v1::{ResourceAttributes, SubjectAccessRevie
 use kube::{Api, Client, api::PostParams, core::Status};
 use serde::Deserialize;
 
-use super::access::User;
+use super::user::User;
 
 const GROUP: &str = "ashlar.dev";
 
@@ -15,14 +15,12 @@ pub(super) fn ashlar_attributes(
     namespace: &str,
     name: &str,
 ) -> ResourceAttributes {
-    let [verb, resource, namespace, name] =
-        [verb, resource, namespace, name].map(|text| Some(text.to_owned()));
     ResourceAttributes {
         group: Some(GROUP.to_owned()),
-        verb,
-        resource,
-        namespace,
-        name,
+        verb: Some(verb.to_owned()),
+        resource: Some(resource.to_owned()),
+        namespace: Some(namespace.to_owned()),
+        name: Some(name.to_owned()),
         ..ResourceAttributes::default()
     }
 }
@@ -34,17 +32,19 @@ pub(super) fn attributes(method: &Method, uri: &Uri) -> Option<ResourceAttribute
         #[serde(default)]
         watch: bool,
     }
-    let path = uri
-        .path()
-        .strip_prefix("/apis/ashlar.dev/v1alpha1/")
-        .filter(|_| method == Method::GET)?;
-    let segments = Vec::from_iter(path.split('/'));
+
+    if method != Method::GET {
+        return None;
+    }
+    let path = uri.path().strip_prefix("/apis/ashlar.dev/v1alpha1/")?;
+    let segments: Vec<_> = path.split('/').collect();
     if !segments
         .iter()
         .all(|segment| ashlar_client::workspace::is_valid_name(segment))
     {
         return None;
     }
+
     let query: Query = serde_urlencoded::from_str(uri.query().unwrap_or_default()).ok()?;
     let verb = if query.watch { "watch" } else { "list" };
     Some(match segments[..] {
@@ -93,6 +93,7 @@ pub(super) async fn authorize(
             )
         }
     };
+
     Err(kube::Error::Api(
         Status::failure(&message, "Forbidden").with_code(403).boxed(),
     ))

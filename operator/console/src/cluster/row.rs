@@ -67,6 +67,7 @@ impl Row for RunSummary {
     }
 }
 
+/// Takes the place of an object in a watch. Of its metadata, only the resource version remains.
 #[derive(Clone, Debug)]
 pub(super) struct Summarized<T> {
     metadata: ObjectMeta,
@@ -109,6 +110,7 @@ impl<'de, T: Row> Deserialize<'de> for Summarized<T> {
         struct Header {
             metadata: ObjectMeta,
         }
+
         let text = Box::<RawValue>::deserialize(deserializer)?;
         let (summary, resource_version) = match serde_json::from_str::<T::Object>(text.get()) {
             Ok(object) => (T::new(Ok(&object)), object.meta().resource_version.clone()),
@@ -117,6 +119,7 @@ impl<'de, T: Row> Deserialize<'de> for Summarized<T> {
                 (T::new(Err(&metadata)), metadata.resource_version)
             }
         };
+
         Ok(Self {
             metadata: ObjectMeta {
                 resource_version,

@@ -34,7 +34,8 @@ where
     let select = |event| match event {
         Ok(Event::Init | Event::InitApply(_)) => None,
         Ok(_) => Some(Ok(())),
-        Err(error) => (!is_expired(&error)).then_some(Err(())),
+        Err(error) if is_expired(&error) => None,
+        Err(_) => Some(Err(())),
     };
     watcher(api, config)
         .filter_map(move |event| std::future::ready(select(event)))

@@ -72,26 +72,22 @@ impl RunSummary {
 
     fn search_text(&self) -> String {
         let mut texts = vec![format!("{}/{}", self.namespace, self.workspace())];
-        if let Some(spec) = &self.spec {
-            texts.extend(spec.cause.iter().chain(&spec.revision).cloned());
-            if let Some(approval) = &spec.approval {
-                let reviewers = approval.reviews.iter().flat_map(|reviews| &reviews.reviewers);
-                texts.extend(reviewers.map(|user| user.name.clone()));
-                texts.extend(approval.approvers.iter().map(|user| user.username.clone()));
-            }
-            if let Some(attribution) = &spec.attribution {
-                texts.extend(
-                    attribution
-                        .authors
-                        .iter()
-                        .chain(&attribution.changed_inputs)
-                        .cloned(),
-                );
-                texts.extend(
-                    attribution
-                        .new_commit()
-                        .map(|commit| format!("{} {commit}", commit.id)),
-                );
+        let Some(spec) = &self.spec else {
+            return texts.join(" ");
+        };
+
+        texts.extend(spec.cause.clone());
+        texts.extend(spec.revision.clone());
+        if let Some(approval) = &spec.approval {
+            let reviewers = approval.reviews.iter().flat_map(|reviews| &reviews.reviewers);
+            texts.extend(reviewers.map(|user| user.name.clone()));
+            texts.extend(approval.approvers.iter().map(|user| user.username.clone()));
+        }
+        if let Some(attribution) = &spec.attribution {
+            texts.extend_from_slice(&attribution.authors);
+            texts.extend_from_slice(&attribution.changed_inputs);
+            if let Some(commit) = attribution.new_commit() {
+                texts.push(format!("{} {commit}", commit.id));
             }
         }
         texts.join(" ")

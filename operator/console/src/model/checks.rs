@@ -18,8 +18,10 @@ pub(crate) fn preview_badge(
     status: &PullRequestStatus,
     entry: &WorkspacePreview,
 ) -> Option<(&'static str, &'static str)> {
+    if status.state != PullRequestState::Open || entry.phase != PreviewPhase::Planned {
+        return None;
+    }
     badge(&of_preview(entry))
-        .filter(|_| status.state == PullRequestState::Open && entry.phase == PreviewPhase::Planned)
 }
 
 #[cfg(test)]

@@ -5,6 +5,9 @@
 const MAX_BYTES: usize = 24 << 10;
 const MAX_LINES: usize = 400;
 const MAX_PARTS: usize = 12;
+/// The width of a sign such as `+`, with the space after it.
+const SIGN_WIDTH: usize = 2;
+/// Each phrase that is highlighted, with its CSS class.
 const PHRASES: [(&str, &str); 5] = [
     ("# forces replacement", "forces"),
     ("(known after apply)", "placeholder"),
@@ -40,21 +43,26 @@ pub(crate) fn excerpt(text: &str) -> Excerpt<'_> {
 }
 
 /// `heredoc` is the column of the attribute whose heredoc is open. Its lines have their sign two columns further right.
-fn line<'a>(mut rest: &'a str, heredoc: &mut Option<usize>) -> Line<'a> {
-    let indent = rest.len() - rest.trim_start_matches(' ').len();
-    let sign = rest[indent..].split(' ').next().unwrap_or_default();
+fn line<'a>(text: &'a str, heredoc: &mut Option<usize>) -> Line<'a> {
+    let indent = text.len() - text.trim_start_matches(' ').len();
+    let sign = text[indent..].split(' ').next().unwrap_or_default();
+    // A heredoc ends at the first line that is neither empty nor indented further than its attribute.
     *heredoc = heredoc.filter(|column| indent > *column || sign.is_empty());
+
     let class = match sign {
-        _ if heredoc.is_some_and(|column| indent != column + 2) => "",
+        _ if heredoc.is_some_and(|column| indent != column + SIGN_WIDTH) => "",
         "+" => "added",
         "-" => "removed",
         "~" | "-/+" | "+/-" => "changed",
         "#" => "comment",
         _ => "",
     };
+    let has_sign = !matches!(class, "" | "comment");
+
     let mut parts = Vec::new();
-    if !["", "comment"].contains(&class) {
-        let (start, others) = rest.split_at(indent + sign.len());
+    let mut rest = text;
+    if has_sign {
+        let (start, others) = text.split_at(indent + sign.len());
         parts.push((start, "sign"));
         rest = others;
     }
@@ -62,11 +70,17 @@ fn line<'a>(mut rest: &'a str, heredoc: &mut Option<usize>) -> Line<'a> {
         parts.push((rest, ""));
         return Line { class, parts };
     }
+
     let syntax = without_strings(rest);
-    let syntax_of = |rest: &str| &syntax[syntax.len() - rest.len()..];
     if syntax.contains("<<-") {
-        *heredoc = Some(if parts.is_empty() { indent } else { indent + 2 });
+        *heredoc = Some(if has_sign { indent + SIGN_WIDTH } else { indent });
     }
+    highlight(rest, &syntax, &mut parts);
+    Line { class, parts }
+}
+
+/// Divides the text after a line's sign into parts. `syntax` is that text without its strings.
+fn highlight<'a>(mut rest: &'a str, syntax: &str, parts: &mut Vec<(&'a str, &'static str)>) {
     // A phone omits the spaces that align the values.
     if let Some(end) = syntax.find(" = ") {
         let padded = &rest[..end];
@@ -76,31 +90,38 @@ fn line<'a>(mut rest: &'a str, heredoc: &mut Option<usize>) -> Line<'a> {
             rest = &rest[padded.len()..];
         }
     }
-    while parts.len() < MAX_PARTS
-        && let Some((index, phrase, class)) = PHRASES
+
+    while parts.len() < MAX_PARTS {
+        let remaining_syntax = &syntax[syntax.len() - rest.len()..];
+        let found = PHRASES
             .iter()
-            .filter_map(|(phrase, class)| Some((syntax_of(rest).find(phrase)?, *phrase, *class)))
-            .min()
-    {
+            .filter_map(|&(phrase, class)| Some((remaining_syntax.find(phrase)?, phrase, class)));
+        let Some((index, phrase, class)) = found.min() else {
+            break;
+        };
         parts.extend([(&rest[..index], ""), (phrase, class)]);
         rest = &rest[index + phrase.len()..];
     }
     parts.push((rest, ""));
-    Line { class, parts }
 }
 
 /// Blanks out the quoted strings, and keeps every byte position.
 fn without_strings(text: &str) -> String {
-    let (mut is_quoted, mut is_escaped) = (false, false);
-    String::from_iter(text.bytes().map(|byte| {
-        is_quoted ^= byte == b'"' && !is_escaped;
+    let mut blanked = String::with_capacity(text.len());
+    let mut is_quoted = false;
+    let mut is_escaped = false;
+    for byte in text.bytes() {
+        if byte == b'"' && !is_escaped {
+            is_quoted = !is_quoted;
+        }
         is_escaped = byte == b'\\' && !is_escaped;
-        if is_quoted || !byte.is_ascii() {
+        blanked.push(if is_quoted || !byte.is_ascii() {
             '_'
         } else {
             char::from(byte)
-        }
-    }))
+        });
+    }
+    blanked
 }
 
 #[cfg(test)]

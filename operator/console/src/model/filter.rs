@@ -37,16 +37,19 @@ impl Filter {
 
     pub(crate) fn has_labels(&self, summary: &Summary) -> bool {
         let label = |key: &str| summary.labels.get(key.trim()).map(String::as_str);
-        let has_term = |term: &str| match (
-            term.split_once("!="),
-            term.split_once('='),
-            term.strip_prefix('!'),
-        ) {
-            (Some((key, value)), ..) => label(key) != Some(value.trim()),
-            (_, Some((key, value)), _) => label(key) == Some(value.trim_start_matches('=').trim()),
-            (.., Some(key)) => label(key).is_none(),
-            _ => term.is_empty() || label(term).is_some(),
+        let has_term = |term: &str| {
+            if let Some((key, value)) = term.split_once("!=") {
+                label(key) != Some(value.trim())
+            } else if let Some((key, value)) = term.split_once('=') {
+                // As in kubectl, `==` is the same as `=`.
+                label(key) == Some(value.trim_start_matches('=').trim())
+            } else if let Some(key) = term.strip_prefix('!') {
+                label(key).is_none()
+            } else {
+                term.is_empty() || label(term).is_some()
+            }
         };
+
         self.label.split(',').map(str::trim).all(has_term)
     }
 

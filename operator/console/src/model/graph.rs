@@ -8,7 +8,8 @@ use super::summary::Summary;
 
 pub(crate) const NODE_WIDTH: usize = 224;
 pub(crate) const NODE_HEIGHT: usize = 56;
-const COLUMN_PITCH: usize = NODE_WIDTH + 72;
+const COLUMN_GAP: usize = 72;
+const COLUMN_PITCH: usize = NODE_WIDTH + COLUMN_GAP;
 const ROW_PITCH: usize = NODE_HEIGHT + 20;
 const MARGIN: usize = 16;
 const MAX_NODES: usize = 300;
@@ -32,12 +33,18 @@ pub(crate) struct Node<'a> {
     pub(crate) y: usize,
 }
 
+#[derive(Clone, Copy)]
+struct Point {
+    x: usize,
+    y: usize,
+}
+
 type Neighbors<'a> = BTreeMap<&'a WorkspaceKey, Vec<&'a WorkspaceKey>>;
 
 impl<'a> Graph<'a> {
     /// Includes everything that is connected to a selected Workspace. One without any connection is left out.
     pub(crate) fn of(all: &[&'a Summary], is_selected: impl Fn(&Summary) -> bool) -> Self {
-        let summaries = BTreeMap::from_iter(all.iter().map(|summary| (&summary.key, *summary)));
+        let summaries: BTreeMap<_, _> = all.iter().map(|summary| (&summary.key, *summary)).collect();
         let mut neighbors = Neighbors::new();
         for summary in all {
             for dependency in &summary.dependencies {
@@ -45,6 +52,7 @@ impl<'a> Graph<'a> {
                 neighbors.entry(dependency).or_default().push(&summary.key);
             }
         }
+
         let mut graph = Self {
             height: MARGIN,
             ..Self::default()
@@ -55,10 +63,10 @@ impl<'a> Graph<'a> {
             .filter(|summary| neighbors.contains_key(&summary.key) && is_selected(summary))
         {
             let mut keys = component(&summary.key, &neighbors, &mut seen);
-            graph.omitted += keys
-                .split_off(keys.len().min(MAX_NODES - graph.nodes.len()))
-                .len();
-            graph.place(BTreeSet::from_iter(keys), &summaries);
+            let capacity = MAX_NODES - graph.nodes.len();
+            graph.omitted += keys.len().saturating_sub(capacity);
+            keys.truncate(capacity);
+            graph.place(keys.into_iter().collect(), &summaries);
         }
         graph
     }
@@ -76,30 +84,33 @@ impl<'a> Graph<'a> {
                 .into_iter()
                 .flat_map(|summary| &summary.dependencies)
         };
-        let mut positions = BTreeMap::<&WorkspaceKey, (usize, usize)>::new();
-        let (top, mut x) = (self.height, MARGIN);
+        let mut positions = BTreeMap::<&WorkspaceKey, Point>::new();
+        let top = self.height;
+        let mut x = MARGIN;
+
         while let Some(&first) = unplaced.first() {
             let is_free =
                 |key: &&WorkspaceKey| dependencies(key).all(|dependency| !unplaced.contains(dependency));
-            let mut column = Vec::from_iter(unplaced.iter().copied().filter(is_free));
+            let mut column: Vec<_> = unplaced.iter().copied().filter(is_free).collect();
             // If a cycle blocks every remaining node, place the first one.
-            column.extend(column.is_empty().then_some(first));
+            if column.is_empty() {
+                column.push(first);
+            }
+
             // A node is level with the middle of its dependencies, if that place is free.
-            let preferred = |key: &'a WorkspaceKey| {
-                let rows = Vec::from_iter(
-                    dependencies(key).filter_map(|dependency| Some(positions.get(dependency)?.1)),
-                );
-                (
-                    rows.iter().sum::<usize>().checked_div(rows.len()).unwrap_or(top),
-                    key,
-                )
+            let preferred_y = |key: &WorkspaceKey| {
+                let placed = dependencies(key).filter_map(|dependency| positions.get(dependency));
+                let rows: Vec<_> = placed.map(|point| point.y).collect();
+                rows.iter().sum::<usize>().checked_div(rows.len()).unwrap_or(top)
             };
+            let ordered: BTreeSet<_> = column.into_iter().map(|key| (preferred_y(key), key)).collect();
+
             let mut next_y = top;
-            for (y, key) in BTreeSet::from_iter(column.into_iter().map(preferred)) {
+            for (y, key) in ordered {
                 let y = y.max(next_y);
                 next_y = y + ROW_PITCH;
                 unplaced.remove(key);
-                positions.insert(key, (x, y));
+                positions.insert(key, Point { x, y });
                 self.nodes.push(Node {
                     key,
                     summary: summaries.get(key).copied(),
@@ -107,9 +118,12 @@ impl<'a> Graph<'a> {
                     y,
                 });
             }
-            (self.width, self.height) = (self.width.max(x + NODE_WIDTH + MARGIN), self.height.max(next_y));
+
+            self.width = self.width.max(x + NODE_WIDTH + MARGIN);
+            self.height = self.height.max(next_y);
             x += COLUMN_PITCH;
         }
+
         for (key, to) in &positions {
             let sources = dependencies(key).filter_map(|dependency| positions.get(dependency));
             self.edges.extend(sources.map(|from| edge(*from, *to)));
@@ -123,7 +137,8 @@ fn component<'a>(
     neighbors: &Neighbors<'a>,
     seen: &mut BTreeSet<&'a WorkspaceKey>,
 ) -> Vec<&'a WorkspaceKey> {
-    let (mut keys, mut pending) = (Vec::new(), VecDeque::from([start]));
+    let mut keys = Vec::new();
+    let mut pending = VecDeque::from([start]);
     while let Some(key) = pending.pop_front() {
         if seen.insert(key) {
             keys.push(key);
@@ -134,28 +149,46 @@ fn component<'a>(
 }
 
 /// An edge that skips a column runs through the gap between two rows, so that it does not seem to end at a node there.
-fn edge((from_x, from_y): (usize, usize), (to_x, to_y): (usize, usize)) -> String {
-    let (start_x, [start_y, end_y]) = (from_x + NODE_WIDTH, [from_y, to_y].map(|y| y + NODE_HEIGHT / 2));
-    let gap = COLUMN_PITCH - NODE_WIDTH;
-    let curve = |(x1, y1): (usize, usize), (x2, y2): (usize, usize)| {
-        format!(
-            "C{} {y1} {} {y2} {x2} {y2}",
-            x1 + gap / 2,
-            x2.saturating_sub(gap / 2)
-        )
+fn edge(from: Point, to: Point) -> String {
+    let start = Point {
+        x: from.x + NODE_WIDTH,
+        y: from.y + NODE_HEIGHT / 2,
     };
-    if to_x <= start_x + gap {
-        return format!(
-            "M{start_x} {start_y} {}",
-            curve((start_x, start_y), (to_x, end_y))
-        );
+    let end = Point {
+        x: to.x,
+        y: to.y + NODE_HEIGHT / 2,
+    };
+    if end.x <= start.x + COLUMN_GAP {
+        return format!("M{} {} {}", start.x, start.y, curve(start, end));
     }
-    let lane = from_y.max(to_y) + (NODE_HEIGHT + ROW_PITCH) / 2;
-    let (enter, leave) = (
-        curve((start_x, start_y), (start_x + gap, lane)),
-        curve((to_x - gap, lane), (to_x, end_y)),
-    );
-    format!("M{start_x} {start_y} {enter} H{} {leave}", to_x - gap)
+
+    let lane = from.y.max(to.y) + (NODE_HEIGHT + ROW_PITCH) / 2;
+    let lane_start = Point {
+        x: start.x + COLUMN_GAP,
+        y: lane,
+    };
+    let lane_end = Point {
+        x: end.x - COLUMN_GAP,
+        y: lane,
+    };
+    format!(
+        "M{} {} {} H{} {}",
+        start.x,
+        start.y,
+        curve(start, lane_start),
+        lane_end.x,
+        curve(lane_end, end)
+    )
+}
+
+/// The SVG command for a curve that is horizontal at both ends.
+fn curve(from: Point, to: Point) -> String {
+    let first_control_x = from.x + COLUMN_GAP / 2;
+    let second_control_x = to.x.saturating_sub(COLUMN_GAP / 2);
+    format!(
+        "C{first_control_x} {} {second_control_x} {} {} {}",
+        from.y, to.y, to.x, to.y
+    )
 }
 
 #[cfg(test)]

@@ -110,11 +110,12 @@ impl Summary {
         let changed_at = view.ready().map(|ready| ready.last_transition_time.0);
 
         let drift = view.pending_drift().filter(|drift| drift.count > 0);
-        let origin = drift
-            .map(|_| "Drift")
-            .or(pending.and_then(|plan| plan.cause.as_deref()));
+        let origin = match drift {
+            Some(_) => Some("Drift"),
+            None => pending.and_then(|plan| plan.cause.as_deref()),
+        };
         let reasons = obstacles.iter().map(|obstacle| &*obstacle.reason);
-        let mut causes = Vec::from_iter(origin.into_iter().chain(reasons).map(words));
+        let mut causes: Vec<_> = origin.into_iter().chain(reasons).map(words).collect();
         causes.dedup();
 
         let approvers = status.approval.iter().flat_map(|approval| &approval.approvers);

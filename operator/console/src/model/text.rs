@@ -4,6 +4,10 @@ use std::fmt::{Debug, Display};
 
 use jiff::Timestamp;
 
+/// A hexadecimal number with this many digits is taken for a commit or a digest.
+const MIN_HASH_DIGITS: usize = 40;
+const SHORT_HASH_DIGITS: usize = 12;
+
 /// Turns `AwaitingApproval` into `Awaiting approval`.
 pub(crate) fn words(name: &str) -> String {
     let mut text = String::new();
@@ -30,18 +34,26 @@ pub(crate) fn count(number: impl Display, noun: &str) -> String {
 pub(crate) fn short_hash(text: &str) -> String {
     let (prefix, hash) = text.rsplit_once(':').unwrap_or(("", text));
     match prefix.split_once('@') {
-        Some((branch, _)) => format!("{branch}@{hash:.12}"),
-        None => format!("{hash:.12}"),
+        Some((branch, _)) => format!("{branch}@{hash:.SHORT_HASH_DIGITS$}"),
+        None => format!("{hash:.SHORT_HASH_DIGITS$}"),
     }
 }
 
 /// Shortens the digests and commits in a message.
 pub(crate) fn with_short_hashes(message: &str) -> String {
-    let runs = message.split_inclusive(|c: char| !c.is_ascii_hexdigit());
-    String::from_iter(runs.flat_map(|run| {
-        let (digits, end) = run.split_at(run.find(|c: char| !c.is_ascii_hexdigit()).unwrap_or(run.len()));
-        [if digits.len() < 40 { digits } else { &digits[..12] }, end]
-    }))
+    let is_separator = |character: char| !character.is_ascii_hexdigit();
+
+    let mut text = String::new();
+    for run in message.split_inclusive(is_separator) {
+        let (digits, separator) = run.split_at(run.find(is_separator).unwrap_or(run.len()));
+        text += if digits.len() < MIN_HASH_DIGITS {
+            digits
+        } else {
+            &digits[..SHORT_HASH_DIGITS]
+        };
+        text += separator;
+    }
+    text
 }
 
 /// Indents JSON, and removes Terraform's escapes for `<`, `>` and `&`. Numbers keep all their digits.
@@ -85,7 +97,9 @@ pub(crate) fn clip(text: &str, limit: usize) -> String {
 /// Splits text where an address may wrap: between a dot and a name, and before a bracket. A break after `module.` or
 /// within an email address would look like the end of a sentence.
 pub(crate) fn address_segments(text: &str) -> Vec<&str> {
-    let (mut segments, mut start, mut is_email) = (Vec::new(), 0, false);
+    let mut segments = Vec::new();
+    let mut start = 0;
+    let mut is_email = false;
     for (previous, (index, next)) in text.chars().zip(text.char_indices().skip(1)) {
         is_email = previous == '@' || (is_email && !previous.is_whitespace());
         let starts_name = previous == '.' && (next.is_alphabetic() || next == '_');

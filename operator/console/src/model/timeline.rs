@@ -32,6 +32,7 @@ impl<'a> Timeline<'a> {
         });
         let total_millis = ends.fold(elapsed.max(1), i64::max);
         let percent = |millis: i64| (millis as f64 * 100.0 / total_millis as f64).clamp(0.0, 100.0);
+
         let bar = |step: &'a RunStep| {
             let millis = step
                 .duration_millis
@@ -48,6 +49,7 @@ impl<'a> Timeline<'a> {
                 width_percent,
             }
         };
+
         Self {
             bars: report.steps.iter().map(bar).collect(),
             total_millis,

@@ -1,4 +1,4 @@
-//! Reconcile, suspend, resume and cancel.
+//! The buttons that reconcile, suspend and resume a Workspace, and cancel its run.
 
 use ashlar_api::{ConsoleUrl, OperationSpec, OperationType, RunPhase, Workspace};
 use ashlar_client::{operation, workspace};
@@ -25,14 +25,19 @@ impl Allowed {
         if access.is_read_only() {
             return Ok(Self::default());
         }
+
         let key = workspace::key(workspace);
         let may = async |verb| access.may(verb, "workspaces", &key.namespace, &key.name).await;
-        let mut cancel = cancellable_run(workspace);
-        if cancel.is_some()
-            && !(may("cancel").await? && access.may("create", "operations", &key.namespace, "").await?)
-        {
-            cancel = None;
-        }
+        let may_cancel = async || {
+            Ok::<_, Problem>(
+                may("cancel").await? && access.may("create", "operations", &key.namespace, "").await?,
+            )
+        };
+
+        let cancel = match cancellable_run(workspace) {
+            Some(run) if may_cancel().await? => Some(run),
+            _ => None,
+        };
         Ok(Self {
             edit: may("patch").await?,
             cancel,
@@ -40,7 +45,7 @@ impl Allowed {
     }
 }
 
-/// A plan in progress has no name.
+/// The name of the run that can be cancelled. It is empty for a plan in progress, which has no name.
 fn cancellable_run(workspace: &Workspace) -> Option<String> {
     let run = workspace.status.as_ref()?.run.as_ref()?;
     matches!(run.phase, RunPhase::Planning | RunPhase::Applying).then(|| run.name.clone().unwrap_or_default())
@@ -68,12 +73,14 @@ pub(super) async fn perform(
     target: Target,
     Form(form): Form<Submission>,
 ) -> Result<Redirect> {
-    let (client, name) = (visitor.access.client(&target.namespace), &target.name);
+    let client = visitor.access.client(&target.namespace);
+    let name = &target.name;
     let page = ConsoleUrl::default().workspace(&target.namespace, name);
     let conflict = |message: &str| {
         Problem::new(StatusCode::CONFLICT, "Nothing was cancelled", message)
             .with_link("Open the Workspace", page.clone())
     };
+
     match form.action {
         Action::Reconcile => drop(workspace::reconcile(&client, name).await?),
         Action::Suspend => drop(workspace::suspend(&client, name, &form.reason).await?),
@@ -85,6 +92,7 @@ pub(super) async fn perform(
                     "The run that the page showed has ended or is already stopping.",
                 ));
             }
+
             let spec = OperationSpec {
                 ty: OperationType::Cancel,
                 ..OperationSpec::default()

@@ -66,34 +66,22 @@ impl Activity<'_> {
 }
 
 pub(super) async fn page(State(console): Shared, listing: Listing) -> Result<Response> {
-    let (access, filter) = (&listing.visitor.access, &listing.filter);
+    let access = &listing.visitor.access;
+    let filter = &listing.filter;
     let fleets = scope::open_runs(&console, access, listing.scope.clone()).await?;
-    let mut forbidden = Vec::new();
-    for (namespace, fleet) in listing.scope.iter().zip(&fleets) {
-        let name = if namespace.is_empty() {
-            "all namespaces"
-        } else {
-            namespace
-        };
-        forbidden.extend(fleet.is_none().then_some(name));
-    }
+    let forbidden = forbidden_namespaces(&listing.scope, &fleets);
     let lists = try_join_all(fleets.into_iter().flatten().map(Fleet::summaries)).await?;
-    let mut matching = Vec::from_iter(lists.iter().flat_map(|(runs, _)| runs).map(|run| &**run));
+
+    let mut matching: Vec<_> = lists
+        .iter()
+        .flat_map(|list| &list.items)
+        .map(|run| &**run)
+        .collect();
     matching.sort_by_key(|run| Reverse(run.time));
     let is_truncated = matching.len() > MAX_RUNS;
     matching.truncate(MAX_RUNS);
+    retain_matching(&mut matching, &listing);
 
-    let labelled = listing.all.iter().filter(|summary| filter.has_labels(summary));
-    let workspaces = BTreeMap::from_iter(labelled.map(|summary| {
-        (
-            (&*summary.key.namespace, &*summary.key.name),
-            filter.matches(summary),
-        )
-    }));
-    matching.retain(|run| match workspaces.get(&(&*run.namespace, run.workspace())) {
-        Some(is_found) => *is_found || run.mentions(&filter.search),
-        None => filter.label.is_empty() && run.mentions(&filter.search),
-    });
     let rows = matching
         .iter()
         .copied()
@@ -110,8 +98,43 @@ pub(super) async fn page(State(console): Shared, listing: Listing) -> Result<Res
         listing: &listing,
         page: Page::of(rows.collect(), filter.page, PAGE_SIZE, &link(PATH, filter)),
         matching,
-        is_loading: lists.iter().any(|(_, is_complete)| !is_complete),
+        is_loading: lists.iter().any(|list| !list.is_complete),
         is_truncated,
         forbidden,
     })
+}
+
+/// The namespaces of `scope` that have no fleet, because the user may not list their Runs.
+fn forbidden_namespaces<'a>(scope: &'a [String], fleets: &[Option<Fleet<RunSummary>>]) -> Vec<&'a str> {
+    let mut forbidden = Vec::new();
+    for (namespace, fleet) in scope.iter().zip(fleets) {
+        if fleet.is_none() {
+            forbidden.push(if namespace.is_empty() {
+                "all namespaces"
+            } else {
+                namespace
+            });
+        }
+    }
+    forbidden
+}
+
+/// Keeps the Runs whose Workspace has the filter's labels, if the search finds the Run or its Workspace.
+fn retain_matching(runs: &mut Vec<&RunSummary>, listing: &Listing) {
+    let filter = &listing.filter;
+    let mut is_workspace_found = BTreeMap::new();
+    for summary in listing.all.iter().filter(|summary| filter.has_labels(summary)) {
+        is_workspace_found.insert(
+            (&*summary.key.namespace, &*summary.key.name),
+            filter.matches(summary),
+        );
+    }
+
+    runs.retain(
+        |run| match is_workspace_found.get(&(&*run.namespace, run.workspace())) {
+            Some(is_found) => *is_found || run.mentions(&filter.search),
+            // The Workspace lacks the labels, or no longer exists.
+            None => filter.label.is_empty() && run.mentions(&filter.search),
+        },
+    );
 }

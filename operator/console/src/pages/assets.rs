@@ -16,31 +16,45 @@ const STYLES: &str = concat!(
     include_str!("../../assets/pages.css"),
     include_str!("../../assets/narrow.css")
 );
-const FILES: [(&str, &str, &str); 3] = [
-    ("/assets/console.css", "text/css; charset=utf-8", STYLES),
-    (
-        "/assets/console.js",
-        "text/javascript; charset=utf-8",
-        include_str!("../../assets/console.js"),
-    ),
-    (
-        "/assets/icon.svg",
-        "image/svg+xml",
-        include_str!("../../assets/icon.svg"),
-    ),
+
+struct Asset {
+    path: &'static str,
+    content_type: &'static str,
+    content: &'static str,
+}
+
+const ASSETS: [Asset; 3] = [
+    Asset {
+        path: "/assets/console.css",
+        content_type: "text/css; charset=utf-8",
+        content: STYLES,
+    },
+    Asset {
+        path: "/assets/console.js",
+        content_type: "text/javascript; charset=utf-8",
+        content: include_str!("../../assets/console.js"),
+    },
+    Asset {
+        path: "/assets/icon.svg",
+        content_type: "image/svg+xml",
+        content: include_str!("../../assets/icon.svg"),
+    },
 ];
 
 /// Part of each asset's URL, so that a browser does not use those of another release.
 pub(super) static VERSION: LazyLock<String> = LazyLock::new(|| {
-    let hash = format!("{:x}", Sha256::digest(FILES.map(|file| file.2).concat()));
+    let hash = format!("{:x}", Sha256::digest(ASSETS.map(|asset| asset.content).concat()));
     format!("{hash:.12}")
 });
 
 pub(crate) fn router() -> Router {
     let mut router = Router::new();
-    for (path, ty, content) in FILES {
-        let headers = [(CONTENT_TYPE, ty), (CACHE_CONTROL, "max-age=3600")];
-        router = router.route(path, get((headers, content)));
+    for asset in ASSETS {
+        let headers = [
+            (CONTENT_TYPE, asset.content_type),
+            (CACHE_CONTROL, "max-age=3600"),
+        ];
+        router = router.route(asset.path, get((headers, asset.content)));
     }
     router
 }

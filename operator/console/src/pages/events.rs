@@ -34,6 +34,7 @@ use crate::{
 const MAX_STREAMS_PER_USER: usize = 32;
 /// Changes within this time become one event.
 const PAUSE: Duration = Duration::from_millis(500);
+const MAX_CHANGES_PER_EVENT: usize = 1024;
 
 /// What a page shows. Without a name, it shows the Workspaces of the namespace, or of all if that is empty too.
 #[derive(Default, Deserialize, Serialize)]
@@ -56,10 +57,9 @@ impl Topic {
         }
     }
 
-    pub(super) fn of_workspace(namespace: &str, name: &str, pull_requests: bool) -> Self {
+    pub(super) fn of_workspace(namespace: &str, name: &str) -> Self {
         Self {
             workspace: Some(name.to_owned()),
-            pull_requests,
             ..Self::of_namespace(namespace)
         }
     }
@@ -67,11 +67,11 @@ impl Topic {
     /// Watches the named objects. A kind that the user may not watch is left out, and it is an error if none remains.
     async fn watch(&self, access: &Access) -> Result<Vec<Changes>> {
         let namespace = &self.namespace;
-        [namespace]
-            .into_iter()
-            .chain(&self.workspace)
-            .chain(&self.run)
-            .try_for_each(|name| check_name(name))?;
+        check_name(namespace)?;
+        for name in self.workspace.iter().chain(&self.run) {
+            check_name(name)?;
+        }
+
         let may_watch = async |resource| access.may("watch", resource, namespace, "").await;
         let named = |name: &str| config().fields(&format!("metadata.name={name}"));
         let mut watches = Vec::new();
@@ -98,6 +98,7 @@ impl Topic {
         if self.pull_requests && may_watch("pullrequests").await? {
             watches.push(changes::<PullRequest>(access.api(namespace), config()));
         }
+
         match watches.is_empty() {
             true => Err(Problem::forbidden("You may not watch these objects.")),
             false => Ok(watches),
@@ -113,28 +114,21 @@ pub(super) async fn stream(
     headers: HeaderMap,
 ) -> Result<Response> {
     let permit = admit(&console, &visitor.access.user.name)?;
-    let mut watches = if topic.workspace.is_some() || topic.run.is_some() || topic.pull_requests {
-        topic.watch(&visitor.access).await?
-    } else {
-        let scope = scope::open(&console, &visitor.access, &headers, &topic.namespace).await?;
-        if topic.activity {
-            let runs = scope::open_runs(&console, &visitor.access, scope.namespaces).await?;
-            runs.into_iter().flatten().map(|fleet| fleet.changes()).collect()
-        } else {
-            scope.fleets.into_iter().map(|fleet| fleet.changes()).collect()
-        }
-    };
+    let mut watches = open_watches(&console, &visitor.access, &topic, &headers).await?;
     // A stream without a watch stays open too.
     watches.push(stream::pending().boxed());
+
     let remaining = visitor
         .expires_at
         .map(|time| time.duration_since(Timestamp::now()));
     let expiry =
         tokio::time::sleep(remaining.map_or(Duration::MAX, |time| time.try_into().unwrap_or_default()));
+
     let batches = stream::select_all(watches)
         .take_while(|change| std::future::ready(change.is_ok()))
-        .ready_chunks(1024);
+        .ready_chunks(MAX_CHANGES_PER_EVENT);
     let events = batches.then(move |_| {
+        // The closure owns the permit, so it is released when the stream ends.
         let _held = &permit;
         async {
             tokio::time::sleep(PAUSE).await;
@@ -145,6 +139,7 @@ pub(super) async fn stream(
         .chain(events)
         .take_until(expiry)
         .map(Ok::<_, Infallible>);
+
     // The header turns off the buffering of NGINX.
     Ok((
         [("x-accel-buffering", "no")],
@@ -153,9 +148,31 @@ pub(super) async fn stream(
         .into_response())
 }
 
+/// A page about many Workspaces shares the watches of its fleets. Any other page gets its own.
+async fn open_watches(
+    console: &Console,
+    access: &Access,
+    topic: &Topic,
+    headers: &HeaderMap,
+) -> Result<Vec<Changes>> {
+    if topic.workspace.is_some() || topic.run.is_some() || topic.pull_requests {
+        return topic.watch(access).await;
+    }
+
+    let scope = scope::open(console, access, headers, &topic.namespace).await?;
+    if topic.activity {
+        let runs = scope::open_runs(console, access, scope.namespaces).await?;
+        return Ok(runs.into_iter().flatten().map(|fleet| fleet.changes()).collect());
+    }
+    Ok(scope.fleets.into_iter().map(|fleet| fleet.changes()).collect())
+}
+
+/// Counts one more stream for the user, or fails at the limit.
 fn admit(console: &Console, user: &str) -> Result<OwnedSemaphorePermit> {
     let mut streams = console.streams.lock();
+    // Each permit refers to its semaphore, so this forgets the users without a stream.
     streams.retain(|_, semaphore| Arc::strong_count(semaphore) > 1);
+
     let semaphore = streams
         .entry(user.to_owned())
         .or_insert_with(|| Arc::new(Semaphore::new(MAX_STREAMS_PER_USER)));

@@ -1,6 +1,9 @@
 //! The pages about many Workspaces: the inbox, the list, the dependency graph and drift.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use ashlar_client::drift::{self, Group};
 use askama::Template;
@@ -66,19 +69,21 @@ impl FromRequestParts<Arc<Console>> for Listing {
         let Query(mut filter) =
             Query::<Filter>::try_from_uri(&parts.uri).map_err(|error| Problem::invalid(error.body_text()))?;
         filter.namespace = filter.namespace.trim().to_owned();
+
         let scope::Scope {
             fleets,
             namespaces,
             found,
         } = scope::open(console, &visitor.access, &parts.headers, &filter.namespace).await?;
         let lists = try_join_all(fleets.into_iter().map(Fleet::summaries)).await?;
+
         Ok(Self {
             visitor,
             has_access: !lists.is_empty(),
-            is_complete: lists.iter().all(|(_, is_complete)| *is_complete),
+            is_complete: lists.iter().all(|list| list.is_complete),
             found,
             scope: namespaces,
-            all: lists.into_iter().flat_map(|(all, _)| all).collect(),
+            all: lists.into_iter().flat_map(|list| list.items).collect(),
             cookie: scope::remember(&parts.headers, &filter.namespace),
             filter,
         })
@@ -124,16 +129,21 @@ impl Listing {
         if self.filter.address().is_none() || !self.has_access {
             return gaps;
         }
+
         if self.filter.namespace.is_empty() && self.scope != [""] {
             gaps.push(format!(
                 "Only these namespaces were searched: {}.",
                 self.scope.join(", ")
             ));
         }
-        let searched = self.all.iter().filter(|summary| self.filter.has_labels(summary));
-        gaps.extend(
-            searched.filter_map(|summary| Some(format!("{} {}.", summary.key, summary.addresses.gap()?))),
-        );
+        for summary in &self.all {
+            if self.filter.has_labels(summary)
+                && let Some(gap) = summary.addresses.gap()
+            {
+                gaps.push(format!("{} {gap}.", summary.key));
+            }
+        }
+
         if gaps.len() > MAX_GAPS {
             let count = gaps.split_off(MAX_GAPS - 1).len();
             gaps.push(format!("{count} more Workspaces have incomplete lists."));
@@ -148,13 +158,17 @@ impl Listing {
         link("/workspaces", &filter)
     }
 
-    /// The matching Workspaces of each status that occurs.
+    /// The matching Workspaces of each status that occurs, most urgent first.
     fn groups(&self) -> Vec<(Health, Vec<&Summary>)> {
-        let mut groups = Vec::from(Health::ALL.map(|health| (health, Vec::new())));
-        self.matching()
-            .for_each(|summary| groups[summary.health as usize].1.push(summary));
-        groups.retain(|(_, summaries)| !summaries.is_empty());
-        groups
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        for summary in self.matching() {
+            groups.entry(summary.health).or_default().push(summary);
+        }
+
+        let occurring = Health::ALL
+            .into_iter()
+            .filter_map(|health| Some((health, groups.remove(&health)?)));
+        occurring.collect()
     }
 
     pub(super) fn respond(&self, page: impl Template) -> Result<Response> {
@@ -172,7 +186,9 @@ struct Inbox<'a> {
 }
 
 pub(super) async fn inbox(listing: Listing) -> Result<Response> {
-    let (mut sections, mut others) = (Vec::new(), Vec::new());
+    let mut sections = Vec::new();
+    // The Workspaces that need an approval which this user cannot give.
+    let mut others = Vec::new();
     for (health, mut summaries) in listing.groups() {
         summaries.sort_by_key(|summary| summary.since);
         if health == Health::Approval
@@ -184,6 +200,7 @@ pub(super) async fn inbox(listing: Listing) -> Result<Response> {
         }
         sections.push((health.label(), health, summaries));
     }
+
     sections.push(("Waiting for other approvers", Health::Approval, others));
     sections.retain(|(_, health, summaries)| health.needs_person() && !summaries.is_empty());
     listing.respond(Inbox {
@@ -222,7 +239,7 @@ struct Dependencies<'a> {
 }
 
 pub(super) async fn graph(listing: Listing) -> Result<Response> {
-    let all = Vec::from_iter(listing.all.iter().map(|summary| &**summary));
+    let all: Vec<_> = listing.all.iter().map(|summary| &**summary).collect();
     let graph = Graph::of(&all, |summary| listing.filter.matches(summary));
     listing.respond(Dependencies {
         layout: listing.layout("/graph", "Dependencies"),

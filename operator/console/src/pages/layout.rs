@@ -107,9 +107,11 @@ pub(crate) async fn explain_problem(request: Request, next: Next) -> Response {
         }
         None => return Response::from_parts(head, body),
     };
+
     if problem.status.is_server_error() {
         tracing::warn!(error = problem.message, "a request failed");
     }
+
     let layout = Layout {
         title: problem.title.to_owned(),
         visitor: head.extensions.remove(),

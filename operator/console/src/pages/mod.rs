@@ -38,6 +38,7 @@ pub(crate) fn router(console: Console) -> Router {
         .route("/plans/{digest}/text", get(review::text))
         .route("/decision", post(review::decide))
         .route("/action", post(actions::perform));
+
     Router::new()
         .route("/", get(fleet::inbox))
         .route("/workspaces", get(fleet::workspaces))

@@ -12,8 +12,10 @@ pub(super) struct Page<T> {
 impl<T> Page<T> {
     /// Pages count from 1, and a number beyond the end selects the last. `address` is that of the first page.
     pub(super) fn of(all: Vec<T>, number: usize, size: usize, address: &str) -> Self {
-        let (total, last) = (all.len(), all.len().div_ceil(size).max(1));
+        let total = all.len();
+        let last = total.div_ceil(size).max(1);
         let number = number.clamp(1, last);
+
         let separator = if address.contains('?') { '&' } else { '?' };
         let link = |number| format!("{address}{separator}page={number}");
         Self {

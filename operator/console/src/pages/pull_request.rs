@@ -34,11 +34,14 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
         .api::<PullRequest>(&target.namespace)
         .get(&target.name)
         .await?;
-    let (number, status) = (object.spec.number, object.status.unwrap_or_default());
+    let number = object.spec.number;
+    let status = object.status.unwrap_or_default();
     let topic = Topic {
         pull_requests: true,
         ..Topic::of_namespace(&target.namespace)
     };
+
+    let is_web_address = status.url.starts_with("https://") || status.url.starts_with("http://");
     render(PullRequestPage {
         layout: Layout::new(&visitor, "/workspaces", format!("Pull request {number}"), &topic),
         target,
@@ -49,6 +52,6 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
             .iter()
             .filter(|entry| entry.phase != PreviewPhase::Unaffected)
             .collect(),
-        host_url: Some(&status.url).filter(|url| url.starts_with("https://") || url.starts_with("http://")),
+        host_url: is_web_address.then_some(&status.url),
     })
 }

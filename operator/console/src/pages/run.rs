@@ -15,6 +15,7 @@ use super::{
 };
 use crate::{
     auth::Visitor,
+    cluster::access::Access,
     model::{summary::Counts, text, timeline::Timeline},
     problem::Result,
 };
@@ -34,29 +35,56 @@ struct RunPage<'a> {
     may_cancel: bool,
 }
 
+/// What only its Workspace's status shows about a Run in progress.
+#[derive(Default)]
+struct ActiveRun {
+    progress: Option<ProgressStatus>,
+    may_cancel: bool,
+}
+
+impl ActiveRun {
+    /// A user who may not read the Workspace gets the default.
+    async fn read(access: &Access, run: &Target, workspace: &str) -> Result<Self> {
+        let Ok(workspace) = access.api::<Workspace>(&run.namespace).get(workspace).await else {
+            return Ok(Self::default());
+        };
+        let allowed = Allowed::of(access, &workspace).await?;
+
+        let active = workspace.status.and_then(|status| status.run);
+        let own = active.filter(|active| active.name.as_ref() == Some(&run.name));
+        Ok(Self {
+            progress: own
+                .and_then(|own| own.progress)
+                .filter(|progress| progress.total > 0),
+            may_cancel: allowed.cancel.as_ref() == Some(&run.name),
+        })
+    }
+}
+
 pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
-    let (access, namespace, now) = (&visitor.access, &target.namespace, Timestamp::now());
+    let access = &visitor.access;
+    let namespace = &target.namespace;
+    let now = Timestamp::now();
     let mut run = access.api::<Run>(namespace).get(&target.name).await?;
-    let (report, spec) = (run.status.take().unwrap_or_default(), &run.spec);
+    let report = run.status.take().unwrap_or_default();
+    let spec = &run.spec;
     check_name(&spec.workspace)?;
     let is_running = report.outcome == RunOutcome::Running;
-    let (mut progress, mut may_cancel) = (None, false);
-    if is_running && let Ok(workspace) = access.api::<Workspace>(namespace).get(&spec.workspace).await {
-        may_cancel = Allowed::of(access, &workspace).await?.cancel.as_ref() == Some(&target.name);
-        let own = workspace
-            .status
-            .and_then(|status| status.run)
-            .filter(|own| own.name.as_ref() == Some(&target.name));
-        progress = own
-            .and_then(|own| own.progress)
-            .filter(|progress| progress.total > 0);
-    }
+
+    let active = if is_running {
+        ActiveRun::read(access, &target, &spec.workspace).await?
+    } else {
+        ActiveRun::default()
+    };
+
     let topic = Topic {
         run: Some(target.name.clone()),
-        ..Topic::of_workspace(namespace, &spec.workspace, false)
+        ..Topic::of_workspace(namespace, &spec.workspace)
     };
     let title = format!("{:?} · {namespace}/{}", spec.ty, spec.workspace);
     let layout = Layout::new(&visitor, "/workspaces", title, &topic);
+
+    // A PullRequest owns the Run of its preview.
     let pull_request = run
         .owner_references()
         .first()
@@ -64,6 +92,7 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
     let start = report.started_at.as_ref().map(|time| time.0);
     let end = report.finished_at.as_ref().map(|time| time.0);
     let end = end.or(is_running.then_some(now));
+
     render(RunPage {
         workspace_url: layout.urls.workspace(namespace, &spec.workspace),
         review_url: spec.digest.as_ref().map(|digest| match pull_request {
@@ -80,7 +109,7 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
         duration_millis: start
             .zip(end)
             .map(|(start, end)| end.as_millisecond() - start.as_millisecond()),
-        progress,
-        may_cancel,
+        progress: active.progress,
+        may_cancel: active.may_cancel,
     })
 }

@@ -56,23 +56,30 @@ pub(super) async fn open(
         })?;
         return Ok(Scope::of(fleet, namespace));
     }
-    let mut candidates = BTreeSet::from_iter(console.namespaces.iter().cloned());
+
+    let mut candidates: BTreeSet<_> = console.namespaces.iter().cloned().collect();
     let mut is_complete = true;
     if candidates.is_empty() {
         if let Some(fleet) = console.fleets.open(access, "").await? {
             return Ok(Scope::of(fleet, namespace));
         }
+
+        // The user may not list Workspaces in all namespaces, so each known one is tried.
         candidates.extend(remembered(headers).map(str::to_owned));
         candidates.extend(console.default_namespace.clone());
         let api = Api::<Namespace>::all(access.client(""));
-        let listed = api
+        match api
             .list_metadata(&ListParams::default().limit(MAX_CANDIDATES))
-            .await;
-        is_complete = listed
-            .as_ref()
-            .is_ok_and(|list| list.metadata.continue_.as_ref().is_none_or(String::is_empty));
-        candidates.extend(listed.into_iter().flatten().map(|namespace| namespace.name_any()));
+            .await
+        {
+            Ok(list) => {
+                is_complete = list.metadata.continue_.as_ref().is_none_or(String::is_empty);
+                candidates.extend(list.iter().map(ResourceExt::name_any));
+            }
+            Err(_) => is_complete = false,
+        }
     }
+
     let opened = stream::iter(candidates).map(|namespace| async move {
         let fleet = console.fleets.open(access, &namespace).await?;
         Ok::<_, Problem>(fleet.map(|fleet| (namespace, fleet)))
@@ -104,8 +111,15 @@ fn remembered(headers: &HeaderMap) -> impl Iterator<Item = &str> {
 
 /// The header that adds a valid `namespace` to the remembered ones.
 pub(super) fn remember(headers: &HeaderMap, namespace: &str) -> Option<[(&'static str, String); 1]> {
-    let is_new = !namespace.is_empty() && remembered(headers).all(|name| name != namespace);
-    let names = Vec::from_iter([namespace].into_iter().chain(remembered(headers))).join("_");
-    let cookie = format!("{COOKIE}={names}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000");
-    is_new.then_some([("set-cookie", cookie)])
+    if namespace.is_empty() || remembered(headers).any(|name| name == namespace) {
+        return None;
+    }
+
+    let mut names = vec![namespace];
+    names.extend(remembered(headers));
+    let cookie = format!(
+        "{COOKIE}={}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000",
+        names.join("_")
+    );
+    Some([("set-cookie", cookie)])
 }

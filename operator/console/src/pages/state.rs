@@ -46,11 +46,12 @@ impl Console {
 
 /// Names become part of the path of a request to the API server.
 pub(super) fn check_name(name: &str) -> Result<()> {
-    is_valid_name(name).then_some(()).ok_or_else(|| {
-        Problem::invalid(format!(
-            "\"{name:.100}\" is not a name. A name has lowercase letters, digits, '-' and '.'."
-        ))
-    })
+    if is_valid_name(name) {
+        return Ok(());
+    }
+    Err(Problem::invalid(format!(
+        "\"{name:.100}\" is not a name. A name has lowercase letters, digits, '-' and '.'."
+    )))
 }
 
 /// The validated parameters of a route.

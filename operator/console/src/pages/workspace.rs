@@ -63,13 +63,18 @@ impl Header {
     ) -> Result<(Layout, Self)> {
         let Target { namespace, name, .. } = target;
         let workspace = workspace::read(&visitor.access.client(namespace), name).await?;
+
         let label = TABS
             .iter()
             .find(|(own, _)| *own == tab)
             .map_or("", |(_, label)| label);
-        let topic = Topic::of_workspace(namespace, name, workspace.spec.pull_requests.is_some());
+        let topic = Topic {
+            pull_requests: workspace.spec.pull_requests.is_some(),
+            ..Topic::of_workspace(namespace, name)
+        };
         let title = format!("{label} · {namespace}/{name}");
         let layout = Layout::new(visitor, "/workspaces", title, &topic);
+
         let header = Self {
             status: workspace.status.clone().unwrap_or_default(),
             summary: Summary::of(&workspace),
@@ -101,6 +106,7 @@ impl Header {
         obstacles::current(&self.workspace)
     }
 
+    /// Whether a user has requested a suspension that the operator has not recorded yet, so that a sync can still end it.
     fn is_suspension_unrecorded(&self) -> bool {
         let workspace = &self.workspace;
         workspace.spec.suspend
@@ -203,6 +209,7 @@ pub(super) async fn failed_apply(
         run.spec.ty == RunType::Apply
             && matches!(outcome(run), Some(RunOutcome::Failed | RunOutcome::Interrupted))
     });
+
     let path = match failed {
         Some(run) => layout.urls.run(&target.namespace, &run.name_any()),
         None => format!("{}/runs", header.url),
@@ -260,6 +267,7 @@ pub(super) async fn pull_requests(
     let (layout, header) = Header::read(&visitor, &target, "/pull-requests").await?;
     let mut objects = visitor.access.list::<PullRequest>(&target.namespace, "").await?;
     objects.sort_by_key(|object| Reverse(object.spec.number));
+
     let previews = objects.iter().filter_map(|object| {
         let status = object.status.as_ref()?;
         let entry = status.workspaces.iter().find(|entry| entry.name == target.name)?;

@@ -68,9 +68,12 @@ pub(in crate::pages) async fn decide(
             "This console is read-only. Approve or reject with the kubectl plugin.",
         ));
     }
-    let (client, urls) = (access.client(&namespace), ConsoleUrl::default());
+
+    let client = access.client(&namespace);
+    let urls = ConsoleUrl::default();
     query.pull_request.clone_from(&form.pull_request);
     let page = link(&urls.plan(&namespace, &name, &form.digest), &query);
+
     let workspace = workspace::read(&client, &name).await?;
     let pull_request = read_pull_request(&access, &namespace, form.pull_request.as_ref()).await?;
     let records = Records {
@@ -78,6 +81,7 @@ pub(in crate::pages) async fn decide(
         runs: &[],
         pull_request: pull_request.as_ref(),
     };
+
     // The page of a preview shows the Workspace's own plan after the merge, if it has the same digest.
     let subject = records
         .find(&form.digest)
@@ -98,11 +102,13 @@ pub(in crate::pages) async fn decide(
                 .with_link("See what changed", page),
         );
     }
+
     // An author can turn off the diff. As in the plugin, an interactive approval needs one that the user can read and verify.
     if let (ApprovalDecision::Approve, Some(subject)) = (form.decision, &subject) {
         let key = subject.diff_key(&console.diffs, &access, &workspace).await?;
         console.diffs.changes(&access, &key).await?;
     }
+
     let user = current_user(&client).await?;
     let mut object = approval::new(
         &workspace,
@@ -113,8 +119,10 @@ pub(in crate::pages) async fn decide(
         None,
     );
     object.spec.inputs = form.inputs;
-    object.spec.comment =
-        Some(form.comment.trim().replace("\r\n", "\n")).filter(|comment| !comment.is_empty());
-    approval::create(&client, &object, false).await?;
+    let comment = form.comment.trim().replace("\r\n", "\n");
+    object.spec.comment = (!comment.is_empty()).then_some(comment);
+
+    let dry_run = false;
+    approval::create(&client, &object, dry_run).await?;
     Ok(Redirect::to(&page))
 }

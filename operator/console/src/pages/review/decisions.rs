@@ -9,7 +9,7 @@ use kube::ResourceExt;
 use super::subject::Subject;
 
 /// Which decisions the operator has counted.
-pub(super) struct Verdict<'a> {
+pub(super) struct CountedDecisions<'a> {
     approvers: &'a [Approver],
     rejected_by: &'a [Approver],
     ignored: &'a [IgnoredApproval],
@@ -17,7 +17,7 @@ pub(super) struct Verdict<'a> {
     others: Option<&'static str>,
 }
 
-impl<'a> Verdict<'a> {
+impl<'a> CountedDecisions<'a> {
     /// `status` is set if the subject is the Workspace's latest plan. Once an apply has started, its Run is authoritative.
     pub(super) fn of(subject: &Subject<'a>, status: Option<&'a ApprovalStatus>) -> Self {
         let applied = subject.approval.filter(|_| subject.has_started());
@@ -46,20 +46,26 @@ pub(super) struct Decision {
     object: String,
 }
 
-/// Each user's latest decision.
-pub(super) fn of(digest: &str, objects: &[PlanApproval], verdict: &Verdict<'_>) -> Vec<Decision> {
-    let mut objects = Vec::from_iter(objects.iter().filter(|object| object.spec.digest == digest));
+/// Each user's latest decision. The operator's count takes precedence over the PlanApprovals.
+pub(super) fn of(digest: &str, objects: &[PlanApproval], counted: &CountedDecisions<'_>) -> Vec<Decision> {
+    let mut objects: Vec<_> = objects
+        .iter()
+        .filter(|object| object.spec.digest == digest)
+        .collect();
     objects.sort_by_key(|object| object.creation_timestamp());
     let decisions = objects.into_iter().map(|object| Decision {
         user: object.spec.approver.clone(),
         is_approval: object.spec.decision == ApprovalDecision::Approve,
         time: object.creation_timestamp().map(|time| time.0),
         comment: object.spec.comment.clone(),
-        obstacle: verdict.others.map(str::to_owned),
+        obstacle: counted.others.map(str::to_owned),
         object: object.name_any(),
     });
-    let mut by_user = BTreeMap::from_iter(decisions.map(|decision| (decision.user.clone(), decision)));
-    for (users, is_approval) in [(verdict.approvers, true), (verdict.rejected_by, false)] {
+    let mut by_user: BTreeMap<_, _> = decisions
+        .map(|decision| (decision.user.clone(), decision))
+        .collect();
+
+    for (users, is_approval) in [(counted.approvers, true), (counted.rejected_by, false)] {
         for user in users {
             let recorded = by_user
                 .remove(&user.username)
@@ -80,7 +86,8 @@ pub(super) fn of(digest: &str, objects: &[PlanApproval], verdict: &Verdict<'_>) 
             by_user.insert(user.username.clone(), decision);
         }
     }
-    for ignored in verdict.ignored {
+
+    for ignored in counted.ignored {
         let decision = by_user
             .entry(ignored.username.clone())
             .or_insert_with(|| Decision {

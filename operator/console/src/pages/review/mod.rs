@@ -10,7 +10,7 @@ mod view;
 
 use std::sync::Arc;
 
-use ashlar_api::{PROVISIONAL_PREFIX, PlanApproval};
+use ashlar_api::{ApprovalStatus, PROVISIONAL_PREFIX, PlanApproval};
 use ashlar_client::{obstacles, plan};
 use ashlar_review::ChangeList;
 use askama::Template;
@@ -24,7 +24,7 @@ use axum::{
 pub(super) use self::decide::decide;
 use self::{
     decide::read_pull_request,
-    decisions::Verdict,
+    decisions::CountedDecisions,
     selection::{ReviewQuery, Selection},
     subject::{Records, Stage, Subject},
     view::{Comparison, Review},
@@ -75,9 +75,11 @@ pub(super) async fn page(
     target: Target,
     Query(query): Query<ReviewQuery>,
 ) -> Result<Response> {
-    let (access, namespace) = (&visitor.access, &target.namespace);
+    let access = &visitor.access;
+    let namespace = &target.namespace;
     let digest = digest_of(&target);
     let (layout, header) = Header::read(&visitor, &target, "/plan").await?;
+
     let selector = header.selector();
     // A user who may not list Runs or PlanApprovals still sees the plan.
     let (runs, approvals, pull_request) = tokio::join!(
@@ -85,53 +87,40 @@ pub(super) async fn page(
         access.list::<PlanApproval>(namespace, &selector),
         read_pull_request(access, namespace, query.pull_request.as_ref()),
     );
-    let (runs, approvals) = (runs.unwrap_or_default(), approvals.unwrap_or_default());
+    let runs = runs.unwrap_or_default();
+    let approvals = approvals.unwrap_or_default();
     let pull_request = pull_request?;
+
     let records = Records {
         workspace: &header.workspace,
         runs: &runs,
         pull_request: pull_request.as_ref(),
     };
     let subject = records.find(&digest).ok_or_else(|| unknown_plan(&header))?;
+
+    // Without the diff, the page lists the changes in the Workspace's status.
     let listed_changes = || Arc::new(subject.status.map(ChangeList::of_status).unwrap_or_default());
     let (key, list, obstacle) = match read_diff(&console, access, &records, &subject).await {
         Ok((key, list)) => (Some(key), list, None),
         Err(problem) if problem.status == StatusCode::UNAUTHORIZED => return Err(problem),
         Err(problem) => (None, listed_changes(), Some(problem.message)),
     };
-    let verdict = subject.status.and(header.status.approval.as_ref());
+
+    // The approval status is about the Workspace's latest plan only.
+    let approval_status = subject.status.and(header.status.approval.as_ref());
     let mut comparison = None;
     if let Some(key) = key {
-        let approved = decisions::outdated_preview(&digest, &approvals, verdict);
-        let name = approved.and_then(|approval| approval.spec.pull_request.as_ref());
-        let merged = read_pull_request(access, namespace, name)
-            .await
-            .unwrap_or_default();
-        let records = Records {
-            pull_request: merged.as_ref().or(records.pull_request),
-            ..records
+        let request = ComparisonRequest {
+            subject: &subject,
+            key,
+            size: list.entries.len(),
+            since: query.since.as_deref(),
+            approvals: &approvals,
+            approval_status,
         };
-        let earlier = query
-            .since
-            .as_deref()
-            .or(approved.map(|approval| &*approval.spec.digest))
-            .or(subject.predecessor);
-        if let Some(earlier) = earlier.and_then(|digest| records.find(digest)) {
-            let mut differences = None;
-            if query.since.is_some() || list.entries.len() <= MAX_AUTOMATIC_COMPARISON {
-                differences = Some(compare(&console, access, &records, &earlier, key).await);
-            }
-            let pull_request = earlier
-                .pull_request
-                .and(merged.as_ref())
-                .map(|object| object.spec.number);
-            comparison = Some(Comparison {
-                digest: earlier.digest.to_owned(),
-                pull_request,
-                differences,
-            });
-        }
+        comparison = request.compare(&console, access, namespace, &records).await;
     }
+
     // The rejection of a replaced plan still holds its changes.
     let is_rejectable = subject.stage == Stage::Replaced
         && subject.pull_request.is_none()
@@ -144,21 +133,27 @@ pub(super) async fn page(
         None
     };
     let objection = user.and_then(|user| obstacles::why_ignored(subject.obstacles, &user));
-    let decisions = decisions::of(&digest, &approvals, &Verdict::of(&subject, verdict));
+    let decisions = decisions::of(
+        &digest,
+        &approvals,
+        &CountedDecisions::of(&subject, approval_status),
+    );
+
     // An approval withdraws the user's rejection, even if it does not count.
     let has_rejected = decisions
         .iter()
         .any(|decision| decision.user == access.user.name && !decision.is_approval);
+
+    let is_approval_useful = objection.is_none() || has_rejected;
+    let may_approve = may_decide && obstacle.is_none() && subject.stage == Stage::Open && is_approval_useful;
+
     let url = layout.urls.plan(namespace, &target.name, &digest);
     let checks = checks::read(access, namespace, &subject.checks).await;
     render(Review {
         checks,
         selection: Selection::of(&list, &query, &url),
         decisions,
-        may_approve: may_decide
-            && obstacle.is_none()
-            && subject.stage == Stage::Open
-            && (objection.is_none() || has_rejected),
+        may_approve,
         objection,
         may_decide,
         layout,
@@ -179,16 +174,19 @@ pub(super) async fn text(
     target: Target,
     Query(query): Query<ReviewQuery>,
 ) -> Result<Response> {
-    let (access, digest) = (&visitor.access, digest_of(&target));
+    let access = &visitor.access;
+    let digest = digest_of(&target);
     let (_, header) = Header::read(&visitor, &target, "/plan").await?;
     let pull_request = read_pull_request(access, &target.namespace, query.pull_request.as_ref()).await?;
     let runs = header.runs(access).await.unwrap_or_default();
+
     let records = Records {
         workspace: &header.workspace,
         runs: &runs,
         pull_request: pull_request.as_ref(),
     };
     let subject = records.find(&digest).ok_or_else(|| unknown_plan(&header))?;
+
     let (_, list) = read_diff(&console, access, &records, &subject).await?;
     let entry = query.entry.and_then(|position| list.entries.get(position));
     let range = entry.map_or(0..list.text.len(), |entry| entry.range.clone());
@@ -222,7 +220,55 @@ async fn read_diff(
     Ok((key, list))
 }
 
-async fn compare(
+/// What decides which earlier plan a review is compared with.
+struct ComparisonRequest<'a> {
+    subject: &'a Subject<'a>,
+    /// The diff of the subject.
+    key: DiffKey,
+    /// The number of the subject's changes.
+    size: usize,
+    /// The digest that the user has chosen.
+    since: Option<&'a str>,
+    approvals: &'a [PlanApproval],
+    approval_status: Option<&'a ApprovalStatus>,
+}
+
+impl ComparisonRequest<'_> {
+    /// Compares with the chosen plan, or else with an approved preview that no longer counts, or else with the predecessor.
+    async fn compare(
+        self,
+        console: &Console,
+        access: &Access,
+        namespace: &str,
+        records: &Records<'_>,
+    ) -> Option<Comparison> {
+        let approved = decisions::outdated_preview(self.subject.digest, self.approvals, self.approval_status);
+        let name = approved.and_then(|approval| approval.spec.pull_request.as_ref());
+        let merged = read_pull_request(access, namespace, name)
+            .await
+            .unwrap_or_default();
+        let records = Records {
+            pull_request: merged.as_ref().or(records.pull_request),
+            ..*records
+        };
+
+        let approved_digest = approved.map(|approval| &*approval.spec.digest);
+        let earlier = records.find(self.since.or(approved_digest).or(self.subject.predecessor)?)?;
+        let mut differences = None;
+        if self.since.is_some() || self.size <= MAX_AUTOMATIC_COMPARISON {
+            differences = Some(read_differences(console, access, &records, &earlier, self.key).await);
+        }
+
+        let approved_on = earlier.pull_request.and(merged.as_ref());
+        Some(Comparison {
+            digest: earlier.digest.to_owned(),
+            pull_request: approved_on.map(|object| object.spec.number),
+            differences,
+        })
+    }
+}
+
+async fn read_differences(
     console: &Console,
     access: &Access,
     records: &Records<'_>,

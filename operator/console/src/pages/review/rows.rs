@@ -20,23 +20,21 @@ pub(super) struct Row<'a> {
 impl<'a> Row<'a> {
     /// The groups that differ from most changes of their block, whatever the filters.
     pub(super) fn outliers(list: &'a ChangeList) -> Vec<Self> {
-        let outliers = list
-            .groups
-            .iter()
-            .enumerate()
-            .filter(|(_, group)| group.is_outlier);
-        Vec::from_iter(outliers.map(|(position, group)| {
-            Self {
-                position,
-                group,
-                members: Vec::from_iter(
-                    group
-                        .members
-                        .iter()
-                        .map(|member| (*member, &list.entries[*member])),
-                ),
+        let mut rows = Vec::new();
+        for (position, group) in list.groups.iter().enumerate() {
+            if group.is_outlier {
+                let members = group
+                    .members
+                    .iter()
+                    .map(|member| (*member, &list.entries[*member]));
+                rows.push(Self {
+                    position,
+                    group,
+                    members: members.collect(),
+                });
             }
-        }))
+        }
+        rows
     }
 
     pub(super) fn is_group(&self) -> bool {
@@ -60,19 +58,18 @@ impl<'a> Row<'a> {
     }
 
     pub(super) fn name(&self) -> String {
-        clip(
-            if self.is_group() {
-                &self.group.block
-            } else {
-                &self.first().address
-            },
-            MAX_NAME_CHARS,
-        )
+        let name = if self.is_group() {
+            &self.group.block
+        } else {
+            &self.first().address
+        };
+        clip(name, MAX_NAME_CHARS)
     }
 
     /// Such as `Update, Import`.
     pub(super) fn label(&self) -> String {
-        Vec::from_iter(self.first().actions().map(Action::label)).join(", ")
+        let labels: Vec<_> = self.first().actions().map(Action::label).collect();
+        labels.join(", ")
     }
 
     /// Such as `3 of 287 identical`. A single change has none.
@@ -88,8 +85,10 @@ impl<'a> Row<'a> {
     pub(super) fn unusual(&self) -> String {
         let mut all = self.group.unusual.iter().flat_map(|text| text.lines());
         let first = all.by_ref().take(MAX_OUTLIER_LINES);
-        let mut lines = Vec::from_iter(first.map(|line| clip(line, MAX_OUTLIER_LINE_CHARS)));
-        lines.extend(all.next().map(|_| "…".to_owned()));
+        let mut lines: Vec<_> = first.map(|line| clip(line, MAX_OUTLIER_LINE_CHARS)).collect();
+        if all.next().is_some() {
+            lines.push("…".to_owned());
+        }
         lines.join("\n")
     }
 }

@@ -59,9 +59,10 @@ impl ReviewQuery {
 }
 
 fn module_id(entry: &Entry) -> &str {
-    Some(entry.module())
-        .filter(|module| !module.is_empty())
-        .unwrap_or(ROOT)
+    match entry.module() {
+        "" => ROOT,
+        module => module,
+    }
 }
 
 pub(super) struct Selection<'a> {
@@ -84,33 +85,43 @@ impl<'a> Selection<'a> {
         let count = rows.iter().map(|row| row.members.len()).sum();
         let page = Page::of(rows, query.page, PAGE_SIZE, &link(url, query));
         let groups = page.items.iter().filter(|row| row.is_group()).count();
-        let (mut actions, mut causes) = (BTreeMap::new(), BTreeSet::new());
+
+        let mut actions = BTreeMap::new();
+        let mut causes = BTreeSet::new();
         for entry in &list.entries {
             for action in entry.actions() {
                 *actions.entry(action).or_default() += 1;
             }
             causes.extend(entry.cause.map(cause_names));
         }
-        let modules = BTreeSet::from_iter(list.entries.iter().map(module_id))
+
+        let all_modules: BTreeSet<_> = list.entries.iter().map(module_id).collect();
+        let listed = all_modules
             .into_iter()
-            .filter(|module| module.len() <= MAX_MODULE_BYTES)
-            .take(MAX_LISTED_MODULES);
+            .filter(|module| module.len() <= MAX_MODULE_BYTES);
+        let mut modules: BTreeSet<_> = listed.take(MAX_LISTED_MODULES).collect();
+        // The selected module is always listed.
+        if !query.module.is_empty() {
+            modules.insert(&query.module);
+        }
+
         Self {
             is_filtered: count < list.entries.len() || query.group.is_some(),
             page,
             count,
             listed_members: (MAX_MEMBERS_PER_PAGE / groups.max(1)).min(MAX_MEMBERS_PER_GROUP),
             actions,
-            modules: modules
-                .chain((!query.module.is_empty()).then_some(&*query.module))
-                .collect(),
+            modules,
             causes,
         }
     }
 
     /// The page's rows, by section.
     pub(super) fn sections(&self) -> Vec<&[Row<'a>]> {
-        Vec::from_iter(self.page.items.chunk_by(|a, b| a.section() == b.section()))
+        self.page
+            .items
+            .chunk_by(|a, b| a.section() == b.section())
+            .collect()
     }
 }
 
@@ -127,8 +138,9 @@ fn select_rows<'a>(list: &'a ChangeList, query: &ReviewQuery) -> Vec<Row<'a>> {
             group,
             members,
         };
+
         match query.group {
-            None => rows.push(row(Vec::from_iter(members))),
+            None => rows.push(row(members.collect())),
             Some(wanted) if wanted == position => rows.extend(members.map(|member| row(vec![member]))),
             Some(_) => {}
         }

@@ -89,6 +89,7 @@ impl<'a> Records<'a> {
         }
     }
 
+    /// The Workspace's own plan, from its status or else from its Runs.
     fn own(&self, digest: &'a str) -> Option<Subject<'a>> {
         let status = self.workspace.status.as_ref()?;
         let plan = status.plan.as_ref().filter(|plan| plan.digest == digest);
@@ -98,28 +99,16 @@ impl<'a> Records<'a> {
         let outcome = apply
             .and_then(|run| run.status.as_ref())
             .map(|report| report.outcome);
-        let has_failed = matches!(outcome, Some(RunOutcome::Failed | RunOutcome::Interrupted));
-        let view = StatusView::of(self.workspace);
-        let is_spent = view.has_apply_started(digest);
-        let is_current = plan::current(self.workspace).is_ok_and(|current| current.digest == digest);
-        let is_applying = plan.is_some() && status.run.as_ref().is_some_and(|run| run.name.is_some());
-        let stage = match plan.map(|plan| plan.standing) {
-            Some(Standing::Applied) => Stage::Applied,
-            _ if outcome == Some(RunOutcome::Succeeded) && !is_current => Stage::Applied,
-            Some(Standing::Empty) if is_current => Stage::NoChanges,
-            _ if has_failed && (is_spent || !is_current) => Stage::Incomplete,
-            _ if is_applying || is_spent => Stage::Started,
-            _ if !is_current => Stage::Replaced,
-            _ if plan::pending(self.workspace, None).is_err() => Stage::PlanOnly,
-            _ if plan::ensure_approvable(self.workspace).is_err() => Stage::Denied,
-            _ => Stage::Open,
-        };
+        let stage = self.own_stage(digest, plan, outcome);
+
         let first_run = self.runs.iter().rfind(has_digest);
+        // The last Run of another plan before this one.
         let earlier = self
             .runs
             .iter()
             .skip_while(|run| !has_digest(run))
             .find(|run| run.spec.digest.is_some() && !has_digest(run));
+
         Some(Subject {
             digest,
             stage,
@@ -162,6 +151,29 @@ impl<'a> Records<'a> {
         })
     }
 
+    /// `plan` is set if the status has the plan, and `outcome` if a Run records its apply.
+    fn own_stage(&self, digest: &str, plan: Option<&PlanStatus>, outcome: Option<RunOutcome>) -> Stage {
+        let view = StatusView::of(self.workspace);
+        let has_failed = matches!(outcome, Some(RunOutcome::Failed | RunOutcome::Interrupted));
+        let is_spent = view.has_apply_started(digest);
+        let is_current = plan::current(self.workspace).is_ok_and(|current| current.digest == digest);
+        // Only the run of an apply has a name.
+        let is_applying = plan.is_some() && view.fields().run.as_ref().is_some_and(|run| run.name.is_some());
+
+        match plan.map(|plan| plan.standing) {
+            Some(Standing::Applied) => Stage::Applied,
+            _ if outcome == Some(RunOutcome::Succeeded) && !is_current => Stage::Applied,
+            Some(Standing::Empty) if is_current => Stage::NoChanges,
+            _ if has_failed && (is_spent || !is_current) => Stage::Incomplete,
+            _ if is_applying || is_spent => Stage::Started,
+            _ if !is_current => Stage::Replaced,
+            _ if plan::pending(self.workspace, None).is_err() => Stage::PlanOnly,
+            _ if plan::ensure_approvable(self.workspace).is_err() => Stage::Denied,
+            _ => Stage::Open,
+        }
+    }
+
+    /// The latest or an earlier plan of the pull request's preview for this Workspace.
     fn preview(&self, digest: &'a str) -> Option<Subject<'a>> {
         let status = self.pull_request?.status.as_ref()?;
         let entry = status
@@ -169,8 +181,10 @@ impl<'a> Records<'a> {
             .iter()
             .find(|entry| Some(&entry.name) == self.workspace.metadata.name.as_ref())?;
         let mut plans = entry.plans().skip_while(|plan| plan.digest != digest);
-        let (plan, latest) = (plans.next()?, entry.plan.as_ref().map(|latest| &*latest.digest));
+        let plan = plans.next()?;
+        let latest = entry.plan.as_ref().map(|latest| &*latest.digest);
         let is_latest = latest == Some(digest);
+
         let stage = match entry.phase {
             _ if status.state != PullRequestState::Open => Stage::Closed,
             _ if !is_latest => Stage::Replaced,
@@ -179,6 +193,7 @@ impl<'a> Records<'a> {
             PreviewPhase::Planned => Stage::Open,
             _ => Stage::Denied,
         };
+
         Some(Subject {
             digest,
             stage,

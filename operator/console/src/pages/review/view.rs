@@ -81,6 +81,7 @@ impl Review<'_> {
         {
             return badge;
         }
+
         let needs_approval = |obstacle: &Obstacle| obstacle.effect == ObstacleEffect::NeedsApproval;
         match (self.subject.stage, state) {
             (Stage::Open, None) if self.subject.pull_request.is_some() => ("Preview", "accent"),
@@ -184,8 +185,10 @@ impl Review<'_> {
             .decisions
             .iter()
             .filter(|decision| !decision.is_approval && decision.obstacle.is_none());
-        let users = Vec::from_iter(rejections.map(|decision| &*decision.user)).join(", ");
+        let users: Vec<_> = rejections.map(|decision| &*decision.user).collect();
+        let users = users.join(", ");
         let approve = self.command().filter(|_| self.subject.stage == Stage::Open);
+
         let mut obstacles = self.subject.obstacles.to_vec();
         for obstacle in &mut obstacles {
             obstacle
