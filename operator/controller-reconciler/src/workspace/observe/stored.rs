@@ -29,7 +29,10 @@ use crate::{
         observation::ObservedState,
         observe::{continuation, holds::state_edits, protections::describe_differences},
         read::{StoredState, state_keys::StateKeys},
-        status::state::{merge_state, take_settled},
+        status::{
+            applied,
+            state::{merge_state, take_settled},
+        },
     },
 };
 
@@ -131,6 +134,8 @@ pub(crate) fn merge(
         let released = found.record.released.as_ref();
         let was_edited = status.state.is_none()
             && released.is_some_and(|version| *version != state_record::version(&stored));
+        let generation = workspace.metadata.generation.unwrap_or_default();
+        applied::merge_state(status, stored.begun.as_deref(), generation, now);
         continuation::merge_state(status, &stored, keys);
         merge_state(status, spec, &read.slot, &stored, now);
         // The status of an earlier release lists no addresses. Only a run adds them, because an older CRD drops them again.

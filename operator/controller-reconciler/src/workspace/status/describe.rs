@@ -334,10 +334,13 @@ fn describe_plan(conditions: &mut Conditions<'_>, status: &WorkspaceStatus, obse
     conditions.set(PLANNED, True, reason, &with_limits(message, status, observed));
 }
 
+/// `applied` has made the condition false if the last apply did not succeed.
 fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: &WorkspaceStatus) {
-    if let Some((reason @ (Reason::ApplyFailed | Reason::Interrupted), message)) = last_failure(status) {
-        return conditions.set(APPLIED, False, reason, message);
+    // Only an apply has this reason. The others in `status.lastFailure` can also be those of a plan.
+    if let Some((Reason::ApplyFailed, message)) = last_failure(status) {
+        return conditions.set(APPLIED, False, Reason::ApplyFailed, message);
     }
+
     // Neither a pending plan nor a state edit repairs a failed apply.
     let plan = status
         .plan

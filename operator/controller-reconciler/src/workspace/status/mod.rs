@@ -1,5 +1,6 @@
 //! Completes and writes the status. The submodules are pure.
 
+pub(super) mod applied;
 mod approval;
 pub(super) mod conditions;
 mod describe;

@@ -1,5 +1,6 @@
 //! Tests of the whole reconciler, with an in-memory API server and a fake executor.
 
+mod applied;
 mod approval;
 mod cancellation;
 mod checker;

@@ -5,7 +5,7 @@ use ashlar_api::{Reason, WorkspaceStatus};
 use crate::workspace::{
     observe::{backend, continuation, drift, replica},
     read::Subject,
-    status::run_result::merge_result,
+    status::{applied, run_result::merge_result},
 };
 
 pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
@@ -14,6 +14,8 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     let (spec, generation) = (&workspace.spec, workspace.metadata.generation);
     let mut status = workspace.status.clone().unwrap_or_default();
     continuation::discard_forged(&mut status, keys);
+    applied::merge_run(&mut status, run.as_ref(), generation.unwrap_or_default(), now);
+
     if let Some(run) = run
         && let Some(result) = run.result()
     {

@@ -13,7 +13,7 @@ use ashlar_controller_model::{
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
 use kube::ResourceExt;
 
-use crate::policy::attribution;
+use crate::{policy::attribution, workspace::status::applied::LOST_APPLY};
 
 /// Returns `None` for the kinds of run that are not recorded.
 pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport) -> Option<ashlar_api::Run> {
@@ -110,10 +110,7 @@ pub(super) fn lost(last: RunReport) -> RunReport {
     RunReport {
         outcome: RunOutcome::Interrupted,
         reason: Some(Reason::Interrupted.as_str().to_owned()),
-        message: Some(
-            "The operator stopped during the apply. Completed changes are recovered from the journal."
-                .to_owned(),
-        ),
+        message: Some(LOST_APPLY.to_owned()),
         ..last
     }
 }
