@@ -114,8 +114,8 @@ pub use repository::{
 };
 pub use review::{InputChange, PlanReview, PlannedProvisioner};
 pub use run::{
-    ApprovalMethod, Run, RunApproval, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunStep, RunType,
-    SourceExcerpt,
+    ApprovalMethod, Run, RunApproval, RunCheck, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunStep,
+    RunType, SourceExcerpt,
 };
 pub use source::{
     ConfigMapRef, FileText, GitRef, GitSource, Inline, ModuleCredential, OciRef, OciSource, SecretRef,

@@ -10,7 +10,16 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{approval::Approver, attribution::Attribution, preview::RunReviews, status::PlanKind};
+use crate::{
+    approval::Approver,
+    attribution::Attribution,
+    check::MaskedAttributes,
+    check_result::{CheckPhase, CheckResult},
+    plan::PlanRef,
+    policy::RuleEffect,
+    preview::RunReviews,
+    status::PlanKind,
+};
 
 /// What was run, and why. It cannot be changed.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
@@ -150,6 +159,43 @@ pub struct RunReport {
     /// Number of operations that `steps` omits. Absent if zero.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub omitted_steps: Option<i64>,
+    /// Results of the plan's checks. An apply has those with which it passed the gate, and a plan has the latest ones.
+    /// Absent if no rule needs a check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub checks: Vec<RunCheck>,
+}
+
+/// The result of one rule's check.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+pub struct RunCheck {
+    /// The rule, as `POLICY/RULE`.
+    pub rule: String,
+    /// The schema takes this field's description from its type.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub effect: Option<RuleEffect>,
+    /// `Passed`, `Matched`, `Inconclusive` or `Pending`. It remains `Pending` if the plan is replaced before the check ends.
+    pub phase: CheckPhase,
+    /// Describes the phase. It never contains the check's output.
+    pub message: String,
+    /// Changed attributes that the check could not see.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub masked: Option<MaskedAttributes>,
+    /// The Plan object with the check's redacted output, which may have been pruned. Absent if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub output: Option<PlanRef>,
+}
+
+impl From<&CheckResult> for RunCheck {
+    fn from(result: &CheckResult) -> Self {
+        Self {
+            rule: result.rule.clone(),
+            effect: result.effect,
+            phase: result.phase,
+            message: result.message.clone(),
+            masked: result.masked.clone(),
+            output: result.output.clone(),
+        }
+    }
 }
 
 /// An operation on a resource instance, or the invocation of an action.

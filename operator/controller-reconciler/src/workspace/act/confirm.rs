@@ -76,7 +76,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
         return None;
     }
     // Record the approvers before anything changes.
-    history::begin_apply(context, &observed.workspace, run).await;
+    history::begin_apply(context, &observed, run).await;
     Some(())
 }
 

@@ -57,6 +57,7 @@ pub(super) async fn publish(
         return Ok(Some(delay));
     }
     history::record(context, observed).await?;
+    Box::pin(history::record_checks(context, observed)).await;
     if should_report(observed, decision) {
         let workspace = &observed.workspace;
         let old = workspace.status.clone().unwrap_or_default();

@@ -359,3 +359,49 @@ async fn a_workspace_without_checks_does_not_call_the_checker() {
         (0, 0, 0)
     );
 }
+
+/// The rule and phase of each check in the latest Run of this type.
+fn recorded_checks(fixture: &Fixture, type_: &str) -> Vec<String> {
+    let runs = fixture.api.list("runs");
+    let of_type = runs.iter().filter(|run| run["spec"]["type"] == type_);
+    let latest = of_type
+        .max_by_key(|run| run["spec"]["requestedAt"].as_str())
+        .unwrap();
+
+    let checks = latest["status"]["checks"].as_array().into_iter().flatten();
+    checks
+        .map(|check| {
+            format!(
+                "{} {}",
+                check["rule"].as_str().unwrap(),
+                check["phase"].as_str().unwrap()
+            )
+        })
+        .collect()
+}
+
+#[tokio::test]
+async fn the_run_of_an_apply_keeps_the_results_with_which_it_passed_the_gate() {
+    for (effect, phase) in [("Deny", Passed), ("Warn", Matched), ("Warn", Inconclusive)] {
+        let fixture = checking(effect).await;
+        assert!(end(&fixture, phase).await);
+        fixture.finish_apply(1).await;
+
+        fixture.rotate_secret();
+        fixture.reconcile().await;
+        fixture.finish_plan(OTHER, Standing::Pending).await;
+        assert_eq!(recorded_checks(&fixture, "Apply"), [format!("p/r {phase:?}")]);
+        assert_eq!(recorded_checks(&fixture, "Plan"), ["p/r Pending"]);
+    }
+}
+
+#[tokio::test]
+async fn the_run_of_a_denied_plan_has_the_latest_results() {
+    let fixture = checking("Deny").await;
+    assert_eq!(recorded_checks(&fixture, "Plan"), ["p/r Pending"]);
+
+    for phase in [Inconclusive, Matched] {
+        assert!(!end(&fixture, phase).await);
+        assert_eq!(recorded_checks(&fixture, "Plan"), [format!("p/r {phase:?}")]);
+    }
+}

@@ -1,13 +1,17 @@
 //! Creates, updates and prunes Run objects.
 //!
-//! An apply is recorded before it starts, and a plan after it ends. A failure to write a record does not stop the Workspace, so
-//! that an installation without the Run CRD, or a namespace at its quota, keeps working.
+//! An apply is recorded before it starts, and a plan after it ends. The checks of a plan end later, and update its Run.
+//!
+//! A failure to write a record does not stop the Workspace, so that an installation without the Run CRD, or a namespace at
+//! its quota, keeps working.
 
 pub(crate) mod record;
 
 use std::cmp::Reverse;
 
-use ashlar_api::{Reason, Run, RunOutcome, RunReport, RunType, WORKSPACE_LABEL, Workspace, WorkspaceStatus};
+use ashlar_api::{
+    Reason, Run, RunCheck, RunOutcome, RunReport, RunType, WORKSPACE_LABEL, Workspace, WorkspaceStatus,
+};
 use ashlar_controller_model::{
     field_manager::{patch_params, post_params},
     message::api_error,
@@ -32,10 +36,15 @@ fn api(context: &Context, workspace: &Workspace) -> Api<Run> {
 }
 
 /// Records an apply that holds the state lock and is about to be confirmed.
-pub(crate) async fn begin_apply(context: &Context, workspace: &Workspace, run: &RunInfo) {
+pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &RunInfo) {
+    let workspace = &observed.workspace;
     let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
+
+    // Unlike those in the status, these results are authenticated.
+    let checks = observed.observation.findings.checks.iter();
     let report = RunReport {
         started_at: Some(status_time(ashlar_clock::now())),
+        checks: checks.map(|check| RunCheck::from(&check.result)).collect(),
         ..RunReport::default()
     };
     let Some(object) = record::object(run, plan, report).filter(|object| object.spec.ty == RunType::Apply)
@@ -96,6 +105,40 @@ pub(crate) async fn record(context: &Context, observed: &Observed) -> Result<(),
     }
     log_failure(&error);
     Ok(())
+}
+
+/// Copies changed results of checks to the Run of their plan. Call this after [`record`], which creates that Run.
+pub(crate) async fn record_checks(context: &Context, observed: &Observed) {
+    let Some(plan) = &observed.status.plan else { return };
+    let checks = record::checks(&observed.status, &plan.digest);
+    let stored = observed.workspace.status.as_ref();
+    if checks.is_empty() || stored.is_some_and(|stored| record::checks(stored, &plan.digest) == checks) {
+        return;
+    }
+
+    let api = api(context, &observed.workspace);
+    if let Err(error) = update_checks(&api, &observed.workspace, &plan.digest, &checks).await {
+        log_failure(&error);
+    }
+}
+
+/// Updates the latest Run that created the plan with this digest, if it has not been pruned.
+async fn update_checks(
+    api: &Api<Run>,
+    workspace: &Workspace,
+    digest: &str,
+    checks: &[RunCheck],
+) -> kube::Result<()> {
+    let mut runs = list(api, workspace).await?;
+    runs.retain(|run| run.spec.ty == RunType::Plan && run.spec.digest.as_deref() == Some(digest));
+    let Some(latest) = runs.iter().max_by_key(|run| run.spec.requested_at.0) else {
+        return Ok(());
+    };
+
+    let patch = Patch::Merge(json!({"status": {"checks": checks}}));
+    api.patch_metadata(&latest.name_any(), &patch_params(), &patch)
+        .await
+        .map(drop)
 }
 
 /// Closes the Run of an apply that the `new` status no longer reports, and for which this replica has no result.

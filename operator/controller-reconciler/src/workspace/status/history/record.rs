@@ -1,7 +1,8 @@
 //! Builds the content of Run objects. Pure.
 
 use ashlar_api::{
-    PlanStatus, Reason, RunOutcome, RunReport, RunSpec, RunType, Standing, WORKSPACE_LABEL, escape_controls,
+    PlanStatus, Reason, RunCheck, RunOutcome, RunReport, RunSpec, RunType, Standing, WORKSPACE_LABEL,
+    WorkspaceStatus, escape_controls,
 };
 use ashlar_controller_model::{
     request::{RunInfo, RunKind},
@@ -102,7 +103,15 @@ pub(super) fn report(run: &Run) -> RunReport {
         omitted_lines: api_int(transcript.omitted()),
         steps: transcript.timeline.steps.clone(),
         omitted_steps: Some(transcript.timeline.omitted).filter(|count| *count > 0),
+        // A report without checks leaves the recorded ones in place.
+        checks: Vec::new(),
     }
+}
+
+/// The results in `status` that belong to the plan with this digest.
+pub(super) fn checks(status: &WorkspaceStatus, digest: &str) -> Vec<RunCheck> {
+    let results = status.checks.iter().filter(|result| result.digest == digest);
+    results.map(RunCheck::from).collect()
 }
 
 /// The report of an apply whose replica ended without reporting a result.
