@@ -23,6 +23,8 @@ const LOCK_RETRY: Duration = Duration::from_secs(5);
 pub(super) const FIRST_RETRY: Duration = Duration::from_secs(2);
 const REVIEW_RETRY: Duration = Duration::from_secs(60);
 const STORE_RETRY: Duration = Duration::from_secs(30);
+/// A plan and its apply have waited if together they take longer than this to reach the confirmation.
+const MAX_UNCHECKED: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 pub(super) struct Memo {
@@ -30,6 +32,10 @@ pub(super) struct Memo {
     pub(super) lookups: Lookups,
     /// It starts as due, because the Workspace has also waited while no process reconciled it.
     pub(super) recheck: Recheck,
+    /// When the current change began: with the last fetch, or else with its first run. `None` while the Workspace is up to date.
+    unchecked_since: Option<Instant>,
+    /// Whether the server was slow to report the revision when an apply was last confirmed.
+    pub(super) is_source_slow: bool,
     /// The retry time of a failure that happened before this process first saw the Workspace.
     pub(super) inherited_retry: Option<Timestamp>,
     /// Set if the last run found the state locked.
@@ -58,6 +64,8 @@ impl Memo {
             first_seen: now,
             lookups: Lookups::new((Instant::now(), now)),
             recheck: Recheck::Due,
+            unchecked_since: None,
+            is_source_slow: false,
             inherited_retry: failed.and_then(|status| Some(status.next_run_at.as_ref()?.0)),
             lock: None,
             store_holds_at: None,
@@ -108,6 +116,7 @@ impl Memos {
                     memo.recheck = Recheck::Due;
                 } else if result.outcome.is_ok() && run.info.id.requested_at >= memo.first_seen {
                     memo.recheck = Recheck::NotNeeded;
+                    memo.unchecked_since = Some(Instant::now());
                 } else if memo.recheck == Recheck::Started {
                     memo.recheck = Recheck::Failed;
                 }
@@ -140,6 +149,29 @@ impl Memos {
     pub(super) fn set_recheck(&self, uid: &str, recheck: Recheck) {
         if let Some(memo) = self.0.lock().get_mut(uid) {
             memo.recheck = recheck;
+            if recheck == Recheck::NotNeeded {
+                memo.unchecked_since = None;
+            }
+        }
+    }
+
+    /// Notes that a plan or an apply enters its queue.
+    pub(super) fn note_queued(&self, uid: &str) {
+        if let Some(memo) = self.0.lock().get_mut(uid) {
+            memo.unchecked_since.get_or_insert_with(Instant::now);
+        }
+    }
+
+    /// Makes the check of the source due if an apply that leaves the queue has waited. No decision shows that wait.
+    pub(super) fn expire_source_check(&self, uid: &str) {
+        let mut memos = self.0.lock();
+        let Some(memo) = memos.get_mut(uid) else { return };
+
+        let has_waited = memo
+            .unchecked_since
+            .is_some_and(|since| since.elapsed() > MAX_UNCHECKED);
+        if has_waited && memo.recheck == Recheck::NotNeeded {
+            memo.recheck = Recheck::Due;
         }
     }
 

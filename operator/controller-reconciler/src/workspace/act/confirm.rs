@@ -1,7 +1,7 @@
 //! Checks a plan or apply again when it leaves the queue. An apply holds the state lock during this check.
 //!
 //! A run can wait a long time for its turn. Meanwhile the approval can be revoked, an input can change, or another replica can
-//! do the same work. An unconfirmed run releases the lock and changes nothing.
+//! do the same work. The commit can also be reverted. An unconfirmed run releases the lock and changes nothing.
 
 use std::time::Duration;
 
@@ -9,13 +9,14 @@ use ashlar_api::Workspace;
 use ashlar_controller_model::request::{Precondition, RunInfo};
 use ashlar_controller_runs::executor::ExecutorError;
 use kube::Api;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::request::{run_request, unchanged};
 use crate::workspace::{
     checks,
     context::Context,
-    decide::{decide_under_lock, without_recheck},
+    decide::{decide_under_lock, with_checked_source},
+    memo::Memo,
     observe::{Observed, observe},
     read::{Contents, Uncached, pull_requests, read_snapshot},
     status::history,
@@ -23,6 +24,8 @@ use crate::workspace::{
 
 /// The apply holds the state lock meanwhile. A slower server is left to a fetch.
 const SOURCE_TIMEOUT: Duration = Duration::from_secs(10);
+/// The limit after a timeout. Otherwise a slow server and a long queue would cancel every apply. A run waits for two minutes.
+const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// `cached` is the Workspace as the reconciler has read it.
 pub(crate) async fn answer(
@@ -52,6 +55,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let is_deleted = workspace.metadata.deletion_timestamp.is_some();
     let version = workspace.metadata.resource_version.clone();
     let now = ashlar_clock::now();
+    context.memos.expire_source_check(&run.workspace.uid);
     let memo = context.memos.update(&workspace, None, now);
     let uncached = Uncached::Confirmation { is_job };
     let mut snapshot = read_snapshot(context, uncached, workspace, None, &memo, now).await;
@@ -64,11 +68,11 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     if reviews.is_some() && reviews != observed.observation.findings.host.reviews.as_ref() {
         context.memos.distrust_reviews(&run.workspace.uid, now);
     }
-    let decision = decide_under_lock(&without_recheck(&observed.observation));
+    let decision = decide_under_lock(&with_checked_source(&observed.observation));
     run_request(&observed, &decision).filter(|current| current.info.precondition == run.precondition)?;
-    // The check of the source is due if the apply has outlasted a restart, or has waited for the lock.
+    // A check of the source is due after a restart, a wait in the queue or for the lock, or a request such as a webhook.
     let needs_recheck = decide_under_lock(&observed.observation) != decision;
-    if needs_recheck && !has_latest_revision(context, &observed).await? {
+    if needs_recheck && !has_latest_revision(context, &observed, &memo).await? {
         return None;
     }
     // Listing the Applications can take long enough for a handover or a claim to arrive.
@@ -83,16 +87,23 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
 /// Whether the branch or tag still has the fetched revision. Returns `None` if that is unknown.
 ///
 /// If the apply is cancelled, a fetch follows and reports the new revision or the error.
-async fn has_latest_revision(context: &Context, observed: &Observed) -> Option<bool> {
+async fn has_latest_revision(context: &Context, observed: &Observed, memo: &Memo) -> Option<bool> {
     let reader = context.options.revision_reader.as_ref()?;
-    let request = &observed
-        .resolution
-        .as_ref()?
-        .source
-        .as_ref()?
-        .as_ref()
-        .ok()?
-        .request;
-    let latest = timeout(SOURCE_TIMEOUT, reader.latest(request)).await.ok()?;
-    Some(latest? == request.fetched.as_ref()?.revision)
+    let source = observed.resolution.as_ref()?.source.as_ref()?;
+    let request = &source.as_ref().ok()?.request;
+
+    let limit = if memo.is_source_slow {
+        SLOW_SOURCE_TIMEOUT
+    } else {
+        SOURCE_TIMEOUT
+    };
+    let started = Instant::now();
+    let answer = timeout(limit, reader.latest(request)).await;
+    let is_slow = started.elapsed() >= SOURCE_TIMEOUT;
+    context
+        .memos
+        .with(&observed.reference.uid, |memo| memo.is_source_slow = is_slow);
+
+    let latest = answer.ok()??;
+    Some(latest == request.fetched.as_ref()?.revision)
 }

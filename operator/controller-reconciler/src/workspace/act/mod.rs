@@ -118,6 +118,7 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
     if let Decision::Plan { kind, .. } | Decision::Apply { kind, .. } = decision
         && *kind != PlanKind::Operation
     {
+        context.memos.note_queued(&observed.reference.uid);
         request.history.elsewhere = elsewhere::find(context, observed)
             .await
             .map_err(ReconcileError::Search)?;

@@ -98,7 +98,19 @@ pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     decide(&observed)
 }
 
-pub(super) fn without_recheck(observed: &Observation) -> Observation {
+/// The observation as it would be after a check that finds the fetched revision.
+pub(super) fn with_checked_source(observed: &Observation) -> Observation {
+    let mut observed = without_recheck(observed);
+    if let Some(source) = &mut observed.source
+        && source.needs_check
+    {
+        source.needs_check = false;
+        source.is_unverified = false;
+    }
+    observed
+}
+
+fn without_recheck(observed: &Observation) -> Observation {
     let mut observed = observed.clone();
     if let Some(source) = &mut observed.source {
         source.recheck = Recheck::NotNeeded;

@@ -1,7 +1,7 @@
 //! Decisions about sources that must be fetched.
 //!
-//! The source is checked before an edit takes effect, so that the edit meets a commit that was pushed just before it. Time in the queue
-//! causes no further check. After a restart, a queued Job continues only if the server confirms its revision within ten seconds.
+//! The source is checked before an edit takes effect, so that the edit meets a commit that was pushed just before it. A check that
+//! becomes due while an apply is queued needs no fetch: `act::confirm` asks the server, so that an unchanged revision keeps its place.
 //! A Flux source is treated as unchecked while it is not ready, or while Flux has not processed its current spec.
 
 use ashlar_api::{PlanKind, Reason};

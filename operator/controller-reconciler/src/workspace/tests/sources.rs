@@ -1,19 +1,26 @@
 //! The source is fetched again before a deletion that has waited, and after a run has failed to load it.
 
+use std::time::Duration;
+
 use ashlar_controller_model::{result::FetchFailure, source::FetchRequest, source_mac::FetchedRevision};
 use async_trait::async_trait;
 
 use super::*;
 use crate::workspace::{context::RevisionReader, observation::Recheck};
 
-const FETCH: Option<RunKind> = Some(RunKind::Fetch(PlanKind::Apply));
-const PLAN: Option<RunKind> = Some(RunKind::Plan(PlanKind::Apply, Cause::InputsChanged));
+pub(super) const FETCH: Option<RunKind> = Some(RunKind::Fetch(PlanKind::Apply));
+pub(super) const PLAN: Option<RunKind> = Some(RunKind::Plan(PlanKind::Apply, Cause::InputsChanged));
 
 /// Completes the active fetch with this revision, or fails it.
-async fn finish_fetch(fixture: &Fixture, revision: Option<&str>) {
+pub(super) async fn finish_fetch(fixture: &Fixture, revision: Option<&str>) {
     fixture
         .finish(fetch_outcome(fixture, revision.zip(revision)))
         .await;
+}
+
+/// Completes the active fetch. `is_same` is its finding for each branch that it compares.
+pub(super) async fn finish_fetch_with(fixture: &Fixture, revision: &str, _is_same: bool) {
+    finish_fetch(fixture, Some(revision)).await;
 }
 
 /// `found` is a revision and the digest of the Workspace's files in it.
@@ -194,6 +201,116 @@ async fn a_deletion_that_was_queued_before_a_restart_continues_only_if_the_branc
             }
         }
     }
+}
+
+/// The apply of `removal` is queued. Its plan deletes an object, or has the approval of a preview.
+async fn queued(relies_on_preview: bool, branch: Branch) -> Fixture {
+    let mut fixture = planning(if relies_on_preview { "Manual" } else { "Auto" }).await;
+    fixture.context.options.revision_reader = Some(Arc::new(branch));
+
+    if relies_on_preview {
+        fixture.put_merged_request(&[[OTHER, "head", "update a.b"]], "InProgress");
+        fixture.review(
+            "bob",
+            json!({"spec": {"digest": OTHER, "pullRequest": "infra-7"}}),
+        );
+        fixture
+            .finish_plan_with(OTHER, Standing::Pending, "update a.b")
+            .await;
+    } else {
+        finish_deleting_plan(&fixture).await;
+    }
+    assert!(fixture.starts_apply().await);
+    fixture
+}
+
+async fn wait_in_queue() {
+    tokio::time::advance(Duration::from_secs(600)).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_apply_keeps_its_place_in_the_queue_if_the_branch_is_unchanged() {
+    for relies_on_preview in [false, true] {
+        for has_check_request in [false, true] {
+            let fixture = queued(relies_on_preview, Branch(Some("removal"))).await;
+            if has_check_request {
+                announce_push(&fixture);
+            }
+            wait_in_queue().await;
+
+            assert!(fixture.lock().await, "{relies_on_preview} {has_check_request}");
+        }
+    }
+}
+
+// Guards: guarantee edits-use-the-latest-commit
+#[tokio::test(start_paused = true)]
+async fn a_commit_that_is_reverted_while_its_apply_is_queued_is_not_applied() {
+    for relies_on_preview in [false, true] {
+        let fixture = queued(relies_on_preview, Branch(Some("revert"))).await;
+        wait_in_queue().await;
+        assert!(!fixture.lock().await, "{relies_on_preview}");
+
+        fixture.finish(Err(RunError::Abandoned)).await;
+        finish_fetch(&fixture, Some("revert")).await;
+        assert_eq!(fixture.run_kind(), PLAN);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_unreachable_source_holds_an_apply_that_has_waited_in_the_queue() {
+    for relies_on_preview in [false, true] {
+        let fixture = queued(relies_on_preview, Branch(None)).await;
+        wait_in_queue().await;
+        assert!(!fixture.lock().await, "{relies_on_preview}");
+
+        fixture.finish(Err(RunError::Abandoned)).await;
+        finish_fetch(&fixture, None).await;
+        assert_contains(fixture.held().await, "False/AwaitingApproval");
+
+        // An approval of the unverified plan needs no further check, however long its apply waits.
+        fixture.review("carol", json!({"spec": {"digest": OTHER}}));
+        assert!(fixture.starts_apply().await);
+        wait_in_queue().await;
+        assert!(fixture.lock().await, "{relies_on_preview}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_plan_without_deletions_needs_no_check_after_a_wait_in_the_queue() {
+    let fixture = planning("Auto").await;
+    fixture.finish_plan(OTHER, Standing::Pending).await;
+    wait_in_queue().await;
+
+    assert!(fixture.lock().await);
+}
+
+/// A server that needs half a minute to report the revision `removal`.
+struct SlowBranch;
+
+#[async_trait]
+impl RevisionReader for SlowBranch {
+    async fn latest(&self, _: &FetchRequest) -> Option<String> {
+        tokio::time::sleep(Duration::from_secs(30)).await;
+        Some("removal".to_owned())
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_server_costs_an_apply_its_place_only_once() {
+    let mut fixture = queued(false, Branch(None)).await;
+    fixture.context.options.revision_reader = Some(Arc::new(SlowBranch));
+    wait_in_queue().await;
+    fixture.executor.acquire_lock();
+    Box::pin(reconcile(&fixture.context, "team", "app"))
+        .await
+        .unwrap();
+    assert!(fixture.run().cancelled);
+
+    fixture.finish(Err(RunError::Abandoned)).await;
+    finish_fetch(&fixture, Some("removal")).await;
+    wait_in_queue().await;
+    assert!(fixture.lock().await);
 }
 
 #[tokio::test]
