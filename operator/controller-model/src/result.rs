@@ -10,8 +10,8 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    message::format_errors, moves::Move, planned_outputs::PlannedOutputs, replica::ReplicaReport,
-    request::FormatVersion, source::FetchRequest, workspace_ref::WorkspaceRef,
+    branch::ComparedBranches, message::format_errors, moves::Move, planned_outputs::PlannedOutputs,
+    replica::ReplicaReport, request::FormatVersion, source::FetchRequest, workspace_ref::WorkspaceRef,
 };
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -54,6 +54,8 @@ pub enum Outcome {
     Fetched {
         source: Box<SourceStatus>,
         previous_mac: Option<String>,
+        #[serde(default)]
+        branches: ComparedBranches,
     },
     /// `outputs` is set if the plan has no changes.
     Planned {

@@ -1,6 +1,9 @@
 //! A source that must be fetched: where it is, how to authenticate, and what is already pinned.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use ashlar_api::{Commit, Dialect, FileText, GitRef, ModulePin, OciRef};
 use ashlar_clock::Instant;
@@ -8,6 +11,7 @@ use ashlar_sources::{Credentials, Keyring};
 use serde::{Deserialize, Serialize};
 
 use crate::{
+    branch::Branch,
     bundle::Bundle,
     inputs::{InputError, ObjectData},
     listed_files::ListedFiles,
@@ -129,6 +133,9 @@ pub struct FetchRequest {
     /// Whether a user requested the fetch, which then does not wait for an earlier download.
     #[serde(skip)]
     pub is_requested: bool,
+    /// The branches of dependencies that may be the source's own branch under another name. The fetch compares them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub possible_aliases: BTreeSet<Branch>,
 }
 
 impl FetchRequest {
@@ -168,6 +175,7 @@ impl FetchRequest {
             reloads: false,
             not_before: None,
             is_requested: false,
+            possible_aliases: BTreeSet::new(),
         }
     }
 }

@@ -3,19 +3,20 @@
 //! A Workspace in another namespace is treated as missing unless it lists the reader's namespace in `shareWith`.
 
 pub mod dependents;
+mod sources;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use ashlar_api::{Mode, Reason, Workspace, WorkspaceKey};
 use ashlar_controller_model::{
+    branch::{Branch, ComparedBranches},
     message::{api_error, join_truncated},
-    origin::repository,
     sharing::{observed_serials, shares_with},
     workspace_ref::WorkspaceRef,
 };
 use kube::{Api, Client, ResourceExt};
-use serde_json::json;
 
+use self::sources::SourceRelation;
 use super::{index::ObjectKey, output_states::OutputStates};
 
 /// The search of indirect dependencies reads at most this many Workspaces.
@@ -39,6 +40,10 @@ pub(crate) struct Dependencies {
     /// The direct and indirect dependencies, in the format of `status.dependencies`.
     pub(crate) used: BTreeSet<String>,
     pub(crate) peers: Vec<Peer>,
+    /// The branches of dependencies that may be the Workspace's own branch under another name.
+    pub(crate) possible_aliases: BTreeSet<Branch>,
+    /// The dependencies that follow one of those branches, if no fetch has compared it yet.
+    pub(crate) possible_peers: BTreeSet<WorkspaceKey>,
     /// The direct and indirect dependencies that take over a state when its owner is deleted.
     pub(crate) successors: BTreeMap<WorkspaceKey, WorkspaceRef>,
     pub(crate) states: OutputStates,
@@ -142,7 +147,12 @@ pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Resul
     Ok(dependencies)
 }
 
-pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
+/// `branches` is the result of the Workspace's last fetch.
+pub(crate) async fn read(
+    client: &Client,
+    workspace: &Workspace,
+    branches: &ComparedBranches,
+) -> Result<Dependencies, String> {
     let (own, mut dependencies) = (key_of(workspace), read_direct(client, workspace).await?);
     let (mut reached, mut peers, mut successors) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
     let mut serials = Serials::default();
@@ -151,7 +161,20 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
         if awaits_handover(other) {
             successors.insert(key.clone(), WorkspaceRef::of(other));
         }
-        if has_same_source(workspace, other) {
+
+        let is_peer = match sources::relate(workspace, other) {
+            SourceRelation::Same => true,
+            SourceRelation::Different => false,
+            SourceRelation::PossibleAlias(branch) => {
+                let is_same = branches.same.contains(&branch);
+                if !is_same && !branches.different.contains(&branch) {
+                    dependencies.possible_peers.insert(key.clone());
+                }
+                dependencies.possible_aliases.insert(branch);
+                is_same
+            }
+        };
+        if is_peer {
             let peer = Peer {
                 key: key.clone(),
                 generation: other.metadata.generation,
@@ -273,23 +296,6 @@ fn is_planned(workspace: &Workspace) -> bool {
     both.is_some_and(|(plan, inputs)| plan.basis.inputs == inputs.digest)
 }
 
-/// Whether both follow one branch, tag or Flux source, so that one commit can change both.
-fn has_same_source(one: &Workspace, other: &Workspace) -> bool {
-    let identity = |workspace: &Workspace| {
-        let source = &workspace.spec.source;
-        let git = source
-            .git
-            .as_ref()
-            .map(|git| json!([repository(&git.url), git.reference]));
-        let oci = source.oci.as_ref().map(|oci| json!([oci.url, oci.reference]));
-        git.or(oci).or(source.source_ref.as_ref().map(|flux| {
-            let namespace = flux.namespace.clone().or(workspace.namespace());
-            json!([flux.kind.as_str(), namespace, flux.name])
-        }))
-    };
-    identity(one).is_some_and(|own| identity(other) == Some(own))
-}
-
 #[cfg(test)]
 mod tests {
     use ashlar_api::{InputsStatus, StateStatus, WorkspaceSpec};
@@ -322,32 +328,6 @@ mod tests {
             serials.add(&left, &reader);
             serials.add(&top, &producer);
             assert_eq!(serials.lag_of(&left).is_some(), expected, "{read:?}");
-        }
-    }
-
-    // Guards: guarantee a-commit-is-applied-in-dependency-order
-    #[test]
-    fn workspaces_share_a_source_if_they_follow_one_flux_source_or_branch() {
-        let flux = |name: &str, namespace: Option<&str>| json!({"sourceRef": {"kind": "GitRepository", "name": name, "namespace": namespace}});
-        let git =
-            |branch: &str| json!({"git": {"url": "https://git.test/all.git", "ref": {"branch": branch}}});
-        let workspace = |source: &serde_json::Value| {
-            let spec: WorkspaceSpec = serde_json::from_value(json!({"source": source})).unwrap();
-            let mut workspace = Workspace::new("app", spec);
-            workspace.metadata.namespace = Some("team".to_owned());
-            workspace
-        };
-
-        for (one, other, expected) in [
-            (flux("all", None), flux("all", Some("team")), true),
-            (flux("all", None), flux("all", Some("other")), false),
-            (flux("all", None), flux("other", None), false),
-            (git("main"), git("main"), true),
-            (git("main"), git("next"), false),
-        ] {
-            let is_shared = has_same_source(&workspace(&one), &workspace(&other));
-
-            assert_eq!(is_shared, expected, "{one} {other}");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Compares the source in the spec with the last fetch, and builds the request for the next one.
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use ashlar_api::{InputKind, Reason, SourceFailure, SourceStatus, UPGRADE_MODULES, Workspace, WorkspaceSpec};
 use ashlar_controller_model::{
@@ -183,6 +183,7 @@ pub(super) fn resolve(
         reloads: has_failed_to_load(workspace),
         not_before: None,
         is_requested: false,
+        possible_aliases: BTreeSet::new(),
     };
     Ok(ResolvedSource {
         request,

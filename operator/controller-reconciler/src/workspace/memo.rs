@@ -5,8 +5,9 @@ use std::{collections::BTreeMap, time::Duration};
 use ashlar_api::Workspace;
 use ashlar_clock::Instant;
 use ashlar_controller_model::{
+    branch::ComparedBranches,
     request::{RunId, RunKind},
-    result::RunError,
+    result::{Outcome, RunError},
     run_state::Run,
 };
 use jiff::Timestamp;
@@ -30,6 +31,8 @@ const MAX_UNCHECKED: Duration = Duration::from_secs(5);
 pub(super) struct Memo {
     first_seen: Timestamp,
     pub(super) lookups: Lookups,
+    /// The result of the last fetch. After a restart, a Workspace that needs it fetches again.
+    pub(super) branches: ComparedBranches,
     /// It starts as due, because the Workspace has also waited while no process reconciled it.
     pub(super) recheck: Recheck,
     /// When the current change began: with the last fetch, or else with its first run. `None` while the Workspace is up to date.
@@ -63,6 +66,7 @@ impl Memo {
         Self {
             first_seen: now,
             lookups: Lookups::new((Instant::now(), now)),
+            branches: ComparedBranches::default(),
             recheck: Recheck::Due,
             unchecked_since: None,
             is_source_slow: false,
@@ -109,6 +113,9 @@ impl Memos {
                     .ok()
                     .filter(|_| result.outcome.is_err());
             }
+            if let Ok(Outcome::Fetched { branches, .. }) = &result.outcome {
+                memo.branches.clone_from(branches);
+            }
             if matches!(run.info.kind, RunKind::Fetch(_)) {
                 memo.lookups.finished_at = now;
                 // The result of a Job can be from before a restart, and a shared lookup from before the end of a wait.
@@ -128,6 +135,10 @@ impl Memos {
 
     pub(super) fn with<T>(&self, uid: &str, access: impl FnOnce(&mut Memo) -> T) -> Option<T> {
         self.0.lock().get_mut(uid).map(access)
+    }
+
+    pub(super) fn branches(&self, uid: &str) -> ComparedBranches {
+        self.with(uid, |memo| memo.branches.clone()).unwrap_or_default()
     }
 
     /// Whether the run has logged anything since the last call.

@@ -114,6 +114,7 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
     if let RunAction::Fetch(action) = &mut request.action {
         action.not_before = fetch::not_before(context, observed);
         action.is_requested = observed.observation.source.iter().any(|source| source.requested);
+        action.possible_aliases.clone_from(&observed.possible_aliases);
     }
     if let Decision::Plan { kind, .. } | Decision::Apply { kind, .. } = decision
         && *kind != PlanKind::Operation

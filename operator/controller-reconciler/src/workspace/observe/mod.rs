@@ -25,7 +25,8 @@ use std::{
 
 use ashlar_api::{ApprovalDecision, PlanKind, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    request::HandledAnnotations, result::RunResult, run_state::Run, workspace_ref::WorkspaceRef,
+    branch::Branch, request::HandledAnnotations, result::RunResult, run_state::Run,
+    workspace_ref::WorkspaceRef,
 };
 use ashlar_policy::Rules;
 use ashlar_state::OutputState;
@@ -62,6 +63,8 @@ pub(super) struct Observed {
     pub(super) operations: Queue,
     /// Set if dependencies with the same source are at another revision.
     pub(super) source_check: Option<SourceCheck>,
+    /// The branches that a fetch must compare with the Workspace's own.
+    pub(super) possible_aliases: BTreeSet<Branch>,
     /// The namespaces that `spec.outputs.shareWith` lists or has listed.
     pub(super) consents: Vec<String>,
     /// The outputs in the state, if they are to be published now.
@@ -114,6 +117,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         state_keys: resolved.stored.keys,
         rules: tracked.rules,
         source_check: tracked.source_check,
+        possible_aliases: resolved.neighbors.possible_aliases,
         annotations: tracked.annotations,
         known_digests,
     }

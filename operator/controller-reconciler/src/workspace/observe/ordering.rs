@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, PlanKind, Reason, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::state_record::{MAX_DEPENDENCIES, StateRecord};
+use jiff::Timestamp;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -12,6 +13,7 @@ use crate::{
     policy::authorship::is_applied,
     workspace::{
         decision::{Decision, Idle},
+        observation::{Freshness, ObservedSource},
         read::neighbors::Neighbors,
     },
 };
@@ -104,6 +106,24 @@ fn has_unused(status: &WorkspaceStatus, neighbors: &Neighbors) -> bool {
 
 fn short_hash(value: &Value) -> String {
     hex::encode(&Sha256::digest(value.to_string())[..8])
+}
+
+/// Makes a poll due if a dependency may follow the same branch. That fetch precedes any plan, and compares the branches.
+///
+/// While it fails, the Workspace is blocked, because it could otherwise apply a commit before that dependency.
+pub(crate) fn await_comparison(neighbors: &mut Neighbors, source: &mut ObservedSource, now: Timestamp) {
+    let Some(key) = neighbors.possible_peers.first() else {
+        return;
+    };
+
+    if let Freshness::PollAt(time) = &mut source.freshness {
+        *time = now.min(*time);
+    }
+    if source.retry_at.is_some() && neighbors.blocker.is_none() {
+        neighbors.blocker = Some(Blocker::NotReady(format!(
+            "Waiting until the source can be fetched, to find out whether Workspace {key} follows the same branch."
+        )));
+    }
 }
 
 /// Blocks the Workspace until its dependencies with the same source are ready at its own revision.

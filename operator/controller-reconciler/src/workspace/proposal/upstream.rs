@@ -18,7 +18,8 @@ pub struct Upstream {
 
 impl Upstream {
     pub async fn read(context: &Context, workspace: &Workspace) -> Result<Self, String> {
-        let dependencies = dependencies::read(&context.cached_client, workspace).await?;
+        let branches = context.memos.branches(&workspace.uid().unwrap_or_default());
+        let dependencies = dependencies::read(&context.cached_client, workspace, &branches).await?;
         Ok(Self::new(workspace, dependencies))
     }
 

@@ -144,7 +144,7 @@ pub(super) async fn read_snapshot<'a>(
         _ if is_running || is_finalized => Contents::Skipped,
         Err(diags) => Contents::InvalidStateName(format_errors(&diags)),
         Ok(slot) => {
-            let dependencies = dependencies::read(client, &workspace).await;
+            let dependencies = dependencies::read(client, &workspace, &memo.branches).await;
             // Bypass the cache before removing a dependency, because its cached outputs can be older than its status.
             let may_release = dependencies.as_ref().is_ok_and(|read| {
                 let mut applied = workspace.status.iter().flat_map(|status| &status.dependencies);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, Safeguards, Workspace, WorkspaceKey};
-use ashlar_controller_model::state_record::StateRecord;
+use ashlar_controller_model::{branch::Branch, state_record::StateRecord};
 use ashlar_store::{Recovered, StateOwner};
 use kube::ResourceExt;
 
@@ -25,6 +25,8 @@ pub(crate) struct Neighbors {
     /// What `status.dependencies` would be after an apply of the current spec. `None` if nothing was read.
     pub(crate) used: Option<BTreeSet<String>>,
     pub(crate) peers: Vec<Peer>,
+    pub(crate) possible_aliases: BTreeSet<Branch>,
+    pub(crate) possible_peers: BTreeSet<WorkspaceKey>,
     /// A sentence, if the Workspace cannot be ready until its own Application prunes the owner of a state.
     pub(crate) awaited_prune: Option<String>,
     pub(crate) dependents: Vec<WorkspaceKey>,
@@ -68,6 +70,8 @@ pub(crate) async fn read(
         missing_dependencies: found.missing,
         used: Some(found.used),
         peers: found.peers,
+        possible_aliases: found.possible_aliases,
+        possible_peers: found.possible_peers,
         ..Neighbors::default()
     };
     if dependents::is_destroyed(workspace) {

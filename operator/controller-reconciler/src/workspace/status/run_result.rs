@@ -145,7 +145,9 @@ struct Merge<'a> {
 impl Merge<'_> {
     fn success(&mut self, outcome: &Outcome) {
         match outcome {
-            Outcome::Fetched { source, previous_mac } if self.is_latest_fetch(previous_mac) => {
+            Outcome::Fetched {
+                source, previous_mac, ..
+            } if self.is_latest_fetch(previous_mac) => {
                 let commit = attribution::commit_after_fetch(self.status.source.as_ref(), source);
                 // A fetch does not load an unchanged revision again.
                 let unchanged = self

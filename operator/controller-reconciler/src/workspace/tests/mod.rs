@@ -2,6 +2,7 @@
 
 mod applied;
 mod approval;
+mod branches;
 mod cancellation;
 mod checker;
 mod checks;

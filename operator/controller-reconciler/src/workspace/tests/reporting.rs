@@ -165,6 +165,7 @@ async fn a_git_source_is_fetched_before_it_is_planned() {
         .finish(Ok(Outcome::Fetched {
             source,
             previous_mac: None,
+            branches: Default::default(),
         }))
         .await;
     assert_eq!(

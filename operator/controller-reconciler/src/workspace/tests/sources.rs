@@ -19,8 +19,19 @@ pub(super) async fn finish_fetch(fixture: &Fixture, revision: Option<&str>) {
 }
 
 /// Completes the active fetch. `is_same` is its finding for each branch that it compares.
-pub(super) async fn finish_fetch_with(fixture: &Fixture, revision: &str, _is_same: bool) {
-    finish_fetch(fixture, Some(revision)).await;
+pub(super) async fn finish_fetch_with(fixture: &Fixture, revision: &str, is_same: bool) {
+    let mut outcome = fetch_outcome(fixture, Some((revision, revision)));
+    let request = fixture.run().request;
+    if let (RunAction::Fetch(fetch), Ok(Outcome::Fetched { branches, .. })) = (&request.action, &mut outcome)
+    {
+        let found = if is_same {
+            &mut branches.same
+        } else {
+            &mut branches.different
+        };
+        found.clone_from(&fetch.possible_aliases);
+    }
+    fixture.finish(outcome).await;
 }
 
 /// `found` is a revision and the digest of the Workspace's files in it.
@@ -42,6 +53,7 @@ fn fetch_outcome(fixture: &Fixture, found: Option<(&str, &str)>) -> Result<Outco
             Ok(Outcome::Fetched {
                 source: Box::new(fetch.key.sign(&fetched, Vec::new(), &keys)),
                 previous_mac,
+                branches: Default::default(),
             })
         }
         None => Err(RunError::FetchFailed(Box::new(FetchFailure {

@@ -282,6 +282,7 @@ mod tests {
         let fetched = finished(Ok(Outcome::Fetched {
             source: Box::default(),
             previous_mac: None,
+            branches: Default::default(),
         }));
         assert!(format!("{:?}", checked(fetched, &run)).contains("reported an invalid result"));
     }

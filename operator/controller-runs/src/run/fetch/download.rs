@@ -108,7 +108,7 @@ pub(super) async fn download(
     })
 }
 
-fn git_location(url: &str, reference: &GitRef) -> GitSource {
+pub(super) fn git_location(url: &str, reference: &GitRef) -> GitSource {
     let GitRef {
         commit,
         semver,

@@ -5,6 +5,7 @@
 //!
 //! Workspaces share lookups and downloads (`shared`), and skip the load of a revision that leaves their files alone (`known`).
 
+mod branches;
 pub mod collect;
 pub mod download;
 pub mod error;
@@ -47,18 +48,21 @@ pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<
     let work = async {
         let _permit = session.env.queue.admit(&session.workspace.namespace).await;
         latest = latest_revision(&session.env.shared.fetcher, request).await?;
-        fetch(session, request, latest.as_deref()).await
+        let branches = branches::compare(&session.env.shared.fetcher, request, latest.as_deref()).await?;
+        let source = fetch(session, request, latest.as_deref()).await?;
+        Ok((source, branches))
     };
     let result = until_stopped(&session.handle.stop, timeout(session.timeout, work))
         .await
         .ok_or(RunError::Abandoned)?;
-    let mut source = result
+    let (mut source, branches) = result
         .unwrap_or(Err(FetchError::Timeout("the source and its modules".to_owned())))
         .map_err(|error| RunError::fetch_failed(request, latest, error.to_string()))?;
     source.last_handled_upgrade.clone_from(&request.upgrade);
     Ok(Outcome::Fetched {
         source: Box::new(source),
         previous_mac: request.previous_mac.clone(),
+        branches,
     })
 }
 

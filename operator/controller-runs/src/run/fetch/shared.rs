@@ -4,7 +4,10 @@ use std::{ops::Deref, sync::Arc, time::Duration};
 
 use ashlar_clock::Instant;
 use ashlar_config::{ModuleRequest, source::ModuleSource};
-use ashlar_controller_model::source::{FetchRequest, SourceLocation};
+use ashlar_controller_model::{
+    branch::Branch,
+    source::{FetchRequest, SourceLocation},
+};
 use ashlar_sources::{CommitMetadata, Content, FetchError, Fetcher, ModuleError, Pin};
 use serde_json::{Value, json};
 
@@ -30,6 +33,7 @@ type Downloads<K, T, E> = Flights<K, (String, String, T), E, MAX_RESULTS>;
 #[derive(Default)]
 struct Tables {
     lookups: Flights<Key, String, FetchError, MAX_RESULTS>,
+    comparisons: Flights<Key, bool, FetchError, MAX_RESULTS>,
     sources: Downloads<Key, Option<Arc<CommitMetadata>>, FetchError>,
     modules: Downloads<(ModuleSource, Key), Pin, ModuleError>,
     known: KnownLoads,
@@ -67,6 +71,19 @@ impl SharedFetcher {
             Accept::BegunAfter(not_before(request)),
         );
         self.tables.lookups.join(key, accept, lookup).await
+    }
+
+    /// `comparison` finds out whether `other` is the branch of the request, which is at `revision`.
+    pub(super) async fn share_comparison(
+        &self,
+        request: &FetchRequest,
+        revision: &str,
+        other: &Branch,
+        comparison: impl Future<Output = Result<bool, FetchError>>,
+    ) -> Result<bool, FetchError> {
+        let key = key_of(&json!([source_key(request, &request.location), revision, other]));
+        let accept = Accept::BegunAfter(not_before(request));
+        self.tables.comparisons.join(key, accept, comparison).await
     }
 
     /// `location` is pinned to a revision that the Workspace has looked up, which has checked its access.

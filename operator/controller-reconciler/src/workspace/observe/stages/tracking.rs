@@ -57,7 +57,10 @@ pub(crate) fn update(
         annotations.source_check =
             freshness::update_checked_for(status, workspace, source, operations.current(), keys);
     }
-    let source = source.map(|source| freshness::observe(source, status, &annotations, &subject.memo));
+    let mut source = source.map(|source| freshness::observe(source, status, &annotations, &subject.memo));
+    if let Some(source) = &mut source {
+        ordering::await_comparison(&mut resolved.neighbors, source, subject.now);
+    }
     let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
     let correction = drift::correction(spec, status, current);
 

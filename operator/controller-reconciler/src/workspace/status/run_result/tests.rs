@@ -263,6 +263,7 @@ fn a_failed_fetch_backs_off_and_retains_the_last_revision() {
     let fetched = |before: Option<&str>, source: SourceStatus| Outcome::Fetched {
         source: Box::new(source),
         previous_mac: before.map(str::to_owned),
+        branches: Default::default(),
     };
     let failed = || {
         RunError::FetchFailed(Box::new(FetchFailure {

@@ -1,0 +1,40 @@
+//! The branch that a Git source follows. A spec can name the default branch, or select it by omitting `ref`.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::GitRef;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Branch {
+    Default,
+    Named(String),
+}
+
+impl Branch {
+    /// Returns `None` if the reference selects a tag or a commit.
+    pub fn of(reference: &GitRef) -> Option<Self> {
+        if reference.tag.is_some() || reference.semver.is_some() || reference.commit.is_some() {
+            return None;
+        }
+        Some(reference.branch.clone().map_or(Self::Default, Self::Named))
+    }
+
+    pub fn reference(&self) -> GitRef {
+        let branch = match self {
+            Self::Default => None,
+            Self::Named(name) => Some(name.clone()),
+        };
+        GitRef {
+            branch,
+            ..GitRef::default()
+        }
+    }
+}
+
+/// Which branches of its dependencies a fetch found to be the Workspace's own. A branch in neither set was not compared.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ComparedBranches {
+    pub same: BTreeSet<Branch>,
+    pub different: BTreeSet<Branch>,
+}
