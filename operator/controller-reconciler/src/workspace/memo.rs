@@ -51,6 +51,8 @@ pub(super) struct Memo {
     pub(super) missing_export: Option<(i32, Timestamp)>,
     /// The trackers that the Workspace last had before its deletion.
     pub(super) trackers: Vec<Tracker>,
+    /// The last marker of a suspension that could not be written immediately, and when it was first computed.
+    pending_marker: Option<(String, tokio::time::Instant)>,
     /// Since when every reconcile has failed to read an input or to write the outputs.
     blocked_since: Option<Timestamp>,
     /// The apply whose Run object was last updated, and the number of log lines in it.
@@ -76,6 +78,7 @@ impl Memo {
             unconfirmed_reviews: None,
             missing_export: None,
             trackers: Vec::new(),
+            pending_marker: None,
             blocked_since: None,
             logged: None,
         }
@@ -184,6 +187,19 @@ impl Memos {
         if has_waited && memo.recheck == Recheck::NotNeeded {
             memo.recheck = Recheck::Due;
         }
+    }
+
+    /// Returns since when this marker has waited to be written. The time is the system's, like that of the API server.
+    pub(super) fn note_pending_marker(&self, workspace: &Workspace, marker: &str) -> tokio::time::Instant {
+        let mut memos = self.0.lock();
+        let entry = memos.entry(workspace.uid().unwrap_or_default());
+        let memo = entry.or_insert_with(|| Memo::new(workspace, ashlar_clock::now()));
+
+        memo.pending_marker.take_if(|(pending, _)| pending != marker);
+        let (_, since) = memo
+            .pending_marker
+            .get_or_insert_with(|| (marker.to_owned(), tokio::time::Instant::now()));
+        *since
     }
 
     /// Prevents a loop of applies that each take the lock and are cancelled.

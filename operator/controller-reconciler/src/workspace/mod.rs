@@ -155,7 +155,9 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     if let Some(recorded) = run.take_if(|run| run.is_job && last_job == Some(&run.info.job_name())) {
         context.executor.remove(&recorded.info).await?;
     }
-    Box::pin(suspension::update(context, &mut workspace)).await?;
+    if let Some(delay) = Box::pin(suspension::update(context, &mut workspace)).await? {
+        return Ok(Action::requeue(delay));
+    }
     let intake = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
     // Cancel a pending Job after an edit of the spec, which may fix whatever prevents its Pod from starting.
     if let Some(outdated) = &run
@@ -204,8 +206,8 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         .suspension
         .take_if(|found| found.is_inherited)
     {
-        Box::pin(suspension::retain(context, &mut observed.workspace, &inherited)).await?;
-        return Ok(Action::requeue(Duration::ZERO));
+        let delay = Box::pin(suspension::retain(context, &mut observed.workspace, &inherited)).await?;
+        return Ok(Action::requeue(delay.unwrap_or_default()));
     }
     Box::pin(checks::advance(context, &mut observed)).await;
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();

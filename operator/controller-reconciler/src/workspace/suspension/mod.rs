@@ -10,6 +10,7 @@ use ashlar_api::{CHECK_SOURCE, Reason, SUSPENSION, Workspace};
 use ashlar_controller_model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
 use kube::{Api, ResourceExt, api::Patch};
 use serde_json::{Value, json};
+use tokio::time::Instant;
 
 use self::verdict::{Suspension, Verdict};
 use super::{
@@ -23,9 +24,14 @@ use crate::cluster::events::Notice;
 const TIME_RESOLUTION: Duration = Duration::from_secs(1);
 
 /// Records, restores or ends a suspension, and updates `workspace`. It does not wait for `status::publish`, which a run can postpone.
-pub(super) async fn update(context: &Context, workspace: &mut Workspace) -> Result<(), ReconcileError> {
+///
+/// Returns the delay after which the reconcile must be repeated, if the marker cannot be completed yet.
+pub(super) async fn update(
+    context: &Context,
+    workspace: &mut Workspace,
+) -> Result<Option<Duration>, ReconcileError> {
     match verdict::assess(workspace, None) {
-        Verdict::Inactive => Ok(()),
+        Verdict::Inactive => Ok(None),
         Verdict::Suspended(suspension) => retain(context, workspace, &suspension).await,
         Verdict::Resumed => {
             set_condition(context, workspace, None).await?;
@@ -37,23 +43,25 @@ pub(super) async fn update(context: &Context, workspace: &mut Workspace) -> Resu
                 workspace,
                 json!({"metadata": {"annotations": annotations}}),
             )
-            .await
+            .await?;
+            Ok(None)
         }
     }
 }
 
-/// Writes those parts of a suspension that the Workspace lacks.
+/// Writes those parts of a suspension that the Workspace lacks. Returns a delay, like [`update`].
 pub(super) async fn retain(
     context: &Context,
     workspace: &mut Workspace,
     suspension: &Suspension,
-) -> Result<(), ReconcileError> {
+) -> Result<Option<Duration>, ReconcileError> {
     let (record, marker) = (&suspension.record, verdict::marker(&workspace.metadata));
     let (key, provisional) = (
         verdict::marker_key(&workspace.metadata),
         verdict::provisional(&marker),
     );
-    let lacks_marker = workspace.annotations().get(&key) != Some(&marker);
+    let stored_marker = workspace.annotations().get(&key);
+    let lacks_marker = stored_marker != Some(&marker) && stored_marker != Some(&provisional);
     let lacks_record = !workspace.annotations().contains_key(SUSPENSION);
     // Overwriting a `false` would compete with self-heal. A field that the manifest omits is no drift.
     let lacks_field = !workspace.spec.suspend && !suspension.is_overridden;
@@ -83,17 +91,39 @@ pub(super) async fn retain(
         context.events.publish(workspace, notice).await;
     }
     set_condition(context, workspace, Some(record.as_str())).await?;
-    if workspace.annotations().get(&key) != Some(&marker) {
-        // The resource version shows that no sync has written during this wait, so the next one has a later time. Clocks need not agree.
-        tokio::time::sleep(TIME_RESOLUTION).await;
-        patch(
-            context,
-            workspace,
-            json!({"metadata": {"annotations": {key: marker}}}),
-        )
-        .await?;
+    complete_marker(context, workspace, &key, &marker).await
+}
+
+/// Replaces a provisional marker once the traces in it are a second old, so that the next sync has a later time.
+///
+/// This process measures that second from when it first saw the traces, so clocks need not agree.
+async fn complete_marker(
+    context: &Context,
+    workspace: &mut Workspace,
+    key: &str,
+    marker: &str,
+) -> Result<Option<Duration>, ReconcileError> {
+    if workspace
+        .annotations()
+        .get(key)
+        .is_some_and(|stored| stored == marker)
+    {
+        return Ok(None);
     }
-    Ok(())
+
+    let first_seen = context.memos.note_pending_marker(workspace, marker);
+    let remaining = (first_seen + TIME_RESOLUTION).saturating_duration_since(Instant::now());
+    if !remaining.is_zero() {
+        return Ok(Some(remaining));
+    }
+
+    patch(
+        context,
+        workspace,
+        json!({"metadata": {"annotations": {key: marker}}}),
+    )
+    .await?;
+    Ok(None)
 }
 
 async fn set_condition(

@@ -69,9 +69,23 @@ async fn suspended() -> Fixture {
     fixture
 }
 
+/// Reconciles, and does so again after the second for which a marker can be provisional.
+async fn reconcile_marker(fixture: &Fixture) {
+    fixture.reconcile().await;
+
+    let annotations = fixture.api.get(WORKSPACE).unwrap()["metadata"]["annotations"].take();
+    if annotations[MARKER]
+        .as_str()
+        .is_some_and(|marker| marker.contains("synced-field"))
+    {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        fixture.reconcile().await;
+    }
+}
+
 /// `spec.suspend` while the Workspace is suspended with its record, or `None` if it has resumed.
 async fn field(fixture: &Fixture) -> Option<bool> {
-    fixture.reconcile().await;
+    reconcile_marker(fixture).await;
     let object = fixture.api.get(WORKSPACE).unwrap();
     let annotations = &object["metadata"]["annotations"];
     if fixture.run_kind().is_some() {
@@ -169,8 +183,16 @@ async fn a_server_side_apply_in_the_second_of_the_last_one_does_not_resume() {
     write(&fixture, FLUX, 11, &json!({}));
     fixture.reconcile().await;
     write(&fixture, FLUX, 11, &json!({"suspend": false}));
-    let interrupted = tokio::time::timeout(Duration::from_millis(900), fixture.reconcile());
-    assert!(interrupted.await.is_err());
+
+    // The reconcile does not wait for the second to pass, and an early one does not end it.
+    for remaining in [1000, 550] {
+        let action = Box::pin(reconcile(&fixture.context, "team", "app"))
+            .await
+            .unwrap();
+        assert_eq!(action, Action::requeue(Duration::from_millis(remaining)));
+        tokio::time::advance(Duration::from_millis(450)).await;
+    }
+
     write(&fixture, FLUX, 11, &json!({"suspend": null}));
     assert_eq!(field(&fixture).await, Some(true));
 }
