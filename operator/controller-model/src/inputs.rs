@@ -12,6 +12,7 @@ use crate::{
     credentials::{FileContent, FileRequest},
     hash::canonical,
     message::Redactor,
+    object_key::ObjectKey,
     variables::{Precedence, RawValues},
     withheld::NamedSecret,
 };
@@ -139,9 +140,21 @@ impl RunInputs {
 /// Why the inputs of a Workspace are unavailable. Each message consists of whole sentences.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum InputError {
-    /// A referenced object or key does not exist. A watch reports when it appears.
+    /// An input is missing, and no change to a particular object would supply it.
     #[error("{0}")]
     Missing(String),
+    /// A referenced object, key or output does not exist. A watch reports when it appears in one of the `objects`.
+    #[error("{message}")]
+    MissingFrom {
+        objects: Vec<ObjectKey>,
+        message: String,
+    },
+    /// The state of a dependency cannot be read, so its outputs count as missing.
+    #[error("{message}")]
+    UnreadableOutputs {
+        workspace: Box<ObjectKey>,
+        message: String,
+    },
     #[error("{0}")]
     Invalid(String),
     /// A Flux source has no artifact.
@@ -153,18 +166,51 @@ pub enum InputError {
 }
 
 impl InputError {
-    /// Names the object that the message is about.
-    pub fn within(self, object: &str) -> Self {
-        match self {
-            Self::Missing(message) => Self::Missing(format!("{object}: {message}")),
-            Self::Invalid(message) => Self::Invalid(format!("{object}: {message}")),
-            other => other,
+    pub fn missing_from(object: ObjectKey, message: String) -> Self {
+        Self::MissingFrom {
+            objects: vec![object],
+            message,
         }
+    }
+
+    pub fn is_missing(&self) -> bool {
+        self.reason() == Reason::InputMissing
+    }
+
+    /// The objects whose creation or update can supply a missing input.
+    pub fn awaited_objects(&self) -> &[ObjectKey] {
+        match self {
+            Self::MissingFrom { objects, .. } => objects,
+            Self::UnreadableOutputs { workspace, .. } => std::slice::from_ref(&**workspace),
+            Self::Missing(_) | Self::Invalid(_) | Self::SourceNotReady(_) | Self::SourceFailed(_) => &[],
+        }
+    }
+
+    /// Names the field or object that the message is about.
+    pub fn within(mut self, place: &str) -> Self {
+        match &mut self {
+            Self::Missing(message)
+            | Self::MissingFrom { message, .. }
+            | Self::UnreadableOutputs { message, .. }
+            | Self::Invalid(message) => *message = format!("{place}: {message}"),
+            Self::SourceNotReady(_) | Self::SourceFailed(_) => {}
+        }
+        self
+    }
+
+    /// Like [`Self::within`], for the object that has the reference. An update of that object can correct the reference.
+    pub fn within_object(mut self, object: &ObjectKey) -> Self {
+        if let Self::MissingFrom { objects, .. } = &mut self {
+            objects.push(object.clone());
+        }
+        self.within(&object.to_string())
     }
 
     pub fn reason(&self) -> Reason {
         match self {
-            Self::Missing(_) => Reason::InputMissing,
+            Self::Missing(_) | Self::MissingFrom { .. } | Self::UnreadableOutputs { .. } => {
+                Reason::InputMissing
+            }
             Self::Invalid(_) => Reason::InvalidConfiguration,
             Self::SourceNotReady(_) => Reason::SourceNotReady,
             Self::SourceFailed(_) => Reason::SourceFailed,

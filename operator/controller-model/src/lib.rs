@@ -30,6 +30,7 @@ pub mod measurements;
 pub mod message;
 mod module_locations;
 pub mod moves;
+pub mod object_key;
 pub mod object_name;
 pub mod operation;
 pub mod origin;

@@ -37,6 +37,8 @@ pub(crate) struct Dependencies {
     /// The direct dependencies that are missing or not visible.
     pub(crate) missing: Vec<WorkspaceKey>,
     pub(crate) blocker: Option<Blocker>,
+    /// The dependencies that a [`Blocker::NotReady`] waits for.
+    pub(crate) awaited: Vec<WorkspaceKey>,
     /// The direct and indirect dependencies, in the format of `status.dependencies`.
     pub(crate) used: BTreeSet<String>,
     pub(crate) peers: Vec<Peer>,
@@ -137,6 +139,7 @@ pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Resul
         };
         if let Some(problem) = problem {
             waits.push(format!("Waiting for Workspace {key}, which {problem}."));
+            dependencies.awaited.push(key.clone());
         }
         match found {
             Some(dependency) => drop(dependencies.workspaces.insert(key, dependency)),

@@ -2,42 +2,13 @@
 //!
 //! Missing objects are indexed too, so that creating one resumes the Workspaces that wait for it.
 
-use std::{
-    collections::{BTreeMap, BTreeSet, VecDeque},
-    fmt,
-};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+pub use ashlar_controller_model::object_key::ObjectKey;
 use parking_lot::Mutex;
 
 /// How many changes are remembered for the reconciles in progress.
 const MAX_CHANGES: usize = 4096;
-
-/// Identifies an object. A cluster-scoped one has an empty namespace.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct ObjectKey {
-    pub kind: String,
-    pub namespace: String,
-    pub name: String,
-}
-
-impl ObjectKey {
-    pub fn new(kind: &str, namespace: &str, name: &str) -> Self {
-        Self {
-            kind: kind.to_owned(),
-            namespace: namespace.to_owned(),
-            name: name.to_owned(),
-        }
-    }
-}
-
-impl fmt::Display for ObjectKey {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &*self.namespace {
-            "" => write!(f, "{} {:?}", self.kind, self.name),
-            namespace => write!(f, "{} {:?}", self.kind, format!("{namespace}/{}", self.name)),
-        }
-    }
-}
 
 /// The namespace and name of a Workspace.
 type Reader = (String, String);

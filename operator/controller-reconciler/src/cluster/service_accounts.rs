@@ -105,7 +105,7 @@ impl ServiceAccounts {
             Some(_) => format!("{key} lacks the annotation {ALLOW_WORKSPACES}: \"true\"."),
             None => format!("{key} does not exist."),
         };
-        Ok(Err(InputError::Missing(problem)))
+        Ok(Err(InputError::missing_from(key, problem)))
     }
 }
 

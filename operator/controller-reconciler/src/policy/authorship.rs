@@ -31,7 +31,7 @@ pub(crate) fn track(
 ) -> Option<AuthorshipStatus> {
     let author: String = author(workspace)?.chars().take(MAX_USERNAME_CHARS).collect();
     // Anyone may create a missing input, so its author is unknown.
-    let awaits_input = matches!(inputs, Some(Err(InputError::Missing(_))));
+    let awaits_input = matches!(inputs, Some(Err(error)) if error.is_missing());
     let inputs = inputs.and_then(|inputs| inputs.as_deref().ok());
     let is_applied = inputs.is_some_and(|inputs| is_applied(workspace.spec.mode, status, inputs));
     let mut next = AuthorshipStatus::default();

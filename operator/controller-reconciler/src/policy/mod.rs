@@ -28,8 +28,10 @@ const HOST_RETRY: SignedDuration = SignedDuration::from_secs(30);
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Findings {
-    /// The policies, windows and approvals that are unreadable or invalid.
+    /// The PlanPolicies and approvals that are unreadable or invalid.
     pub(crate) problems: Vec<Problem>,
+    /// Set if the Workspace's own apply windows are invalid.
+    pub(crate) spec_problem: Option<Problem>,
     /// The PlanPolicies that have frozen applies.
     pub(crate) freezes: Vec<String>,
     /// The lists of windows that are closed, each with its origin.
@@ -252,20 +254,30 @@ fn pauses(subject: Subject<'_>, covering: &[(&str, &PlanPolicySpec)]) -> Finding
         freezes: Vec::from_iter(frozen.map(|(name, _)| (*name).to_owned())),
         ..Findings::default()
     };
-    let own: (_, &[ApplyWindow]) = (
-        "spec.applyWindows".to_owned(),
-        &subject.workspace.spec.apply_windows,
-    );
-    let lists = covering
-        .iter()
-        .map(|(name, policy)| (format!("PlanPolicy {name}"), &*policy.apply_windows));
-    for (origin, windows) in lists.chain([own]) {
-        match closure(windows, subject.now) {
-            Ok(closure) => findings.closures.extend(closure.map(|closure| (origin, closure))),
-            Err(error) => findings.problems.push(invalid(&origin, &error)),
+
+    for (name, policy) in covering {
+        let origin = format!("PlanPolicy {name}");
+        if let Err(problem) = add_closure(&mut findings, origin, &policy.apply_windows, subject.now) {
+            findings.problems.push(problem);
         }
     }
+
+    let own = &subject.workspace.spec.apply_windows;
+    findings.spec_problem =
+        add_closure(&mut findings, "spec.applyWindows".to_owned(), own, subject.now).err();
     findings
+}
+
+/// Records a list of windows if it is closed. Fails if it is invalid.
+fn add_closure(
+    findings: &mut Findings,
+    origin: String,
+    windows: &[ApplyWindow],
+    now: Timestamp,
+) -> Result<(), Problem> {
+    let closed = closure(windows, now).map_err(|error| invalid(&origin, &error))?;
+    findings.closures.extend(closed.map(|closed| (origin, closed)));
+    Ok(())
 }
 
 fn invalid(origin: &str, error: &str) -> Problem {

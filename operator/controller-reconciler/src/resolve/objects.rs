@@ -112,14 +112,18 @@ fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> 
 pub(crate) fn referenced_keys(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<ObjectKey> {
     let key = |(kind, name): (InputKind, &str)| ObjectKey::new(kind.as_str(), namespace, name);
     let mut keys = BTreeSet::from_iter(secrets_and_config_maps(spec).into_iter().map(key));
-    if let Some(source) = &spec.source.source_ref {
-        let namespace = source.namespace.as_deref().unwrap_or(namespace);
-        keys.insert(ObjectKey::new(source.kind.as_str(), namespace, &source.name));
-    }
+    keys.extend(flux_source_key(namespace, spec));
     if let Some(name) = &spec.service_account_name {
         keys.insert(ObjectKey::new("ServiceAccount", namespace, name));
     }
     keys
+}
+
+/// The object that `spec.source.sourceRef` names.
+pub(crate) fn flux_source_key(namespace: &str, spec: &WorkspaceSpec) -> Option<ObjectKey> {
+    let source = spec.source.source_ref.as_ref()?;
+    let namespace = source.namespace.as_deref().unwrap_or(namespace);
+    Some(ObjectKey::new(source.kind.as_str(), namespace, &source.name))
 }
 
 /// An API request failed, so it is unknown whether the object exists.
@@ -141,6 +145,11 @@ impl ReadError {
 
     pub fn into_cause(self) -> kube::Error {
         *self.cause
+    }
+
+    /// Treats the object as missing, for a Workspace that can continue without access to it.
+    pub(crate) fn to_missing_input(&self) -> InputError {
+        InputError::missing_from(self.object.clone(), self.to_string())
     }
 
     pub fn is_forbidden(&self) -> bool {
@@ -255,7 +264,13 @@ impl ReferencedObjects {
     pub fn get(&self, kind: InputKind, name: &str) -> Result<&ObjectData, InputError> {
         self.data
             .get(&(kind, name.to_owned()))
-            .ok_or_else(|| InputError::Missing(format!("{} does not exist.", self.describe(kind, name))))
+            .ok_or_else(|| self.missing(kind, name, "does not exist"))
+    }
+
+    fn missing(&self, kind: InputKind, name: &str, problem: &str) -> InputError {
+        let object = self.describe(kind, name);
+        let message = format!("{object} {problem}.");
+        InputError::missing_from(object, message)
     }
 
     /// The entry `key` of an object, or all its entries. An optional reference to something missing selects nothing.
@@ -273,9 +288,7 @@ impl ReferencedObjects {
                 .get_key_value(key)
                 .or_else(|| earlier()?.get_key_value(key))
                 .map(|entry| vec![entry])
-                .ok_or_else(|| {
-                    InputError::Missing(format!("{} has no key {key:?}.", self.describe(kind, name)))
-                }),
+                .ok_or_else(|| self.missing(kind, name, &format!("has no key {key:?}"))),
         });
         if optional {
             Ok(entries.unwrap_or_default())

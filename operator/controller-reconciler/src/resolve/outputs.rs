@@ -14,15 +14,19 @@ use kube::Client;
 
 use crate::cluster::dependencies::Dependencies;
 
-/// Follows the Workspace's name in the error for an `outputRef`, and precedes the cause.
-pub(crate) const UNREADABLE: &str = "has outputs that cannot be read.";
-
-/// The cause for a Workspace that shares its outputs, and has never saved a state.
-pub(crate) const NO_STATE: &str = "It does not have a state yet.";
+/// Why the outputs of a dependency are unavailable. Each message is a sentence about that Workspace.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub enum OutputsError {
+    /// The Workspace shares its outputs, and has never saved a state.
+    #[error("It does not have a state yet.")]
+    NoState,
+    #[error("{0}")]
+    Unreadable(String),
+}
 
 /// The outputs of each dependency whose state is readable, or else why it is not.
 pub(crate) type DependencyOutputs =
-    BTreeMap<WorkspaceKey, Result<BTreeMap<std::sync::Arc<str>, OutputState>, String>>;
+    BTreeMap<WorkspaceKey, Result<BTreeMap<std::sync::Arc<str>, OutputState>, OutputsError>>;
 
 /// A state is read with the Workspace's own permissions, `tenant`, unless its owner shares it with the namespace.
 ///
@@ -37,6 +41,8 @@ pub(crate) async fn read(
     let (mut outputs, mut secrets, mut observed) = (DependencyOutputs::new(), Vec::new(), Vec::new());
     let key_of =
         |reference: &OutputRef| WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), namespace);
+    let unreadable = |cause: &str| Err(OutputsError::Unreadable(cause.to_owned()));
+
     for reference in spec.output_refs() {
         let key = key_of(reference);
         let Some(producer) = dependencies
@@ -52,19 +58,19 @@ pub(crate) async fn read(
         let status = producer.status.as_ref();
         let read = match dependencies.states.read(client, account, producer).await {
             // Report an error, or an optional reference would silently fall back to the variable's default.
-            Ok(_) if status.is_some_and(|status| status.backend.is_some()) => Err(format!(
+            Ok(_) if status.is_some_and(|status| status.backend.is_some()) => unreadable(&format!(
                 "Its state is still in its backend. Run `{}` first.",
                 plugin_command("cutover", &key, &[])
             )),
             Ok(stored) if !is_current(producer, &stored) => {
-                Err("Its state is missing, or is not the one in its status.".to_owned())
+                unreadable("Its state is missing, or is not the one in its status.")
             }
             Ok(stored) if is_shared && stored.owner.is_none() && stored.state.lineage.is_empty() => {
-                Err(NO_STATE.to_owned())
+                Err(OutputsError::NoState)
             }
             // A Workspace can name any state in its namespace, but can share only its own.
             Ok(stored) if is_shared && stored.owner.as_ref().is_none_or(|owner| owner.name != key.name) => {
-                Err("It does not own a state yet.".to_owned())
+                unreadable("It does not own a state yet.")
             }
             Ok(stored) => {
                 let reported = status.map_or(&[][..], |status| &status.outputs);
@@ -82,8 +88,8 @@ pub(crate) async fn read(
                 }
                 Ok(stored.state.outputs.clone())
             }
-            Err(_) if key.namespace != namespace => Err("Its state cannot be read.".to_owned()),
-            Err(diags) => Err(explain(format_errors(&diags), account, namespace)),
+            Err(_) if key.namespace != namespace => unreadable("Its state cannot be read."),
+            Err(diags) => unreadable(&explain(format_errors(&diags), account, namespace)),
         };
         outputs.insert(key, read);
     }
@@ -92,6 +98,7 @@ pub(crate) async fn read(
 
 /// `account` is the ServiceAccount that failed to read the state. Sharing grants it less than access to the Secrets would.
 fn explain(error: String, account: Option<&str>, namespace: &str) -> String {
+    // These are the API server's words, which the store quotes.
     match account.filter(|_| error.contains(" is forbidden: ")) {
         Some(account) => format!(
             "ServiceAccount {account:?} may not read its state. Add {namespace:?} to spec.outputs.shareWith of that Workspace."

@@ -66,7 +66,12 @@ impl ConfigReader<'_> {
         let is_local = *kind == ProviderConfigKind::ProviderConfig;
         let key = ObjectKey::new(kind.as_str(), if is_local { self.namespace } else { "" }, name);
         (self.watch)(key.clone());
-        let missing = |problem: &str| Ok(Err(InputError::Missing(format!("{key} {problem}."))));
+        let missing = |problem: &str| {
+            Ok(Err(InputError::missing_from(
+                key.clone(),
+                format!("{key} {problem}."),
+            )))
+        };
         let (spec, namespace, allows_jobs) = if is_local {
             let api = Api::<ProviderConfig>::namespaced(self.client.clone(), self.namespace);
             let Some(config) = api.get_opt(name).await.map_err(ReadError::of(&key))? else {
@@ -159,7 +164,7 @@ pub(super) fn add(
     for config in configs {
         let config = config.as_ref().map_err(Clone::clone)?;
         let resolved =
-            resolve(inputs, workspace, config).map_err(|error| error.within(&config.key.to_string()))?;
+            resolve(inputs, workspace, config).map_err(|error| error.within_object(&config.key))?;
         inputs.providers.push(resolved);
     }
     Ok(())

@@ -182,19 +182,24 @@ fn only_settings_that_affect_a_plan_change_the_digest() {
 
 #[test]
 fn a_missing_object_or_key_is_named() {
-    for (spec, message) in [
+    for (spec, secret, message) in [
         (
             from_secret("variables", "db", "k"),
+            "db",
             r#"Secret "team/db" does not exist."#,
         ),
         (
             from_secret("env", "s", "other"),
+            "s",
             r#"Secret "team/s" has no key "other"."#,
         ),
     ] {
         assert_eq!(
             resolved(spec).err(),
-            Some(InputError::Missing(message.to_owned()))
+            Some(InputError::missing_from(
+                crate::cluster::index::ObjectKey::new("Secret", "team", secret),
+                message.to_owned()
+            ))
         );
     }
     let optional = json!({"variablesFrom": [{"kind": "Secret", "name": "db", "optional": true}]});

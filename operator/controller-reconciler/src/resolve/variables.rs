@@ -11,10 +11,8 @@ use ashlar_controller_model::{
 use ashlar_runner::{credential_fields, is_secret_name};
 use ashlar_state::OutputState;
 
-use super::{
-    objects::{ReferencedObjects, key_reference},
-    outputs::UNREADABLE,
-};
+use super::objects::{ReferencedObjects, key_reference};
+use crate::cluster::dependencies::watch_key;
 
 /// What to do if a variable cannot be resolved. An unresolved environment variable is always an error.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -157,10 +155,18 @@ fn output<'a>(
             None if !reference.optional => format!("has no output {:?}, or it is null.", reference.output),
             output => return Ok(output),
         },
-        Some(Err(cause)) => format!("{UNREADABLE} {cause}"),
+        Some(Err(cause)) => {
+            return Err(InputError::UnreadableOutputs {
+                workspace: Box::new(watch_key(&key)),
+                message: format!("Workspace {key} has outputs that cannot be read. {cause}"),
+            });
+        }
         None => "is not available.".to_owned(),
     };
-    Err(InputError::Missing(format!("Workspace {key} {problem}")))
+    Err(InputError::missing_from(
+        watch_key(&key),
+        format!("Workspace {key} {problem}"),
+    ))
 }
 
 fn add_env(

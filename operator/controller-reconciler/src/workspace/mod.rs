@@ -215,7 +215,13 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
     if let Some(obstacle) = decision.obstacle() {
-        let read = read_sync_wait(context, &observed.workspace, &observed.observation, obstacle);
+        let read = read_sync_wait(
+            context,
+            &observed.workspace,
+            &observed.observation,
+            &observed.awaited_dependencies,
+            obstacle,
+        );
         observed.observation.sync_wait = Box::pin(read).await;
     }
     if let Some(recheck) = recheck_after(&observed.observation, &decision) {

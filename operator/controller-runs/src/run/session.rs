@@ -15,7 +15,7 @@ use ashlar_controller_model::{
     binding,
     bundle::Bundle,
     impersonation::impersonate,
-    inputs::{InputError, RunInputs},
+    inputs::RunInputs,
     preview::PreviewInfo,
     request::{Check, History, Inputs, ReviewContext, RunKind, RunSettings},
     result::{Outcome, RunError},
@@ -325,11 +325,10 @@ pub(super) fn cancelled_in_queue() -> RunError {
 /// Fails if a deleted Workspace has lost an input that its providers need.
 pub(super) fn require_inputs(inputs: &Inputs, on_error: Reason) -> Result<&RunInputs, RunError> {
     inputs.get().map_err(|error| {
-        let message = match error {
-            InputError::Missing(_) => {
-                format!("To destroy the resources, restore this missing input: {error}")
-            }
-            _ => format!("The resources cannot be destroyed: {error}"),
+        let message = if error.is_missing() {
+            format!("To destroy the resources, restore this missing input: {error}")
+        } else {
+            format!("The resources cannot be destroyed: {error}")
         };
         RunError::failed(on_error, message)
     })

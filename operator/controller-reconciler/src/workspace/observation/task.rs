@@ -126,7 +126,7 @@ impl Observation {
     }
 
     fn lacks_input(&self) -> bool {
-        matches!(self.inputs, Some(Err(InputError::Missing(_))))
+        matches!(&self.inputs, Some(Err(error)) if error.is_missing())
     }
 
     /// Whether the wanted revision could not be fetched, as opposed to not having been tried.

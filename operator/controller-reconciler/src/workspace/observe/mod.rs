@@ -23,7 +23,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_api::{ApprovalDecision, PlanKind, Standing, Workspace, WorkspaceStatus};
+use ashlar_api::{ApprovalDecision, PlanKind, Standing, Workspace, WorkspaceKey, WorkspaceStatus};
 use ashlar_controller_model::{
     branch::Branch, request::HandledAnnotations, result::RunResult, run_state::Run,
     workspace_ref::WorkspaceRef,
@@ -63,6 +63,8 @@ pub(super) struct Observed {
     pub(super) operations: Queue,
     /// Set if dependencies with the same source are at another revision.
     pub(super) source_check: Option<SourceCheck>,
+    /// The dependencies that keep the Workspace from planning or applying.
+    pub(super) awaited_dependencies: Vec<WorkspaceKey>,
     /// The branches that a fetch must compare with the Workspace's own.
     pub(super) possible_aliases: BTreeSet<Branch>,
     /// The namespaces that `spec.outputs.shareWith` lists or has listed.
@@ -117,6 +119,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         state_keys: resolved.stored.keys,
         rules: tracked.rules,
         source_check: tracked.source_check,
+        awaited_dependencies: resolved.neighbors.awaited_dependencies,
         possible_aliases: resolved.neighbors.possible_aliases,
         annotations: tracked.annotations,
         known_digests,

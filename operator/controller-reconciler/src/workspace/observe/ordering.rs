@@ -134,16 +134,24 @@ pub(crate) fn await_peers(
 ) -> Option<SourceCheck> {
     let own = status.source.as_ref()?.revision.as_ref()?;
     let differs = |peer: &&Peer| peer.revision.as_ref() != Some(own);
-    let problem = neighbors.peers.iter().find_map(|peer| {
+    let awaited = neighbors.peers.iter().find_map(|peer| {
         let problem = match (&peer.not_ready_reason, peer.is_suspended) {
             (Some(problem), _) => problem.clone(),
             _ if !differs(&peer) => return None,
             (None, true) => format!("is suspended, and has not processed revision {own:.150}"),
             (None, false) => format!("has the same source, but is not at revision {own:.150}"),
         };
-        Some(format!("Waiting for Workspace {}, which {problem}.", peer.key))
+        Some((&peer.key, problem))
     });
-    neighbors.blocker = neighbors.blocker.take().or(problem.map(Blocker::NotReady));
+    if let Some((key, problem)) = awaited
+        && neighbors.blocker.is_none()
+    {
+        neighbors.blocker = Some(Blocker::NotReady(format!(
+            "Waiting for Workspace {key}, which {problem}."
+        )));
+        neighbors.awaited_dependencies.push(key.clone());
+    }
+
     // A dependency without a revision is about to fetch, and Flux reports its revisions to all Workspaces.
     let fetched = neighbors.peers.iter().filter(|peer| peer.revision.is_some());
     let others = Vec::from_iter(fetched.filter(differs));

@@ -377,12 +377,14 @@ fn approvers_learn_that_they_cannot_withdraw_another_users_rejection() {
 #[test]
 fn an_invalid_window_is_corrected_by_its_owner() {
     use ashlar_api::Remover::{Administrator, Editor};
-    for (origin, remover) in [("spec.applyWindows", Editor), ("PlanPolicy p", Administrator)] {
+    for (is_in_spec, remover) in [(true, Editor), (false, Administrator)] {
         let mut observed = auto();
-        observed.findings.problems.push(Problem::new(
-            Reason::PolicyInconclusive,
-            format!("{origin} is invalid."),
-        ));
+        let problem = Problem::new(Reason::PolicyInconclusive, "It is invalid.");
+        if is_in_spec {
+            observed.findings.spec_problem = Some(problem);
+        } else {
+            observed.findings.problems.push(problem);
+        }
         assert_eq!(published(&observed)[0].removed_by, remover);
     }
 }

@@ -13,7 +13,7 @@ use ashlar_state::OutputState;
 use ashlar_store::kube::OperatorKey;
 use kube::ResourceExt;
 
-use crate::resolve::{objects::ReferencedObjects, outputs::NO_STATE};
+use crate::resolve::{objects::ReferencedObjects, outputs::OutputsError};
 
 /// The outputs that a pull request changes in each direct dependency.
 #[derive(Default)]
@@ -58,7 +58,7 @@ impl OutputChanges {
             let Some((changes, read)) = self.0.get(&key).zip(objects.outputs.get_mut(&key)) else {
                 continue;
             };
-            if matches!(read, Err(cause) if cause == NO_STATE) {
+            if matches!(read, Err(OutputsError::NoState)) {
                 *read = Ok(BTreeMap::new());
             }
             let (Ok(outputs), Some(planned)) = (read, changes.get(&reference.output)) else {
@@ -113,7 +113,7 @@ mod tests {
     /// Resolves a reference to the output `o` of `network`, which has these further `fields`.
     fn resolve(
         mut fields: Json,
-        current: Result<OutputState, &str>,
+        current: Result<OutputState, OutputsError>,
         planned: Option<OutputState>,
     ) -> Result<RunInputs, InputError> {
         let key = WorkspaceKey::new("network", fields["namespace"].as_str(), "team");
@@ -122,9 +122,7 @@ mod tests {
         let spec: WorkspaceSpec = serde_json::from_value(spec).unwrap();
         let mut objects = ReferencedObjects::empty("team");
         let current = current.map(|output| [("o".into(), output)].into());
-        objects
-            .outputs
-            .insert(key.clone(), current.map_err(str::to_owned));
+        objects.outputs.insert(key.clone(), current);
         let outputs = planned.map(|OutputState { value, sensitive }| {
             let withheld = vec![NamedSecret::new("", "secret")];
             (
@@ -165,7 +163,7 @@ mod tests {
             Value::list(Type::Number, Vec::new()),
             Value::map(Type::Bool, [("k", Value::null(Type::Bool))]),
         ]);
-        for (sensitive, current) in [(false, Ok(old())), (true, Err(NO_STATE))] {
+        for (sensitive, current) in [(false, Ok(old())), (true, Err(OutputsError::NoState))] {
             let (output, mut state) = (
                 OutputState {
                     value: value.clone(),
@@ -212,7 +210,11 @@ mod tests {
     #[test]
     fn planned_outputs_need_access_to_the_state_and_stay_in_their_namespace() {
         let new = || Some(plain(Value::string("new")));
-        let denied = resolve(json!({"optional": true}), Err("Forbidden."), new());
+        let denied = resolve(
+            json!({"optional": true}),
+            Err(OutputsError::Unreadable("Forbidden.".to_owned())),
+            new(),
+        );
         assert!(denied.err().unwrap().to_string().ends_with("Forbidden."));
         let foreign = resolve(json!({"namespace": "other"}), Ok(old()), new()).unwrap();
         assert!(foreign.variables["v"].text.contains("old") && foreign.withheld.is_empty());

@@ -1,7 +1,9 @@
 //! Decides when to ask the tools that track a Workspace, and what to ask them.
 
+use std::collections::BTreeSet;
+
 use ashlar_api::{
-    ApprovalPolicy, DISMISSED_WARNINGS, DeletionPolicy, ProviderConfigKind, Reason, Safeguards, Workspace,
+    ApprovalPolicy, DISMISSED_WARNINGS, DeletionPolicy, Reason, Safeguards, Workspace, WorkspaceKey,
 };
 use ashlar_controller_model::workspace_ref::Relocation;
 use jiff::{SignedDuration, Timestamp};
@@ -22,7 +24,7 @@ use crate::{
         index::ObjectKey,
         state_users::list_states,
     },
-    resolve::objects::referenced_keys,
+    resolve::objects::flux_source_key,
     workspace::{context::Context, memo::Memo, observation::Observation, obstacles::obstacle::Obstacle},
 };
 
@@ -169,6 +171,7 @@ pub(crate) async fn read_sync_wait(
     context: &Context,
     workspace: &Workspace,
     observed: &Observation,
+    awaited_dependencies: &[WorkspaceKey],
     obstacle: &Obstacle,
 ) -> SyncWait {
     let Some(instance) = tracker::known_application(&workspace.metadata) else {
@@ -176,13 +179,11 @@ pub(crate) async fn read_sync_wait(
     };
     let awaited = match obstacle.reason {
         Reason::DependentsExist => Awaited::Dependents(live_dependents(context, observed).await),
-        Reason::DependencyNotReady | Reason::InputMissing | Reason::SourceNotReady => {
-            let inputs = inputs(workspace, &observed.key.namespace).into_iter();
-            Awaited::Inputs(
-                inputs
-                    .filter(|key| obstacle.message.contains(&key.name))
-                    .collect(),
-            )
+        Reason::DependencyNotReady => Awaited::Inputs(awaited_dependencies.iter().map(watch_key).collect()),
+        Reason::InputMissing => Awaited::Inputs(missing_inputs(observed)),
+        Reason::SourceNotReady => {
+            let source = flux_source_key(&observed.key.namespace, &workspace.spec);
+            Awaited::Inputs(source.into_iter().collect())
         }
         // With evidence, or where no PlanApproval can be created, the message already has the way out.
         _ if observed.is_namespace_terminating => return SyncWait::default(),
@@ -206,15 +207,10 @@ async fn live_dependents(context: &Context, observed: &Observation) -> Vec<Objec
     live
 }
 
-/// The objects and Workspaces that the spec references.
-fn inputs(workspace: &Workspace, namespace: &str) -> Vec<ObjectKey> {
-    let spec = &workspace.spec;
-    let mut keys = Vec::from_iter(referenced_keys(namespace, spec));
-    keys.extend(spec.dependencies(namespace).iter().map(watch_key));
-    for config in spec.providers.iter().flat_map(|providers| &providers.config_refs) {
-        let is_local = config.kind == ProviderConfigKind::ProviderConfig;
-        let namespace = if is_local { namespace } else { "" };
-        keys.push(ObjectKey::new(config.kind.as_str(), namespace, &config.name));
+/// The objects that lack an input of the current task.
+fn missing_inputs(observed: &Observation) -> BTreeSet<ObjectKey> {
+    match observed.task_inputs() {
+        Some(Err(error)) => error.awaited_objects().iter().cloned().collect(),
+        Some(Ok(_)) | None => BTreeSet::new(),
     }
-    keys
 }

@@ -96,21 +96,21 @@ async fn without_access(
     };
     let objects = match read {
         Err(error) if has_copy && error.is_forbidden() => {
-            return Ok(gone(InputError::Missing(error.to_string())));
+            return Ok(gone(error.to_missing_input()));
         }
         read => read?,
     };
-    let Some(error @ InputError::Missing(_)) = objects.identity_error.clone() else {
+    let Some(error) = objects.identity_error.clone().filter(InputError::is_missing) else {
         return Ok(objects);
     };
     let api = Api::<ServiceAccount>::namespaced(client.clone(), namespace);
     if !matches!(api.get_metadata_opt(account).await, Ok(None)) {
         return Ok(objects);
     }
-    let missing = Some(InputError::Missing(format!(
-        "{error} {}",
-        account_advice(namespace, account)
-    )));
+    let missing = Some(InputError::missing_from(
+        ObjectKey::new("ServiceAccount", namespace, account),
+        format!("{error} {}", account_advice(namespace, account)),
+    ));
     Ok(match has_copy {
         true => ReferencedObjects {
             missing_account: missing,

@@ -21,6 +21,8 @@ use crate::{
 #[derive(Default)]
 pub(crate) struct Neighbors {
     pub(crate) blocker: Option<Blocker>,
+    /// The dependencies that a [`Blocker::NotReady`] waits for.
+    pub(crate) awaited_dependencies: Vec<WorkspaceKey>,
     pub(crate) missing_dependencies: Vec<WorkspaceKey>,
     /// What `status.dependencies` would be after an apply of the current spec. `None` if nothing was read.
     pub(crate) used: Option<BTreeSet<String>>,
@@ -67,6 +69,7 @@ pub(crate) async fn read(
     let mut neighbors = Neighbors {
         awaited_prune,
         blocker: found.blocker,
+        awaited_dependencies: found.awaited,
         missing_dependencies: found.missing,
         used: Some(found.used),
         peers: found.peers,

@@ -70,7 +70,7 @@ pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, content
                 Err(error)
                     if error.is_forbidden() && is_deleted_without_destroy(workspace, &found.stored.state) =>
                 {
-                    found.inputs = Some(Err(InputError::Missing(error.to_string())));
+                    found.inputs = Some(Err(error.to_missing_input()));
                 }
                 Err(error) => found.add_error(error.to_string()),
             }

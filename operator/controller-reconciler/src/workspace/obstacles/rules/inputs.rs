@@ -3,12 +3,9 @@
 use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
 use ashlar_controller_model::inputs::InputError;
 
-use crate::{
-    resolve::outputs::UNREADABLE,
-    workspace::{
-        observation::{Freshness, Observation},
-        obstacles::obstacle::{Event, Obstacle, Poll, Report, Stops},
-    },
+use crate::workspace::{
+    observation::{Freshness, Observation},
+    obstacles::obstacle::{Event, Obstacle, Poll, Report, Stops},
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
@@ -37,13 +34,15 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 }
 
 fn of_error(observed: &Observation, error: &InputError) -> Obstacle {
-    let is_absent = matches!(error, InputError::Missing(message) if !message.contains(UNREADABLE));
+    let is_absent = matches!(error, InputError::Missing(_) | InputError::MissingFrom { .. });
     let (effect, remedy) = match error {
-        InputError::Missing(_) if !is_absent => (
+        InputError::UnreadableOutputs { .. } => (
             Effect::Delay,
             "Fix this cause. The operator then reads the outputs again.",
         ),
-        InputError::Missing(_) => (Effect::Delay, "Add the missing input or correct the reference."),
+        InputError::Missing(_) | InputError::MissingFrom { .. } => {
+            (Effect::Delay, "Add the missing input or correct the reference.")
+        }
         InputError::Invalid(_) => (Effect::Deny, "Correct the spec or the object that it references."),
         InputError::SourceNotReady(_) => (Effect::Delay, "Check the Flux source's own conditions."),
         InputError::SourceFailed(_) => (

@@ -11,20 +11,26 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let problems = observed
-        .findings
-        .problems
-        .iter()
-        .filter(|_| observed.pending_plan().is_some());
-    Vec::from_iter(problems.map(|Problem { reason, message }| {
-        match reason {
-            Reason::Unreadable => Obstacle::delay(Stops::Gate, *reason, message)
-                .remedy(Remover::Operator, "The plan is blocked until this succeeds."),
-            _ if message.starts_with("spec.") => {
-                Obstacle::denial(Stops::Gate, *reason, message).remedy(Remover::Editor, "Correct that field.")
-            }
-            _ => Obstacle::denial(Stops::Gate, *reason, message)
-                .remedy(Remover::Administrator, "Correct that PlanPolicy."),
-        }
-    }))
+    if observed.pending_plan().is_none() {
+        return Vec::new();
+    }
+
+    let findings = &observed.findings;
+    let of_policies = findings.problems.iter().map(of_policy);
+    of_policies
+        .chain(findings.spec_problem.iter().map(of_spec))
+        .collect()
+}
+
+fn of_policy(Problem { reason, message }: &Problem) -> Obstacle {
+    match reason {
+        Reason::Unreadable => Obstacle::delay(Stops::Gate, *reason, message)
+            .remedy(Remover::Operator, "The plan is blocked until this succeeds."),
+        _ => Obstacle::denial(Stops::Gate, *reason, message)
+            .remedy(Remover::Administrator, "Correct that PlanPolicy."),
+    }
+}
+
+fn of_spec(Problem { reason, message }: &Problem) -> Obstacle {
+    Obstacle::denial(Stops::Gate, *reason, message).remedy(Remover::Editor, "Correct that field.")
 }

@@ -103,6 +103,23 @@ async fn an_input_or_a_dependency_in_a_later_wave_is_named() {
 }
 
 #[tokio::test]
+async fn an_input_whose_name_is_part_of_the_awaited_one_is_not_named() {
+    let fixture = tracked(tracked_by("infra", "app")).await;
+    fixture.edit(json!({"variablesFrom": [{"kind": "Secret", "name": "db-prod"}]}));
+    sync(&fixture);
+    let existing = json!({"kind": "Secret", "namespace": "team", "name": "db", "status": "OutOfSync"});
+    put_application(
+        &fixture,
+        "infra",
+        &[desired("app"), existing],
+        &syncing("Synced", "Running"),
+    );
+
+    let message = fixture.held().await;
+    assert!(!message.contains("--resource"), "{message}");
+}
+
+#[tokio::test]
 async fn an_approval_cannot_be_committed_while_the_sync_waits() {
     let fixture = Fixture::pending().await;
     patch_metadata(&fixture, tracked_by("infra", "app"));
