@@ -68,10 +68,15 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     if reviews.is_some() && reviews != observed.observation.findings.host.reviews.as_ref() {
         context.memos.distrust_reviews(&run.workspace.uid, now);
     }
-    let decision = decide_under_lock(&with_checked_source(&observed.observation));
+
+    // The gate is evaluated as if the source had been checked. That check is due after a restart, a wait in the queue or for the
+    // lock, or a request such as a webhook. It follows only if the decision depends on it.
+    let unchecked = decide_under_lock(&observed.observation);
+    observed.observation = with_checked_source(&observed.observation);
+    let decision = decide_under_lock(&observed.observation);
     run_request(&observed, &decision).filter(|current| current.info.precondition == run.precondition)?;
-    // A check of the source is due after a restart, a wait in the queue or for the lock, or a request such as a webhook.
-    let needs_recheck = decide_under_lock(&observed.observation) != decision;
+
+    let needs_recheck = unchecked != decision;
     if needs_recheck && !has_latest_revision(context, &observed, &memo).await? {
         return None;
     }
