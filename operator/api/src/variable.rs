@@ -42,7 +42,7 @@ impl std::fmt::Debug for Variable {
     }
 }
 
-fn any_json(_: &mut SchemaGenerator) -> Schema {
+pub(crate) fn any_json(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "x-kubernetes-preserve-unknown-fields": true })
 }
 

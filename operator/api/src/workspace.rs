@@ -234,11 +234,19 @@ impl Workspace {
         }
     }
 
-    /// Who suspended the Workspace and why, from the `Suspended` condition. A sync cannot end such a suspension.
+    /// Who suspended the Workspace and why, while the `Suspended` condition is true. A sync cannot end such a suspension.
     pub fn recorded_suspension(&self) -> Option<&str> {
-        let mut conditions = self.status.as_ref()?.conditions.iter();
-        let found = conditions.find(|condition| condition.type_ == "Suspended" && condition.status == "True");
-        found.map(|condition| &*condition.message)
+        let status = self.status.as_ref()?;
+        let mut conditions = status.conditions.iter();
+        let condition =
+            conditions.find(|condition| condition.type_ == "Suspended" && condition.status == "True")?;
+
+        // After an earlier release, or with an older CRD, the condition has the only copy.
+        let record = status
+            .internal
+            .as_ref()
+            .and_then(|internal| internal["suspension"].as_str());
+        Some(record.unwrap_or(&condition.message))
     }
 
     /// Whether `spec.suspend` is true, or a suspension continues although a sync has changed that field.

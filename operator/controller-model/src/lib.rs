@@ -11,6 +11,7 @@ pub mod addresses;
 pub mod applied_inputs;
 pub mod baseline;
 pub mod binding;
+pub mod bookkeeping;
 pub mod branch;
 pub mod bundle;
 pub mod change_set;

@@ -31,6 +31,9 @@ pub struct RunResult {
     /// Set if the run tried to check or write the replica.
     #[serde(default)]
     pub replica: Option<ReplicaReport>,
+    /// Whether the run failed to plan a destroy, and the configuration protects a resource with `prevent_destroy`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_destroy_prevented: bool,
 }
 
 impl From<Result<Outcome, RunError>> for RunResult {
@@ -43,6 +46,7 @@ impl From<Result<Outcome, RunError>> for RunResult {
             completed: ChangeSet::new(),
             backend: None,
             replica: None,
+            is_destroy_prevented: false,
         }
     }
 }

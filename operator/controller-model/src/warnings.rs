@@ -5,11 +5,11 @@ use ashlar_api::escape_line;
 use crate::message::truncate_to;
 
 /// The size limit of `status.warnings`.
-const MAX_WARNINGS: usize = 16;
+pub const MAX_WARNINGS: usize = 16;
 const MAX_WARNING_BYTES: usize = 400;
 
 /// Makes a text that can quote a spec safe for the status.
-pub fn entry(text: &str) -> String {
+fn entry(text: &str) -> String {
     truncate_to(&escape_line(text), MAX_WARNING_BYTES)
 }
 

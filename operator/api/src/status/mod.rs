@@ -39,7 +39,7 @@ pub struct WorkspaceStatus {
     /// `StillDesired` is present while a GitOps tool may still desire a deleted Workspace, and `AwaitingPrune` while
     /// the Workspace cannot be ready until its own Argo CD Application prunes the owner of a state. `Suspended` is true
     /// during a suspension that a sync cannot end, and says who requested it and why. `ActionsUnsafe` is present while
-    /// an Argo CD action could change a variable.
+    /// an Argo CD action could change a variable, and `OutdatedCRD` while the installed CRD drops status fields.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
@@ -204,6 +204,10 @@ pub struct WorkspaceStatus {
     /// Name of the last Job whose result is in this status.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_job: Option<String>,
+    /// Facts that the operator records for its own later use. The format has a version, and can change in any release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "crate::variable::any_json")]
+    pub internal: Option<serde_json::Value>,
 }
 
 impl Default for WorkspaceStatus {
@@ -257,6 +261,7 @@ impl Default for WorkspaceStatus {
             providers: Vec::new(),
             last_handled_provider_upgrade: None,
             last_job: None,
+            internal: None,
         }
     }
 }

@@ -56,6 +56,7 @@ struct Inner {
     /// The number of log lines at the last report.
     reported_lines: usize,
     completed: ChangeSet,
+    is_destroy_prevented: bool,
 }
 
 impl RunHandle {
@@ -94,6 +95,15 @@ impl RunHandle {
     /// The changes to current objects that have succeeded.
     pub(super) fn completed(&self) -> ChangeSet {
         change_set::bounded(&self.inner.lock().completed, change_set::MAX_BYTES)
+    }
+
+    /// Records that the failure of this run cannot end while the configuration has its `prevent_destroy`.
+    pub(super) fn note_prevented_destroy(&self) {
+        self.inner.lock().is_destroy_prevented = true;
+    }
+
+    pub(super) fn is_destroy_prevented(&self) -> bool {
+        self.inner.lock().is_destroy_prevented
     }
 
     /// Adds a line to the log of the Run.

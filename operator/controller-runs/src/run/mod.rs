@@ -104,6 +104,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
     session.expire_providers(info.kind, check, &result.outcome);
     if result.outcome.is_err() {
         result.completed = session.handle.completed();
+        result.is_destroy_prevented = session.handle.is_destroy_prevented();
     }
     if let (Some(revision), Err(RunError::Failed { message, .. }) | Ok(Outcome::OperationFailed(message))) =
         (&info.revision, &mut result.outcome)

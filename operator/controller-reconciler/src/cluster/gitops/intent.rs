@@ -1,7 +1,9 @@
 //! Decides whether the deletion of a Workspace is a removal, or part of a rename, a move or a re-creation. Pure.
 
-use ashlar_api::Workspace;
+use ashlar_api::{Workspace, WorkspaceStatus};
+use ashlar_controller_model::bookkeeping::RecordedEvidence;
 use jiff::{SignedDuration, Timestamp};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{ResourceExt, api::ObjectMeta};
 
 use super::tracker::{Tracker, claimed_at, has_same_application};
@@ -156,6 +158,14 @@ impl Intent {
 }
 
 impl Evidence {
+    /// What the next reconcile needs to know about this evidence.
+    pub(crate) fn to_record(&self) -> RecordedEvidence {
+        match self {
+            Self::OtherState { successor, .. } => RecordedEvidence::Lookalike(successor.clone()),
+            _ => RecordedEvidence::Other,
+        }
+    }
+
     pub(crate) fn message(&self) -> String {
         match self {
             Self::Listed(owner) => format!(
@@ -275,12 +285,11 @@ fn find_sibling<'a>(deletion: &Deletion<'a>) -> Option<&'a Workspace> {
 }
 
 fn was_desired(workspace: &Workspace) -> bool {
-    recorded_evidence(workspace).is_some()
+    workspace.status.as_ref().and_then(still_desired).is_some()
 }
 
-/// The message of the evidence that the last reconcile found.
-pub(super) fn recorded_evidence(workspace: &Workspace) -> Option<&str> {
-    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    let found = conditions.find(|condition| condition.type_ == STILL_DESIRED && condition.status == "True");
-    found.map(|condition| &*condition.message)
+/// The condition, if the last reconcile found evidence.
+pub(super) fn still_desired(status: &WorkspaceStatus) -> Option<&Condition> {
+    let mut conditions = status.conditions.iter();
+    conditions.find(|condition| condition.type_ == STILL_DESIRED && condition.status == "True")
 }

@@ -1,12 +1,16 @@
 //! Finds a Workspace that looks like the successor of a deleted one, but has another state and so creates the resources again.
 
 use ashlar_api::Workspace;
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_controller_model::{
+    bookkeeping::{Bookkeeping, RecordedEvidence},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_status::released_text::{self, still_desired::ReleasedEvidence};
 use jiff::{SignedDuration, Timestamp};
 use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
 
 use super::{
-    intent::{Deletion, Evidence, Finding, recorded_evidence},
+    intent::{Deletion, Evidence, Finding, still_desired},
     tracker::is_name,
 };
 use crate::cluster::{
@@ -91,7 +95,7 @@ fn is_new(
 ) -> bool {
     let own = &deletion.workspace.metadata;
     // The next sync overwrites the start time, which must not end the evidence.
-    if recorded_evidence(deletion.workspace).is_some_and(|message| message.starts_with(&key.to_string())) {
+    if was_lookalike(key, deletion.workspace) {
         return true;
     }
     // The sync that created the deleted Workspace did not also replace it.
@@ -103,4 +107,27 @@ fn is_new(
         .as_ref()
         .zip(deleted.chain(sync_started).min());
     times.is_none_or(|(created, began)| began.duration_since(created.0) <= MAX_AGE)
+}
+
+/// Whether the last reconcile of the `deleted` Workspace found `key` to look like its successor.
+fn was_lookalike(key: &ObjectKey, deleted: &Workspace) -> bool {
+    let Some(status) = &deleted.status else {
+        return false;
+    };
+    let Some(condition) = still_desired(status) else {
+        return false;
+    };
+
+    match Bookkeeping::read(status).evidence {
+        Some(RecordedEvidence::Lookalike(recorded)) => recorded == *key,
+        Some(RecordedEvidence::Other) => false,
+        None => match released_text::still_desired::parse(&condition.message) {
+            Some(ReleasedEvidence::Lookalike { namespace, name }) => {
+                key.namespace == namespace && key.name == name
+            }
+            Some(ReleasedEvidence::Other) => false,
+            // An older CRD has dropped the record. That must not end the evidence and start the destroy.
+            None => true,
+        },
+    }
 }

@@ -37,8 +37,7 @@ fn may_repair_destroy(observed: &Observation) -> bool {
     let (Some(source), Some(failure)) = (&observed.source, &observed.failure) else {
         return false;
     };
-    let needs_commit =
-        failure.reason == Reason::InvalidConfiguration || failure.message.contains("prevent_destroy");
+    let needs_commit = failure.reason == Reason::InvalidConfiguration || failure.is_destroy_prevented;
     (source.is_inline && source.freshness == Freshness::Outdated) || (source.requested && needs_commit)
 }
 

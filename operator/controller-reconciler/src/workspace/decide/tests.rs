@@ -133,6 +133,7 @@ fn failed(reason: Reason) -> impl Fn(&mut Observation) {
             message: "It failed.".to_owned(),
             inputs: Some("i1".to_owned()),
             reason,
+            is_destroy_prevented: false,
             until: at(1500),
         });
     }
@@ -564,6 +565,7 @@ fn a_failed_settle_backs_off() {
             message: "It failed.".to_owned(),
             inputs: None,
             reason: Reason::PlanFailed,
+            is_destroy_prevented: false,
             until: at(1500),
         });
     };

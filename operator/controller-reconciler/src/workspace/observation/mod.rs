@@ -314,6 +314,8 @@ pub(crate) struct Failure {
     pub(crate) message: String,
     /// The input digest of the failed run. A settle run has none.
     pub(crate) inputs: Option<String>,
+    /// Whether a destroy failed, and its configuration protects a resource with `prevent_destroy`.
+    pub(crate) is_destroy_prevented: bool,
     /// The end of the backoff.
     pub(crate) until: Timestamp,
 }

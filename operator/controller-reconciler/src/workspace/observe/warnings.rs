@@ -8,9 +8,11 @@ use ashlar_api::{
     DISMISSED_WARNINGS, ModulePin, PlanKind, Standing, WorkspaceKey, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::{
+    bookkeeping::{Bookkeeping, LastingWarning, MissingOutput},
     change_set::{self, OUTPUT},
+    message::truncate_to,
     quantity::tiny_sizes,
-    warnings::{bounded, entry},
+    warnings::{MAX_WARNINGS, bounded},
 };
 use ashlar_policy::{Rules, window_mistakes};
 use ashlar_state::OutputState;
@@ -19,6 +21,8 @@ use crate::workspace::{observe::lossy_variables, read::gitops::APPLICATION_UNREA
 
 /// How many of a dependency's outputs a warning lists.
 const MAX_LISTED_OUTPUTS: usize = 10;
+/// Bounds the size of the status, because a module can give an output any name.
+const MAX_NAME_BYTES: usize = 128;
 
 pub(crate) type OutputNames = BTreeMap<WorkspaceKey, Vec<Arc<str>>>;
 
@@ -41,9 +45,24 @@ pub(crate) struct Facts<'a> {
 }
 
 /// A warning, and whether it applies. With `None`, it keeps its previous state, so that its event is not repeated.
-type Candidate = (String, Option<bool>);
+type Candidate = (LastingWarning, Option<bool>);
 
-pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<String> {
+pub(crate) struct Warnings {
+    texts: Vec<String>,
+    /// Identifies those that the next reconcile may have to keep.
+    lasting: Vec<LastingWarning>,
+}
+
+impl Warnings {
+    pub(crate) fn store(self, status: &mut WorkspaceStatus) {
+        status.warnings = self.texts;
+        Bookkeeping::update(status, |facts| facts.warnings = self.lasting);
+    }
+}
+
+pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Warnings {
+    let previous = Bookkeeping::read(status).warnings;
+
     let mut warnings = Vec::from_iter(
         window_mistakes(&spec.apply_windows)
             .into_iter()
@@ -81,7 +100,8 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
         warnings.extend(lossy_variables::describe(spec));
     }
     warnings.extend(dependencies(spec, facts));
-    warnings.extend(optional_outputs(spec, status, facts));
+    let mut lasting = optional_outputs(spec, &previous, facts);
+    warnings.extend(lasting.iter().map(describe));
     warnings.extend(facts.missing_repository.map(|name| {
         format!("spec.pullRequests.repositoryRef names Repository {name:?}, which does not exist. No pull request is previewed.")
     }));
@@ -95,22 +115,52 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
     let candidates = outputs(spec, status, facts)
         .into_iter()
         .chain(module_credentials(spec, facts))
-        .chain([unreadable_application(facts)]);
-    for (text, applies) in candidates {
-        if applies.unwrap_or_else(|| status.warnings.contains(&entry(&text))) {
-            warnings.push(text);
+        .chain([(LastingWarning::UnreadableApplication, facts.is_exposed)]);
+    for (warning, applies) in candidates {
+        if applies.unwrap_or_else(|| previous.contains(&warning)) {
+            warnings.push(describe(&warning));
+            lasting.push(warning);
         }
     }
-    bounded(warnings)
+
+    lasting.truncate(MAX_WARNINGS);
+    Warnings {
+        texts: bounded(warnings),
+        lasting,
+    }
 }
 
-fn unreadable_application(facts: &Facts<'_>) -> Candidate {
-    let text = format!(
-        "The Argo CD Application of this Workspace is missing or unreadable, so a rename, a move or a forced sync can destroy its \
-         resources without approval. Set spec.deletionProtection to true, or let the operator list Applications (chart value \
-         gitops.read). To dismiss this warning, set the annotation {DISMISSED_WARNINGS} to {APPLICATION_UNREADABLE}."
-    );
-    (text, facts.is_exposed)
+fn describe(warning: &LastingWarning) -> String {
+    match warning {
+        LastingWarning::UnreadableApplication => format!(
+            "The Argo CD Application of this Workspace is missing or unreadable, so a rename, a move or a forced sync can destroy its \
+             resources without approval. Set spec.deletionProtection to true, or let the operator list Applications (chart value \
+             gitops.read). To dismiss this warning, set the annotation {DISMISSED_WARNINGS} to {APPLICATION_UNREADABLE}."
+        ),
+        LastingWarning::UnknownOutput(name) => {
+            format!(
+                "spec.outputs.include names {name:?}, but the root module has no such output, or its value is null."
+            )
+        }
+        LastingWarning::UnusedCredentials(host) => {
+            format!("spec.moduleCredentials names the host {host}, from which no module is downloaded.")
+        }
+        LastingWarning::MissingOptionalOutput(missing) => describe_missing_output(missing),
+    }
+}
+
+fn describe_missing_output(missing: &MissingOutput) -> String {
+    let names = missing.existing.join(", ");
+    let existing = match missing.count {
+        0 => "That Workspace has no outputs".to_owned(),
+        1..=MAX_LISTED_OUTPUTS => format!("The outputs are {names}"),
+        count => format!("The first of {count} outputs are {names}"),
+    };
+
+    format!(
+        "An optional outputRef names the output {:?} of Workspace {}, which does not exist or is null. {existing}.",
+        missing.output, missing.workspace
+    )
 }
 
 /// A missing Workspace in an `outputRef` is an input error, which `Ready` reports.
@@ -133,35 +183,46 @@ fn dependencies(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<String> {
 }
 
 /// While a dependency is not ready, its outputs may still change, so the previous warnings remain.
-fn optional_outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<String> {
-    let optional = spec.output_refs().filter(|reference| reference.optional);
-    Vec::from_iter(optional.filter_map(|reference| {
+fn optional_outputs(
+    spec: &WorkspaceSpec,
+    previous: &[LastingWarning],
+    facts: &Facts<'_>,
+) -> Vec<LastingWarning> {
+    let mut warnings = Vec::new();
+    for reference in spec.output_refs().filter(|reference| reference.optional) {
         let key = WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), facts.namespace);
-        let lead = format!(
-            "An optional outputRef names the output {:?} of Workspace {key}, which",
-            reference.output
-        );
-        let Some(outputs) = facts.dependency_outputs else {
-            let lead = entry(&lead);
-            return status
-                .warnings
+        let warning = match facts.dependency_outputs {
+            Some(outputs) => missing_output(&key, &reference.output, outputs),
+            None => previous
                 .iter()
-                .find(|text| text.starts_with(&lead))
-                .cloned();
+                .find(|warning| is_about(warning, &key, &reference.output))
+                .cloned(),
         };
-        let names = outputs
-            .get(&key)
-            .filter(|names| !names.iter().any(|name| **name == *reference.output))?;
-        let existing = match names.len() {
-            0 => "That Workspace has no outputs".to_owned(),
-            1..=MAX_LISTED_OUTPUTS => format!("The outputs are {}", names.join(", ")),
-            count => format!(
-                "The first of {count} outputs are {}",
-                names[..MAX_LISTED_OUTPUTS].join(", ")
-            ),
-        };
-        Some(format!("{lead} does not exist or is null. {existing}."))
+        warnings.extend(warning);
+    }
+    warnings
+}
+
+fn missing_output(key: &WorkspaceKey, output: &str, outputs: &OutputNames) -> Option<LastingWarning> {
+    let names = outputs.get(key)?;
+    if names.iter().any(|name| **name == *output) {
+        return None;
+    }
+
+    let listed = names.iter().take(MAX_LISTED_OUTPUTS);
+    Some(LastingWarning::MissingOptionalOutput(MissingOutput {
+        workspace: key.to_string(),
+        output: output.to_owned(),
+        existing: listed.map(|name| truncate_to(name, MAX_NAME_BYTES)).collect(),
+        count: names.len(),
     }))
+}
+
+fn is_about(warning: &LastingWarning, key: &WorkspaceKey, output: &str) -> bool {
+    let LastingWarning::MissingOptionalOutput(missing) = warning else {
+        return false;
+    };
+    missing.workspace == key.to_string() && missing.output == output
 }
 
 fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<Candidate> {
@@ -170,11 +231,11 @@ fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) ->
         // The outputs of a trial are not known here.
         .filter(|output| status.backend.is_none() && !facts.outputs.contains_key(&*output.name))
         .map(|output| {
-            let text = format!(
-                "spec.outputs.include names {:?}, but the root module has no such output, or its value is null.",
-                output.name
-            );
-            (text, is_planned(status, &output.name).map(|is_planned| !is_planned))
+            let warning = LastingWarning::UnknownOutput(output.name.clone());
+            (
+                warning,
+                is_planned(status, &output.name).map(|is_planned| !is_planned),
+            )
         })
         .collect()
 }
@@ -201,10 +262,11 @@ fn module_credentials(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<Candidate>
     let hosts = spec.module_credentials.iter().map(|credential| &credential.host);
     hosts
         .map(|host| {
-            let text =
-                format!("spec.moduleCredentials names the host {host}, from which no module is downloaded.");
             let is_unused = |modules: &[ModulePin]| !modules.iter().any(|pin| may_use(&pin.source, host));
-            (text, facts.modules.map(is_unused))
+            (
+                LastingWarning::UnusedCredentials(host.clone()),
+                facts.modules.map(is_unused),
+            )
         })
         .collect()
 }
@@ -235,7 +297,7 @@ mod tests {
         let variable = serde_json::json!({"name": "v", "valueFrom": {"outputRef": reference}});
         let spec =
             serde_json::from_value(serde_json::json!({"source": {}, "variables": [variable]})).unwrap();
-        let check = |outputs: Option<&OutputNames>, previous: &[String]| {
+        let check = |outputs: Option<&OutputNames>, previous: &WorkspaceStatus| {
             let facts = Facts {
                 namespace: "team",
                 is_gate_enforced: false,
@@ -247,11 +309,9 @@ mod tests {
                 missing_repository: None,
                 modules: None,
             };
-            let status = WorkspaceStatus {
-                warnings: previous.to_vec(),
-                ..WorkspaceStatus::default()
-            };
-            find(&spec, &status, &facts)
+            let mut status = previous.clone();
+            find(&spec, &status, &facts).store(&mut status);
+            status
         };
         let names = |list: &str| {
             OutputNames::from([(
@@ -259,18 +319,22 @@ mod tests {
                 Vec::from_iter(list.split(' ').map(Arc::from)),
             )])
         };
-        let warnings = check(Some(&names("ids vpc")), &[]);
-        assert!(warnings[0].ends_with("The outputs are ids, vpc."), "{warnings:?}");
-        let many = check(Some(&names("a b c d e f g h i j k")), &[]);
+        let empty = WorkspaceStatus::default();
+        let warned = check(Some(&names("ids vpc")), &empty);
+        assert!(
+            warned.warnings[0].ends_with("The outputs are ids, vpc."),
+            "{warned:?}"
+        );
+        let many = check(Some(&names("a b c d e f g h i j k")), &empty).warnings;
         assert!(
             many[0].contains("of 11 outputs") && many[0].ends_with("i, j."),
             "{many:?}"
         );
-        assert!(check(Some(&names("id vpc")), &warnings).is_empty());
+        assert_eq!(check(Some(&names("id vpc")), &warned), empty);
         // The state is unreadable, or the dependency is not ready.
-        assert!(check(Some(&OutputNames::new()), &[]).is_empty());
-        assert!(check(None, &[]).is_empty());
-        assert_eq!(check(None, &warnings), warnings);
+        assert_eq!(check(Some(&OutputNames::new()), &empty), empty);
+        assert_eq!(check(None, &empty), empty);
+        assert_eq!(check(None, &warned), warned);
     }
 
     #[test]

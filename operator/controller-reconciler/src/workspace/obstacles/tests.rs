@@ -223,6 +223,7 @@ fn fail(observed: &mut Observation, reason: Reason) {
         reason,
         message: "It failed.".to_owned(),
         inputs: Some("i1".to_owned()),
+        is_destroy_prevented: false,
         until: later(),
     });
 }

@@ -21,7 +21,8 @@ pub(super) const REPLICATED: &str = "Replicated";
 pub(super) const AWAITING_PRUNE: &str = "AwaitingPrune";
 pub(crate) const SUSPENDED: &str = "Suspended";
 const ACTIONS_UNSAFE: &str = "ActionsUnsafe";
-const ORDER: [&str; 13] = [
+pub(super) const OUTDATED_CRD: &str = "OutdatedCRD";
+const ORDER: [&str; 14] = [
     READY,
     RECONCILING,
     STALLED,
@@ -35,6 +36,7 @@ const ORDER: [&str; 13] = [
     AWAITING_PRUNE,
     SUSPENDED,
     ACTIONS_UNSAFE,
+    OUTDATED_CRD,
 ];
 
 #[derive(Clone, Copy)]
@@ -136,7 +138,7 @@ impl<'a> Conditions<'a> {
         self.set(STALLED, Status::True, reason, message);
     }
 
-    /// Copies the record of a suspension. The condition remains afterwards, so that the state's record is inherited only once.
+    /// Shows the record of a suspension. The condition remains afterwards, so that the state's record is inherited only once.
     pub(crate) fn suspended(&mut self, record: Option<&str>) {
         match record {
             Some(record) => self.set(SUSPENDED, Status::True, Reason::Suspended, record),

@@ -2,6 +2,7 @@
 
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
+    bookkeeping::Bookkeeping,
     message::{MAX_MESSAGE_BYTES, truncate_to},
     request::{Cause, RunKind},
     result::is_permanent,
@@ -70,6 +71,7 @@ pub(super) fn describe(
     describe_replica(&mut conditions, status);
     describe_intent(&mut conditions, observed);
     status.conditions = conditions.finish();
+    record_evidence(status, observed);
     if let Some(approval) = approval::after(status, observed, &assessment, decision) {
         status.approval = Some(approval);
     }
@@ -389,6 +391,16 @@ fn describe_intent(conditions: &mut Conditions<'_>, observed: &Observation) {
         Intent::Behind { .. } | Intent::Removed => conditions.remove(&[STILL_DESIRED]),
         Intent::NoEvidence | Intent::Failed(_) => {}
     }
+}
+
+/// The record lasts as long as the condition of [`describe_intent`].
+fn record_evidence(status: &mut WorkspaceStatus, observed: &Observation) {
+    let evidence = match &observed.intent {
+        Intent::Desired(evidence) => Some(evidence.to_record()),
+        Intent::Behind { .. } | Intent::Removed => None,
+        Intent::NoEvidence | Intent::Failed(_) => return,
+    };
+    Bookkeeping::update(status, |facts| facts.evidence = evidence);
 }
 
 /// The health check of Argo CD counts a Workspace with this condition as healthy, so that the sync reaches the prune.

@@ -4,7 +4,6 @@ use ashlar_api::{
     ApprovalMethod, CheckPhase, DeletionPolicy, Reason, RuleEffect, RunApproval, Standing, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    message::truncate,
     request::{RunInfo, RunKind},
     result::{Outcome, RunError, RunResult},
     warnings,
@@ -22,7 +21,12 @@ use crate::{
 };
 
 /// The event for a finished run, unless the `old` status already reported the same.
-pub(crate) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceStatus) -> Option<Notice> {
+pub(crate) fn result_notice(
+    run: &RunInfo,
+    result: &RunResult,
+    old: &WorkspaceStatus,
+    new: &WorkspaceStatus,
+) -> Option<Notice> {
     match &result.outcome {
         // `replica_notice` reports a failure once, however often the run is retried.
         _ if run.kind == RunKind::Replicate => None,
@@ -55,10 +59,9 @@ pub(crate) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceSt
             format!("Plan {digest} was not applied. {message}"),
         )),
         Err(RunError::FetchFailed(failure)) => {
-            let reported = old.source.as_ref().and_then(|source| source.failure.as_ref());
-            reported
-                .is_none_or(|reported| reported.message != truncate(&failure.message))
-                .then(|| Notice::warning(Reason::SourceFailed, &failure.message))
+            let reported = fetch_error(old);
+            let is_repeated = reported.is_some() && reported == fetch_error(new);
+            (!is_repeated).then(|| Notice::warning(Reason::SourceFailed, &failure.message))
         }
         // The event of an Operation accompanies its status.
         Ok(
@@ -73,6 +76,11 @@ pub(crate) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceSt
         )
         | Err(RunError::LockHeld(_) | RunError::Abandoned) => None,
     }
+}
+
+fn fetch_error(status: &WorkspaceStatus) -> Option<&str> {
+    let failure = status.source.as_ref()?.failure.as_ref()?;
+    Some(&failure.message)
 }
 
 /// Names the approvers, because an unsuccessful apply may have changed infrastructure too.

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use ashlar_api::{LockStatus, Reason, RunPhase, RunStatus, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
+    bookkeeping::Bookkeeping,
     field_manager::post_params,
     request::{Cause, RunKind},
     result::{HeldLock, RunError},
@@ -97,7 +98,7 @@ pub(super) async fn publish(
             .run
             .as_ref()
             .filter(|_| observed.observation.finalization.is_none())
-            .and_then(|run| result_notice(&run.info, run.result()?, &old));
+            .and_then(|run| result_notice(&run.info, run.result()?, &old, &new));
         let notices = [
             finished,
             drift_notice(&old, &new),
@@ -234,6 +235,13 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     let mut status = observed.status.clone();
     let generation = observed.workspace.metadata.generation.unwrap_or_default();
     describe(&mut status, &observed.observation, decision, generation);
+
+    // Any stage of `observe` can end the failure that these facts describe.
+    outdated_crd::end_with_failure(&mut status, &observed.workspace);
+    if status.last_failure.is_none() {
+        Bookkeeping::update(&mut status, |facts| facts.is_destroy_prevented = false);
+    }
+
     let unapplied = status
         .plan
         .as_ref()

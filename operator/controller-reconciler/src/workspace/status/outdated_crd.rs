@@ -1,15 +1,17 @@
 //! Reports an older CRD that drops status fields as a failure. Otherwise, planning would repeat in a tight loop.
+//!
+//! The condition `OutdatedCRD` marks that failure, because a condition is the only new fact that every older CRD stores.
 
 use ashlar_api::{FailureStatus, Reason, Workspace, WorkspaceStatus};
 use ashlar_controller_model::time::status_time_after;
+use ashlar_status::released_text;
 use jiff::Timestamp;
 
+use super::conditions::{Conditions, OUTDATED_CRD, Status};
 use crate::workspace::schedule::MAX_BACKOFF;
 
 pub(crate) const MESSAGE: &str = "The Workspace CRD lacks status.plan.rules, status.checks, status.holds, status.requesters or status.lastHandledProviderUpgrade. \
     Upgrade the CRDs to the operator's version.";
-/// Earlier releases list other fields after these words.
-const PREFIX: &str = "The Workspace CRD lacks status.plan.rules";
 
 pub(super) fn was_pruned(written: &WorkspaceStatus, stored: &WorkspaceStatus) -> bool {
     let rules = |status: &WorkspaceStatus| status.plan.as_ref()?.rules.clone();
@@ -31,13 +33,35 @@ pub(super) fn report(status: &mut WorkspaceStatus, now: Timestamp) {
             .unwrap_or_default(),
     });
     status.next_run_at = Some(status_time_after(now, MAX_BACKOFF));
+
+    let mut conditions = Conditions::new(&status.conditions, status.observed_generation, now);
+    conditions.set(OUTDATED_CRD, Status::True, Reason::PlanFailed, MESSAGE);
+    status.conditions = conditions.finish();
+}
+
+/// Removes the condition from a draft status whose failure has ended, or has been replaced by another.
+pub(crate) fn end_with_failure(draft: &mut WorkspaceStatus, workspace: &Workspace) {
+    let stored = workspace
+        .status
+        .as_ref()
+        .and_then(|stored| stored.last_failure.as_ref());
+    if draft.last_failure.is_none() || draft.last_failure.as_ref() != stored {
+        draft
+            .conditions
+            .retain(|condition| condition.type_ != OUTDATED_CRD);
+    }
 }
 
 pub(crate) fn is_crd_outdated(status: &WorkspaceStatus) -> bool {
-    status
-        .last_failure
-        .as_ref()
-        .is_some_and(|failure| failure.message.starts_with(PREFIX))
+    let Some(failure) = &status.last_failure else {
+        return false;
+    };
+
+    let is_marked = status
+        .conditions
+        .iter()
+        .any(|condition| condition.type_ == OUTDATED_CRD);
+    is_marked || released_text::outdated_crd::matches(&failure.message)
 }
 
 /// Whether the CRD has dropped holds, so that the gate would forget its decisions.

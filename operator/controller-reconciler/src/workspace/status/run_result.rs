@@ -7,6 +7,7 @@ use ashlar_api::{
     WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::{
+    bookkeeping::Bookkeeping,
     message::truncate,
     request::{RunInfo, RunKind},
     result::{FetchFailure, Outcome, RunError, RunResult, is_permanent},
@@ -80,6 +81,7 @@ pub(crate) fn merge_result(
         spec,
         schedule,
         now,
+        is_destroy_prevented: result.is_destroy_prevented,
     };
     match &result.outcome {
         Ok(outcome) => merge.success(outcome),
@@ -140,6 +142,7 @@ struct Merge<'a> {
     spec: &'a WorkspaceSpec,
     schedule: Schedule,
     now: Timestamp,
+    is_destroy_prevented: bool,
 }
 
 impl Merge<'_> {
@@ -369,6 +372,9 @@ impl Merge<'_> {
             reason: reason.as_str().to_owned(),
             message: message.to_owned(),
             inputs: self.run.inputs_digest.clone().unwrap_or_default(),
+        });
+        Bookkeeping::update(self.status, |facts| {
+            facts.is_destroy_prevented = self.is_destroy_prevented
         });
         self.status.next_run_at = Some(status_time_after(self.now, delay));
     }

@@ -7,7 +7,9 @@ pub(super) mod verdict;
 use std::time::Duration;
 
 use ashlar_api::{CHECK_SOURCE, Reason, SUSPENSION, Workspace};
-use ashlar_controller_model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    bookkeeping::Bookkeeping, field_manager::patch_params, workspace_ref::WorkspaceRef,
+};
 use kube::{Api, ResourceExt, api::Patch};
 use serde_json::{Value, json};
 use tokio::time::Instant;
@@ -136,8 +138,9 @@ async fn set_condition(
     let mut conditions = Conditions::new(&status.conditions, generation, ashlar_clock::now());
     conditions.suspended(record);
     let conditions = conditions.finish();
-    if conditions != status.conditions {
+    if conditions != status.conditions || workspace.recorded_suspension() != record {
         status.conditions = conditions;
+        Bookkeeping::update(&mut status, |facts| facts.suspension = record.map(str::to_owned));
         *workspace = status::write(context, workspace, &status).await?;
     }
     Ok(())

@@ -4,7 +4,7 @@
 //! |---|---|---|
 //! | The *record*, `ashlar.dev/suspension` | The plugin, the console or the Argo CD action | Who, when and why |
 //! | The *marker*, `ashlar.dev/last-sync` | The operator | The traces of the syncs that it has seen |
-//! | The condition `Suspended` | The operator | A copy of the record, which outlasts a replacement |
+//! | The condition `Suspended`, and `status.internal` | The operator | A copy of the record, which outlasts a replacement |
 //!
 //! A removal has no field manager. It is attributed to a sync if there is a trace that the marker lacks. A user who resumes
 //! leaves the marker in place, whereas a replacement removes it.

@@ -47,7 +47,11 @@ impl FakeExecutor {
     }
 
     pub(crate) fn finish(&self, outcome: Result<Outcome, RunError>) {
-        self.update(|run| run.state = RunState::Finished(Box::new(round_trip(&RunResult::from(outcome)))));
+        self.finish_with(&RunResult::from(outcome));
+    }
+
+    pub(crate) fn finish_with(&self, result: &RunResult) {
+        self.update(|run| run.state = RunState::Finished(Box::new(round_trip(result))));
     }
 
     fn update(&self, change: impl FnOnce(&mut FakeRun)) {

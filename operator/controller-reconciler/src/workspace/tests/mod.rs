@@ -208,6 +208,24 @@ impl Fixture {
         );
     }
 
+    /// Prefixes the messages of the conditions and the failure, as a release with other wording would have stored them.
+    fn reword_status(&self) {
+        let mut status = self.status();
+        let messages = status
+            .conditions
+            .iter_mut()
+            .map(|condition| &mut condition.message);
+        for message in messages.chain(status.last_failure.as_mut().map(|failure| &mut failure.message)) {
+            message.insert_str(0, "Reworded: ");
+        }
+        self.api.patch(WORKSPACE, &json!({"status": status}));
+    }
+
+    /// Removes `status.internal`, which earlier releases and older CRDs lack.
+    fn drop_bookkeeping(&self) {
+        self.api.patch(WORKSPACE, &json!({"status": {"internal": null}}));
+    }
+
     fn rotate_secret(&self) {
         self.api
             .patch(SECRET, &json!({"stringData": {"password": "rotated"}}));

@@ -3,6 +3,7 @@
 use ashlar_api::{ApprovalMethod, ApprovalState};
 
 use super::*;
+use crate::workspace::status::outdated_crd::is_crd_outdated;
 
 fn rule(effect: &str, expression: &str) -> Value {
     json!({"rules": [{"name": "r", "effect": effect, "changes": {}, "expression": expression}]})
@@ -194,6 +195,25 @@ async fn a_crd_that_drops_rule_results_is_a_failure() {
         fixture.held().await,
         "False/PlanFailed: The Workspace CRD lacks status.plan.rules",
     );
+}
+
+#[tokio::test]
+async fn an_outdated_crd_is_known_until_its_failure_ends_whatever_the_message() {
+    let fixture = Fixture::pending().await;
+    fixture.drop_rule_results();
+    fixture.set_policy(rule("Deny", "true"));
+    fixture.recheck().await;
+
+    fixture.reword_status();
+    fixture.reconcile().await;
+    assert!(is_crd_outdated(&fixture.status()));
+
+    fixture.annotate(ashlar_api::REQUESTED_AT);
+    fixture.reconcile().await;
+    fixture
+        .finish(Err(RunError::failed(Reason::PlanFailed, "Timeout.")))
+        .await;
+    assert!(!is_crd_outdated(&fixture.status()));
 }
 
 #[tokio::test]

@@ -2,7 +2,11 @@
 
 use std::time::Duration;
 
-use ashlar_controller_model::{result::FetchFailure, source::FetchRequest, source_mac::FetchedRevision};
+use ashlar_controller_model::{
+    result::{FetchFailure, RunResult},
+    source::FetchRequest,
+    source_mac::FetchedRevision,
+};
 use async_trait::async_trait;
 
 use super::*;
@@ -343,6 +347,38 @@ async fn a_pinned_source_is_fetched_again_only_after_a_failure_to_load_it() {
             finish_fetch(&fixture, Some(&commit)).await;
         }
         assert!(matches!(fixture.run_kind(), Some(RunKind::Plan(..))));
+    }
+}
+
+#[tokio::test]
+async fn a_request_fetches_for_a_deletion_only_if_prevent_destroy_has_stopped_it() {
+    let released = "This plan would destroy a.b, which sets lifecycle.prevent_destroy. Revert the change.";
+    for (is_destroy_prevented, message, fetches) in [
+        (true, "It failed.", true),
+        (false, released, true),
+        (false, "Timeout while reading bucket.prevent_destroy.", false),
+    ] {
+        let fixture = planning("Auto").await;
+        fixture.finish_plan(OTHER, Standing::Empty).await;
+        fixture.edit(json!({"deletionPolicy": "Destroy"}));
+        fixture.delete();
+        fixture.reconcile().await;
+
+        let failure = RunResult {
+            is_destroy_prevented,
+            ..Err(RunError::failed(Reason::PlanFailed, message)).into()
+        };
+        fixture.executor.finish_with(&failure);
+        assert_contains(fixture.held().await, "False/PlanFailed");
+
+        // The request first repeats the plan.
+        fixture.annotate(ashlar_api::REQUESTED_AT);
+        fixture.reconcile().await;
+        fixture.executor.finish_with(&failure);
+        fixture.reconcile().await;
+
+        let has_fetch = fixture.run_kind() == Some(RunKind::Fetch(PlanKind::Destroy));
+        assert_eq!(has_fetch, fetches, "{message}");
     }
 }
 

@@ -27,7 +27,12 @@ use ashlar_value::{Dialect, Value};
 use jiff::Timestamp;
 
 use super::{
-    diff, exec_programs::Programs, options::plan_options, prepare::prepare, provider_inputs, public_constants,
+    diff,
+    exec_programs::Programs,
+    options::plan_options,
+    prepare::{prepare, resources},
+    protection::protected_resource,
+    provider_inputs, public_constants,
 };
 use crate::run::{
     backend_warning::without_migration_advice,
@@ -191,6 +196,14 @@ pub(super) async fn create(
         session.handle.set_diagnostics(&diags, &sources, &redactor);
     }
     let Some((plan, encoded)) = outcome.plan.filter(|_| !diags.has_errors()) else {
+        if scope.kind == PlanKind::Destroy
+            && !prepared.is_unprotected
+            && let Some(tree) = &prepared.tree
+            && protected_resource(tree, resources(&stored.state)).is_some()
+        {
+            session.handle.note_prevented_destroy();
+        }
+
         let errors = redactor.errors(&diags, &sources);
         let message = variant
             .undeclared_import_message

@@ -100,7 +100,7 @@ pub(super) fn inspect(
     }
 }
 
-fn resources(state: &State) -> impl Iterator<Item = ConfigResource> {
+pub(super) fn resources(state: &State) -> impl Iterator<Item = ConfigResource> {
     state.resources.keys().map(|address| address.config())
 }
 
@@ -217,6 +217,7 @@ async fn from_stored_plan(
             "The source or an input is unavailable, and the last configuration set lifecycle.prevent_destroy on {resource}. \
              Restore it, and remove prevent_destroy."
         );
+        session.handle.note_prevented_destroy();
         return Err(RunError::failed(Reason::PlanFailed, message));
     }
     let mut later = baseline.destroy_settings;
@@ -236,6 +237,9 @@ async fn from_stored_plan(
             "The source or an input is unavailable, and the last applied configuration lacks {setting}, which was added \
              later. Restore the source and the inputs, so that the destroy follows that setting."
         );
+        if destroy_settings::may_prevent_destroy(&later, resources(&state.state)) {
+            session.handle.note_prevented_destroy();
+        }
         return Err(RunError::failed(Reason::PlanFailed, message));
     }
     Ok(Prepared {

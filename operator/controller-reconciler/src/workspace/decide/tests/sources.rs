@@ -130,6 +130,7 @@ fn a_deletion_does_not_need_the_source() {
             message: "It failed.".to_owned(),
             inputs: Some("i1".to_owned()),
             reason: Reason::SourceFailed,
+            is_destroy_prevented: false,
             until: at(1500),
         });
     };
@@ -225,13 +226,14 @@ fn an_edit_checks_the_source_despite_a_backoff() {
 
 #[test]
 fn a_deletion_fetches_only_on_request_and_to_remove_prevent_destroy() {
-    let [protected, timed_out] = ["It sets lifecycle.prevent_destroy.", "Timeout."].map(|message| {
+    let [protected, timed_out] = [true, false].map(|is_destroy_prevented| {
         move |observed: &mut Observation| {
             observed.plan = None;
             observed.failure = Some(Failure {
-                message: message.to_owned(),
+                message: "It failed.".to_owned(),
                 inputs: Some("i1".to_owned()),
                 reason: Reason::PlanFailed,
+                is_destroy_prevented,
                 until: at(1500),
             });
         }
@@ -260,6 +262,7 @@ fn a_deletion_with_an_invalid_configuration_can_be_repaired() {
                 message: "Unclosed block.".to_owned(),
                 inputs: Some(inputs.to_owned()),
                 reason: Reason::InvalidConfiguration,
+                is_destroy_prevented: false,
                 until: at(1500),
             });
         }

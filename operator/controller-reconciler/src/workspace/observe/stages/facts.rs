@@ -6,6 +6,7 @@ use ashlar_api::{DriftMode, Mode, Operation, PlanStatus, Reason, Workspace, Work
 use ashlar_controller_model::{
     addresses::split_addresses,
     binding,
+    bookkeeping::Bookkeeping,
     change_set::{self, DELETE},
     inputs::InputError,
     operation::operation_inputs,
@@ -13,6 +14,7 @@ use ashlar_controller_model::{
     result::RunError,
     run_state::Run,
 };
+use ashlar_status::released_text;
 
 use super::{contents::Resolved, tracking::Tracked};
 use crate::{
@@ -196,11 +198,15 @@ fn failed_before_restart(observation: &Observation, memo: &Memo) -> bool {
 
 fn observe_failure(status: &WorkspaceStatus) -> Option<Failure> {
     let failure = status.last_failure.as_ref()?;
+    let is_destroy_prevented = Bookkeeping::read(status).is_destroy_prevented
+        || released_text::prevented_destroy::matches(&failure.message);
+
     Some(Failure {
         // A newer version may have recorded a reason that this one does not know.
         reason: Reason::parse(&failure.reason).unwrap_or(Reason::PlanFailed),
         message: failure.message.clone(),
         inputs: Some(failure.inputs.clone()).filter(|digest| !digest.is_empty()),
+        is_destroy_prevented,
         until: status.next_run_at.as_ref()?.0,
     })
 }

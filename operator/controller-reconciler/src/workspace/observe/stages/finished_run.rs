@@ -5,7 +5,7 @@ use ashlar_api::{Reason, WorkspaceStatus};
 use crate::workspace::{
     observe::{backend, continuation, drift, replica},
     read::Subject,
-    status::{applied, run_result::merge_result},
+    status::{applied, outdated_crd, run_result::merge_result},
 };
 
 pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
@@ -45,5 +45,7 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
                 _ => workspace.metadata.deletion_timestamp.is_some(),
             });
     }
+
+    outdated_crd::end_with_failure(&mut status, workspace);
     status
 }

@@ -155,6 +155,6 @@ fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved
             missing_repository: resolved.missing_repository.as_deref(),
             modules: resolution.current.is_ok().then_some(modules),
         };
-        status.warnings = warnings::find(&subject.workspace.spec, status, &facts);
+        warnings::find(&subject.workspace.spec, status, &facts).store(status);
     }
 }

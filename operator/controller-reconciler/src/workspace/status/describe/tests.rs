@@ -59,6 +59,7 @@ fn backoff(observed: &mut Observation, reason: Reason, message: &str) {
         reason,
         message: message.to_owned(),
         inputs: Some("i1".to_owned()),
+        is_destroy_prevented: false,
         until: Timestamp::MAX,
     });
 }
@@ -417,12 +418,16 @@ fn the_commands_in_conditions_name_the_workspace() {
 
 #[test]
 fn unreadable_outputs_are_not_reported_as_a_wrong_reference() {
-    for (problem, has_advice) in [
-        (crate::resolve::outputs::UNREADABLE, false),
-        ("has no output \"id\", or it is null.", true),
-    ] {
+    let workspace = crate::cluster::index::ObjectKey::new("Workspace", "team", "net");
+    let unreadable = InputError::UnreadableOutputs {
+        workspace: Box::new(workspace.clone()),
+        message: "It failed.".to_owned(),
+    };
+    let absent = InputError::missing_from(workspace, "It failed.".to_owned());
+
+    for (error, has_advice) in [(unreadable, false), (absent, true)] {
         let mut observed = pending();
-        observed.inputs = Some(Err(InputError::Missing(format!("Workspace team/net {problem}"))));
+        observed.inputs = Some(Err(error));
         let message = ready_message(&observed);
         assert_eq!(message.contains("correct the reference"), has_advice, "{message}");
     }

@@ -122,6 +122,14 @@ async fn a_namesake_from_a_long_sync_still_counts_after_the_next_sync() {
     assert_contains(prune(&fixture).await, MOVED);
     fixture.api.patch(APPLICATION, &started(0));
     assert_contains(outcome(&fixture).await, MOVED);
+
+    fixture.reword_status();
+    assert_contains(outcome(&fixture).await, MOVED);
+    fixture.drop_bookkeeping();
+    assert_contains(outcome(&fixture).await, MOVED);
+    fixture.reword_status();
+    fixture.drop_bookkeeping();
+    assert_contains(outcome(&fixture).await, MOVED);
 }
 
 #[tokio::test]

@@ -198,6 +198,23 @@ async fn a_server_side_apply_in_the_second_of_the_last_one_does_not_resume() {
 }
 
 #[tokio::test]
+async fn a_replacement_restores_the_record_whatever_the_condition_says() {
+    // An earlier release stored the record only in the condition.
+    for edit in [Fixture::reword_status, Fixture::drop_bookkeeping] {
+        let fixture = suspended().await;
+        edit(&fixture);
+        write(
+            &fixture,
+            SYNC,
+            11,
+            &json!({RECORD: null, MARKER: null, "suspend": null}),
+        );
+
+        assert_eq!(field(&fixture).await, Some(true));
+    }
+}
+
+#[tokio::test]
 async fn a_marker_that_was_exported_to_git_is_left_unchanged_and_does_not_prevent_a_resume() {
     for resume in [json!({"suspend": null}), json!({RECORD: null, "suspend": null})] {
         let fixture = suspended().await;
