@@ -221,6 +221,9 @@ pub(super) struct Options {
     /// Store the module in the second repository.
     #[arg(long)]
     pub(super) other_repository: bool,
+    /// Follow the default branch without naming it.
+    #[arg(long)]
+    pub(super) no_ref: bool,
     /// The sync wave.
     #[arg(long, default_value_t = 0)]
     pub(super) wave: u8,

@@ -152,7 +152,7 @@ fn spec(setup: &Setup, name: &str, site: &Site) -> Value {
     let approval = if options.manual { "Manual" } else { "Auto" };
     let deletion = if options.retain { "Retain" } else { "Destroy" };
     let mut spec = json!({
-        "source": {"git": {"url": url, "ref": {"branch": "main"}, "interval": "24h"}, "path": name},
+        "source": {"git": {"url": url, "interval": "24h"}, "path": name},
         "variables": variables,
         "env": [
             credential("KILN_DIR", "directory"),
@@ -166,6 +166,9 @@ fn spec(setup: &Setup, name: &str, site: &Site) -> Value {
         "interval": "24h",
         "retryInterval": "1h",
     });
+    if !options.no_ref {
+        spec["source"]["git"]["ref"] = json!({"branch": "main"});
+    }
     if stack.suffix != stack.workspace {
         spec["state"]["secretSuffix"] = json!(stack.suffix);
     }

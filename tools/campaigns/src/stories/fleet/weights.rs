@@ -243,6 +243,7 @@ fn flags(random: &mut Random<Topic>, now: &Situation) -> String {
             percent(Topic::Keys, 60, percent(Topic::Prune, 40, 15)),
         ),
         ("--other-repository", 12),
+        ("--no-ref", 30),
         ("--job", if has_job { 0 } else { percent(Topic::Jobs, 40, 0) }),
         ("--account", percent(Topic::Prune, 55, 10)),
     ];

@@ -88,13 +88,16 @@ impl line::Event for Event {}
 /// Only the replay takes a detour. `wait` is the time that passes in the middle of it.
 #[derive(Clone, Copy, Debug, PartialEq, Subcommand)]
 pub(super) enum Detour {
-    /// Merge a pull request and revert it, while the Workspace's window is closed.
+    /// Merge a pull request and revert it, while the Workspace's window is closed or its apply is queued.
     Revert {
         #[command(flatten)]
         edit: Edit,
         /// Approve the preview before the merge.
         #[arg(long)]
         approve: bool,
+        /// Fill the apply queue instead of closing the window. No webhook announces the revert.
+        #[arg(long, conflicts_with = "wait")]
+        queued: bool,
         #[arg(long)]
         wait: Option<Span>,
     },

@@ -5,6 +5,7 @@ mod detour;
 mod host;
 mod inspect;
 mod login;
+mod queue;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -111,8 +111,16 @@ impl Setup {
     /// Excludes the detours with which a user would grant something.
     fn take_detour(&mut self, detour: Detour) -> Option<bool> {
         Some(match detour {
-            Detour::Revert { edit, approve, .. } => {
+            Detour::Revert {
+                edit,
+                approve,
+                queued,
+                ..
+            } => {
                 edited(&self.main, edit)?;
+                if queued && !self.can_revert_in_queue(edit) {
+                    return None;
+                }
                 self.reverted = Some(edit);
                 // A user who approves a plan withdraws their rejection of it.
                 self.is_active(edit.stack) && !(approve && self.rejected.contains(&edit.stack))
@@ -140,6 +148,13 @@ impl Setup {
 
     fn is_declared(&self, stack: Stack) -> bool {
         self.options.stacks().contains(&stack) && !self.deleted.contains(&stack)
+    }
+
+    /// The operator checks the source before a deletion and before it uses a preview's approval. It rightly applies any
+    /// other queued change. The Workspaces that fill the queue must also be allowed to destroy their objects.
+    fn can_revert_in_queue(&self, edit: Edit) -> bool {
+        let deletes = edit.verb == Verb::Remove && matches!(edit.part, Part::Db | Part::Web);
+        (deletes || self.manual.contains(&edit.stack)) && !self.denies_deletions
     }
 
     /// Whether the stack's objects should match the default branch.

@@ -101,6 +101,7 @@ impl generator::Weights for Weights {
             (Logins, 2 + delay, "rotate"),
 
             (Work, 3 + when(!setup.manual.is_empty() && setup.reverted.is_none(), 30), "revert EDIT --approve|--approve|--approve| WAIT"),
+            (Work, 1 + when(!setup.manual.is_empty(), 3), "revert EDIT --approve|--approve| --queued"),
             (Work, 3 + boost, "retarget NUMBER WAIT"),
             (Work, 3 + boost, "reroute NUMBER WAIT"),
             (Work, 3 + boost, "reopen NUMBER --wait=2d|--wait=2d|--wait=100d|"),

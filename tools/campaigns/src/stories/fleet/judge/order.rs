@@ -67,6 +67,13 @@ mod tests {
     }
 
     #[test]
+    fn the_default_branch_counts_with_or_without_its_name() {
+        let committed =
+            "add net --no-ref: create net; add app net: create app net; commit net app; reconcile app";
+        breaks(18, FIRST, &format!("{committed}: update app net, update net"));
+    }
+
+    #[test]
     fn an_earlier_commit_of_an_indirect_dependency_counts_but_another_repository_does_not() {
         let chain =
             "add net: create net; add db net --other-repository: create db net; add app db: create app db";

@@ -10,7 +10,7 @@ use super::Play;
 use crate::stories::api::{list, text};
 use crate::stories::mixed::event::{CautiousMode, Detour, Edit, Span, Stack};
 use crate::stories::mixed::manifest;
-use crate::stories::mixed::setup::{Setup, edited};
+use crate::stories::mixed::setup::{Setup, Tree, edited};
 
 /// The story's number for the pull request of a `revert`.
 const TEMPORARY: usize = 0;
@@ -18,7 +18,15 @@ const TEMPORARY: usize = 0;
 impl Play<'_> {
     pub(super) fn take_detour(&mut self, detour: Detour, setup: &Setup) -> Result<()> {
         match detour {
-            Detour::Revert { edit, approve, wait } => self.merge_and_revert(edit, approve, wait, setup),
+            Detour::Revert {
+                edit,
+                approve,
+                queued: true,
+                ..
+            } => self.revert_in_queue(edit, approve, setup),
+            Detour::Revert {
+                edit, approve, wait, ..
+            } => self.merge_and_revert(edit, approve, wait, setup),
             Detour::Retarget { number, wait } => {
                 self.divert(number, "docs", wait)?;
                 self.retarget(self.numbers[&number], &self.default_branch.clone())?;
@@ -74,13 +82,7 @@ impl Play<'_> {
         if is_open {
             self.edit(edit.stack, &manifest::closed_window())?;
         }
-        let number = self.open(&setup.main, &head, false)?;
-        self.numbers.insert(TEMPORARY, number);
-        self.settle()?;
-        if approve && self.view.plans.contains_key(&(edit.stack, Some(TEMPORARY))) {
-            self.decide("approve", edit.stack, Some(TEMPORARY))?;
-        }
-        self.numbers.remove(&TEMPORARY);
+        let number = self.open_temporary(&setup.main, &head, approve.then_some(edit.stack))?;
         self.merge(number, false)?;
         self.pause(wait)?;
         self.commit(&head, &setup.main)?;
@@ -89,6 +91,35 @@ impl Play<'_> {
             self.edit(edit.stack, &manifest::open_window())?;
         }
         Ok(())
+    }
+
+    fn revert_in_queue(&mut self, edit: Edit, approve: bool, setup: &Setup) -> Result<()> {
+        let head = edited(&setup.main, edit).context("the edit does not apply")?;
+        let number = self.open_temporary(&setup.main, &head, approve.then_some(edit.stack))?;
+
+        let queue = self.fill_apply_queue(edit.stack)?;
+        self.merge(number, false)?;
+        self.wait_in_queue()?;
+
+        let files = manifest::changed_files(&head, &setup.main);
+        self.commit_files(&self.default_branch, &self.default_branch, &files)?;
+        self.empty_apply_queue(&queue)?;
+        self.request_fetch()
+    }
+
+    /// Opens the pull request of a `revert`, and approves the preview of the stack `approved`. Returns the host's number.
+    fn open_temporary(&mut self, main: &Tree, head: &Tree, approved: Option<Stack>) -> Result<u64> {
+        let number = self.open(main, head, false)?;
+        self.numbers.insert(TEMPORARY, number);
+        self.settle()?;
+
+        if let Some(stack) = approved
+            && self.view.plans.contains_key(&(stack, Some(TEMPORARY)))
+        {
+            self.decide("approve", stack, Some(TEMPORARY))?;
+        }
+        self.numbers.remove(&TEMPORARY);
+        Ok(number)
     }
 
     /// Retargets a pull request to a new branch, which it returns. The head commit could still be merged into the
