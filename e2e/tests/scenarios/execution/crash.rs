@@ -68,6 +68,7 @@ fn a_killed_operators_run_is_recovered_without_duplicates() -> Result<()> {
     let uncertain = json!([{"address": "kiln_pot.slow", "action": "create"}]);
     assert_eq!(workspace["status"]["run"]["uncertain"], uncertain);
     assert_eq!(condition(&workspace, "Ready").as_deref(), Some("False"));
+    assert_eq!(condition(&workspace, "Applied").as_deref(), Some("False"));
     assert_eq!(workspace["status"]["failures"], 1);
     eventually("the metrics report the takeover and the uncertain change", || {
         let metrics = ashlar_e2e::scrape(&address)?;

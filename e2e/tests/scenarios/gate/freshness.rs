@@ -1,16 +1,19 @@
 //! Edits and Operations meet the latest commit, and a destroy does not wait for it.
 
-use std::fs;
+use std::{fs, thread, time::Duration};
 
 use anyhow::Result;
-use ashlar_e2e::{message, reason};
-use serde_json::json;
+use ashlar_e2e::{eventually, message, reason};
+use serde_json::{Value, json};
 
 use crate::{
-    kiln::NAME,
+    kiln::{self, NAME},
     team::assert_fails,
     workspaces::unattended::{Unattended, pot, pots, ready},
 };
+
+/// Exceeds the time in the queue after which the operator checks the source again.
+const LONG_WAIT: Duration = Duration::from_secs(6);
 
 fn set_reachable(app: &Unattended, is_reachable: bool) -> Result<()> {
     let mut paths = ["git/pots.git", "git/away.git"].map(|path| app.hosts.path(path));
@@ -66,6 +69,42 @@ fn a_deletion_that_is_reverted_during_a_freeze_is_not_applied() -> Result<()> {
     app.team.set_policy(json!({"freeze": false}))?;
     app.settled(|status| status["plan"]["standing"] != "Pending")?;
     assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    Ok(())
+}
+
+// Guards: guarantee edits-use-the-latest-commit
+#[test]
+fn a_queued_deletion_is_applied_only_if_the_branch_still_has_it() -> Result<()> {
+    let app = Unattended::start_with("queued", &["concurrency.apply=1"], &pots("a b"), json!({}))?;
+    let namespace = app.namespace();
+
+    for (blocker, is_reverted) in [("first", true), ("second", false)] {
+        // Another Workspace takes the only slot.
+        namespace
+            .world
+            .faults(&json!([{"op": "create", "block": true}]))?;
+        let manifest = kiln::workspace(namespace, &pots(blocker), json!({"approval": {"policy": "Auto"}}));
+        let mut manifest: Value = serde_json::from_str(&manifest)?;
+        manifest["metadata"]["name"] = blocker.into();
+        namespace.apply(&manifest.to_string())?;
+        eventually("the queue is full", || {
+            Ok(namespace.world.count("blocked", "create", blocker)? == 1)
+        })?;
+
+        app.commit(&pots("a"))?;
+        namespace.request(NAME, blocker)?;
+        namespace.wait(NAME, "the deletion is planned", |workspace| {
+            (workspace["status"]["plan"]["standing"] == "Pending").then_some(())
+        })?;
+        if is_reverted {
+            app.commit(&pots("a b"))?;
+        }
+        thread::sleep(LONG_WAIT);
+        namespace.world.faults(&json!([]))?;
+
+        app.settled(|status| status["plan"]["standing"] != "Pending")?;
+        assert_eq!(app.objects()?.contains("pot-b-1"), is_reverted);
+    }
     Ok(())
 }
 

@@ -100,6 +100,44 @@ fn one_commit_is_applied_in_order_whichever_workspace_polls_first() -> Result<()
     Ok(())
 }
 
+// Guards: guarantee a-commit-is-applied-in-dependency-order
+#[test]
+fn the_default_branch_is_ordered_with_or_without_its_name_and_another_branch_is_not() -> Result<()> {
+    let fleet = Fleet::start("default-branch", &[])?;
+    let hosts = Hosts::start()?;
+    let names = ["net", "db", "app", "canary"];
+    let commit = |glaze: &str| {
+        let paths = names.map(|name| format!("{name}/main.tf"));
+        let modules = names.map(|name| format!("{PROVIDERS}{}", pot(name, &format!("glaze = \"{glaze}\""))));
+        let files = paths.iter().zip(&modules).map(|(path, text)| (&**path, &**text));
+        hosts.commit("all", &files.collect::<Vec<_>>())
+    };
+    let move_next = |commit: &str| hosts.write("git/all.git/refs/heads/next", &format!("{commit}\n"));
+    move_next(&commit("red")?)?;
+
+    let url = format!("http://{}/git/all.git", hosts.address("http"));
+    for (name, reference, dependencies) in [
+        ("net", json!(null), json!([])),
+        ("db", json!({"branch": "main"}), json!([{"name": "net"}])),
+        ("app", json!(null), json!([{"name": "db"}])),
+        ("canary", json!({"branch": "next"}), json!([{"name": "net"}])),
+    ] {
+        let source = json!({"git": {"url": url, "ref": reference, "interval": "1h"}, "path": name});
+        fleet.create(name, "", json!({"source": source, "dependsOn": dependencies}))?;
+    }
+
+    move_next(&commit("green")?)?;
+    commit("blue")?;
+    for (name, expected) in [("canary", "canary"), ("app", "canary net db app")] {
+        fleet.namespace.request(name, "now")?;
+        eventually("the object is updated", || {
+            Ok(fleet.calls("update", "key")?.contains(name))
+        })?;
+        assert_eq!(fleet.calls("update", "key")?, expected);
+    }
+    Ok(())
+}
+
 #[test]
 fn the_bottom_of_a_diamond_applies_once_and_does_not_wait_for_an_unaffected_suspended_side() -> Result<()> {
     let (fleet, hosts) = (Fleet::start("diamond", &[])?, Hosts::start()?);
