@@ -227,6 +227,76 @@ spec:
           status:
             description: Progress and result of the run. It contains no sensitive values.
             properties:
+              checks:
+                description: >-
+                  Results of the plan's checks. An apply has those with which it passed the gate,
+                  and a plan has the latest ones. Absent if no rule needs a check.
+                items:
+                  description: The result of one rule's check.
+                  properties:
+                    effect:
+                      description: "Effect of the rule: `Deny`, `RequireApproval` or `Warn`."
+                      enum:
+                      - Deny
+                      - RequireApproval
+                      - Warn
+                      type: string
+                    masked:
+                      description: Changed attributes that the check could not see.
+                      properties:
+                        attributes:
+                          description: The first 10 attributes, such as `aws_s3_bucket_acl.logs.acl`.
+                          items:
+                            type: string
+                          type: array
+                        count:
+                          description: Number of attributes.
+                          format: int64
+                          type: integer
+                      required:
+                      - attributes
+                      - count
+                      type: object
+                    message:
+                      description: Describes the phase. It never contains the check's output.
+                      type: string
+                    output:
+                      description: >-
+                        The Plan object with the check's redacted output, which may have been pruned.
+                        Absent if there is none.
+                      properties:
+                        checksum:
+                          description: SHA-256 checksum of their content. `kubectl ashlar plan` verifies it.
+                          type: string
+                        name:
+                          description: Name of the Plan. Any further parts are named `NAME-2`, `NAME-3` and so on.
+                          type: string
+                        parts:
+                          description: Number of Plan objects.
+                          format: int32
+                          type: integer
+                      required:
+                      - checksum
+                      - name
+                      - parts
+                      type: object
+                    phase:
+                      description: "`Passed`, `Matched`, `Inconclusive` or `Pending`. It remains `Pending` if the plan is replaced before the check ends."
+                      enum:
+                      - Pending
+                      - Passed
+                      - Matched
+                      - Inconclusive
+                      type: string
+                    rule:
+                      description: The rule, as `POLICY/RULE`.
+                      type: string
+                  required:
+                  - message
+                  - phase
+                  - rule
+                  type: object
+                type: array
               diagnostics:
                 description: First 20 errors and warnings.
                 items:

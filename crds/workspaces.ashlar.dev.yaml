@@ -2311,7 +2311,8 @@ spec:
                   deleted Workspace, and `AwaitingPrune` while the Workspace cannot be ready until its
                   own Argo CD Application prunes the owner of a state. `Suspended` is true during a
                   suspension that a sync cannot end, and says who requested it and why.
-                  `ActionsUnsafe` is present while an Argo CD action could change a variable.
+                  `ActionsUnsafe` is present while an Argo CD action could change a variable, and
+                  `OutdatedCRD` while the installed CRD drops status fields.
                 items:
                   description: >-
                     Condition contains details for one aspect of the current state of this API
@@ -2543,6 +2544,11 @@ spec:
                 required:
                 - digest
                 type: object
+              internal:
+                description: >-
+                  Facts that the operator records for its own later use. The format has a
+                  version, and can change in any release.
+                x-kubernetes-preserve-unknown-fields: true
               invoked:
                 description: >-
                   The `spec.plan.invoke` list whose apply last started. The same list is not
