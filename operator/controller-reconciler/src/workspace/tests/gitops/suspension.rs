@@ -97,10 +97,8 @@ async fn field(fixture: &Fixture) -> Option<bool> {
         return None;
     }
     let ready = fixture.held().await;
-    assert_contains(
-        ready.clone(),
-        &format!("/Suspended: The Workspace was suspended {WHO}."),
-    );
+    assert_contains(fixture.ready(), "/Suspended");
+    assert_contains(ready.clone(), &format!("The Workspace was suspended {WHO}."));
     assert_contains(ready, "`kubectl ashlar resume app -n team`");
     assert_eq!(annotations[RECORD], WHO);
     Some(object["spec"]["suspend"].as_bool().unwrap())
