@@ -5,12 +5,48 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, api::ObjectMeta};
 use serde::{Deserialize, Serialize};
 
+/// How a change was proposed. A run's request stores it as the number of the pull request.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(from = "i64", into = "i64")]
+pub enum ChangeKind {
+    PullRequest { number: i64 },
+}
+
+impl From<i64> for ChangeKind {
+    fn from(number: i64) -> Self {
+        Self::PullRequest { number }
+    }
+}
+
+impl From<ChangeKind> for i64 {
+    fn from(ChangeKind::PullRequest { number }: ChangeKind) -> Self {
+        number
+    }
+}
+
+impl ChangeKind {
+    /// The number that the review of the plan shows.
+    pub fn pull_request(self) -> Option<i64> {
+        match self {
+            Self::PullRequest { number } => Some(number),
+        }
+    }
+
+    /// The label that selects the Runs, Plans and Jobs of one change.
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::PullRequest { .. } => PULL_REQUEST_LABEL,
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PreviewInfo {
-    /// The name and UID of the PullRequest.
+    /// The name and UID of the object that represents the proposed change.
     pub name: String,
     pub uid: String,
-    pub number: i64,
+    #[serde(rename = "number")]
+    pub kind: ChangeKind,
     /// The Workspace's own ServiceAccount, which the digest covers. The run may use another.
     pub workspace_account: Option<String>,
     /// Whether the code must get only what was given to previews explicitly.
@@ -18,16 +54,19 @@ pub struct PreviewInfo {
 }
 
 impl PreviewInfo {
-    /// Makes the PullRequest the owner of an object, so that it does not count as one of the Workspace's.
+    /// Makes the change the owner of an object, so that it does not count as one of the Workspace's.
     pub fn adopt(&self, metadata: &mut ObjectMeta) {
-        metadata.labels = Some([(PULL_REQUEST_LABEL.to_owned(), self.uid.clone())].into());
+        metadata.labels = Some([(self.kind.label().to_owned(), self.uid.clone())].into());
         metadata.owner_references = Some(vec![self.owner_reference()]);
     }
 
     pub fn owner_reference(&self) -> OwnerReference {
+        let kind = match self.kind {
+            ChangeKind::PullRequest { .. } => PullRequest::kind(&()),
+        };
         OwnerReference {
             api_version: PullRequest::api_version(&()).into_owned(),
-            kind: PullRequest::kind(&()).into_owned(),
+            kind: kind.into_owned(),
             name: self.name.clone(),
             uid: self.uid.clone(),
             ..OwnerReference::default()

@@ -71,6 +71,8 @@ pub struct LoadedFiles {
     pub bundle: Bundle,
     /// Comparable with `status.source.configDigest`.
     pub config_digest: String,
+    /// Whether the configuration has errors. Its paths are then unknown, so `bundle` and the digest cover the whole source.
+    pub has_errors: bool,
 }
 
 /// A Secret with credentials for a source or module host.

@@ -83,6 +83,43 @@ pub(crate) fn track_requesters(
     }
 }
 
+/// Who wrote a pending plan.
+pub(crate) struct Authorship {
+    pub(crate) authors: Authors,
+    /// Whether the Workspace records its authors.
+    pub(crate) is_recorded: bool,
+}
+
+pub(crate) fn of_own_plan(
+    workspace: &Workspace,
+    status: &WorkspaceStatus,
+    automation_users: &[String],
+) -> Authorship {
+    Authorship {
+        authors: authors(workspace, status, automation_users),
+        is_recorded: status.authorship.is_some(),
+    }
+}
+
+/// A merge changes the source, and the cluster does not record who wrote that change.
+pub(crate) fn after_merge(workspace: &Workspace, status: &WorkspaceStatus) -> Authorship {
+    Authorship {
+        authors: Authors {
+            known: known_authors(workspace, status).cloned().collect(),
+            complete: false,
+        },
+        is_recorded: author(workspace).is_some(),
+    }
+}
+
+fn known_authors<'a>(
+    workspace: &'a Workspace,
+    status: &'a WorkspaceStatus,
+) -> impl Iterator<Item = &'a String> {
+    let earlier = status.authorship.iter().flat_map(|tracked| &tracked.authors);
+    earlier.chain(&status.requesters).chain(author(workspace))
+}
+
 /// An entry of `automation_users` can end in `*`.
 pub(crate) fn authors(
     workspace: &Workspace,
@@ -97,18 +134,13 @@ pub(crate) fn authors(
         };
     }
     let tracked = status.authorship.as_ref();
-    let earlier = tracked.iter().flat_map(|tracked| &tracked.authors);
     let digest = status.plan.as_ref().map(|plan| &plan.digest);
     // A rotated Secret adds no author to a plan that it leaves unchanged.
     let is_attributed = |tracked: &AuthorshipStatus| {
         !tracked.incomplete || (digest.is_some() && tracked.attributed_plan.as_ref() == digest)
     };
     Authors {
-        known: earlier
-            .chain(&status.requesters)
-            .chain(author(workspace))
-            .cloned()
-            .collect(),
+        known: known_authors(workspace, status).cloned().collect(),
         // The API server does not record who deletes an object.
         complete: tracked.is_some_and(is_attributed)
             && status.requesters.len() < MAX_REQUESTERS

@@ -6,20 +6,22 @@ pub(crate) mod attribution;
 pub(crate) mod authorship;
 pub mod checks;
 pub(crate) mod merge_progress;
+pub(crate) mod pending_plan;
 pub(crate) mod pull_requests;
 pub(crate) mod rejected_previews;
 
 use ashlar_api::{
     ApplyWindow, Approval, ApprovalDecision, ApprovalRequirement, CheckResult, PlanKind, PlanPolicySpec,
-    PlanStatus, Reason, RuleEffect, RuleResult, Standing, Workspace, WorkspaceStatus,
+    Reason, RuleEffect, RuleResult, Workspace, WorkspaceStatus,
 };
-use ashlar_controller_model::{policies::Policies, rules_mac};
+use ashlar_controller_model::policies::Policies;
 use ashlar_policy::{Authors, Closure, Review, Rules, closure, covers};
-use ashlar_store::kube::WorkspaceKeys;
 use jiff::{SignedDuration, Timestamp};
 
 use self::{
+    authorship::Authorship,
     checks::RequiredCheck,
+    pending_plan::{PendingPlan, ReportedResults},
     pull_requests::{ForeignMerge, HostApproval, MergedRequests},
 };
 
@@ -109,11 +111,12 @@ pub struct Admission {
 
 #[derive(Clone, Copy)]
 pub(crate) struct Subject<'a> {
-    pub(crate) admission: &'a Admission,
     pub(crate) workspace: &'a Workspace,
     /// Includes the result of a run that has just finished.
     pub(crate) status: &'a WorkspaceStatus,
-    pub(crate) keys: &'a WorkspaceKeys,
+    pub(crate) plan: Option<PendingPlan<'a>>,
+    pub(crate) results: ReportedResults<'a>,
+    pub(crate) authorship: &'a Authorship,
     /// When a user last rejected one of the plan's changes, in this plan or in an earlier one.
     pub(crate) rejected_at: Option<Timestamp>,
     pub(crate) merged: &'a MergedRequests,
@@ -136,8 +139,7 @@ pub(crate) fn find(
         &subject.workspace.spec.approval,
     );
     let mut findings = pauses(subject, covering.as_deref().unwrap_or_default());
-    let plan = subject.status.plan.as_ref();
-    let Some(plan) = plan.filter(|plan| plan.standing == Standing::Pending) else {
+    let Some(plan) = subject.plan else {
         return (rules, findings);
     };
     let mut recheck_at = Vec::from_iter(findings.closures.iter().map(|(_, closure)| closure.recheck_at));
@@ -181,36 +183,39 @@ fn covering(policies: &Policies) -> Result<CoveringPolicies<'_>, Problem> {
 fn add_plan(
     findings: &mut Findings,
     subject: Subject<'_>,
-    plan: &PlanStatus,
+    plan: PendingPlan<'_>,
     rules: &Rules,
     reviews: Vec<Review>,
 ) {
-    let Subject {
-        workspace, status, ..
-    } = subject;
-    let Some(results) = rules_mac::verify(plan.rules.as_ref(), &plan.digest, rules, subject.keys) else {
+    let Some(results) = subject.results.verify(plan.digest, rules) else {
         findings.is_outdated = true;
         return;
     };
-    findings.rules = Vec::from_iter(results.iter().map(|result| MatchedRule {
+
+    findings.rules = Vec::from_iter(results.matches.iter().map(|result| MatchedRule {
         result: result.clone(),
         requirement: rules.requirement(result),
         is_unconditional: rules.is_unconditional(result),
     }));
-    if let Some(required) = plan.rules.as_ref().and_then(|rules| rules.checks.as_ref()) {
-        findings.checks = RequiredCheck::list(rules, required, &plan.digest);
+    if let Some(required) = results.checks {
+        findings.checks = RequiredCheck::list(rules, required, plan.digest);
     }
+
     findings.reviews = reviews_of(subject, plan, reviews);
-    findings.authors = authorship::authors(workspace, status, &subject.admission.automation_users);
-    findings.has_authorship = status.authorship.is_some();
-    if let Some(requirement) = &workspace.spec.approval.pull_request_reviews {
-        let digests = Vec::from_iter([&plan.digest].into_iter().chain(subject.continues));
-        findings.host = subject.merged.host_approval(requirement, &digests, status);
+    findings.authors = subject.authorship.authors.clone();
+    findings.has_authorship = subject.authorship.is_recorded;
+
+    if let Some(requirement) = &subject.workspace.spec.approval.pull_request_reviews {
+        let own = plan.digest.to_owned();
+        let digests = Vec::from_iter([&own].into_iter().chain(subject.continues));
+        findings.host = subject
+            .merged
+            .host_approval(requirement, &digests, subject.status);
     }
 }
 
 /// Selects the reviews of `plan`, and marks those that no longer count.
-fn reviews_of(subject: Subject<'_>, plan: &PlanStatus, mut reviews: Vec<Review>) -> Vec<Review> {
+fn reviews_of(subject: Subject<'_>, plan: PendingPlan<'_>, mut reviews: Vec<Review>) -> Vec<Review> {
     reviews.retain_mut(|review| {
         if review.spec.digest == plan.digest || subject.continues.contains(&review.spec.digest) {
             return true;

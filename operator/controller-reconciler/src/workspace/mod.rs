@@ -31,6 +31,7 @@ mod operations;
 pub mod own_writes;
 pub mod proposal;
 pub(crate) mod read;
+mod run_request;
 mod schedule;
 mod status;
 mod suspension;

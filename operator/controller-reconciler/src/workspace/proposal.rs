@@ -13,10 +13,9 @@ use ashlar_controller_model::{
     inputs::{InputError, RunInputs},
     message::format_errors,
     planned_outputs::PlannedOutputs,
-    preview::PreviewInfo,
+    preview::{ChangeKind, PreviewInfo},
     request::{
-        Cause, Configuration, FormatVersion, History, Inputs, PlanParams, PlanScope, PreviewParams,
-        ReviewContext, RunAction, RunId, RunInfo, RunKind, RunRequest, RunSettings, SourceFiles, plan_kind,
+        Cause, Configuration, Inputs, PreviewParams, RunAction, RunKind, RunRequest, SourceFiles, plan_kind,
     },
     source::{FetchRequest, LoadedFiles},
     state_record::StateRecord,
@@ -35,6 +34,7 @@ use super::{
     context::Context,
     observe::minimal_refresh,
     read::{StoredState, inputs::read_objects, read_state, state_keys},
+    run_request::{PlanSource, Requester, Work},
     schedule::Schedule,
 };
 use crate::{
@@ -74,7 +74,7 @@ pub struct ProposedSource {
     pub revision: String,
     pub is_fork: bool,
     pub preview: PreviewInfo,
-    /// The digest of the pull request's previous preview for this Workspace.
+    /// The digest of the change's previous preview for this Workspace.
     pub earlier_digest: Option<String>,
 }
 
@@ -167,6 +167,7 @@ impl<'a> Proposal<'a> {
         self.planned.check_required(spec, &self.objects)?;
         let own = resolve::run_inputs(spec, &self.objects, &self.configs, capabilities, &self.keys)?;
         let inputs_digest = resolve::digest_with(spec, &self.fetch, &change.files, &own, &self.keys);
+
         let limits = (capabilities.previews, &capabilities.jobs);
         let preview_spec = preview::spec(spec, settings, limits, change.is_fork)?;
         let service_account = preview_spec.service_account_name.clone();
@@ -175,83 +176,53 @@ impl<'a> Proposal<'a> {
         inputs
             .redactor
             .extend(&own.redactor, &visible_text(&state.stored.state, &own));
+
         let policies = context.read_policies(&self.reference.namespace).await;
+        let rules = policy::rules(&policies.map_err(Problem::unreadable)?, &spec.approval)?;
+
+        let now = ashlar_clock::now();
         let kind = plan_kind(spec.mode);
-        let plan = PlanParams {
-            scope: PlanScope {
-                kind,
-                deleting: false,
-                // A plan that invokes actions would show none of the changes.
-                invoked: spec.plan.invoke.clone(),
-                replaced: self.status.replaced.clone(),
-            },
+        let requester = Requester {
+            workspace: self.workspace,
+            reference: &self.reference,
+            status: &self.status,
+        };
+        let source = PlanSource {
             configuration: Configuration::Current(SourceFiles::Inline(change.files.bundle)),
             inputs: Inputs::Complete(inputs),
             inputs_digest: inputs_digest.clone(),
-            rules: policy::rules(&policies.map_err(Problem::unreadable)?, &spec.approval)?
-                .without_containers(),
-            defer_lock: false,
-            recheck: None,
-            check: None,
-            replaced_check_interval: None,
-            unbound_digest: None,
-            known_digests: change.earlier_digest.into_iter().collect(),
-            unapplied_plan: None,
-            latest: Default::default(),
-            minimal_refresh: minimal_refresh::permit_preview(
-                self.workspace,
-                &self.status,
-                ashlar_clock::now(),
-            ),
         };
         let mut params = PreviewParams {
-            plan,
+            plan: requester.plan(kind, source, &rules),
             bound: binding::bound_inputs(&own),
             destinations: Destinations::of(&own, &self.keys),
             current_values,
         };
-        let mut run_settings = RunSettings::of(spec);
-        if !params.unknown_variables().is_empty() {
-            (run_settings.plan.allow_deferral, params.plan.minimal_refresh) = (true, None);
+        // The actions count as invoked, because a plan that invokes them would show none of the changes.
+        params.plan.scope.invoked.clone_from(&spec.plan.invoke);
+        params.plan.known_digests.extend(change.earlier_digest);
+
+        let is_provisional = !params.unknown_variables().is_empty();
+        if !is_provisional {
+            params.plan.minimal_refresh = minimal_refresh::permit_preview(self.workspace, &self.status, now);
         }
-        let cause = Some(Cause::PullRequest.as_str().to_owned());
-        Ok(RunRequest {
-            version: FormatVersion::default(),
-            info: RunInfo {
-                id: RunId {
-                    workspace_uid: self.reference.uid.clone(),
-                    requested_at: ashlar_clock::now(),
-                },
-                workspace: self.reference.clone(),
-                generation: self.workspace.metadata.generation.unwrap_or_default(),
-                kind: RunKind::Plan(kind, Cause::PullRequest),
-                cause: cause.clone(),
-                revision: Some(change.revision.clone()),
-                inputs_digest: Some(inputs_digest),
-                precondition: None,
-                annotations: Default::default(),
-                preview: Some(change.preview),
-                is_low_priority: false,
-                attribution: None,
-            },
+
+        let cause = match change.preview.kind {
+            ChangeKind::PullRequest { .. } => Cause::PullRequest,
+        };
+        let work = Work {
+            kind: RunKind::Plan(kind, cause),
             action: RunAction::Preview(Box::new(params)),
-            settings: RunSettings {
-                keyring: state.keys.keyring,
-                file_keys: context.file_keys(&self.reference),
-                service_account,
-                ..run_settings
-            },
-            history: History {
-                is_from_flux: spec.source.source_ref.is_some(),
-                ..History::of(&self.status)
-            },
-            timeout: self.timeout(),
-            review: ReviewContext {
-                revision: Some(change.revision),
-                cause,
-                ..ReviewContext::default()
-            },
-        })
+            cause: Some(cause.as_str().to_owned()),
+            revision: Some(change.revision),
+            inputs_digest: Some(inputs_digest),
+        };
+        let mut request = requester.request(work, state.keys.keyring, now);
+        request.info.preview = Some(change.preview);
+        request.settings.file_keys = context.file_keys(&self.reference);
+        request.settings.service_account = service_account;
+        request.settings.plan.allow_deferral |= is_provisional;
+        Ok(request)
     }
 
     /// Resolves `spec` with its own ServiceAccount, so that RBAC decides which variables the preview receives.

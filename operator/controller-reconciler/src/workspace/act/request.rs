@@ -1,17 +1,16 @@
 //! Builds the run request for a decision. Pure.
 
 use ashlar_api::{
-    ApprovalMethod, Attribution, OperationType, PlanKind, PlanSettings, ReplicaPhase, RunApproval, Standing,
-    Workspace,
+    ApprovalMethod, Attribution, OperationSpec, OperationType, PlanKind, PlanSettings, ReplicaPhase,
+    RunApproval, Standing, Workspace,
 };
 use ashlar_controller_model::{
     hash::canonical,
     operation::StateOperation,
     origin,
     request::{
-        ApplyParams, BackendParams, Cause, Check, Configuration, FormatVersion, HandledAnnotations, History,
-        Inputs, LatestSource, OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition,
-        ReviewContext, RunAction, RunId, RunInfo, RunKind, RunRequest, RunSettings,
+        ApplyParams, BackendParams, Cause, Check, Configuration, History, Inputs, LatestSource,
+        OperationApplyParams, OperationPlanParams, PlanParams, Precondition, RunAction, RunKind, RunRequest,
     },
     state_record::StateRecord,
     variables::value_parts,
@@ -27,6 +26,7 @@ use crate::{
         observation::{Observation, ObservedState, task::PlanFrom},
         observe::{Observed, holds::state_edits::hold_operation, minimal_refresh, replica::settings_hash},
         obstacles::assess,
+        run_request::{PlanSource, Requester, Work},
         schedule::Schedule,
         status::state::record_started_apply,
     },
@@ -34,7 +34,7 @@ use crate::{
 
 /// Returns `None` if the decision starts no run.
 pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<RunRequest> {
-    let workspace = &observed.workspace;
+    let observation = &observed.observation;
     let kind = decision.run_kind()?;
     let action = match kind {
         RunKind::Plan(PlanKind::Operation, _) | RunKind::Apply(PlanKind::Operation) => {
@@ -42,89 +42,106 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         }
         _ => action(observed, decision)?,
     };
-    let mut settings = RunSettings {
-        keyring: observed.state_keys.keyring.clone(),
-        ..RunSettings::of(&workspace.spec)
+
+    let (inputs_digest, precondition) = precondition(observed, &action).unzip();
+    let work = Work {
+        kind,
+        action,
+        cause: cause(observed, decision),
+        revision: revision(observed, inputs_digest.as_deref()),
+        inputs_digest,
     };
-    let (mut history, mut annotations) = (history(observed, decision), observed.annotations.clone());
-    let operation = match &action {
+    let keyring = observed.state_keys.keyring.clone();
+    let mut request = requester(observed).request(work, keyring, observation.now);
+
+    request.info.precondition = precondition;
+    request.info.is_low_priority = is_low_priority(observation, decision);
+    request.info.attribution = attribution(observed, &request).non_empty().map(Box::new);
+
+    let latest = observed.status.plan.as_ref();
+    request.review.delays = assess(observation).delays(observation);
+    request.review.latest = latest.and_then(|plan| Some((plan.digest.clone(), plan.cause.clone()?)));
+
+    add_history(&mut request.history, observed, decision);
+    add_annotations(&mut request, observed);
+    adapt_to_operation(&mut request);
+    if uses_earlier_configuration(observed, &request.action)
+        && let Some(replica) = &observed.status.replica
+    {
+        request.settings.replica_location =
+            Some(replica.location.clone()).filter(|location| !location.is_empty());
+    }
+    Some(request)
+}
+
+fn requester(observed: &Observed) -> Requester<'_> {
+    Requester {
+        workspace: &observed.workspace,
+        reference: &observed.reference,
+        status: &observed.status,
+    }
+}
+
+fn operation_of(action: &RunAction) -> Option<&OperationSpec> {
+    match action {
         RunAction::PlanOperation(params) => Some(&params.operation.spec),
         RunAction::ApplyOperation(params) => Some(&params.operation.spec),
         _ => None,
-    };
-    // This run does not handle reconcile requests. The Workspace's next regular plan does.
-    if operation.is_some()
-        || matches!(
-            kind,
-            RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Replicate
-        )
-    {
-        annotations = HandledAnnotations {
-            replica_check: annotations.replica_check,
-            ..HandledAnnotations::default()
-        };
-        history.record.providers.clone_from(&observed.status.providers);
     }
-    if let Some(operation) = operation {
-        settings.plan = PlanSettings {
-            targets: operation.address.iter().cloned().collect(),
-            ..PlanSettings::default()
-        };
-        // The state may be missing or outdated. The digest binds the plan to whichever state was found.
-        history.expected_state.take_if(|_| operation.ty.restores_state());
-        // The replaced state may have changes that exist nowhere else.
-        if operation.ty == OperationType::Recover {
-            settings.retained_states = settings.retained_states.max(1);
-        }
-    }
-    let (inputs_digest, precondition) = precondition(observed, &action).unzip();
-    if uses_earlier_configuration(observed, &action)
-        && let Some(replica) = &observed.status.replica
-    {
-        settings.replica_location = Some(replica.location.clone()).filter(|location| !location.is_empty());
-    }
-    let attribution = match (kind, operation) {
+}
+
+fn attribution(observed: &Observed, request: &RunRequest) -> Attribution {
+    match (request.info.kind, operation_of(&request.action)) {
         (RunKind::Plan(..), Some(operation)) => Attribution {
             authors: vec![operation.requester.clone()],
             ..Attribution::default()
         },
-        (RunKind::Plan(kind, _), None) => attribution::of_request(workspace, &observed.status, kind),
+        (RunKind::Plan(kind, _), None) => {
+            attribution::of_request(&observed.workspace, &observed.status, kind)
+        }
         _ => Attribution::default(),
+    }
+}
+
+/// Operations and background runs leave reconcile requests and provider upgrades to the Workspace's next regular plan.
+fn add_annotations(request: &mut RunRequest, observed: &Observed) {
+    let is_background = matches!(
+        request.info.kind,
+        RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Replicate
+    );
+    if is_background || operation_of(&request.action).is_some() {
+        request
+            .info
+            .annotations
+            .replica_check
+            .clone_from(&observed.annotations.replica_check);
+        request
+            .history
+            .record
+            .providers
+            .clone_from(&observed.status.providers);
+    } else {
+        request.info.annotations = observed.annotations.clone();
+    }
+}
+
+fn adapt_to_operation(request: &mut RunRequest) {
+    let Some(operation) = operation_of(&request.action) else {
+        return;
     };
-    let reference = observed.reference.clone();
-    let cause = cause(observed, decision);
-    let revision = revision(observed, inputs_digest.as_deref());
-    let latest = observed.status.plan.as_ref();
-    Some(RunRequest {
-        review: ReviewContext {
-            revision: revision.clone(),
-            cause: cause.clone(),
-            delays: assess(&observed.observation).delays(&observed.observation),
-            latest: latest.and_then(|plan| Some((plan.digest.clone(), plan.cause.clone()?))),
-        },
-        version: FormatVersion::default(),
-        info: RunInfo {
-            id: RunId {
-                workspace_uid: reference.uid.clone(),
-                requested_at: observed.observation.now,
-            },
-            workspace: reference,
-            generation: workspace.metadata.generation.unwrap_or_default(),
-            kind,
-            cause,
-            revision,
-            inputs_digest,
-            precondition,
-            annotations,
-            preview: None,
-            attribution: attribution.non_empty().map(Box::new),
-            is_low_priority: is_low_priority(&observed.observation, decision),
-        },
-        action,
-        settings,
-        history,
-        timeout: Schedule::of(workspace).timeout,
-    })
+    request.settings.plan = PlanSettings {
+        targets: operation.address.iter().cloned().collect(),
+        ..PlanSettings::default()
+    };
+
+    // The state may be missing or outdated. The digest binds the plan to whichever state was found.
+    if operation.ty.restores_state() {
+        request.history.expected_state = None;
+    }
+    // The replaced state may have changes that exist nowhere else.
+    if operation.ty == OperationType::Recover {
+        request.settings.retained_states = request.settings.retained_states.max(1);
+    }
 }
 
 /// The input digest of a plan or apply, and what must still be true when it has the lock.
@@ -159,9 +176,9 @@ fn precondition(observed: &Observed, action: &RunAction) -> Option<(String, Prec
     Some((inputs_digest.clone(), precondition))
 }
 
-fn history(observed: &Observed, decision: &Decision) -> History {
+/// Adds what the run stores with the state.
+fn add_history(history: &mut History, observed: &Observed, decision: &Decision) {
     let (spec, status, observation) = (&observed.workspace.spec, &observed.status, &observed.observation);
-    let mut history = History::of(status);
     if let Decision::Apply { digest, kind } = decision {
         let mut started = status.clone();
         record_started_apply(&mut started, digest);
@@ -181,9 +198,7 @@ fn history(observed: &Observed, decision: &Decision) -> History {
         history.record.suspension = observation.inheritable_suspension().map(str::to_owned);
     }
     history.record.shared_with.clone_from(&observed.consents);
-    history.is_from_flux = spec.source.source_ref.is_some();
     history.is_read_only = observation.is_read_only();
-    history
 }
 
 fn approval(observation: &Observation) -> RunApproval {
@@ -308,29 +323,23 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                     Configuration::LastApplied(observation.last_applied.clone()?),
                 ),
             };
-            let scope = PlanScope {
-                kind: *kind,
-                deleting: observation.deleting,
-                invoked: status.invoked.clone(),
-                replaced: status.replaced.clone(),
-            };
             let unbound = status.plan.as_ref().filter(|plan| {
                 plan.standing == Standing::Pending
                     && plan.basis.references.is_none()
                     && plan.basis.inputs == inputs_digest
             });
+            let source = PlanSource {
+                configuration,
+                inputs: inputs()?,
+                inputs_digest,
+            };
             RunAction::Plan(Box::new(PlanParams {
                 unbound_digest: unbound.map(|plan| plan.digest.clone()),
                 known_digests: observed.known_digests.clone(),
                 unapplied_plan: status.unapplied_plans.first().map(|plan| plan.digest.clone()),
-                scope,
-                configuration,
                 latest: latest_source(observed),
                 minimal_refresh: minimal_refresh::permit(&observed.workspace, status, observation.now)
                     .filter(|_| *cause == Cause::InputsChanged && !observation.requested),
-                inputs: inputs()?,
-                inputs_digest,
-                rules: observed.rules.without_containers(),
                 defer_lock: defers_lock(observation, *cause),
                 check: check(observed).filter(|_| *cause == Cause::Interval),
                 replaced_check_interval: replaces_check(observed, *cause)
@@ -339,6 +348,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                     .reviewed_plan(observation)
                     .filter(|_| *cause == Cause::Interval)
                     .map(|plan| plan.digest.clone()),
+                ..requester(observed).plan(*kind, source, &observed.rules)
             }))
         }
         Decision::Apply { digest, .. } => RunAction::Apply(Box::new(ApplyParams {

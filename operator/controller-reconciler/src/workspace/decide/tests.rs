@@ -22,6 +22,7 @@ fn at(second: i64) -> Timestamp {
 pub(crate) fn pending() -> Observation {
     Observation {
         key: WorkspaceKey::new("app", None, "team"),
+        pull_request: None,
         now: at(1000),
         generation: 1,
         deleting: false,

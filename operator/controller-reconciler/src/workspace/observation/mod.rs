@@ -24,6 +24,8 @@ use crate::{
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Observation {
     pub(crate) key: WorkspaceKey,
+    /// Set if `plan` is the preview of this pull request, and not yet the Workspace's own plan.
+    pub(crate) pull_request: Option<i64>,
     pub(crate) now: Timestamp,
     pub(crate) generation: i64,
     pub(crate) deleting: bool,
@@ -182,6 +184,14 @@ impl Observation {
     /// A command of the kubectl plugin for this Workspace.
     pub(crate) fn command(&self, verb: &str, arguments: &[&str]) -> String {
         plugin_command(verb, &self.key, arguments)
+    }
+
+    /// A command that shows or approves the pending plan. Until the merge, it addresses a preview through its pull request.
+    pub(crate) fn plan_command(&self, verb: &str, arguments: &[&str]) -> String {
+        match self.pull_request.map(|number| number.to_string()) {
+            Some(number) => self.command(verb, &[&["--pull-request", &number], arguments].concat()),
+            None => self.command(verb, arguments),
+        }
     }
 
     pub(crate) fn inputs_digest(&self) -> Option<&str> {

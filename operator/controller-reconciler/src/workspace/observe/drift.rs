@@ -1,6 +1,6 @@
 //! When drift is checked, and when its correction is withheld. Pure.
 
-use ashlar_api::{DriftMode, PlanKind, PlanStatus, Standing, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{DriftMode, DriftStatus, PlanKind, PlanStatus, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
     ignored_drift,
     operation::OPERATION_PREFIX,
@@ -8,7 +8,10 @@ use ashlar_controller_model::{
 };
 use jiff::Timestamp;
 
-use crate::{resolve::ResolvedInputs, workspace::observation::Correction, workspace::schedule::Schedule};
+use crate::{
+    policy::pending_plan::PendingPlan, resolve::ResolvedInputs, workspace::observation::Correction,
+    workspace::schedule::Schedule,
+};
 
 pub(crate) fn mode(spec: &WorkspaceSpec) -> DriftMode {
     spec.drift_detection
@@ -36,17 +39,35 @@ pub(crate) fn correction(
         status.synced_edits = Some(inputs.edits.clone());
     }
     let has_same_edits = inputs.is_some_and(|inputs| status.synced_edits.as_ref() == Some(&inputs.edits));
-    let pending = status.plan.as_ref().filter(|plan| {
-        plan.standing == Standing::Pending && matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh)
-    });
-    let Some((plan, drift)) = pending.and_then(|plan| Some((plan, plan.drift.as_ref()?))) else {
+    let Some(plan) = PendingPlan::of(status).filter(|plan| correctable_drift(*plan).is_some()) else {
         return Correction::Allowed;
     };
-    // Without a hypothetical plan, `plantimestamp()` looks like an edit. A restored Workspace does not know its last inputs.
+
+    // A restored Workspace does not know its last inputs.
     let synced_inputs = status
         .synced_inputs
-        .get_or_insert_with(|| plan.basis.inputs.clone());
-    let is_edited = drift.accompanies_edit && *synced_inputs != plan.basis.inputs && !has_same_edits;
+        .clone()
+        .unwrap_or_else(|| plan.basis.inputs.clone());
+    let has_edits = synced_inputs != plan.basis.inputs && !has_same_edits;
+    let correction = correction_of(spec, plan, has_edits);
+
+    status.synced_inputs = Some(synced_inputs);
+    correction
+}
+
+fn correctable_drift(plan: PendingPlan<'_>) -> Option<&DriftStatus> {
+    plan.drift
+        .filter(|_| matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh))
+}
+
+/// `has_edits` is set if a user has changed the inputs since the Workspace was last in sync.
+pub(crate) fn correction_of(spec: &WorkspaceSpec, plan: PendingPlan<'_>, has_edits: bool) -> Correction {
+    let Some(drift) = correctable_drift(plan) else {
+        return Correction::Allowed;
+    };
+
+    // The plan alone does not prove an edit, because `plantimestamp()` looks like one.
+    let is_edited = drift.accompanies_edit && has_edits;
     let is_reported = mode(spec) == DriftMode::Report && drift.count > 0;
     match drift.explains_plan {
         true if is_reported || drift.count == 0 => Correction::Withheld,

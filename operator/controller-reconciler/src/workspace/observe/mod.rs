@@ -11,6 +11,7 @@ pub(super) mod freshness;
 pub(super) mod holds;
 pub(super) mod lossy_variables;
 pub(super) mod minimal_refresh;
+pub(super) mod of_preview;
 pub(super) mod ordering;
 mod protections;
 pub(super) mod replica;

@@ -178,8 +178,13 @@ pub(crate) fn observe(
             .map(|due| due.max(unlocked_at.unwrap_or(due))),
         has_untried_write: has_access && is_untried && replica.phase != ReplicaPhase::Current,
         is_unreachable: replica.phase == ReplicaPhase::Unreachable,
-        other_writer: replica.phase.holds_applies().then(|| condition(replica)),
+        other_writer: other_writer(replica),
     }
+}
+
+/// The problem, if the replica has another writer's state or lock.
+pub(crate) fn other_writer(replica: &ReplicaStatus) -> Option<Problem> {
+    replica.phase.holds_applies().then(|| condition(replica))
 }
 
 fn awaits_fetch(observed: &Observation) -> bool {

@@ -262,7 +262,7 @@ fn add_remedy(
                 false => "Review the plan and approve it.",
             }
             .to_owned(),
-            Some(observed.command("approve", &["--digest", digest])),
+            Some(observed.plan_command("approve", &["--digest", digest])),
         ),
     };
     for obstacle in obstacles.iter_mut() {

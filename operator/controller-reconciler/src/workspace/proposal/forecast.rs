@@ -3,29 +3,27 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{
-    ApprovalMethod, ChangeSet, DriftStatus, Obstacle, PlanKind, PlanStatus, PlanSummary, PreviewPlan,
-    PullRequest, PullRequestSpec, PullRequestState, RequiredChecks, RunReviews, Standing, UnappliedPlan,
-    Workspace, WorkspacePreview, WorkspaceStatus,
+    ApprovalMethod, ChangeSet, CheckResult, DriftStatus, Obstacle, PlanKind, PullRequest, PullRequestSpec,
+    PullRequestState, RunReviews, Workspace, WorkspacePreview,
 };
 use ashlar_controller_model::{
-    change_set, policies::Policies, request::plan_kind, rules_mac, time::status_time,
-    workspace_ref::WorkspaceRef,
+    change_set, policies::Policies, request::plan_kind, workspace_ref::WorkspaceRef,
 };
 use ashlar_policy::Review;
-use ashlar_store::kube::{OperatorKey, WorkspaceKeys};
 use jiff::Timestamp;
 
 use super::upstream::Upstream;
 use crate::{
-    policy::{self, pull_requests::MergedRequests, rejected_previews::PreviewDecisions},
+    policy::{
+        Admission, pending_plan::PendingPlan, pull_requests::MergedRequests,
+        rejected_previews::PreviewDecisions,
+    },
     workspace::{
-        context::{Context, Options},
-        memo::Memos,
+        context::Context,
         observation::Observation,
-        observe::holds::pending_changes,
+        observe::of_preview::{self, AssumedMerge},
         obstacles::assess,
-        read::{Decisions, Subject},
-        schedule::Schedule,
+        read::Decisions,
     },
 };
 
@@ -61,6 +59,7 @@ pub struct ForecastSubject<'a> {
 /// The facts that all previews of one Workspace share.
 pub struct ForecastFacts<'a> {
     pub workspace: &'a Workspace,
+    pub admission: &'a Admission,
     pub policies: &'a Result<Policies, String>,
     pub reviews: &'a Result<Vec<Review>, String>,
     pub upstream: &'a Result<Upstream, String>,
@@ -85,124 +84,72 @@ impl ForecastFacts<'_> {
             .await
     }
 
-    pub fn forecast(&self, context: &Context, preview: ForecastSubject<'_>) -> Forecast {
-        self.forecast_with(&context.options, &context.key, preview)
-    }
+    /// Passes the preview's plan through the gate's rules. Pure.
+    pub fn forecast(&self, preview: ForecastSubject<'_>) -> Forecast {
+        let mut observed = self.observe(&preview);
 
-    fn forecast_with(&self, options: &Options, key: &OperatorKey, preview: ForecastSubject<'_>) -> Forecast {
-        let (request, entry) = (preview.request, preview.entry);
-        let (workspace, reference) = (self.workspace, WorkspaceRef::of(self.workspace));
-        let subject = Subject {
-            schedule: Schedule::of(workspace),
-            now: self.now,
-            workspace: workspace.clone(),
-            run: None,
-            memo: Memos::default().update(workspace, None, self.now),
-            draining: false,
-            keys: key.workspace(&reference.uid),
-            capabilities: &options.capabilities,
-            admission: &options.admission,
-            reference,
-        };
-        let mut status = workspace.status.clone().unwrap_or_default();
-        let mut forecast = Forecast::default();
-        let own = status.plan.as_ref();
-        let own = own.filter(|plan| plan.kind != PlanKind::Operation);
-        if let (Some(plan), Some(own)) = (&entry.plan, own.and(pending_changes(&status))) {
-            forecast.pending = change_set::essential(&change_set::intersection(own, &plan.changes));
-        }
-        (status.plan, status.last_failure, status.continuation) = (None, None, None);
-        if let Some(plan) = &entry.plan {
-            self.insert_plan(&mut status, plan, entry, preview.drift, &subject.keys);
-        }
-        let mut observed = Observation::of_preview(&subject, status, self.decisions(request, &entry.name));
-        // The readers of a pull request may have no access to the cluster, so they are not shown the record of a suspension.
-        observed.suspension = None;
-        // Nor are they shown the names of attributes. The merged plan is checked again, presumably with the same results.
-        let mut checks = entry.checks.clone();
-        for masked in checks.iter_mut().flat_map(|check| &mut check.masked) {
-            masked.attributes.clear();
-        }
-        observed.findings.add_check_results(&checks);
-        let upstream = self.upstream.as_ref().ok();
-        observed.blocker = upstream.and_then(|upstream| upstream.blocker(preview.previews));
-        observed.is_new_to_flux = *self.is_new_to_flux == Ok(true);
-        let errors = [self.upstream.as_ref().err(), self.is_new_to_flux.as_ref().err()];
-        let error = errors.into_iter().flatten().next().cloned();
-        observed.unreadable = error.or_else(|| source_problem(workspace));
-        forecast.accepts_reviews =
+        let accepts_reviews =
             observed.approval.pull_request_reviews.is_some() && accepts_reviews(observed.clone());
-        if forecast.accepts_reviews {
+        if accepts_reviews {
             observed.findings.host.explanation = vec![Forecast::REVIEWS.to_owned()];
         }
-        forecast.obstacles = assess(&observed).to_status(&observed, None);
-        let Some(plan) = &observed.plan else {
-            return forecast;
-        };
-        for (_, changes) in &plan.held {
-            change_set::extend(&mut forecast.held, changes);
+
+        let mut held = ChangeSet::new();
+        for (_, changes) in observed.plan.iter().flat_map(|plan| &plan.held) {
+            change_set::extend(&mut held, changes);
         }
-        // Until the merge, the plan is read and approved on its pull request.
-        let show = observed.command("plan", &[]);
-        let approve = observed.command("approve", &["--digest", &plan.digest]);
-        let number = request.number.to_string();
-        let obstacles = forecast.obstacles.iter_mut();
-        let commands = obstacles.flat_map(|obstacle| &mut obstacle.commands);
-        for command in commands {
-            if *command == show {
-                *command = observed.command("plan", &["--pull-request", &number]);
-            } else if *command == approve {
-                *command =
-                    observed.command("approve", &["--pull-request", &number, "--digest", &plan.digest]);
-            }
+
+        Forecast {
+            obstacles: assess(&observed).to_status(&observed, None),
+            held,
+            pending: self.already_pending(preview.entry).unwrap_or_default(),
+            accepts_reviews,
         }
-        forecast
     }
 
-    fn insert_plan(
-        &self,
-        status: &mut WorkspaceStatus,
-        preview: &PreviewPlan,
-        entry: &WorkspacePreview,
-        drift: Option<DriftStatus>,
-        keys: &WorkspaceKeys,
-    ) {
-        let (spec, digest) = (&self.workspace.spec, &preview.digest);
-        let policies = self.policies.as_ref().ok();
-        let rules = policies.and_then(|policies| policy::rules(policies, &spec.approval).ok());
-        let checks = (!entry.checks.is_empty()).then(|| RequiredChecks {
-            rules: entry.checks.iter().map(|check| check.rule.clone()).collect(),
-            masked: None,
+    fn observe(&self, preview: &ForecastSubject<'_>) -> Observation {
+        let entry = preview.entry;
+        let plan = entry.plan.as_ref().map(|plan| PendingPlan {
+            digest: &plan.digest,
+            kind: plan_kind(self.workspace.spec.mode),
+            basis: &plan.basis,
+            changes: Some(&plan.changes),
+            drift: preview.drift.as_ref(),
         });
-        status.spent_plans.retain(|spent| spent != digest);
-        let unapplied = UnappliedPlan {
-            digest: digest.clone(),
-            changes: preview.changes.clone(),
-        };
-        status.unapplied_plans.insert(0, unapplied);
-        status.plan = Some(PlanStatus {
-            digest: digest.clone(),
-            kind: plan_kind(spec.mode),
-            standing: Standing::Pending,
-            basis: preview.basis.clone(),
-            rules: rules.map(|rules| rules_mac::sign(digest, &rules, entry.rules.clone(), checks, keys)),
-            created_at: status_time(self.now),
-            summary: PlanSummary::default(),
-            operation: None,
-            cause: None,
-            diff: None,
-            drift,
-            changes: Vec::new(),
-            truncated: false,
-            warnings: Vec::new(),
-            partial: false,
-            minimal_refresh: false,
-            invokes: Vec::new(),
-            replaced: Vec::new(),
-            deferred: Vec::new(),
-            deferred_again: false,
-            attribution: None,
+        let mut observed = of_preview::observe(AssumedMerge {
+            workspace: self.workspace,
+            pull_request: preview.request.number,
+            plan,
+            rule_results: &entry.rules,
+            check_results: &without_attribute_names(&entry.checks),
+            decisions: self.decisions(preview.request, &entry.name),
+            admission: self.admission,
+            now: self.now,
         });
+
+        if let Ok(upstream) = self.upstream {
+            observed.blocker = upstream.blocker(preview.previews);
+        }
+        observed.is_new_to_flux = *self.is_new_to_flux == Ok(true);
+
+        let read_error = self
+            .upstream
+            .as_ref()
+            .err()
+            .or(self.is_new_to_flux.as_ref().err());
+        observed.unreadable = read_error.cloned().or_else(|| source_problem(self.workspace));
+        observed
+    }
+
+    /// The changes of the preview that the Workspace's own pending plan also has.
+    fn already_pending(&self, entry: &WorkspacePreview) -> Option<ChangeSet> {
+        let own = PendingPlan::of(self.workspace.status.as_ref()?)?;
+        if own.kind == PlanKind::Operation {
+            return None;
+        }
+
+        let shared = change_set::intersection(own.changes?, &entry.plan.as_ref()?.changes);
+        Some(change_set::essential(&shared))
     }
 
     /// The decisions that would count if `request` were merged. Reviews on the Git host are read only after a merge.
@@ -229,6 +176,15 @@ impl ForecastFacts<'_> {
             merged,
         }
     }
+}
+
+/// The readers of a pull request may have no access to the cluster, so they are not shown which attributes were masked.
+fn without_attribute_names(checks: &[CheckResult]) -> Vec<CheckResult> {
+    let mut checks = checks.to_vec();
+    for masked in checks.iter_mut().flat_map(|check| &mut check.masked) {
+        masked.attributes.clear();
+    }
+    checks
 }
 
 /// Asks the rules whether the plan would pass with enough reviews on the Git host.

@@ -1,6 +1,6 @@
 //! Creates the Secret, the request and the Job of a run.
 
-use ashlar_api::{Execution, PULL_REQUEST_LABEL, Reason, WORKSPACE_LABEL};
+use ashlar_api::{Execution, Reason, WORKSPACE_LABEL};
 use ashlar_controller_model::{
     field_manager::post_params,
     job::{self, key},
@@ -109,7 +109,7 @@ impl JobExecutor {
         let info = job::encode(run);
         let mac = ByteString((self.sign)(&info.0).into_bytes());
         let owner = match &run.preview {
-            Some(preview) => (PULL_REQUEST_LABEL, &*preview.uid),
+            Some(preview) => (preview.kind.label(), &*preview.uid),
             None => (WORKSPACE_LABEL, &*run.workspace.uid),
         };
         let labels = [("app.kubernetes.io/managed-by", "ashlar"), owner];

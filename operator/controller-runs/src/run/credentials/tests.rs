@@ -96,7 +96,7 @@ async fn the_path_of_a_credential_file_is_also_valid_in_a_preview() {
     let preview = PreviewInfo {
         name: "infra-1".to_owned(),
         uid: "uid".to_owned(),
-        number: 1,
+        kind: 1.into(),
         workspace_account: None,
         is_untrusted: false,
     };

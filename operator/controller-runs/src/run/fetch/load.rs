@@ -58,6 +58,8 @@ pub(super) struct Loaded {
     pub(super) depends_on_variables: bool,
     pub(super) destroy_settings: DestroySettings,
     pub(super) reads: Reads,
+    /// Whether the configuration has errors, which the plan reports.
+    pub(super) has_errors: bool,
 }
 
 impl Loaded {
@@ -219,6 +221,7 @@ pub(super) fn load_blocking(
         selected_paths,
         pins: loader.pins,
         reads: loader.reads,
+        has_errors: diags.has_errors(),
         depends_on_variables,
     })
 }

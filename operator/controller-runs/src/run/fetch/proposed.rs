@@ -54,6 +54,7 @@ pub async fn load(
     fetcher.known().record(owner, request, source, &summary).await;
     Ok(LoadedFiles {
         config_digest: summary.config_digest,
+        has_errors: loaded.has_errors,
         bundle: loaded.bundle,
     })
 }

@@ -20,7 +20,10 @@ fn context(session: &RunSession, digest: &str, earlier: Option<&AppliedInputs>) 
     let context = &session.review;
     let earlier_cause = context.latest.clone().filter(|(latest, _)| latest == digest);
     let mut review = PlanReview::default();
-    review.pull_request = session.preview.as_ref().map(|preview| preview.number);
+    review.pull_request = session
+        .preview
+        .as_ref()
+        .and_then(|preview| preview.kind.pull_request());
     review.revision.clone_from(&context.revision);
     review.last_applied_revision = earlier.and_then(|earlier| earlier.revision.clone());
     review.cause = earlier_cause

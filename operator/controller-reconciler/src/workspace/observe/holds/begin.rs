@@ -14,6 +14,7 @@ use kube::ResourceExt;
 use sha2::{Digest, Sha256};
 
 use super::limit;
+use crate::policy::pending_plan::PendingPlan;
 
 /// What a `Cancel` Operation stops.
 #[derive(Clone, Copy, PartialEq)]
@@ -61,31 +62,41 @@ pub(super) fn changes_of<'a>(status: &'a WorkspaceStatus, digest: &str) -> Optio
 }
 
 pub(crate) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {
-    let plan = status
-        .plan
-        .as_ref()
-        .filter(|plan| plan.standing == Standing::Pending)?;
-    changes_of(status, &plan.digest)
+    PendingPlan::of(status)?.changes
 }
 
+/// The hold of the plan with this digest, if a user has rejected it.
+pub(super) fn of_rejected_plan(
+    digest: &str,
+    changes: &ChangeSet,
+    reviews: &[Review],
+    now: Timestamp,
+) -> Option<Hold> {
+    // The rejection of a preview has a hold of its own, also if the Workspace's plan has the same digest.
+    let is_counted = |review: &&Review| {
+        let is_of_preview = review.spec.pull_request.is_some();
+        review.spec.digest == digest && (!is_of_preview || review.spec.decision == ApprovalDecision::Approve)
+    };
+    let own: Vec<Review> = reviews.iter().filter(is_counted).cloned().collect();
+
+    let counted = tally(&own, &[], &Authors::default(), now);
+    let rejection = counted.rejected_by.into_iter().next()?;
+    Some(Hold {
+        user: Some(rejection.username),
+        ..new(Reason::ApprovalRejected, None, changes, rejection.time.0)
+    })
+}
+
+/// Holds the changes of the recent plans that a user has rejected.
 pub(super) fn rejections(status: &mut WorkspaceStatus, reviews: &[Review], now: Timestamp) {
-    let mut holds = Vec::new();
-    for plan in &status.unapplied_plans {
-        // The rejection of a preview has a hold of its own, also if the Workspace's plan has the same digest.
-        let is_counted = |review: &Review| {
-            review.spec.pull_request.is_none() || review.spec.decision == ApprovalDecision::Approve
-        };
-        let own = reviews
-            .iter()
-            .filter(|review| review.spec.digest == plan.digest && is_counted(review));
-        let counted = tally(&Vec::from_iter(own.cloned()), &[], &Authors::default(), now);
-        if let Some(rejection) = counted.rejected_by.into_iter().next() {
-            holds.push(Hold {
-                user: Some(rejection.username),
-                ..new(Reason::ApprovalRejected, None, &plan.changes, rejection.time.0)
-            });
-        }
-    }
+    let plans = status.unapplied_plans.iter();
+    let holds = plans
+        .filter_map(|plan| of_rejected_plan(&plan.digest, &plan.changes, reviews, now))
+        .collect();
+    add_rejections(status, holds);
+}
+
+pub(super) fn add_rejections(status: &mut WorkspaceStatus, holds: Vec<Hold>) {
     for hold in holds {
         // Approvals from before a repeated rejection do not count either.
         for earlier in &mut status.holds {

@@ -18,14 +18,14 @@ pub(crate) mod state_edits;
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{change_set, request::RunKind};
 use jiff::Timestamp;
 
 pub(crate) use self::begin::pending_changes;
 use super::stored::Stored;
 use crate::{
-    policy::pull_requests::MergedRequests,
+    policy::{Admission, pending_plan::PendingPlan, pull_requests::MergedRequests},
     workspace::read::{Decisions, Subject},
 };
 
@@ -83,8 +83,16 @@ pub(crate) fn update(
     previews::release_applied(status, &merged.progress);
     status.holds.append(&mut fresh);
     begin::after_upgrade(status, workspace, now);
-    let dismissals = previews::end(status, subject, &merged.decisions, reviews);
-    previews::hold_related(status, &merged.decisions);
+    let dismissals = previews::end(
+        status,
+        workspace,
+        subject.admission,
+        &merged.decisions,
+        reviews,
+        now,
+    );
+    let planned = changes_with_implied(PendingPlan::of(status));
+    previews::hold_related(status, &planned, &merged.decisions);
     begin::rejections(status, reviews, now);
     previews::hold_unpreviewed(status, merged, now);
     if stored.is_edited {
@@ -104,33 +112,75 @@ pub(crate) fn update(
     }
 }
 
-/// Each enforced hold that overlaps the pending plan, with the changes that they share.
-pub(crate) fn of_pending_plan<'a>(
-    spec: &WorkspaceSpec,
-    status: &'a WorkspaceStatus,
-) -> Vec<(&'a Hold, ChangeSet)> {
-    let Some(planned) = pending_changes(status).map(change_set::with_implied) else {
-        return Vec::new();
-    };
-    let safeguards = spec.approval.safeguards.unwrap_or_default();
-    let is_operation = status
-        .plan
-        .as_ref()
-        .is_some_and(|plan| plan.kind == PlanKind::Operation);
-    // An Operation changes no object, and can be the remedy for another writer.
-    let is_exempt = |hold: &Hold| is_operation && hold.reason == Reason::BackendChanged.as_str();
-    let holds = status.holds.iter();
-    let enforced = holds.filter(|hold| hold.is_enforced(safeguards) && !is_exempt(hold));
-    enforced
-        .map(|hold| (hold, change_set::intersection(&hold.changes, &planned)))
-        .filter(|(_, shared)| !shared.is_empty())
-        .collect()
+/// The holds that the Workspace would have if a preview's `plan` became its own. Only decisions of users differ from the current ones.
+pub(crate) fn after_merge(
+    workspace: &Workspace,
+    plan: Option<PendingPlan<'_>>,
+    decisions: &Decisions,
+    admission: &Admission,
+    now: Timestamp,
+) -> Vec<Hold> {
+    let mut status = workspace.status.clone().unwrap_or_default();
+    let on_previews = &decisions.merged.decisions;
+    let reviews = decisions.reviews.as_deref().unwrap_or_default();
+
+    let fresh = previews::new_holds(&status, on_previews);
+    status.holds.extend(fresh);
+    previews::end(&mut status, workspace, admission, on_previews, reviews, now);
+    previews::hold_related(&mut status, &changes_with_implied(plan), on_previews);
+
+    let rejected = plan.and_then(|plan| begin::of_rejected_plan(plan.digest, plan.changes?, reviews, now));
+    begin::add_rejections(&mut status, rejected.into_iter().collect());
+    status.holds
 }
 
-/// The time of the latest rejection whose hold overlaps the pending plan.
-pub(crate) fn rejected_at(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<Timestamp> {
-    let held = of_pending_plan(spec, status).into_iter();
-    held.filter(|(hold, _)| hold.reason == Reason::ApprovalRejected.as_str())
+fn changes_with_implied(plan: Option<PendingPlan<'_>>) -> ChangeSet {
+    let changes = plan.and_then(|plan| plan.changes);
+    changes.map(change_set::with_implied).unwrap_or_default()
+}
+
+/// Each enforced hold that overlaps the plan, with the changes that they share.
+pub(crate) fn overlapping(
+    spec: &WorkspaceSpec,
+    holds: &[Hold],
+    plan: Option<PendingPlan<'_>>,
+) -> Vec<(Hold, ChangeSet)> {
+    let Some(plan) = plan else {
+        return Vec::new();
+    };
+    let planned = changes_with_implied(Some(plan));
+    let safeguards = spec.approval.safeguards.unwrap_or_default();
+
+    let mut overlapping = Vec::new();
+    for hold in holds.iter().filter(|hold| hold.is_enforced(safeguards)) {
+        // An Operation changes no object, and can be the remedy for another writer.
+        if plan.kind == PlanKind::Operation && backend::is_backend_change(hold) {
+            continue;
+        }
+
+        let shared = change_set::intersection(&hold.changes, &planned);
+        if !shared.is_empty() {
+            overlapping.push((hold.clone(), shared));
+        }
+    }
+    overlapping
+}
+
+/// Whether a hold covers all addresses, because the affected ones are unknown.
+pub(crate) fn cover_all_addresses(holds: &[Hold]) -> bool {
+    let mut held = holds.iter().flat_map(|hold| change_set::pairs(&hold.changes));
+    held.any(|(_, address)| address == "*")
+}
+
+/// The time of the latest rejection whose hold overlaps the plan.
+pub(crate) fn rejected_at(
+    spec: &WorkspaceSpec,
+    holds: &[Hold],
+    plan: Option<PendingPlan<'_>>,
+) -> Option<Timestamp> {
+    overlapping(spec, holds, plan)
+        .into_iter()
+        .filter(|(hold, _)| hold.reason == Reason::ApprovalRejected.as_str())
         .map(|(hold, _)| hold.since.0)
         .max()
 }

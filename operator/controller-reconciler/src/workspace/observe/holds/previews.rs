@@ -5,20 +5,19 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{ApprovalRequirement, ChangeSet, Hold, Reason, Standing, WorkspaceStatus, escape_line};
+use ashlar_api::{
+    ApprovalRequirement, ChangeSet, Hold, Reason, Standing, Workspace, WorkspaceStatus, escape_line,
+};
 use ashlar_controller_model::change_set;
 use ashlar_policy::{Review, tally};
 use jiff::Timestamp;
 
 use super::begin::{self, pending_changes};
-use crate::{
-    policy::{
-        authorship,
-        merge_progress::MergeProgress,
-        pull_requests::{ForeignMerge, MergedRequests},
-        rejected_previews::{PreviewDecisions, Rejection},
-    },
-    workspace::read::Subject,
+use crate::policy::{
+    Admission, authorship,
+    merge_progress::MergeProgress,
+    pull_requests::{ForeignMerge, MergedRequests},
+    rejected_previews::{PreviewDecisions, Rejection},
 };
 
 /// The names of the PlanApprovals whose rejections have a hold.
@@ -78,12 +77,13 @@ pub(super) fn release_applied(status: &mut WorkspaceStatus, progress: &MergeProg
 /// Returns a message for each dismissal.
 pub(super) fn end(
     status: &mut WorkspaceStatus,
-    subject: &Subject<'_>,
+    workspace: &Workspace,
+    admission: &Admission,
     decisions: &PreviewDecisions,
     reviews: &[Review],
+    now: Timestamp,
 ) -> Vec<String> {
-    let workspace = &subject.workspace;
-    let authors = authorship::authors(workspace, status, &subject.admission.automation_users);
+    let authors = authorship::authors(workspace, status, &admission.automation_users);
     let requirement: [ApprovalRequirement; 1] = [workspace.spec.approval.require.clone().unwrap_or_default()];
     let (mut dismissed, mut messages) = (Vec::new(), Vec::new());
     for hold in status.holds.iter_mut().filter(|hold| hold.is_of_preview()) {
@@ -98,11 +98,7 @@ pub(super) fn end(
                 .cloned(),
         );
         let own = Vec::from_iter(dismissals.iter().filter(|review| is_by_rejecter(review)).cloned());
-        let is_met = |reviews, requirement| {
-            tally(reviews, requirement, &authors, subject.now)
-                .shortfalls
-                .is_empty()
-        };
+        let is_met = |reviews, requirement| tally(reviews, requirement, &authors, now).shortfalls.is_empty();
         let mut remaining = hold.changes.clone();
         if is_met(&dismissals, &requirement) || is_met(&own, &[ApprovalRequirement::default()]) {
             remaining.clear();
@@ -165,10 +161,9 @@ fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
 }
 
 /// Holds the changes of the pending plan that come from another preview of a rejected pull request, such as a later push.
-pub(super) fn hold_related(status: &mut WorkspaceStatus, decisions: &PreviewDecisions) {
-    let planned = pending_changes(status)
-        .map(change_set::with_implied)
-        .unwrap_or_default();
+///
+/// `planned` has the plan's changes, including the implied ones.
+pub(super) fn hold_related(status: &mut WorkspaceStatus, planned: &ChangeSet, decisions: &PreviewDecisions) {
     for rejection in &decisions.rejections {
         if !is_held(status, rejection) {
             continue;
@@ -183,7 +178,7 @@ pub(super) fn hold_related(status: &mut WorkspaceStatus, decisions: &PreviewDeci
                     && lists(changes, action, address)
             })
         };
-        let changes = change_set::filter(&rejection.related(&planned), |action, address| {
+        let changes = change_set::filter(&rejection.related(planned), |action, address| {
             !is_rejected(action, address) && !is_approved(action, address)
         });
         begin::add(

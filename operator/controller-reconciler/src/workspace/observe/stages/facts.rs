@@ -7,7 +7,7 @@ use ashlar_controller_model::{
     addresses::split_addresses,
     binding,
     bookkeeping::Bookkeeping,
-    change_set::{self, DELETE},
+    change_set::DELETE,
     inputs::InputError,
     operation::operation_inputs,
     request::{RunKind, last_applied},
@@ -19,6 +19,7 @@ use ashlar_status::released_text;
 use super::{contents::Resolved, tracking::Tracked};
 use crate::{
     cluster::dependencies,
+    policy::pending_plan::PendingPlan,
     resolve::Resolution,
     workspace::{
         memo::Memo,
@@ -51,6 +52,7 @@ pub(crate) fn collect(
     let verdict = verdict::assess(workspace, stored.record.suspension.as_deref());
     let mut observation = Observation {
         key: dependencies::key_of(workspace),
+        pull_request: None,
         now: subject.now,
         generation: metadata.generation.unwrap_or_default(),
         deleting: metadata.deletion_timestamp.is_some(),
@@ -149,11 +151,6 @@ fn observe_plan(
     references: Option<&String>,
 ) -> ObservedPlan {
     let both = plan.basis.references.as_ref().zip(references);
-    let held = holds::of_pending_plan(spec, status).into_iter();
-    let mut all_held = status
-        .holds
-        .iter()
-        .flat_map(|hold| change_set::pairs(&hold.changes));
     ObservedPlan {
         has_outdated_references: both.is_some_and(|(planned, current)| planned != current),
         digest: plan.digest.clone(),
@@ -166,8 +163,8 @@ fn observe_plan(
         has_outdated_drift: drift::is_outdated(spec, plan),
         deletes: holds::pending_changes(status).is_some_and(|changes| changes.contains_key(DELETE)),
         reverts_ignored_drift: plan.drift.as_ref().is_some_and(|drift| drift.reverts_ignored),
-        held: Vec::from_iter(held.map(|(hold, changes)| (hold.clone(), changes))),
-        has_unlimited_holds: all_held.any(|(_, address)| address == "*"),
+        held: holds::overlapping(spec, &status.holds, PendingPlan::of(status)),
+        has_unlimited_holds: holds::cover_all_addresses(&status.holds),
     }
 }
 

@@ -7,12 +7,9 @@
 //! | `requests` | Cancellations and holds | The queue of Operations |
 //! | `tracking` | The source check, drift, dependencies, authors and warnings | The findings of policies, and the annotations to handle |
 //! | `facts` | The replica | The `Observation` |
-//!
-//! `preview` runs the last three for the plan of a pull request.
 
 pub(super) mod contents;
 pub(super) mod facts;
 pub(super) mod finished_run;
-mod preview;
 pub(super) mod requests;
 pub(super) mod tracking;

@@ -8,7 +8,10 @@ use kube::ResourceExt;
 use super::contents::Resolved;
 use crate::{
     cluster::gitops::tracker,
-    policy::{self, Findings, attribution, authorship},
+    policy::{
+        self, Findings, attribution, authorship,
+        pending_plan::{PendingPlan, ReportedResults},
+    },
     workspace::{
         observation::{Correction, ObservedSource},
         observe::{
@@ -91,12 +94,17 @@ pub(crate) fn update(
                     .merged
                     .lapse_all("the source could not be checked for a revert", reviews);
             }
+            let plan = PendingPlan::of(status);
             let subject = policy::Subject {
-                admission: subject.admission,
                 workspace,
                 status,
-                keys,
-                rejected_at: holds::rejected_at(spec, status),
+                plan,
+                results: ReportedResults::InStatus {
+                    reported: status.plan.as_ref().and_then(|plan| plan.rules.as_ref()),
+                    keys,
+                },
+                authorship: &authorship::of_own_plan(workspace, status, &subject.admission.automation_users),
+                rejected_at: holds::rejected_at(spec, &status.holds, plan),
                 merged: &decisions.merged,
                 continues: &continues,
                 now: subject.now,

@@ -37,7 +37,7 @@ pub(super) fn add_advice(obstacle: &mut Obstacle, observed: &Observation) {
     }
     if denials.iter().any(|check| check.result.output.is_some()) {
         obstacle.remedy += " The denial comes from a check, whose output has the details.";
-        obstacle.commands.push(observed.command("plan", &[]));
+        obstacle.commands.push(observed.plan_command("plan", &[]));
     } else {
         obstacle.remedy += " The denial comes from a check.";
     }

@@ -1,10 +1,10 @@
 //! The forecast for pull request 7, which updates `a.db` and creates `a.b`.
 
 use ashlar_api::{
-    ApprovalDecision, CheckResult, Hold, PlanApprovalSpec, PreviewPhase, PullRequestStatus, RuleResult,
-    WorkspaceKey,
+    ApprovalDecision, Hold, PlanApprovalSpec, PreviewPhase, PreviewPlan, PullRequestStatus, RuleResult,
+    Standing, UnappliedPlan, WorkspaceKey, WorkspaceStatus,
 };
-use ashlar_controller_model::change_set::parse;
+use ashlar_controller_model::{change_set::parse, time::status_time};
 use serde_json::{Value, json};
 
 use super::*;
@@ -121,6 +121,7 @@ impl Case {
         });
         let facts = ForecastFacts {
             workspace: &self.workspace,
+            admission: &Admission::default(),
             policies: &self.policies,
             reviews: &self.reviews,
             upstream: &self.upstream,
@@ -134,7 +135,7 @@ impl Case {
             drift: self.drift.clone(),
             previews: &self.previews,
         };
-        facts.forecast_with(&Options::default(), &OperatorKey::new([1; 32]), subject)
+        facts.forecast(subject)
     }
 
     fn reasons(&self) -> Vec<String> {
