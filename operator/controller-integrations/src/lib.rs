@@ -12,6 +12,7 @@
 
 mod condition;
 pub mod notifier;
+mod preview;
 pub mod repository;
 pub mod supervisor;
 pub mod task;

@@ -2,14 +2,15 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{Reason, Repository, RepositorySpec};
+use ashlar_api::{Repository, RepositorySpec};
 use ashlar_clock::Instant;
 use ashlar_controller_model::{inputs::ObjectData, time::spec_duration};
 use ashlar_controller_reconciler::policy::Problem;
-use ashlar_githost::{Host, HostError, HostErrorKind};
+use ashlar_githost::{Host, HostError};
 use ashlar_sources::ApiClient;
 use jiff::Timestamp;
 
+use super::model::failure::host_problem;
 use crate::task::Task;
 
 /// Merges a burst of webhooks into few polls.
@@ -39,15 +40,6 @@ pub(super) struct Connection {
     pub(super) queue_problem: Option<String>,
     /// How many open pull requests are not tracked because of a limit.
     pub(super) excess: usize,
-}
-
-pub(super) fn host_problem(error: &HostError) -> Problem {
-    let reason = match error.kind {
-        HostErrorKind::Invalid => Reason::InvalidConfiguration,
-        HostErrorKind::Rejected => Reason::HostRejected,
-        _ => Reason::HostUnavailable,
-    };
-    Problem::new(reason, &error.message)
 }
 
 pub(super) fn connect(

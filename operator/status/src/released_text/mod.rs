@@ -8,5 +8,6 @@ pub mod omitted_errors;
 pub mod outdated_crd;
 pub mod plan_summary;
 pub mod prevented_destroy;
+pub mod preview_limit;
 pub mod preview_role;
 pub mod still_desired;

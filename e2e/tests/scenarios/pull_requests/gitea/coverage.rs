@@ -48,6 +48,86 @@ fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
     ])
 }
 
+/// With most of these errors, Ashlar cannot tell which paths a module reads, and fetches the whole source.
+const STACKS_WITH_ERRORS: [(&str, &str); 6] = [
+    (
+        "stacks/syntax/main.tf",
+        "locals {\n  a = file(\"../../data/a.txt\")\n",
+    ),
+    ("stacks/block/main.tf", "resorce \"terraform_data\" \"a\" {}\n"),
+    (
+        "stacks/child/main.tf",
+        "module \"m\" { source = \"../../modules/bad\" }\n",
+    ),
+    ("modules/bad/main.tf", "variable \"a\" {\n"),
+    (
+        "stacks/reference/main.tf",
+        "output \"a\" { value = var.missing }\n",
+    ),
+    ("data/a.txt", "a\n"),
+];
+
+// Guards: guarantee a-pull-requests-report-is-current
+#[test]
+fn a_workspace_with_errors_fails_only_the_pull_requests_that_could_reach_it() -> Result<()> {
+    const BROKEN: [&str; 4] = ["syntax", "block", "child", "reference"];
+
+    let bench = Bench::open()?;
+    let host = Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?;
+    let fixture = Fixture::start(&bench, "gitea-errors", host, &[])?;
+    fixture.create_repository(json!({}))?;
+
+    let mut files = Vec::from(STACKS_WITH_ERRORS.map(|(path, text)| (path.to_owned(), text.to_owned())));
+    files.extend([
+        resource("app", "a"),
+        ("README.md".to_owned(), "One.\n".to_owned()),
+    ]);
+    push(&fixture.host, "main", &files)?;
+    for name in BROKEN.into_iter().chain(["app"]) {
+        create_automatic(&fixture, name, json!({}))?;
+    }
+    for name in BROKEN {
+        fixture.namespace.wait_reason(name, "InvalidConfiguration")?;
+    }
+    wait_current(&fixture, &["app"])?;
+
+    // A conflict in a file that no Workspace could read changes nothing either.
+    let (path, text) = resource("app", "db");
+    let edits = [(&*path, Some(&*text)), ("README.md", Some("Two.\n"))];
+    let (number, head) = propose(&fixture.host, "other-stack", &edits)?;
+    fixture.wait_status(&head, StatusState::Success)?;
+    push(
+        &fixture.host,
+        "main",
+        &[("README.md".to_owned(), "Three.\n".to_owned())],
+    )?;
+    let (path, text) = resource("app", "more");
+    let head = push(&fixture.host, "other-stack", &[(path, text)])?;
+    fixture.wait_status(&head, StatusState::Success)?;
+    for name in BROKEN {
+        fixture.wait_phase(number, &head, name, "Unaffected")?;
+    }
+
+    for (reached, path) in [
+        ("syntax", "data/a.txt"),
+        ("block", "stacks/block/new.tf"),
+        ("child", "modules/bad/new.tf"),
+    ] {
+        let (number, head) = propose(&fixture.host, reached, &[(path, Some("# Changed\n"))])?;
+        for name in BROKEN {
+            let expected = if name == reached { "Failed" } else { "Unaffected" };
+            fixture.wait_phase(number, &head, name, expected)?;
+        }
+    }
+
+    let (_, head) = propose(
+        &fixture.host,
+        "repair",
+        &[("stacks/block/main.tf", Some("locals {}\n"))],
+    )?;
+    fixture.wait_status(&head, StatusState::Success).map(drop)
+}
+
 fn output(value: &str) -> String {
     format!("output \"id\" {{ value = \"{value}\" }}\n")
 }

@@ -32,7 +32,7 @@ pub(super) use self::{
     extract::{Extract, Extracts},
     tally::{affected, summarize},
 };
-use super::omissions::Omissions;
+use super::model::{decision::CommentDraft, omissions::Omissions, request::TrackedRequest};
 
 /// A longer list of destructions or outcomes follows the outliers and the commands, so that those stay on the first screen.
 const MAX_LEADING_LINES: usize = 12;
@@ -53,6 +53,27 @@ pub(super) struct Report<'a> {
     pub(super) omissions: &'a Omissions,
     /// The pull request's page in the console.
     pub(super) link: Option<&'a str>,
+}
+
+/// The comment of a pull request. Without the `extracts` and `check_outputs`, it shows no diffs and no output of checks.
+pub(super) fn render_draft(
+    draft: &CommentDraft,
+    request: &TrackedRequest,
+    extracts: &Extracts,
+    check_outputs: &CheckOutputs,
+) -> String {
+    render(&Report {
+        marker: &draft.marker,
+        namespace: request.object.metadata.namespace.as_deref().unwrap_or_default(),
+        number: request.number(),
+        status: &request.status,
+        is_detailed: draft.is_detailed,
+        extracts,
+        check_outputs,
+        forecasts: &request.forecasts,
+        omissions: &request.omissions,
+        link: draft.link.as_deref(),
+    })
 }
 
 /// Returns at most 60,000 bytes. The output of checks gets up to half of the space that the summary leaves, and diffs get the rest.

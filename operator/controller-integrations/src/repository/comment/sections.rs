@@ -15,8 +15,9 @@ use super::{
     repeats::{combine, names},
     table, tally,
 };
-use crate::repository::{
-    chain::MAX_DEPENDENTS, check_state::CheckState, entry::MAX_RULES, omissions::Omissions,
+use crate::{
+    preview::{chain::MAX_DEPENDENTS, check_state::CheckState, entry::MAX_RULES},
+    repository::model::omissions::Omissions,
 };
 
 const MAX_OMISSIONS: usize = 20;

@@ -3,8 +3,9 @@
 use ashlar_api::{PreviewPhase, WorkspacePreview};
 
 use super::markdown::{count, plain_name};
-use crate::repository::{
-    caveat::Caveat, chain::MAX_DEPENDENTS, check_state::CheckState, omissions::Omissions,
+use crate::{
+    preview::{basis::Caveat, chain::MAX_DEPENDENTS, check_state::CheckState},
+    repository::model::{omissions::Omissions, target::Following},
 };
 
 /// GitHub's limit for the description of a commit status.
@@ -19,14 +20,14 @@ const CAVEATS: [(Caveat, &str); 3] = [
 pub(in crate::repository) fn summarize(
     workspaces: Vec<&WorkspacePreview>,
     omissions: &Omissions,
-    is_followed: bool,
+    following: Following,
 ) -> String {
     let entries = affected(workspaces);
-    let nothing = match (is_followed, omissions.is_empty()) {
-        (true, true) => "No Workspace is affected",
-        (true, false) => "No previewed Workspace changes",
-        (false, true) => "No Workspace follows the target branch",
-        (false, false) => "No previewed Workspace follows the target branch",
+    let nothing = match (following, omissions.is_empty()) {
+        (Following::Target, true) => "No Workspace is affected",
+        (Following::Target, false) => "No previewed Workspace changes",
+        (Following::Others, true) => "No Workspace follows the target branch",
+        (Following::Others, false) => "No previewed Workspace follows the target branch",
     };
     let named = describe(&entries, |group| {
         let names = Vec::from_iter(group.iter().map(|entry| plain_name(&entry.name)));

@@ -3,7 +3,7 @@
 use ashlar_api::{CheckPhase, MaskedAttributes, PlanReview, PullRequestState, RuleEffect};
 
 use super::{super::MAX_BYTES, Fixture, planned, resource};
-use crate::repository::{check_state::record_checks, examples};
+use crate::preview::{check_state::record_checks, examples};
 
 /// Each item is the name of a Workspace, and the phase and output of its `Deny` check.
 fn fixture(checks: &[(&str, CheckPhase, &str)]) -> Fixture {

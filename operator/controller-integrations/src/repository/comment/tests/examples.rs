@@ -8,6 +8,7 @@ use expect_test::expect;
 use serde_json::json;
 
 use super::{super::summarize, Fixture, Omissions, entry, obstacle, planned};
+use crate::repository::model::target::Following;
 
 const DIFF: &str = r#"This plan uses the following symbols:
   ~ update in-place
@@ -332,7 +333,7 @@ fn the_most_urgent_phase_leads_the_message() {
         ),
     ] {
         assert_eq!(
-            summarize(Vec::from_iter(&entries), &Omissions::default(), true),
+            summarize(Vec::from_iter(&entries), &Omissions::default(), Following::Target),
             message
         );
     }

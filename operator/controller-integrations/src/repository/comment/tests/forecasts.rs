@@ -7,7 +7,8 @@ use ashlar_api::{
 };
 
 use super::{super::summarize, Fixture, Forecast, entry, needs_approvals, obstacle, planned};
-use crate::repository::caveat::Caveat;
+use crate::preview::basis::Caveat;
+use crate::repository::model::target::Following;
 
 #[test]
 fn a_row_says_what_the_merge_does_and_approval_is_offered_only_if_needed() {
@@ -110,7 +111,7 @@ fn the_limits_of_a_chain_are_named_and_only_final_plans_can_be_approved() {
         summarize(
             Vec::from_iter(&fixture.status.workspaces),
             &fixture.omissions,
-            true
+            Following::Target
         ),
         "1 Workspace with changes (net), 1 provisional (db), 1 not planned (web); stopped at 50 dependents; not covered (far)"
     );

@@ -10,6 +10,7 @@ use super::{
     super::{MAX_BYTES, summarize},
     Fixture, MARKER, resource,
 };
+use crate::repository::model::target::Following;
 
 /// Separated by commas.
 const FRAGMENTS: &str = "`,``,```,\n```\n,\n   ````\n,\n~~~\n,\n/merge\n,\r/close,/,|,\\|,\\,</details>,<details>,</code>,\
@@ -173,7 +174,7 @@ fn untrusted_text_is_inert_and_bounded() {
         let message = summarize(
             Vec::from_iter(&fixture.status.workspaces),
             &fixture.omissions,
-            true,
+            Following::Target,
         );
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b" ,;()._-".contains(&byte);
         assert!(

@@ -1,0 +1,44 @@
+//! What the results of its checks mean for a preview. Pure.
+
+use ashlar_api::{CheckResult, PreviewPhase, WorkspacePreview};
+use ashlar_status::Ruling;
+
+/// Whether a check has yet to decide if the plan is acceptable.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum CheckState {
+    /// Also the state of a denied preview, and of one without checks.
+    Decided,
+    Pending,
+    /// The check of a `Deny` rule is being retried.
+    Inconclusive,
+}
+
+impl CheckState {
+    pub(crate) fn of(entry: &WorkspacePreview) -> Self {
+        if entry.phase != PreviewPhase::Planned {
+            return Self::Decided;
+        }
+
+        match Ruling::strictest(&[], &entry.checks) {
+            Ruling::Inconclusive => Self::Inconclusive,
+            Ruling::Pending => Self::Pending,
+            Ruling::Allowed | Ruling::NeedsApproval | Ruling::Denied => Self::Decided,
+        }
+    }
+}
+
+/// Whether the plan or the first attempt of a check has yet to end.
+pub(crate) fn is_in_progress(entry: &WorkspacePreview) -> bool {
+    entry.phase == PreviewPhase::Pending || CheckState::of(entry) == CheckState::Pending
+}
+
+/// Records the checks of an entry that has a plan, and derives its phase from them and from its other rules.
+pub(crate) fn record_checks(entry: &mut WorkspacePreview, checks: Vec<CheckResult>) {
+    entry.checks = checks;
+    entry.phase = match Ruling::strictest(&entry.rules, &entry.checks) {
+        Ruling::Denied => PreviewPhase::Denied,
+        Ruling::Allowed | Ruling::NeedsApproval | Ruling::Pending | Ruling::Inconclusive => {
+            PreviewPhase::Planned
+        }
+    };
+}

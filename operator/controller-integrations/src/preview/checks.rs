@@ -1,0 +1,156 @@
+//! The checks that previewed plans require: which are due, what their results mean, and which to stop. Pure.
+//!
+//! The checker deletes a preview's export when all its checks have passed or matched. A check that is edited later needs a new preview.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{CheckPhase, CheckResult, WorkspacePreview};
+use ashlar_controller_model::check::{CheckProgress, CheckRequest, CheckRule, CheckScope};
+
+use super::{basis::PreviewBasis, check_state::record_checks, entry};
+
+/// The plans of one change that require checks, by the name of their Workspace.
+#[derive(Default)]
+pub(super) struct CheckedPlans(BTreeMap<String, CheckedPlan>);
+
+struct CheckedPlan {
+    export: Export,
+    /// The basis of its entry. It is empty if the plan was never recorded.
+    basis: String,
+    /// The complete results. Those in an oversized status are shortened, and so no longer authentic.
+    results: Vec<CheckResult>,
+    /// The version of the rules for which the checker has nothing left to do.
+    finished_version: Option<String>,
+}
+
+/// Identifies a plan that a run has exported for its checks.
+pub(crate) struct Export {
+    pub(crate) scope: CheckScope,
+    pub(crate) digest: String,
+}
+
+/// The rules of a namespace that have a check.
+pub(crate) struct CheckRules {
+    pub(crate) rules: Vec<CheckRule>,
+    /// Changes with the rules, and with the files that they use.
+    pub(crate) version: String,
+}
+
+impl CheckedPlans {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Registers the plan of an entry, which another process may have recorded. `scope` is called only if that is needed.
+    pub(super) fn adopt(&mut self, entry: &WorkspacePreview, scope: impl FnOnce() -> Option<CheckScope>) {
+        let Some(check) = entry.checks.first() else {
+            return;
+        };
+        if !self.0.contains_key(&entry.name)
+            && let Some(scope) = scope()
+        {
+            let digest = check.digest.clone();
+            let plan = CheckedPlan {
+                basis: entry.basis.clone(),
+                results: entry.checks.clone(),
+                ..CheckedPlan::unrecorded(Export { scope, digest })
+            };
+            self.0.insert(entry.name.clone(), plan);
+        }
+    }
+
+    /// Registers a plan that finished too late to be recorded, so that its export is released.
+    pub(super) fn discard(&mut self, workspace: &str, export: Export) {
+        self.0
+            .entry(workspace.to_owned())
+            .or_insert(CheckedPlan::unrecorded(export));
+    }
+
+    /// What to ask the checker about a current entry, if anything.
+    pub(super) fn due_request(&self, entry: &WorkspacePreview, rules: &CheckRules) -> Option<CheckRequest> {
+        let plan = self.0.get(&entry.name)?;
+        if !plan.belongs_to(entry) || plan.is_finished(rules) {
+            return None;
+        }
+        plan.request(entry, rules)
+    }
+
+    /// Updates the checks and the phase of a current entry. `progress` is the answer to [`Self::due_request`].
+    pub(super) fn update(
+        &mut self,
+        entry: &mut WorkspacePreview,
+        rules: &CheckRules,
+        progress: Option<&CheckProgress>,
+    ) {
+        let Some(plan) = self.0.get_mut(&entry.name).filter(|plan| plan.belongs_to(entry)) else {
+            return;
+        };
+
+        if !plan.is_finished(rules) {
+            // Without one of its rules or without its export, only a new plan can be checked.
+            let Some(progress) = progress.filter(|progress| !progress.is_export_missing) else {
+                return PreviewBasis::invalidate(entry);
+            };
+
+            // The checker deletes the Jobs and the export only when it receives their results back.
+            let is_final =
+                |result: &CheckResult| matches!(result.phase, CheckPhase::Passed | CheckPhase::Matched);
+            let is_finished = progress.results == plan.results && progress.results.iter().all(is_final);
+            plan.finished_version = is_finished.then(|| rules.version.clone());
+            plan.results.clone_from(&progress.results);
+        }
+        record_checks(entry, plan.results.clone());
+    }
+
+    /// Removes the plans that none of the `entries` has any more. Their checks must be stopped, and their exports deleted.
+    pub(super) fn take_outdated(&mut self, entries: &[WorkspacePreview]) -> Vec<Export> {
+        let is_outdated = |name: &String, plan: &mut CheckedPlan| {
+            entry::find(entries, name).is_none_or(|entry| !plan.belongs_to(entry))
+        };
+        self.0
+            .extract_if(.., is_outdated)
+            .map(|(_, plan)| plan.export)
+            .collect()
+    }
+}
+
+impl CheckedPlan {
+    fn unrecorded(export: Export) -> Self {
+        Self {
+            export,
+            basis: String::new(),
+            results: Vec::new(),
+            finished_version: None,
+        }
+    }
+
+    fn belongs_to(&self, entry: &WorkspacePreview) -> bool {
+        entry.basis == self.basis
+            && entry
+                .plan
+                .as_ref()
+                .is_some_and(|plan| plan.digest == self.export.digest)
+    }
+
+    fn is_finished(&self, rules: &CheckRules) -> bool {
+        self.finished_version.as_ref() == Some(&rules.version)
+    }
+
+    /// Returns `None` if a rule that the plan requires no longer exists.
+    fn request(&self, entry: &WorkspacePreview, rules: &CheckRules) -> Option<CheckRequest> {
+        let rule_of =
+            |result: &CheckResult| rules.rules.iter().find(|rule| rule.name == result.rule).cloned();
+        Some(CheckRequest {
+            scope: self.export.scope.clone(),
+            digest: self.export.digest.clone(),
+            round: self.basis.clone(),
+            rules: self.results.iter().map(rule_of).collect::<Option<_>>()?,
+            masked: self.results.iter().find_map(|result| result.masked.clone()),
+            diff: entry.plan.as_ref().and_then(|plan| plan.diff.clone()),
+            recorded: self.results.clone(),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

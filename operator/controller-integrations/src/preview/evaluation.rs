@@ -1,0 +1,121 @@
+//! The result of previewing one change for one Workspace. Pure.
+
+use ashlar_api::{ChangeSet, PlanReview, PlanStatus, Reason};
+use ashlar_controller_model::{
+    planned_outputs::PlannedOutputs,
+    result::{Outcome, RunError},
+};
+use ashlar_controller_reconciler::policy::Problem;
+
+/// How a preview ended.
+pub(crate) enum Evaluation {
+    Unaffected,
+    /// It starts again when the basis changes. Holds the cause.
+    Waiting(String),
+    /// The files seem unchanged, but the merge of this path could not be computed.
+    Conflict(String),
+    /// The change removes the root module. The note explains what is at stake.
+    Removed {
+        note: String,
+        has_resources: bool,
+    },
+    /// The Workspace is affected, but too many other changes are being previewed. Holds the message.
+    Queued(String),
+    Locked,
+    /// It gave way to another run, or the state changed meanwhile.
+    Interrupted,
+    /// Holds the name of the Run, if there is one.
+    Failed(Problem, Option<String>),
+    Planned(Box<Planned>),
+}
+
+pub(crate) struct Planned {
+    pub(crate) plan: PlanStatus,
+    pub(crate) changes: ChangeSet,
+    pub(crate) outputs: PlannedOutputs,
+    pub(crate) origin: PlannedFiles,
+    pub(crate) run: Option<String>,
+}
+
+/// Where the planned files come from.
+#[derive(Default)]
+pub(crate) struct PlannedFiles {
+    pub(crate) head_commit: String,
+    pub(crate) base_commit: String,
+    pub(crate) config_digest: String,
+    pub(crate) uses_other_files: bool,
+    /// A path whose merge could not be computed.
+    pub(crate) conflict: Option<String>,
+    pub(crate) notes: Vec<String>,
+    /// The outputs whose planned values dependents read.
+    pub(crate) read_outputs: Vec<String>,
+}
+
+impl Evaluation {
+    pub(crate) fn planned_outputs(&self) -> Option<&PlannedOutputs> {
+        match self {
+            Self::Planned(planned) => Some(&planned.outputs),
+            _ => None,
+        }
+    }
+
+    /// The digest of the plan, if the run exported it for checks.
+    pub(crate) fn exported_digest(&self) -> Option<&str> {
+        let Self::Planned(planned) = self else {
+            return None;
+        };
+        let has_checks = planned.plan.rules.as_ref()?.checks.is_some();
+        has_checks.then_some(planned.plan.digest.as_str())
+    }
+
+    /// `outcome` is `None` if the run did not finish, and `run` is the name of its Run object.
+    pub(crate) fn of_run(
+        outcome: Option<Result<Outcome, RunError>>,
+        has_own_identity: bool,
+        mut origin: PlannedFiles,
+        run: Option<String>,
+    ) -> Self {
+        let (plan, contents) = match outcome {
+            Some(Ok(Outcome::Planned { plan, contents, .. })) => (plan, contents.unwrap_or_default()),
+            Some(Err(RunError::Failed { reason, message })) => {
+                return Self::Failed(Problem { reason, message }, run);
+            }
+            Some(Err(RunError::LockHeld(_))) => return Self::Locked,
+            _ => return Self::Interrupted,
+        };
+
+        if has_own_identity && !contents.lost_objects.is_empty() {
+            let message = "The preview's credentials did not find objects that are in the state, so its plan can differ from \
+                           the one after the merge. Give the identity in spec.pullRequests read access to them.";
+            return Self::Failed(Problem::new(Reason::ObjectsMissing, message), run);
+        }
+
+        let may_change_outputs = plan.summary.outputs > 0 || plan.summary.deferred > 0;
+        if contents.planned_outputs.is_none() && may_change_outputs && !origin.read_outputs.is_empty() {
+            let message = "The preview did not report the planned outputs that dependents need. Either thousands of \
+                           outputs change, or its Job has an older version. Split the change, or update spec.execution.image.";
+            return Self::Failed(Problem::new(Reason::Interrupted, message), run);
+        }
+
+        origin
+            .notes
+            .extend(contents.minimal_since.map(PlanReview::minimal_refresh_notice));
+        origin.notes.extend(contents.notices);
+        Self::Planned(Box::new(Planned {
+            plan: *plan,
+            changes: contents.changes,
+            outputs: contents.planned_outputs.unwrap_or_default(),
+            origin,
+            run,
+        }))
+    }
+}
+
+impl From<Problem> for Evaluation {
+    fn from(problem: Problem) -> Self {
+        Self::Failed(problem, None)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,26 @@
+//! What a current entry proves about a change. Pure.
+
+use ashlar_api::{PreviewPhase, WorkspacePreview};
+
+use super::{basis::Caveat, check_state::CheckState};
+
+/// Ordered by precedence: the finding for a change is the greatest of those for its Workspaces.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Finding {
+    /// The Workspace is unaffected, or was planned and its plan is not denied.
+    Proven,
+    Unknown,
+    Failed,
+}
+
+impl Finding {
+    pub(crate) fn of(entry: &WorkspacePreview) -> Self {
+        match entry.phase {
+            PreviewPhase::Denied | PreviewPhase::Failed => Self::Failed,
+            PreviewPhase::Pending | PreviewPhase::Waiting | PreviewPhase::Skipped => Self::Unknown,
+            _ if CheckState::of(entry) != CheckState::Decided => Self::Unknown,
+            _ if Caveat::Conflict.applies_to(entry) => Self::Unknown,
+            PreviewPhase::Unaffected | PreviewPhase::NoChanges | PreviewPhase::Planned => Self::Proven,
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! Resets the outdated entries of a change in dependency order, and holds those that wait for an upstream preview. Pure.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::WorkspacePreview;
+
+use super::{
+    basis::{Caveat, PreviewBasis, Selection, ShortHash},
+    chain::Chain,
+    entry::{self, DecidedPlans},
+    planned_outputs::OutputCache,
+    supply::{Supplies, Supply},
+};
+
+/// What a Workspace contributes to the basis of each of its previews.
+#[derive(Clone)]
+pub(crate) struct WorkspaceBasis {
+    /// Determines which files it uses.
+    pub(crate) files: ShortHash,
+    /// Determines their plan.
+    pub(crate) plan: ShortHash,
+    pub(crate) commit: String,
+}
+
+/// What the entries of one change must describe.
+pub(crate) struct Listing<'a> {
+    /// Identifies the content of the change.
+    pub(crate) change: ShortHash,
+    /// Why the change is not previewed for now, as a sentence.
+    pub(crate) pause: Option<&'static str>,
+    /// By the name of each Workspace that the change could affect.
+    pub(crate) bases: BTreeMap<&'a str, &'a WorkspaceBasis>,
+    pub(crate) chain: Chain,
+}
+
+impl Listing<'_> {
+    /// The entry of each Workspace in dependency order, or `None` if it is missing or outdated.
+    pub(crate) fn current<'e>(&self, entries: &'e [WorkspacePreview]) -> Vec<Option<&'e WorkspacePreview>> {
+        let supplies = Supplies::of(&self.chain, entries);
+        let by_name: BTreeMap<&str, _> = entries.iter().map(|entry| (&*entry.name, entry)).collect();
+
+        let mut names: Vec<&str> = self.bases.keys().copied().collect();
+        self.chain.sort(&mut names, |name| *name);
+
+        let current = |name: &str| {
+            let entry = *by_name.get(name)?;
+            let expected = self.expected_basis(entry, supplies.get(name))?;
+            expected.is_met_by(entry).then_some(entry)
+        };
+        names.into_iter().map(current).collect()
+    }
+
+    /// Resets the outdated entries. `entries` has one entry for each Workspace, and is left in dependency order.
+    pub(super) fn update(
+        &self,
+        entries: &mut [WorkspacePreview],
+        outputs: &OutputCache,
+        decided: DecidedPlans<'_>,
+    ) {
+        // Each further round makes a finished preview pending, so the loop ends.
+        loop {
+            for entry in entries.iter_mut() {
+                if !self.chain.is_dependent(&entry.name) {
+                    self.update_entry(entry, &Supply::Current, decided);
+                }
+            }
+
+            let lost = self.update_dependents(entries, outputs, decided);
+            if lost.is_empty() {
+                break;
+            }
+            for name in lost {
+                if let Some(upstream) = entry::find_mut(entries, &name) {
+                    PreviewBasis::invalidate(upstream);
+                }
+            }
+        }
+
+        self.chain.sort(entries, |entry| entry.name.as_str());
+    }
+
+    /// Returns the upstream Workspaces whose planned outputs a dependent still needs, but which a restart has lost.
+    fn update_dependents(
+        &self,
+        entries: &mut [WorkspacePreview],
+        outputs: &OutputCache,
+        decided: DecidedPlans<'_>,
+    ) -> Vec<String> {
+        let mut supplied_count = 0;
+        let mut lost = Vec::new();
+
+        for name in &self.chain.order {
+            let supply = Supply::next(&self.chain, name, entries, &mut supplied_count);
+            let Some(dependent) = entry::find_mut(entries, name) else {
+                continue;
+            };
+            self.update_entry(dependent, &supply, decided);
+
+            if let Supply::Planned(mut upstreams) = supply
+                && entry::is_unfinished(dependent)
+            {
+                upstreams.retain(|upstream, basis| outputs.get(upstream, basis).is_none());
+                lost.extend(upstreams.into_keys());
+            }
+        }
+        lost
+    }
+
+    fn update_entry(&self, entry: &mut WorkspacePreview, supply: &Supply, decided: DecidedPlans<'_>) {
+        let Some(expected) = self.expected_basis(entry, supply) else {
+            return;
+        };
+
+        if !expected.is_met_by(entry) {
+            entry::reset(entry, &expected, decided);
+        } else if matches!(supply, Supply::Pending | Supply::Missing(_)) {
+            // Both supplies have the same basis, so the entry may still describe the other one.
+            entry.basis = expected.to_string();
+            entry::resume(entry);
+        } else {
+            return;
+        }
+
+        if let Some(pause) = self.pause {
+            return entry::wait(entry, pause.to_owned());
+        }
+        match supply {
+            Supply::Current | Supply::Planned(_) | Supply::Pending => {}
+            Supply::OverLimit => Caveat::OverLimit.add_to(entry),
+            Supply::Missing(message) => {
+                entry::wait(entry, message.clone());
+                Caveat::NotPlanned.add_to(entry);
+            }
+        }
+    }
+
+    /// Returns `None` if the change cannot affect the entry's Workspace.
+    fn expected_basis(&self, entry: &WorkspacePreview, supply: &Supply) -> Option<PreviewBasis> {
+        let workspace = self.bases.get(&*entry.name)?;
+        Some(PreviewBasis {
+            selection: Selection {
+                change: self.change,
+                upstreams: supply.hash(&self.chain, &entry.name),
+                files: workspace.files,
+                is_allowed: entry.allowed_by.is_some(),
+            },
+            plan: workspace.plan,
+            commit: workspace.commit.clone(),
+            is_complete: true,
+            ..PreviewBasis::default()
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,37 @@
+//! Previews of a proposed change: plans of other files against a Workspace's settings and state, which cannot be applied.
+//!
+//! Nothing here knows how a change was proposed. [`crate::repository`] uses it for pull requests. A change has one *entry*
+//! (a `WorkspacePreview` in its status) for each Workspace that it could affect.
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `basis` | What an entry was computed from, so that an outdated one is recognized |
+//! | `listing` | Resets the outdated entries, in dependency order |
+//! | `chain`, `supply`, `planned_outputs` | Which dependents are previewed with the planned outputs of which others |
+//! | `tracker` | Which previews start and stop |
+//! | `evaluation`, `entry`, `finding` | How a preview ended, how its entry records that, and what the entry proves |
+//! | `checks`, `check_state` | The checks that a previewed plan requires |
+//! | `planner`, `tasks` | The I/O: one preview's run, and the tasks that execute previews |
+//!
+//! # Invariants
+//!
+//! - A preview takes no lock, stores no plan that can be applied, and changes no state, hold or Workspace status.
+//! - Its digest is that of the Workspace's own plan for the same files. Its provider processes are never reused.
+//! - Planned outputs exist only in memory, encrypted for their Workspace. Only a proposal decrypts them, so they cannot reach a
+//!   plan that can be applied. An unknown output becomes an unknown variable, and makes the preview *provisional*: it has no digest.
+
+pub(crate) mod basis;
+pub(crate) mod chain;
+pub(crate) mod check_state;
+pub(crate) mod checks;
+pub(crate) mod entry;
+pub(crate) mod evaluation;
+#[cfg(test)]
+pub(crate) mod examples;
+pub(crate) mod finding;
+pub(crate) mod listing;
+mod planned_outputs;
+pub(crate) mod planner;
+mod supply;
+pub(crate) mod tasks;
+pub(crate) mod tracker;

@@ -1,0 +1,221 @@
+//! Plans the files of a proposed change for one Workspace. The caller finds those files, and decides whether they need a plan.
+
+use std::{pin::pin, sync::Arc};
+
+use ashlar_api::{Reason, Run as RunObject, Workspace};
+use ashlar_controller_model::{
+    field_manager::post_params,
+    message::{api_error, join_truncated},
+    preview::{ChangeKind, PreviewInfo},
+    request::RunRequest,
+    run_state::Run,
+    source::{FetchRequest, LoadedFiles},
+};
+use ashlar_controller_reconciler::{
+    cluster::output_states::OutputStates,
+    policy::Problem,
+    workspace::{
+        finished_plan,
+        proposal::{Proposal, ProposedSource},
+    },
+};
+use ashlar_controller_runs::run::{
+    fetch::{error::FetchError, proposed},
+    queue::Permit,
+};
+use ashlar_sources::Content;
+use ashlar_store::kube::WorkspaceKeys;
+use futures::FutureExt;
+use kube::{Api, ResourceExt};
+
+use super::{
+    evaluation::{Evaluation, PlannedFiles},
+    tasks::Cancellation,
+    tracker::DuePreview,
+};
+use crate::task::Services;
+
+/// The subject of a preview.
+#[derive(Clone)]
+pub(crate) struct ProposedChange {
+    pub(crate) kind: ChangeKind,
+    /// The name and UID of the object that represents the change. It owns the preview's Runs, Plans and Jobs.
+    pub(crate) name: String,
+    pub(crate) uid: String,
+    /// Identifies the content, as a commit does.
+    pub(crate) revision: String,
+    /// Whether its author may lack write access to the source, as the author of a fork does.
+    pub(crate) is_untrusted: bool,
+}
+
+pub(crate) struct Planner {
+    pub(crate) services: Arc<Services>,
+    /// Shared by the previews that start together.
+    pub(crate) output_states: OutputStates,
+    pub(crate) workspace: Arc<Workspace>,
+    pub(crate) change: ProposedChange,
+    pub(crate) preview: DuePreview,
+}
+
+/// A preview that has a slot in the executor, and only needs to run.
+pub(crate) struct AdmittedPreview {
+    request: RunRequest,
+    keys: WorkspaceKeys,
+    origin: PlannedFiles,
+    _permit: Permit,
+}
+
+pub(crate) fn source_failed(error: impl ToString) -> Evaluation {
+    Problem::new(Reason::SourceFailed, error).into()
+}
+
+impl Planner {
+    /// Whether the change's code may run. An untrusted change needs a user's permission for each Workspace.
+    pub(crate) fn is_allowed(&self) -> bool {
+        !self.change.is_untrusted || self.preview.has_permission
+    }
+
+    /// Reads the objects that the Workspace references, with the planned outputs of its upstream Workspaces.
+    pub(crate) async fn read_proposal(&self) -> Result<Proposal<'_>, Problem> {
+        let states = self.output_states.clone();
+        Proposal::read(
+            &self.services.context,
+            &self.workspace,
+            states,
+            &self.preview.upstream_outputs,
+        )
+        .await
+    }
+
+    /// Selects the Workspace's files in `tree`. A change that is not allowed cannot make the operator download another module.
+    pub(crate) async fn load(
+        &self,
+        proposal: &Proposal<'_>,
+        tree: &Content,
+    ) -> Result<LoadedFiles, FetchError> {
+        let request = FetchRequest {
+            allows_only_pins: !self.is_allowed(),
+            ..proposal.fetch.clone()
+        };
+        let fetcher = self.services.previews.fetcher();
+        let workspace = (&proposal.reference, &proposal.keys);
+        proposed::load(fetcher, tree, &request, workspace, proposal.timeout()).await
+    }
+
+    /// Waits for a slot, and builds the request that plans `files`, which were loaded from `tree`.
+    pub(crate) async fn admit(
+        &self,
+        proposal: &Proposal<'_>,
+        tree: &Content,
+        mut files: LoadedFiles,
+        mut origin: PlannedFiles,
+    ) -> Result<AdmittedPreview, Evaluation> {
+        let mut admission = pin!(self.services.previews.plans.admit(&proposal.reference.namespace));
+        let permit = match (&mut admission).now_or_never() {
+            Some(permit) => permit,
+            None => {
+                // Thousands of previews can be queued, so they hold no files while they wait.
+                drop(files);
+                let permit = admission.await;
+                files = self.load(proposal, tree).await.map_err(source_failed)?;
+                permit
+            }
+        };
+
+        origin.head_commit.clone_from(&self.change.revision);
+        origin.config_digest.clone_from(&files.config_digest);
+        origin.read_outputs.clone_from(&self.preview.read_outputs);
+        self.add_notes(&mut origin.notes);
+
+        let source = ProposedSource {
+            files,
+            revision: self.change.revision.clone(),
+            is_fork: self.change.is_untrusted,
+            preview: self.info(),
+            earlier_digest: self.preview.earlier_digest.clone(),
+        };
+        let settings = self
+            .workspace
+            .spec
+            .pull_requests
+            .as_ref()
+            .ok_or(Evaluation::Interrupted)?;
+        Ok(AdmittedPreview {
+            request: proposal.request(settings, source).await?,
+            keys: proposal.keys.clone(),
+            origin,
+            _permit: permit,
+        })
+    }
+
+    /// Runs the plan. After a cancellation, it returns once the run has cleaned up.
+    pub(crate) async fn run(&self, admitted: AdmittedPreview, mut cancellation: Cancellation) -> Evaluation {
+        let executor = &self.services.previews;
+        let run = Box::pin(executor.run(admitted.request, admitted.keys, cancellation.requested())).await;
+        let run_name = self.create_run_object(&run).await;
+
+        let settings = self.workspace.spec.pull_requests.as_ref();
+        let has_own_identity = settings.is_some_and(|settings| settings.has_own_identity());
+        let outcome = run.result().map(|result| result.outcome.clone());
+        Evaluation::of_run(outcome, has_own_identity, admitted.origin, run_name)
+    }
+
+    fn info(&self) -> PreviewInfo {
+        let requires_identity = self
+            .services
+            .context
+            .options
+            .capabilities
+            .previews
+            .requires_identity;
+        PreviewInfo {
+            name: self.change.name.clone(),
+            uid: self.change.uid.clone(),
+            kind: self.change.kind,
+            workspace_account: self.workspace.spec.service_account_name.clone(),
+            is_untrusted: self.change.is_untrusted || requires_identity,
+        }
+    }
+
+    /// Says why the Workspace's own plan may differ from the preview.
+    fn add_notes(&self, notes: &mut Vec<String>) {
+        let upstreams: Vec<&String> = self.preview.upstream_outputs.keys().collect();
+        if !upstreams.is_empty() {
+            let names = join_truncated(&upstreams, ", ", 400);
+            notes.insert(0, format!("This preview uses the planned outputs of: {names}."));
+        }
+
+        let providers = self.workspace.spec.providers.as_ref();
+        let sidecars = providers.and_then(|providers| providers.sidecars.as_ref());
+        if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) {
+            notes.push(
+                "Previews do not use sidecars, so the plan after the merge needs its own approval."
+                    .to_owned(),
+            );
+        }
+
+        let run = self
+            .workspace
+            .status
+            .as_ref()
+            .and_then(|status| status.run.as_ref());
+        if run.is_some_and(|run| !run.uncertain.is_empty()) {
+            notes.push("The Workspace has uncertain changes. Resolve them before you approve.".to_owned());
+        }
+    }
+
+    /// Records a plan that has changes or failed, and returns the name of its Run.
+    async fn create_run_object(&self, run: &Run) -> Option<String> {
+        let object = finished_plan(run, None)?;
+        let client = self.services.context.client.clone();
+        let api = Api::<RunObject>::namespaced(client, &run.info.workspace.namespace);
+
+        match api.create(&post_params(), &object).await {
+            Ok(created) => Some(created.name_any()),
+            Err(error) => {
+                tracing::warn!(error = api_error(&error), "failed to write a Run object");
+                None
+            }
+        }
+    }
+}

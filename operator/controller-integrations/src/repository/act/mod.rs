@@ -1,0 +1,234 @@
+//! Carries out a decision: starts and stops previews, stores the PullRequests, and reports on the Git host.
+
+mod extracts;
+mod report;
+pub(super) mod status;
+
+use std::time::Duration;
+
+use ashlar_controller_model::preview::ChangeKind;
+use ashlar_controller_reconciler::cluster::output_states::OutputStates;
+use ashlar_githost::{Host, HostError, HostErrorKind};
+use kube::ResourceExt;
+
+use self::{
+    extracts::ExtractCache,
+    report::{ReportError, Reporter},
+};
+use super::{
+    compare::{MergePreview, RepositoryAccess, trees::Downloads},
+    connection::Connection,
+    model::{
+        decision::{Decision, QueueStatus, Report, Reporting},
+        failure::host_problem,
+        memory::{Memory, PreviewKey, QueueRejection},
+        observation::Observation,
+        request::TrackedRequest,
+    },
+    store,
+};
+use crate::{
+    preview::{
+        planner::{Planner, ProposedChange},
+        tasks::PreviewTasks,
+        tracker::DuePreview,
+    },
+    task::Task,
+};
+
+const REJECTION_RETRY: Duration = Duration::from_secs(60);
+/// After a failure, a pull request is reported this long after the next poll, so that the others go first.
+const RETRY_AFTER_POLL: Duration = Duration::from_secs(1);
+
+pub(super) struct Actor<'a> {
+    task: &'a Task,
+    pub(super) previews: PreviewTasks<PreviewKey>,
+    downloads: Downloads,
+    extracts: ExtractCache,
+}
+
+impl<'a> Actor<'a> {
+    pub(super) fn new(task: &'a Task) -> Self {
+        Self {
+            task,
+            previews: PreviewTasks::new(),
+            downloads: Downloads::default(),
+            extracts: ExtractCache::default(),
+        }
+    }
+
+    pub(super) async fn act(
+        &mut self,
+        decision: Decision,
+        observed: &Observation<'_>,
+        connection: &mut Connection,
+        memory: &mut Memory,
+    ) -> kube::Result<()> {
+        let context = self.task.context();
+
+        // The decision already counts this part as done, so none of it can fail.
+        for key in &decision.cancelled {
+            self.previews.cancel(key);
+        }
+        if let Some(checker) = &context.options.checker {
+            for export in &decision.released {
+                checker.release(&export.scope, &export.digest).await;
+            }
+        }
+        if let Some(host) = connection.host() {
+            self.start_previews(decision.started, observed, host, memory);
+        }
+        for phase in decision.checked {
+            context.metrics().integrations.record_preview(phase);
+        }
+
+        store::save_all(self.task, memory).await?;
+
+        if let Some(host) = connection.healthy_host()
+            && let Err(error) = post_queue_statuses(host, decision.queue_statuses, observed, memory).await
+        {
+            connection.record_failure(&error);
+        }
+        match decision.reporting {
+            Reporting::Due(report) => self.report(report, observed, connection, memory).await?,
+            Reporting::Complete if connection.healthy_host().is_some() => connection.record_success(),
+            Reporting::Complete | Reporting::Later => {}
+        }
+
+        for number in decision.expired {
+            store::remove(self.task, memory, number).await?;
+        }
+        self.extracts
+            .retain(|number| memory.requests.contains_key(&number));
+        store::prune(self.task, memory).await
+    }
+
+    fn start_previews(
+        &mut self,
+        started: Vec<(i64, Vec<DuePreview>)>,
+        observed: &Observation<'_>,
+        host: &Host,
+        memory: &Memory,
+    ) {
+        let step_downloads = self.downloads.for_step();
+        let output_states = OutputStates::default();
+
+        for (number, previews) in started {
+            let request = &memory.requests[&number];
+            let downloads = step_downloads.for_request();
+
+            for preview in previews {
+                let target = &observed.expected.targets.by_name[&preview.workspace];
+                let key = PreviewKey {
+                    number,
+                    workspace: preview.workspace.clone(),
+                };
+                let preview = MergePreview {
+                    planner: Planner {
+                        services: self.task.services.clone(),
+                        output_states: output_states.clone(),
+                        workspace: target.workspace.clone(),
+                        change: proposed_change(request),
+                        preview,
+                    },
+                    target: target.clone(),
+                    number,
+                    target_branch: request.status.target_branch.clone(),
+                    merge_base: request.status.merge_base.clone(),
+                    has_place: request.has_place,
+                    repository: RepositoryAccess {
+                        url: observed.expected.repository.spec.url.clone(),
+                        secret: host.git_secret(),
+                    },
+                    downloads: downloads.clone(),
+                };
+                self.previews.start(key, |cancellation| preview.run(cancellation));
+            }
+        }
+    }
+
+    async fn report(
+        &mut self,
+        report: Report,
+        observed: &Observation<'_>,
+        connection: &mut Connection,
+        memory: &mut Memory,
+    ) -> kube::Result<()> {
+        let (Some(host), Some(request)) =
+            (connection.healthy_host(), memory.requests.get_mut(&report.number))
+        else {
+            return Ok(());
+        };
+        let reporter = Reporter {
+            task: self.task,
+            host,
+            comment_mode: observed.expected.repository.spec.pull_requests.comment,
+        };
+
+        let result = reporter.post(report, request, &mut self.extracts).await;
+        // The ID of a new comment is stored even if a later request failed.
+        store::save(self.task, request).await?;
+
+        let progress = &mut request.report;
+        match result {
+            Ok(()) => progress.complete(observed.instant),
+            Err(ReportError::Api(error)) => return Err(error),
+            Err(ReportError::Claimed(delay)) => progress.retry_at = Some(observed.instant + delay),
+            // One pull request, such as a locked one, must not hold up the others.
+            Err(ReportError::Host(error)) if error.kind == HostErrorKind::Rejected => {
+                progress.problem = Some(host_problem(&error));
+                progress.retry_at = Some(observed.instant + REJECTION_RETRY);
+            }
+            Err(ReportError::Host(error)) => {
+                connection.record_failure(&error);
+                progress.retry_at = Some(connection.poll_at() + RETRY_AFTER_POLL);
+            }
+        }
+        Ok(())
+    }
+}
+
+fn proposed_change(request: &TrackedRequest) -> ProposedChange {
+    ProposedChange {
+        kind: ChangeKind::PullRequest {
+            number: request.number(),
+        },
+        name: request.object.name_any(),
+        uid: request.object.uid().unwrap_or_default(),
+        revision: request.status.head_commit.clone(),
+        is_untrusted: request.status.fork,
+    }
+}
+
+async fn post_queue_statuses(
+    host: &Host,
+    statuses: Vec<QueueStatus>,
+    observed: &Observation<'_>,
+    memory: &mut Memory,
+) -> Result<(), HostError> {
+    let mut rejected_commit = None;
+    for QueueStatus { commit, status } in statuses {
+        // The statuses of one commit must be posted in order.
+        let entry = memory.merge_queue.get_mut(&commit);
+        let Some(entry) = entry.filter(|_| rejected_commit.as_ref() != Some(&commit)) else {
+            continue;
+        };
+
+        entry.posted.retain(|earlier| earlier.context != status.context);
+        match host.set_status(&commit, &status).await {
+            Ok(_) => {
+                entry.posted.push(status);
+                entry.rejection = None;
+            }
+            Err(error) if error.kind == HostErrorKind::Rejected => {
+                entry.rejection = Some(QueueRejection {
+                    message: error.message,
+                    retry_at: observed.instant + REJECTION_RETRY,
+                });
+                rejected_commit = Some(commit);
+            }
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(())
+}

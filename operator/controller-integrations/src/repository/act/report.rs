@@ -1,0 +1,188 @@
+//! Writes the comment and the commit statuses of one pull request.
+
+use std::time::Duration;
+
+use ashlar_api::{CommentMode, Plan, PullRequestState};
+use ashlar_controller_model::time::status_time;
+use ashlar_githost::{Comment, Host, HostError};
+use jiff::{SignedDuration, Timestamp};
+use serde_json::json;
+
+use super::extracts::{ExtractCache, read_check_outputs};
+use crate::{
+    preview::basis::ShortHash,
+    repository::{
+        comment::{CheckOutputs, Extracts, render_draft},
+        model::{
+            decision::{CommentDraft, Report, StatusUpdate},
+            request::TrackedRequest,
+        },
+        store,
+    },
+    task::Task,
+};
+
+/// Longer than a request can take, so that a comment whose response was lost exists before it is searched for.
+const CLAIM_DURATION: SignedDuration = SignedDuration::from_secs(25);
+
+pub(super) enum ReportError {
+    Host(HostError),
+    Api(kube::Error),
+    /// Another attempt may be creating the comment. Holds the time until its claim ends.
+    Claimed(Duration),
+}
+
+impl From<HostError> for ReportError {
+    fn from(error: HostError) -> Self {
+        Self::Host(error)
+    }
+}
+
+impl From<kube::Error> for ReportError {
+    fn from(error: kube::Error) -> Self {
+        Self::Api(error)
+    }
+}
+
+pub(super) struct Reporter<'a> {
+    pub(super) task: &'a Task,
+    pub(super) host: &'a Host,
+    pub(super) comment_mode: CommentMode,
+}
+
+impl Reporter<'_> {
+    /// Attempts both writes, so that a comment that cannot be written neither blocks the merge nor leaves an earlier success.
+    pub(super) async fn post(
+        &self,
+        report: Report,
+        request: &mut TrackedRequest,
+        cache: &mut ExtractCache,
+    ) -> Result<(), ReportError> {
+        let commented = match report.comment {
+            Some(draft) => self.write_comment(draft, request, cache).await,
+            None => Ok(()),
+        };
+        if let Some(update) = report.statuses {
+            self.write_statuses(update, request).await?;
+        }
+        commented
+    }
+
+    async fn write_statuses(
+        &self,
+        update: StatusUpdate,
+        request: &mut TrackedRequest,
+    ) -> Result<(), ReportError> {
+        // The host may store a status whose response is lost.
+        if request.status.report.status_hash.take().is_some() {
+            store::save(self.task, request).await?;
+        }
+
+        let target = self
+            .host
+            .status_target(request.number(), &request.status.head_commit)
+            .await?;
+        let mut posted_at: Option<Timestamp> = None;
+        for wanted in &update.statuses {
+            if wanted.is_replacement {
+                let shown = self.host.statuses(&target, &update.context).await?;
+                if !shown
+                    .get(&wanted.status.context)
+                    .is_some_and(|earlier| wanted.replaces(*earlier))
+                {
+                    continue;
+                }
+            }
+            posted_at = Some(self.host.set_status_at(&target, &wanted.status).await?);
+        }
+
+        request.report.status_target = Some(target);
+        request.record_statuses(update.hash);
+        if let (Some(time), CommentMode::None) = (posted_at, self.comment_mode) {
+            request.record_publication(time);
+        }
+        Ok(())
+    }
+
+    async fn write_comment(
+        &self,
+        draft: CommentDraft,
+        request: &mut TrackedRequest,
+        cache: &mut ExtractCache,
+    ) -> Result<(), ReportError> {
+        let number = request.number();
+        let text = self.render(&draft, request, cache).await?;
+
+        let mut edited = None;
+        if let Some(id) = request.status.report.comment_id {
+            // The host may store an edit whose response is lost.
+            request.status.report.comment_hash = None;
+            edited = self.host.edit_comment(number, id, &text).await?;
+        }
+        let comment = match edited {
+            Some(comment) => comment,
+            None => {
+                self.claim(request).await?;
+                self.create_comment(number, &draft.marker, &text).await?
+            }
+        };
+
+        let report = &mut request.status.report;
+        report.comment_id = Some(comment.id);
+        report.comment_claimed_at = None;
+        report.comment_hash = Some(draft.hash);
+        report.text_hash = Some(ShortHash::of(&json!(comment.text)).to_string());
+        request.record_publication(comment.updated_at);
+        Ok(())
+    }
+
+    /// Completes the draft with the diffs and the output of checks.
+    async fn render(
+        &self,
+        draft: &CommentDraft,
+        request: &TrackedRequest,
+        cache: &mut ExtractCache,
+    ) -> kube::Result<String> {
+        let mut extracts = Extracts::new();
+        let mut check_outputs = CheckOutputs::new();
+
+        if request.status.state != PullRequestState::Closed {
+            let api = self.task.api::<Plan>();
+            extracts = cache
+                .read(&api, request.number(), &request.status, draft.is_detailed)
+                .await?;
+            if draft.is_detailed {
+                check_outputs = read_check_outputs(&api, &request.status).await?;
+            }
+        }
+        Ok(render_draft(draft, request, &extracts, &check_outputs))
+    }
+
+    /// Records the intent with a conditional write, so that no two replicas or attempts create a comment at the same time.
+    async fn claim(&self, request: &mut TrackedRequest) -> Result<(), ReportError> {
+        let now = ashlar_clock::now();
+        let report = &mut request.status.report;
+
+        let age = report
+            .comment_claimed_at
+            .as_ref()
+            .map(|time| now.duration_since(time.0));
+        if let Some(age) = age.filter(|age| age.abs() < CLAIM_DURATION) {
+            return Err(ReportError::Claimed((CLAIM_DURATION - age).unsigned_abs()));
+        }
+
+        report.comment_id = None;
+        report.comment_claimed_at = Some(status_time(now));
+        Ok(store::save(self.task, request).await?)
+    }
+
+    /// Reuses a comment whose ID was lost.
+    async fn create_comment(&self, number: i64, marker: &str, text: &str) -> Result<Comment, HostError> {
+        if let Some(found) = self.host.find_comment(number, marker).await?
+            && let Some(edited) = self.host.edit_comment(number, found.id, text).await?
+        {
+            return Ok(edited);
+        }
+        self.host.create_comment(number, text).await
+    }
+}

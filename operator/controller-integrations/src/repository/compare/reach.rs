@@ -1,0 +1,223 @@
+//! Compares two trees for a Workspace whose configuration has errors or cannot be loaded. This blocks.
+//!
+//! Such a Workspace can use only its directory, and what relative paths lead to from there. The paths are found in the
+//! text, without parsing it, and one that cannot be resolved stands for the whole source.
+
+use std::{collections::BTreeSet, fs, io, os::unix::fs::PermissionsExt, path::Path};
+
+use ashlar_api::WorkspaceSpec;
+use ashlar_controller_model::source::FetchRequest;
+use serde_json::json;
+
+/// Stands for the whole source.
+const EVERYTHING: &str = "";
+/// A larger file is not compared, and counts as changed.
+const MAX_FILE_BYTES: u64 = 64 << 20;
+
+pub(super) struct Reach {
+    /// The directory of the root module.
+    root: String,
+    /// The spec and the values of the variables, as JSON.
+    settings: String,
+    /// Whether `settings` lacks the value of a variable, which may be a path.
+    has_unknown_values: bool,
+    /// Whether `spec.variableFiles` selects among the variable files, so that the others belong to other Workspaces.
+    lists_variable_files: bool,
+    /// Directories whose content is missing from both trees.
+    missing: Vec<String>,
+}
+
+impl Reach {
+    /// `fetch` has the values of the variables, if the Workspace's inputs could be read.
+    pub(super) fn of(spec: &WorkspaceSpec, fetch: Option<&FetchRequest>, missing: Vec<String>) -> Self {
+        let values = fetch.and_then(|fetch| fetch.variables.as_ref().ok());
+        let has_references = !spec.variables_from.is_empty()
+            || spec
+                .variables
+                .iter()
+                .any(|variable| variable.value_from.is_some());
+
+        Self {
+            root: resolve("", spec.source.path.as_deref().unwrap_or_default()).unwrap_or_default(),
+            settings: json!([spec, values]).to_string(),
+            has_unknown_values: has_references && values.is_none(),
+            lists_variable_files: !spec.variable_files.is_empty(),
+            missing,
+        }
+    }
+
+    /// Whether every file that the Workspace could use is the same in both trees.
+    pub(super) fn is_unchanged(&self, base: &Path, merged: &Path) -> io::Result<bool> {
+        let mut pending = referenced(&self.settings, &[&self.root]);
+        pending.push(self.root.clone());
+        let mut visited = BTreeSet::new();
+
+        // The variable file of another Workspace matters only if this one's code can read it.
+        let mut has_other_variables_changed = false;
+        let mut may_read_other_variables = false;
+
+        while let Some(path) = pending.pop() {
+            if !visited.insert(path.clone()) {
+                continue;
+            }
+            if self.overlaps_missing(&path) {
+                return Ok(false);
+            }
+
+            let before = base.join(&path);
+            let after = merged.join(&path);
+            if !before.exists() && !after.exists() {
+                continue;
+            }
+            if before.is_dir() && after.is_dir() {
+                for entry in fs::read_dir(before)?.chain(fs::read_dir(after)?) {
+                    pending.extend(resolve(&path, &entry?.file_name().to_string_lossy()));
+                }
+                continue;
+            }
+
+            let content = same_content(&before, &after)?;
+            if self.is_other_variable_file(&path) {
+                has_other_variables_changed |= content.is_none();
+                continue;
+            }
+            let Some(content) = content else {
+                return Ok(false);
+            };
+
+            // Documentation has links, which no plan follows.
+            if let Ok(text) = String::from_utf8(content)
+                && !path.ends_with(".md")
+            {
+                pending.extend(self.paths_named_in(&path, &text));
+                may_read_other_variables |= text.contains("tfvars") || text.contains("fileset");
+            }
+        }
+        Ok(!(has_other_variables_changed && may_read_other_variables))
+    }
+
+    fn overlaps_missing(&self, path: &str) -> bool {
+        self.missing
+            .iter()
+            .any(|missing| is_within(path, missing) || is_within(missing, path))
+    }
+
+    /// What the file at `path` can lead to.
+    fn paths_named_in(&self, path: &str, text: &str) -> Vec<String> {
+        let may_read_unknown_path = self.has_unknown_values && text.contains("file") && text.contains("var.");
+        if may_read_unknown_path {
+            return vec![EVERYTHING.to_owned()];
+        }
+
+        let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
+        referenced(text, &[directory, &self.root])
+    }
+
+    /// Terraform loads `terraform.tfvars` and `*.auto.tfvars` automatically.
+    fn is_other_variable_file(&self, path: &str) -> bool {
+        let name = path.rsplit('/').next().unwrap_or(path);
+        let stem = name.trim_end_matches(".json").strip_suffix(".tfvars");
+        self.lists_variable_files
+            && stem.is_some_and(|stem| stem != "terraform" && !stem.ends_with(".auto"))
+            && !self.settings.contains(name)
+    }
+}
+
+/// The content, if both paths are equal files.
+fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
+    if !before.is_file() || !after.is_file() {
+        return Ok(None);
+    }
+
+    let describe =
+        |path: &Path| fs::metadata(path).map(|file| (file.len(), file.permissions().mode() & 0o100));
+    let (length, mode) = describe(before)?;
+    if length > MAX_FILE_BYTES || describe(after)? != (length, mode) {
+        return Ok(None);
+    }
+
+    let content = fs::read(before)?;
+    Ok((content == fs::read(after)?).then_some(content))
+}
+
+/// What the paths with `..` in `text` lead to from each of the `directories`.
+fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
+    let everything = vec![EVERYTHING.to_owned()];
+    if text.contains("dirname(") {
+        return everything;
+    }
+
+    let is_separator = |character: char| !character.is_alphanumeric() && !"._-/".contains(character);
+    let mut found = Vec::new();
+    let mut offset = 0;
+    for piece in text.split_inclusive(is_separator) {
+        let before = &text[..offset];
+        let path = piece.trim_end_matches(is_separator);
+        offset += piece.len();
+        if !path.split('/').any(|name| name == "..") {
+            continue;
+        }
+
+        // A path that continues an interpolation or a format verb can start anywhere.
+        let has_known_start = ["path.module}", "path.root}", "path.cwd}"]
+            .iter()
+            .any(|start| before.ends_with(start));
+        if !has_known_start && (path.starts_with('/') || before.ends_with(['}', '%'])) {
+            return everything;
+        }
+
+        // An interpolation or a pattern can continue the last name.
+        let is_complete = piece.ends_with('"') || path.ends_with("..");
+        let known = match path.rsplit_once('/') {
+            Some((directory, _)) if !is_complete => directory,
+            _ => path,
+        };
+        found.extend(
+            directories
+                .iter()
+                .filter_map(|directory| resolve(directory, known)),
+        );
+    }
+    found
+}
+
+/// Returns `None` for a path that leaves the source.
+fn resolve(directory: &str, path: &str) -> Option<String> {
+    let mut names = Vec::new();
+    for name in directory.split('/').chain(path.split('/')) {
+        match name {
+            "" | "." => {}
+            ".." => names.truncate(names.len().checked_sub(1)?),
+            _ => names.push(name),
+        }
+    }
+    Some(names.join("/"))
+}
+
+fn is_within(path: &str, directory: &str) -> bool {
+    Path::new(path).starts_with(directory)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_that_is_not_literal_covers_more() {
+        for (text, expected) in [
+            (r#"source = "../../modules/net""#, &["modules/net"][..]),
+            (
+                r#"file("${path.module}/../shared.json")"#,
+                &["stacks/shared.json"],
+            ),
+            (r#"file("../../data/env-${var.name}.json")"#, &["data"]),
+            (r#"fileset("..", "*")"#, &["stacks"]),
+            (r#"file("${local.directory}/../x")"#, &[""]),
+            (r#"format("%s/../shared.json", path.module)"#, &[""]),
+            ("dirname(path.cwd)", &[""]),
+            (r#"merge(maps...) "./child" "../../../outside""#, &[]),
+        ] {
+            assert_eq!(referenced(text, &["stacks/app"]), expected, "{text}");
+        }
+    }
+}

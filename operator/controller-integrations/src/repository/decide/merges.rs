@@ -1,0 +1,50 @@
+//! Follows the Workspaces of each merged pull request until they have applied it.
+
+use ashlar_api::MergePhase;
+
+use crate::repository::model::{
+    branch::Branch,
+    memory::Memory,
+    merged::is_followed,
+    observation::Observation,
+    outcome::{Merge, outcome},
+    request::TrackedRequest,
+};
+
+const GONE: &str = "The Workspace is deleted, or no longer previews this branch.";
+
+pub(super) fn update(memory: &mut Memory, observed: &Observation<'_>) {
+    for request in memory.requests.values_mut().filter(|request| request.is_merged()) {
+        if request.awaits_outcome() {
+            update_outcomes(request, observed);
+        }
+
+        // No further request to the host would end its failure.
+        if !request.awaits_outcome() {
+            request.host.failure = None;
+        }
+    }
+}
+
+/// An entry keeps its outcome while a fact about its Workspace is unknown.
+fn update_outcomes(request: &mut TrackedRequest, observed: &Observation<'_>) {
+    let targets = observed.expected.targets;
+    let fetched = &observed.of_request(request.number()).merges;
+    let status = &mut request.status;
+    let merge = Merge::new(status, targets);
+
+    for entry in status.workspaces.iter_mut().filter(|entry| is_followed(entry)) {
+        let found = match targets.by_name.get(&entry.name) {
+            Some(target) if target.branch == Branch::Default => None,
+            Some(target) if target.follows(&status.target_branch) => {
+                let facts = fetched.get(&entry.name);
+                facts.and_then(|facts| merge.outcome(&target.workspace, entry, *facts).ok())
+            }
+            _ => Some(outcome(MergePhase::NotApplied, GONE)),
+        };
+
+        if found.is_some() {
+            entry.outcome = found;
+        }
+    }
+}

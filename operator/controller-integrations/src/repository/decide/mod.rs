@@ -1,0 +1,67 @@
+//! The decision of a Repository's task. It does no I/O and reads no clock, so `tests` can play any order of events through it.
+//!
+//! It advances the status of each PullRequest in the `Memory`, and returns the work that brings the previews and the host up to
+//! date. The previews that it starts count as running from then on, so the caller must start them.
+
+mod coverage;
+mod forecasts;
+mod merges;
+mod previews;
+mod report;
+mod retention;
+#[cfg(test)]
+mod tests;
+mod verdict;
+
+use super::model::{decision::Decision, memory::Memory, observation::Observation, places, size_limit};
+
+pub(super) fn decide(memory: &mut Memory, observed: &Observation<'_>) -> Decision {
+    let mut decision = Decision::default();
+    let max_open = usize::try_from(observed.expected.repository.spec.pull_requests.max_open).unwrap_or(0);
+    let listings = previews::listings(memory, observed);
+
+    // The entries of the open pull requests.
+    memory.for_each_open(|request, tracker| {
+        previews::update_entries(
+            request,
+            tracker,
+            &listings[&request.number()],
+            observed,
+            &mut decision,
+        );
+    });
+    places::assign(memory, max_open);
+    coverage::update(memory, observed);
+
+    // Their results, and the previews that they need.
+    previews::stop_outdated(memory, &mut decision);
+    memory.for_each_open(|request, tracker| {
+        let listing = &listings[&request.number()];
+        verdict::update(request, listing, observed);
+        previews::start_due(request, tracker, listing, observed, &mut decision);
+    });
+
+    // What a merge would do, or has done.
+    forecasts::update(memory, observed);
+    merges::update(memory, observed);
+
+    for request in memory
+        .requests
+        .values_mut()
+        .filter(|request| request.has_unsaved_status())
+    {
+        // The obstacles are recomputed in every step, so the shortened status may be the stored one.
+        size_limit::fit(&mut request.status);
+        request.report.is_current &= !request.has_unsaved_status();
+    }
+
+    report::schedule(memory, observed, &mut decision);
+    decision.expired = retention::expired(memory, max_open, observed.now);
+
+    for failure in memory.requests.values().flat_map(|request| &request.host.failure) {
+        if !failure.is_due(observed.instant) {
+            decision.wake_by(failure.retry_at);
+        }
+    }
+    decision
+}

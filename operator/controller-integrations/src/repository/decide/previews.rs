@@ -1,0 +1,137 @@
+//! Keeps one entry for each Workspace that a pull request could affect, and decides which previews start and stop.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{PreviewPhase, WorkspacePreview};
+
+use crate::{
+    preview::{
+        entry::{self, DecidedPlans},
+        listing::Listing,
+        tracker::PreviewTracker,
+    },
+    repository::model::{
+        decision::Decision,
+        memory::{Memory, PreviewKey},
+        observation::{Observation, RequestFacts},
+        request::TrackedRequest,
+    },
+};
+
+/// The listing of each open pull request, by its number.
+pub(super) fn listings<'a>(memory: &Memory, observed: &'a Observation<'_>) -> BTreeMap<i64, Listing<'a>> {
+    memory
+        .open()
+        .map(|request| (request.number(), observed.expected.listing(request)))
+        .collect()
+}
+
+/// Records the progress of checks, and resets the outdated entries.
+pub(super) fn update_entries(
+    request: &mut TrackedRequest,
+    tracker: &mut PreviewTracker,
+    listing: &Listing<'_>,
+    observed: &Observation<'_>,
+    decision: &mut Decision,
+) {
+    let facts = observed.of_request(request.number());
+
+    if let Some(rules) = &observed.check_rules
+        && request.has_checks()
+    {
+        let entries = &mut request.status.workspaces;
+        decision
+            .checked
+            .extend(tracker.record_checks(listing, entries, rules, &facts.check_answers));
+    }
+
+    if observed.expected.may_reset(request, observed.is_host_available) {
+        let before = &request.status.workspaces;
+        let mut entries = one_for_each_workspace(before, listing, facts);
+        let decided = facts
+            .decisions
+            .as_deref()
+            .map_or(DecidedPlans::Unknown, DecidedPlans::Known);
+        tracker.reset_outdated(listing, &mut entries, decided);
+
+        let has_records = |entry: &WorkspacePreview| entry.run.is_some() || entry::has_any_plan(entry);
+        request.needs_pruning |= entries != *before && before.iter().any(has_records);
+        request.status.workspaces = entries;
+    }
+}
+
+fn one_for_each_workspace(
+    existing: &[WorkspacePreview],
+    listing: &Listing<'_>,
+    facts: &RequestFacts,
+) -> Vec<WorkspacePreview> {
+    let by_name: BTreeMap<&str, _> = existing.iter().map(|entry| (&*entry.name, entry)).collect();
+
+    let mut entries = Vec::new();
+    for &name in listing.bases.keys() {
+        let mut entry = by_name.get(name).copied().cloned().unwrap_or_default();
+        entry.name = name.to_owned();
+        if entry.allowed_by.is_none() {
+            entry.allowed_by = facts.permissions.get(name).cloned();
+        }
+        entries.push(entry);
+    }
+    entries
+}
+
+/// Stops the previews and checks of outdated entries, and of pull requests that are no longer open.
+pub(super) fn stop_outdated(memory: &mut Memory, decision: &mut Decision) {
+    memory.trackers.retain(|&number, tracker| {
+        let open = memory.requests.get(&number).filter(|request| request.is_open());
+        let entries = open.map_or(&[][..], |request| &request.status.workspaces);
+
+        let outdated = tracker.stop_outdated(entries);
+        let keys = outdated
+            .previews
+            .into_iter()
+            .map(|workspace| PreviewKey { number, workspace });
+        decision.cancelled.extend(keys);
+        decision.released.extend(outdated.exports);
+
+        open.is_some() || !tracker.is_idle()
+    });
+}
+
+/// A preview merges the head into its target, so it needs the host's current answer about their merge base.
+pub(super) fn start_due(
+    request: &TrackedRequest,
+    tracker: &mut PreviewTracker,
+    listing: &Listing<'_>,
+    observed: &Observation<'_>,
+    decision: &mut Decision,
+) {
+    if !observed.is_host_available || !request.is_compared() {
+        return;
+    }
+
+    let is_due = |entry: &WorkspacePreview| {
+        let Some(target) = observed.expected.targets.by_name.get(&entry.name) else {
+            return false;
+        };
+        let Some(retry_at) = entry.retry_at.as_ref().map(|time| time.0) else {
+            return true;
+        };
+        if retry_at > observed.now {
+            decision.wake_by(observed.instant + retry_at.duration_since(observed.now).unsigned_abs());
+            return false;
+        }
+
+        // The end of the lock changes the Workspace's status, which wakes the task.
+        let is_locked = target
+            .workspace
+            .status
+            .as_ref()
+            .is_some_and(|status| status.lock.is_some());
+        !(entry.phase == PreviewPhase::Waiting && is_locked)
+    };
+
+    let due = tracker.start_due(listing, &request.status.workspaces, is_due);
+    if !due.is_empty() {
+        decision.started.push((request.number(), due));
+    }
+}

@@ -1,0 +1,331 @@
+//! Answers the gate's questions about merged pull requests. Any replica can ask, so this does not use the Repository's task.
+
+mod background;
+mod merge_search;
+
+use std::{collections::BTreeMap, time::Duration};
+
+use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, Workspace};
+use ashlar_clock::Instant;
+use ashlar_controller_model::{
+    message::api_error,
+    pull_request::{commit_of, named_branch, owner_uid, status_context, target_context},
+};
+use ashlar_controller_reconciler::{
+    cluster::{custom, objects},
+    workspace::context::HostReader,
+};
+use ashlar_githost::{Host, HostError, HostErrorKind, Request, Restoration, StatusState, StatusTarget};
+use ashlar_sources::ApiClient;
+use async_trait::async_trait;
+use kube::{Client, ResourceExt};
+use parking_lot::Mutex;
+use tokio::time::timeout;
+
+use self::{
+    background::Background,
+    merge_search::{Listing, Search},
+};
+use super::connection::connect;
+
+/// A reconcile waits meanwhile, and the confirmation of an apply holds the state lock.
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// A long search returns before the timeout, which would count as an outage.
+const PAUSE_AFTER: Duration = Duration::from_secs(5);
+const NO_ANSWER: &str = "The Git host did not answer in time.";
+/// How long a host that has failed is left alone, so that it cannot occupy every worker.
+const BACKOFF: Duration = Duration::from_secs(20);
+const MAX_ANSWERS: usize = 2000;
+
+/// Answers by question. A question names commits, whose history cannot change.
+struct Answers<T>(Mutex<BTreeMap<String, T>>);
+
+pub struct GateReader {
+    client: Client,
+    http: ApiClient,
+    restorations: Answers<Restoration>,
+    /// A large pull request needs more requests than fit into the timeout.
+    unfinished_restorations: Background<Result<Restoration, HostError>>,
+    foreign_merges: Answers<bool>,
+    /// The unfinished search of each Workspace, by UID, and its question.
+    searches: Mutex<BTreeMap<String, (String, Search)>>,
+    /// The last failure of each Repository, by UID, and when to ask again.
+    outages: Mutex<BTreeMap<String, (String, Instant)>>,
+}
+
+impl<T: Copy> Answers<T> {
+    fn get(&self, question: &str) -> Option<T> {
+        self.0.lock().get(question).copied()
+    }
+
+    fn insert(&self, question: String, answer: T) {
+        let mut answers = self.0.lock();
+        if answers.len() >= MAX_ANSWERS {
+            answers.clear();
+        }
+        answers.insert(question, answer);
+    }
+
+    async fn get_or_ask<E>(&self, question: String, ask: impl Future<Output = Result<T, E>>) -> Result<T, E> {
+        if let Some(answer) = self.get(&question) {
+            return Ok(answer);
+        }
+        let answer = ask.await?;
+        self.insert(question, answer);
+        Ok(answer)
+    }
+}
+
+impl GateReader {
+    pub fn new(client: Client, http: ApiClient) -> Self {
+        Self {
+            client,
+            http,
+            restorations: Answers(Mutex::default()),
+            unfinished_restorations: Background::new(),
+            foreign_merges: Answers(Mutex::default()),
+            searches: Mutex::default(),
+            outages: Mutex::default(),
+        }
+    }
+
+    async fn repository(&self, namespace: &str, name: &str) -> Result<Option<Repository>, String> {
+        let repository = custom::get::<Repository>(&self.client, namespace, name).await;
+        repository.map_err(|error| format!("Failed to read the Repository: {}.", api_error(&error)))
+    }
+
+    async fn owner(&self, request: &PullRequest) -> Result<Repository, String> {
+        let namespace = request.namespace().unwrap_or_default();
+        let repository = self.repository(&namespace, &request.spec.repository).await?;
+        let owner = repository.filter(|found| found.metadata.uid.as_deref() == owner_uid(request));
+        owner.ok_or_else(|| "The Repository is deleted.".to_owned())
+    }
+
+    async fn host(&self, repository: &Repository) -> Result<Host, String> {
+        let (spec, namespace) = (&repository.spec, repository.namespace().unwrap_or_default());
+        if spec.suspend {
+            return Err("The Repository is suspended.".to_owned());
+        }
+        let reference = spec.secret_ref.as_ref().ok_or("The Repository has no Secret.")?;
+        let secret = objects::read(&self.client, InputKind::Secret, &namespace, &reference.name).await;
+        let secret =
+            (secret.map_err(|error| api_error(&error))?).ok_or("The Repository's Secret does not exist.")?;
+        connect(&self.http, spec, &secret).map_err(|error| error.message)
+    }
+
+    /// Sends no request while the host is known to be unavailable, which includes a rate limit.
+    async fn ask<T>(
+        &self,
+        repository: &Repository,
+        requests: impl Future<Output = Result<T, HostError>>,
+    ) -> Result<T, String> {
+        let mut conditions = repository.status.iter().flat_map(|status| &status.conditions);
+        if conditions.any(|condition| condition.reason == Reason::HostUnavailable.as_str()) {
+            return Err("The Git host is unavailable.".to_owned());
+        }
+        let uid = repository.uid().unwrap_or_default();
+        {
+            let mut outages = self.outages.lock();
+            outages.retain(|_, (_, until)| *until > Instant::now());
+            if let Some((message, _)) = outages.get(&uid) {
+                return Err(message.clone());
+            }
+        }
+        let (message, delay) = match timeout(TIMEOUT, requests).await {
+            Ok(Ok(answer)) => return Ok(answer),
+            Ok(Err(error)) if error.kind == HostErrorKind::Rejected => return Err(error.message),
+            Ok(Err(error)) => (error.message, error.retry_after.unwrap_or(BACKOFF)),
+            Err(_) => (NO_ANSWER.to_owned(), BACKOFF),
+        };
+        let outage = (message.clone(), Instant::now() + delay);
+        self.outages.lock().insert(uid, outage);
+        Err(message)
+    }
+}
+
+#[async_trait]
+impl HostReader for GateReader {
+    async fn reviews(&self, request: &PullRequest) -> Result<Vec<HostReview>, String> {
+        let read = async {
+            let host = self.host(&self.owner(request).await?).await?;
+            let reviews = host.reviews(request.spec.number).await;
+            reviews.map_err(|error| error.message)
+        };
+        timeout(TIMEOUT, read).await.map_err(|_| NO_ANSWER)?
+    }
+
+    async fn restoration(
+        &self,
+        request: &PullRequest,
+        merge: &str,
+        commit: &str,
+    ) -> Result<Restoration, String> {
+        let question = format!("{} {merge} {commit}", request.uid().unwrap_or_default());
+        let ask = async {
+            let repository = self.owner(request).await?;
+            let host = self.host(&repository).await?;
+            let (number, merge, commit) = (request.spec.number, merge.to_owned(), commit.to_owned());
+            let work = async move { host.restoration(number, &merge, &commit).await };
+            let poll = self.unfinished_restorations.poll(&question, PAUSE_AFTER, work);
+            let answer = self.ask(&repository, async { poll.await.transpose() }).await?;
+            answer.ok_or_else(|| NO_ANSWER.to_owned())
+        };
+        self.restorations.get_or_ask(question.clone(), ask).await
+    }
+
+    async fn foreign_merge(
+        &self,
+        workspace: &Workspace,
+        revision: &str,
+        previewed: &[i64],
+    ) -> Result<Option<bool>, String> {
+        let (Some(settings), Some(namespace)) = (&workspace.spec.pull_requests, workspace.namespace()) else {
+            return Ok(Some(false));
+        };
+        let synced = (workspace.status.as_ref()).and_then(|status| status.synced_revision.as_deref());
+        let (uid, generation) = (workspace.uid().unwrap_or_default(), workspace.metadata.generation);
+        let question = format!("{uid} {generation:?} {synced:?} {revision}");
+        if let Some(answer) = self.foreign_merges.get(&question) {
+            return Ok(Some(answer));
+        }
+        let repository = self.repository(&namespace, &settings.repository_ref.name).await?;
+        // Without a token, no statuses are posted.
+        let Some(repository) = repository.filter(|found| found.spec.secret_ref.is_some()) else {
+            return Ok(Some(false));
+        };
+        let host = self.host(&repository).await?;
+        let context = status_context(&repository.spec, &namespace);
+        let paused = self.searches.lock().remove(&uid);
+        let mut search = match paused {
+            Some((earlier, search)) if earlier == question => search,
+            _ => Search::new(synced.is_some()),
+        };
+        let pause_at = Instant::now() + PAUSE_AFTER;
+        let run = async {
+            let branch = match named_branch(workspace, revision) {
+                Some(name) => name.to_owned(),
+                None => host.default_branch().await?,
+            };
+            let listing = HostListing {
+                host: &host,
+                context: &context,
+                branch: &branch,
+                synced: synced.map(commit_of),
+                previewed,
+                known: &self.foreign_merges,
+                repository_uid: repository.uid().unwrap_or_default(),
+            };
+            search.run(&listing, pause_at).await
+        };
+        let result = self.ask(&repository, run).await;
+        if let Ok(Some(answer)) = &result {
+            self.foreign_merges.insert(question, *answer);
+        } else {
+            self.searches.lock().insert(uid, (question, search));
+        }
+        result
+    }
+}
+
+struct HostListing<'a> {
+    host: &'a Host,
+    context: &'a str,
+    branch: &'a str,
+    /// The commit that the Workspace has applied.
+    synced: Option<&'a str>,
+    /// The numbers of the pull requests whose merged commit was previewed for the Workspace.
+    previewed: &'a [i64],
+    /// The results by pull request, which later searches reuse.
+    known: &'a Answers<bool>,
+    repository_uid: String,
+}
+
+#[async_trait]
+impl Listing for HostListing<'_> {
+    async fn page(&self, number: usize) -> Result<(Vec<Request>, bool), HostError> {
+        self.host.closed_requests(self.branch, number).await
+    }
+
+    async fn is_applied(&self, request: &Request) -> Result<bool, HostError> {
+        let merge = request.merge_commit.as_deref().unwrap_or(&request.head_commit);
+        let Some(synced) = self.synced.filter(|synced| *synced != merge) else {
+            return Ok(self.synced.is_some());
+        };
+        let question = format!("{} {synced} {merge}", self.repository_uid);
+        self.known
+            .get_or_ask(question, self.host.contains(synced, merge))
+            .await
+    }
+
+    async fn is_foreign(&self, request: &Request) -> Result<bool, HostError> {
+        if self.previewed.contains(&request.number) {
+            return Ok(false);
+        }
+        let (uid, context, branch) = (&self.repository_uid, self.context, self.branch);
+        let question = format!(
+            "{uid} {context} {branch} {} {}",
+            request.number,
+            self.synced.is_some()
+        );
+        self.known
+            .get_or_ask(question, self.check_statuses(request))
+            .await
+    }
+}
+
+impl HostListing<'_> {
+    async fn check_statuses(&self, request: &Request) -> Result<bool, HostError> {
+        let target = self
+            .host
+            .status_target(request.number, &request.head_commit)
+            .await?;
+        let mut states = self.host.statuses(&target, self.context).await?;
+        // A new pipeline on GitLab allows the merge without any status, so only an earlier one can have the proof.
+        let is_ungated = states.is_empty() && target.pipeline.is_some();
+        if is_ungated {
+            let commit = StatusTarget::commit(&request.head_commit);
+            states = self.host.statuses(&commit, self.context).await?;
+        }
+        // Without an applied commit, the search includes merges from before the first status.
+        let needs_proof = is_ungated && self.synced.is_some();
+        Ok(is_foreign(&states, self.context, self.branch, needs_proof))
+    }
+}
+
+/// Whether a commit with these `states` lacks a success for `branch`, and has one for another target or `needs_proof`.
+fn is_foreign(
+    states: &BTreeMap<String, StatusState>,
+    context: &str,
+    branch: &str,
+    needs_proof: bool,
+) -> bool {
+    let prefix = format!("{context}/");
+    let mut all = states.iter();
+    states.get(&target_context(context, branch)) != Some(&StatusState::Success)
+        && (needs_proof
+            || all.any(|(name, state)| name.starts_with(&prefix) && *state == StatusState::Success))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_success_for_the_own_target_excuses_a_merge() {
+        for (successes, needs_proof, expected) in [
+            ("", false, false),
+            ("", true, true),
+            ("c c/staging", false, true),
+            ("c/main c/staging", false, false),
+            ("c/main", true, false),
+        ] {
+            let names = successes.split_whitespace();
+            let states = BTreeMap::from_iter(names.map(|name| (name.to_owned(), StatusState::Success)));
+            assert_eq!(
+                is_foreign(&states, "c", "main", needs_proof),
+                expected,
+                "{successes}"
+            );
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! What a Repository's task does next. The new statuses of its PullRequests are in the `Memory`.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::PreviewPhase;
+use ashlar_clock::Instant;
+use ashlar_githost::{CommitStatus, StatusState};
+
+use super::memory::PreviewKey;
+use crate::preview::{checks::Export, tracker::DuePreview};
+
+/// The fields are carried out in this order. The statuses are stored after the previews have started, and before any is reported.
+#[derive(Default)]
+pub(crate) struct Decision {
+    pub(crate) cancelled: Vec<PreviewKey>,
+    /// The plans whose checks are stopped, and whose exports are deleted.
+    pub(crate) released: Vec<Export>,
+    /// By pull request, each with its number.
+    pub(crate) started: Vec<(i64, Vec<DuePreview>)>,
+    /// The phases of the previews that their checks have now decided, for the metrics.
+    pub(crate) checked: Vec<PreviewPhase>,
+    pub(crate) queue_statuses: Vec<QueueStatus>,
+    pub(crate) reporting: Reporting,
+    /// The numbers of the PullRequests to delete.
+    pub(crate) expired: Vec<i64>,
+    /// When something is due, other than a poll.
+    pub(crate) wake_at: Option<Instant>,
+}
+
+/// A merge queue waits for the required status on a commit of its own, which gets that of the pull request.
+pub(crate) struct QueueStatus {
+    pub(crate) commit: String,
+    pub(crate) status: CommitStatus,
+}
+
+/// At most one pull request is reported in each step, so that a long queue delays nothing else.
+#[derive(Default)]
+pub(crate) enum Reporting {
+    /// The host is unavailable, or no report is due yet.
+    #[default]
+    Later,
+    /// The host shows the stored status of every pull request.
+    Complete,
+    Due(Report),
+}
+
+pub(crate) struct Report {
+    pub(crate) number: i64,
+    /// `None` if the comment is current, or none is wanted.
+    pub(crate) comment: Option<CommentDraft>,
+    /// `None` if the commit statuses are current.
+    pub(crate) statuses: Option<StatusUpdate>,
+}
+
+/// A comment without the diffs and the output of checks, which are read only when it is posted.
+pub(crate) struct CommentDraft {
+    /// The HTML comment by which the task recognizes its comment.
+    pub(crate) marker: String,
+    /// The pull request's page in the console.
+    pub(crate) link: Option<String>,
+    /// Whether the comment shows attributes, diffs, error messages and the output of checks.
+    pub(crate) is_detailed: bool,
+    /// The value of `commentHash` once it is posted.
+    pub(crate) hash: String,
+}
+
+pub(crate) struct StatusUpdate {
+    /// The Repository's own context, with which the names of all its statuses start.
+    pub(crate) context: String,
+    /// In the order in which to post them.
+    pub(crate) statuses: Vec<WantedStatus>,
+    /// The value of `statusHash` once they are posted.
+    pub(crate) hash: String,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct WantedStatus {
+    pub(crate) status: CommitStatus,
+    /// Whether it is posted only in place of an earlier status.
+    pub(crate) is_replacement: bool,
+}
+
+impl WantedStatus {
+    /// Whether the host needs no write. `states` are the statuses that it shows, by context.
+    pub(crate) fn is_shown(&self, states: &BTreeMap<String, StatusState>) -> bool {
+        match states.get(&self.status.context) {
+            Some(shown) => *shown == self.status.state || !self.replaces(*shown),
+            None => self.is_replacement,
+        }
+    }
+
+    /// In a pipeline, an earlier success remains, because any other status would block the merge into the new target.
+    pub(crate) fn replaces(&self, earlier: StatusState) -> bool {
+        !(self.is_replacement && self.status.state == StatusState::Failure && earlier == StatusState::Success)
+    }
+}
+
+impl Decision {
+    pub(crate) fn wake_by(&mut self, time: Instant) {
+        self.wake_at = Some(self.wake_at.map_or(time, |earlier| earlier.min(time)));
+    }
+}

@@ -1,0 +1,81 @@
+//! What the entries of each pull request must describe, given the current Workspaces and policies.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::Repository;
+use serde_json::json;
+
+use super::{request::TrackedRequest, target::Targets};
+use crate::preview::{
+    basis::{PreviewBasis, ShortHash},
+    chain::Chain,
+    listing::{Listing, WorkspaceBasis},
+};
+
+const DRAFT: &str = "Drafts are not previewed.";
+
+pub(crate) struct Expectations<'a> {
+    pub(crate) repository: &'a Repository,
+    pub(crate) targets: &'a Targets,
+    /// By the name of each target.
+    bases: BTreeMap<&'a str, WorkspaceBasis>,
+}
+
+impl<'a> Expectations<'a> {
+    /// `policies` identifies the rules of the PlanPolicies.
+    pub(crate) fn new(repository: &'a Repository, targets: &'a Targets, policies: &str) -> Self {
+        let by_name = targets.by_name.iter();
+        Self {
+            repository,
+            targets,
+            bases: by_name
+                .map(|(name, target)| (name.as_str(), target.basis(policies)))
+                .collect(),
+        }
+    }
+
+    pub(crate) fn listing(&self, request: &TrackedRequest) -> Listing<'_> {
+        let branch = &request.status.target_branch;
+        let followers = self
+            .bases
+            .iter()
+            .filter(|(name, _)| self.targets.by_name[**name].follows(branch));
+
+        Listing {
+            change: self.change_hash(request),
+            pause: self.is_ignored_draft(request).then_some(DRAFT),
+            bases: followers.map(|(name, basis)| (*name, basis)).collect(),
+            chain: Chain::for_previews(&self.targets.workspaces_on(branch)),
+        }
+    }
+
+    /// Whether the pull request's outdated entries are reset now.
+    ///
+    /// Without the host, a Workspace may have fetched an unnoticed merge, so only a changed pull request loses its results.
+    pub(crate) fn may_reset(&self, request: &TrackedRequest, is_host_available: bool) -> bool {
+        is_host_available || (self.targets.are_resolved() && !self.has_entries_for_head(request))
+    }
+
+    /// Whether the pull request has entries, and they are for its current commits and target.
+    fn has_entries_for_head(&self, request: &TrackedRequest) -> bool {
+        let change = self.change_hash(request);
+        let entries = &request.status.workspaces;
+        let is_for_head =
+            |entry| PreviewBasis::of(entry).is_some_and(|basis| basis.selection.change == change);
+        !entries.is_empty() && entries.iter().all(is_for_head)
+    }
+
+    fn change_hash(&self, request: &TrackedRequest) -> ShortHash {
+        let status = &request.status;
+        ShortHash::of(&json!([
+            status.head_commit,
+            status.merge_base,
+            status.target_branch,
+            self.is_ignored_draft(request)
+        ]))
+    }
+
+    fn is_ignored_draft(&self, request: &TrackedRequest) -> bool {
+        request.status.draft && !self.repository.spec.pull_requests.drafts
+    }
+}

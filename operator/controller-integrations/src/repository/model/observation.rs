@@ -1,0 +1,93 @@
+//! The facts on which one decision is based, apart from the `Memory`. A fact that is absent counts as unknown.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{ApprovalDecision, ConsoleUrl, WorkspaceKey};
+use ashlar_clock::Instant;
+use ashlar_controller_model::{check::CheckProgress, policies::Policies};
+use ashlar_controller_reconciler::{policy::Admission, workspace::proposal::Upstream};
+use ashlar_policy::Review;
+use jiff::Timestamp;
+
+use super::{expectations::Expectations, omissions::Links};
+use crate::preview::checks::CheckRules;
+
+pub(crate) struct Observation<'a> {
+    pub(crate) namespace: &'a str,
+    /// The Repository and its Workspaces.
+    pub(crate) expected: Expectations<'a>,
+    pub(crate) console: Option<&'a ConsoleUrl>,
+    /// The time of day, for statuses.
+    pub(crate) now: Timestamp,
+    /// The monotonic time, for schedules that are not stored.
+    pub(crate) instant: Instant,
+    /// Whether a poll has succeeded, and no request has failed since.
+    pub(crate) is_host_available: bool,
+    /// Whether another Repository of the namespace posts the same commit status.
+    pub(crate) has_rival: bool,
+    /// `None` if the PlanPolicies are unreadable or invalid.
+    pub(crate) check_rules: Option<CheckRules>,
+    /// How the Workspaces depend on each other. It is read only if a pull request needs its omissions.
+    pub(crate) links: Links,
+    /// `None` if no preview needs a forecast.
+    pub(crate) forecasts: Option<ForecastInputs<'a>>,
+    /// By the number of the pull request.
+    pub(crate) requests: BTreeMap<i64, RequestFacts>,
+}
+
+/// What was read about one pull request. Each map is by the name of the Workspace.
+#[derive(Default)]
+pub(crate) struct RequestFacts {
+    /// The user who allowed the preview of a fork's head commit.
+    pub(crate) permissions: BTreeMap<String, String>,
+    /// The digests and decisions of its PlanApprovals. They are read only if an earlier plan could be dropped.
+    pub(crate) decisions: Option<Vec<(String, ApprovalDecision)>>,
+    pub(crate) check_answers: BTreeMap<String, CheckProgress>,
+    /// The dependencies in other namespaces whose outputs the merge may change.
+    pub(crate) changed_upstreams: BTreeSet<WorkspaceKey>,
+    /// Has the Workspaces that have fetched the merge.
+    pub(crate) merges: BTreeMap<String, MergeFacts>,
+}
+
+/// What is known about a Workspace that has fetched a merge. A fact is read only if the outcome depends on it.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct MergeFacts {
+    /// Whether its status reflects the current outputs of its dependencies.
+    pub(crate) has_current_inputs: Option<bool>,
+    pub(crate) last_apply: Option<LastApply>,
+}
+
+/// When a Workspace last applied a plan.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum LastApply {
+    AfterMerge,
+    BeforeMerge,
+    /// No Run records its revision.
+    Unrecorded,
+}
+
+pub(crate) struct ForecastInputs<'a> {
+    pub(crate) admission: &'a Admission,
+    pub(crate) policies: Result<Policies, String>,
+    /// By name.
+    pub(crate) workspaces: BTreeMap<String, WorkspaceForecastInputs>,
+}
+
+pub(crate) struct WorkspaceForecastInputs {
+    pub(crate) reviews: Result<Vec<Review>, String>,
+    pub(crate) upstream: Result<Upstream, String>,
+    pub(crate) is_new_to_flux: Result<bool, String>,
+}
+
+impl Observation<'_> {
+    pub(crate) fn of_request(&self, number: i64) -> &RequestFacts {
+        static NOTHING: RequestFacts = RequestFacts {
+            permissions: BTreeMap::new(),
+            decisions: None,
+            check_answers: BTreeMap::new(),
+            changed_upstreams: BTreeSet::new(),
+            merges: BTreeMap::new(),
+        };
+        self.requests.get(&number).unwrap_or(&NOTHING)
+    }
+}

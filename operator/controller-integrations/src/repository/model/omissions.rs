@@ -1,0 +1,113 @@
+//! The Workspaces that a merge may change, although the report on its pull request does not cover them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::WorkspaceKey;
+
+/// The dependencies of each Workspace.
+pub(crate) type Graph = BTreeMap<WorkspaceKey, BTreeSet<WorkspaceKey>>;
+
+/// The ways in which Workspaces depend on each other.
+#[derive(Default)]
+pub(crate) struct Links {
+    /// Includes `status.dependencies`, which also has indirect and former dependencies.
+    pub(crate) all: Graph,
+    /// The links in `dependsOn` and `outputRef`, within the namespace.
+    pub(crate) declared: Graph,
+    /// The links through an outputs Secret or ConfigMap.
+    pub(crate) published: Graph,
+}
+
+impl Links {
+    /// The Workspaces that use `upstream` directly, other than through an `outputRef` for which `is_previewed` holds.
+    pub(crate) fn unpreviewed_readers(
+        &self,
+        upstream: &WorkspaceKey,
+        is_previewed: impl Fn(&WorkspaceKey) -> bool,
+    ) -> Vec<WorkspaceKey> {
+        let uses = |graph: &Graph, reader: &WorkspaceKey| {
+            graph.get(reader).is_some_and(|used| used.contains(upstream))
+        };
+        let indirect = dependents(&self.declared, &[upstream.clone()].into());
+
+        let is_unpreviewed = |reader: &WorkspaceKey| {
+            if uses(&self.published, reader) {
+                true
+            } else if uses(&self.declared, reader) {
+                !is_previewed(reader)
+            } else {
+                // Only its status lists the dependency. Unless the link is indirect, it is a former one.
+                !indirect.contains(reader)
+            }
+        };
+        let readers = self.all.keys().filter(|reader| uses(&self.all, reader));
+        readers.filter(|reader| is_unpreviewed(reader)).cloned().collect()
+    }
+}
+
+/// What the report on a pull request does not cover. It names no Workspace of another namespace.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Omissions {
+    /// The Workspaces that use the repository, but that this Repository does not preview.
+    pub(crate) unpreviewed: Vec<String>,
+    /// The Workspaces that follow the target branch, but are being deleted.
+    pub(crate) terminating: Vec<String>,
+    /// The direct and indirect dependents of Workspaces whose outputs may change, unless their previews use those outputs.
+    pub(crate) dependents: Vec<String>,
+    /// The other namespaces with which such outputs are shared.
+    pub(crate) namespaces: Vec<String>,
+    /// Whether some of the `dependents` are beyond the limit for previews with planned outputs.
+    pub(crate) exceeds_limit: bool,
+}
+
+impl Omissions {
+    pub(crate) fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// A deletion is usually brief, and must not leave a comment on every open pull request. The commit status names it.
+    pub(crate) fn justify_comment(&self) -> bool {
+        !(self.unpreviewed.is_empty() && self.dependents.is_empty() && self.namespaces.is_empty())
+    }
+}
+
+/// The Workspaces that depend on one of `changed`, directly or through others.
+pub(crate) fn dependents(graph: &Graph, changed: &BTreeSet<WorkspaceKey>) -> BTreeSet<WorkspaceKey> {
+    let mut found = BTreeSet::<WorkspaceKey>::new();
+    let mut latest = changed.clone();
+
+    while !latest.is_empty() {
+        let next = graph
+            .iter()
+            .filter(|(key, used)| !found.contains(*key) && !used.is_disjoint(&latest));
+        latest = next.map(|(key, _)| key.clone()).collect();
+        found.extend(latest.iter().cloned());
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dependents_include_indirect_ones_and_end_at_a_cycle() {
+        let keys = |names: &str| {
+            BTreeSet::from_iter(
+                names
+                    .split_whitespace()
+                    .map(|name| WorkspaceKey::new(name, None, "team")),
+            )
+        };
+        let edges = [
+            ("app", "net"),
+            ("web", "app dns"),
+            ("dns", "web"),
+            ("other", "base"),
+        ];
+        let graph =
+            Graph::from_iter(edges.map(|(name, used)| (WorkspaceKey::new(name, None, "team"), keys(used))));
+        assert_eq!(dependents(&graph, &keys("net")), keys("app web dns"));
+        assert_eq!(dependents(&graph, &keys("other")), keys(""));
+    }
+}

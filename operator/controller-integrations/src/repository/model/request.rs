@@ -1,0 +1,191 @@
+//! One pull request: its PullRequest object, the status to store, and what this process has learned about it.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use ashlar_api::{
+    ConsoleUrl, PreviewResult, PullRequest, PullRequestState, PullRequestStatus, WorkspacePreview,
+};
+use ashlar_clock::Instant;
+use ashlar_controller_model::time::status_time;
+use ashlar_controller_reconciler::{policy::Problem, workspace::proposal::Forecast};
+use ashlar_githost::StatusTarget;
+use jiff::Timestamp;
+
+use super::{failure::HostFailure, merged::is_followed, omissions::Omissions};
+use crate::preview::entry;
+
+/// Hosts limit the rate of writes, so progress is reported no more often than this.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(60);
+
+pub(crate) struct TrackedRequest {
+    /// The object as it was last read or written. A status that the operator did not write is removed.
+    pub(crate) object: PullRequest,
+    /// The status to store. Its head commit is empty until the host has reported the pull request.
+    pub(crate) status: PullRequestStatus,
+    pub(crate) host: HostKnowledge,
+    pub(crate) report: ReportProgress,
+    /// By the name of the Workspace. Their obstacles are moved to the status.
+    pub(crate) forecasts: BTreeMap<String, Forecast>,
+    pub(crate) omissions: Omissions,
+    /// Whether this process has computed `omissions` for the current target branch.
+    pub(crate) has_omissions: bool,
+    /// Whether it is within `maxOpen`.
+    pub(crate) has_place: bool,
+    /// Whether Plans or Runs may have become obsolete.
+    pub(crate) needs_pruning: bool,
+}
+
+/// What this process has asked the host about a pull request. After a restart, it asks again.
+#[derive(Default)]
+pub(crate) struct HostKnowledge {
+    /// Whether the host has reported the pull request since a Workspace last fetched a new commit.
+    pub(crate) is_state_current: bool,
+    /// The commits of the target branch that were known when the host last reported the merge base.
+    pub(crate) compared_with: Option<BTreeSet<String>>,
+    pub(crate) failure: Option<HostFailure>,
+    /// The pull request's time of update when its events were last read.
+    pub(crate) events_read_for: Option<Timestamp>,
+    /// The latest reopening whose earlier approvals have been withdrawn.
+    pub(crate) reopened_at: Option<Timestamp>,
+    /// When the reviews were last read.
+    pub(crate) reviews_read_at: Option<Timestamp>,
+    /// Whether each revision of a Workspace contains the merge.
+    pub(crate) contains_merge: BTreeMap<String, bool>,
+}
+
+/// How far the comment and the commit statuses are. Only the hashes in `status.report` survive a restart.
+#[derive(Default)]
+pub(crate) struct ReportProgress {
+    /// Whether the host shows the stored status.
+    pub(crate) is_current: bool,
+    /// When to report work that is still in progress.
+    pub(crate) progress_at: Option<Instant>,
+    pub(crate) retry_at: Option<Instant>,
+    /// Why the host rejected the last report.
+    pub(crate) problem: Option<Problem>,
+    /// Where the commit statuses were last written or found.
+    pub(crate) status_target: Option<StatusTarget>,
+    /// The head commit for which the host shows a success.
+    pub(crate) successful_head: Option<String>,
+}
+
+impl TrackedRequest {
+    /// The status of `object` must be one that the operator wrote.
+    pub(crate) fn of_verified(object: PullRequest) -> Self {
+        let status = object.status.clone().unwrap_or_default();
+        let shows_success = status.result == PreviewResult::Succeeded && status.report.status_hash.is_some();
+
+        Self {
+            report: ReportProgress {
+                successful_head: shows_success.then(|| status.head_commit.clone()),
+                ..ReportProgress::default()
+            },
+            object,
+            status,
+            host: HostKnowledge::default(),
+            forecasts: BTreeMap::new(),
+            omissions: Omissions::default(),
+            has_omissions: false,
+            has_place: false,
+            needs_pruning: true,
+        }
+    }
+
+    pub(crate) fn number(&self) -> i64 {
+        self.object.spec.number
+    }
+
+    /// The pull request's page in the console.
+    pub(crate) fn link(&self, console: Option<&ConsoleUrl>) -> Option<String> {
+        let namespace = self.object.metadata.namespace.as_deref().unwrap_or_default();
+        Some(console?.pull_request(namespace, &self.object.spec.object_name()))
+    }
+
+    /// The digests of the current plans.
+    pub(crate) fn digests(&self) -> Vec<&String> {
+        let plans = self.status.workspaces.iter().flat_map(|entry| &entry.plan);
+        plans.map(|plan| &plan.digest).collect()
+    }
+
+    /// Whether the host has ever reported the pull request.
+    pub(crate) fn is_known(&self) -> bool {
+        !self.status.head_commit.is_empty()
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        self.is_known() && self.status.state == PullRequestState::Open
+    }
+
+    pub(crate) fn is_merged(&self) -> bool {
+        self.status.state == PullRequestState::Merged
+    }
+
+    /// Whether `mergeBase` is the host's answer. Without one, it may be outdated, or absent although the histories are related.
+    pub(crate) fn is_compared(&self) -> bool {
+        self.host.failure.is_none() && (self.status.merge_base.is_some() || self.host.compared_with.is_some())
+    }
+
+    pub(crate) fn has_unsaved_status(&self) -> bool {
+        self.is_known() && self.object.status.as_ref() != Some(&self.status)
+    }
+
+    pub(crate) fn has_any_plan(&self) -> bool {
+        self.status.workspaces.iter().any(entry::has_any_plan)
+    }
+
+    pub(crate) fn has_checks(&self) -> bool {
+        self.status
+            .workspaces
+            .iter()
+            .any(|entry| !entry.checks.is_empty())
+    }
+
+    /// The entries of the Workspaces that may still act on the merge.
+    pub(crate) fn followed(&self) -> impl Iterator<Item = &WorkspacePreview> {
+        self.status.workspaces.iter().filter(|entry| is_followed(entry))
+    }
+
+    /// Whether a Workspace has yet to act on the merge.
+    pub(crate) fn awaits_outcome(&self) -> bool {
+        self.is_merged() && self.followed().next().is_some()
+    }
+
+    /// Whether the omissions must be computed. After a restart, the comment of a merged pull request would otherwise lose them.
+    pub(crate) fn needs_omissions(&self) -> bool {
+        self.is_open() || (self.is_merged() && !self.has_omissions)
+    }
+
+    /// Notes that the host has accepted the commit statuses with this hash.
+    pub(crate) fn record_statuses(&mut self, hash: String) {
+        let is_success = self.status.result == PreviewResult::Succeeded;
+        self.report.successful_head = is_success.then(|| self.status.head_commit.clone());
+        self.status.report.status_hash = Some(hash);
+    }
+
+    /// Notes when reviewers could first see each plan, by the host's clock.
+    pub(crate) fn record_publication(&mut self, time: Timestamp) {
+        if self.is_open() {
+            for plan in self
+                .status
+                .workspaces
+                .iter_mut()
+                .flat_map(|entry| &mut entry.plan)
+            {
+                plan.published_at.get_or_insert(status_time(time));
+            }
+        }
+    }
+}
+
+impl ReportProgress {
+    /// Notes that the host shows the stored status.
+    pub(crate) fn complete(&mut self, now: Instant) {
+        self.is_current = true;
+        self.progress_at = self.progress_at.map(|_| now + PROGRESS_INTERVAL);
+        self.retry_at = None;
+        self.problem = None;
+    }
+}

@@ -1,0 +1,308 @@
+//! The *targets* of a Repository, which are the Workspaces that it previews, and the other Workspaces of its namespace.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use ashlar_api::{InputKind, SourceStatus, Standing, Workspace, WorkspaceKey};
+use ashlar_controller_model::pull_request::commit_of;
+use serde_json::json;
+
+use super::branch::{Branch, FluxFilter};
+use crate::preview::{basis::ShortHash, listing::WorkspaceBasis};
+
+#[derive(Default)]
+pub(crate) struct Targets {
+    pub(crate) by_name: BTreeMap<String, Target>,
+    /// The other Workspaces whose source is or may be this repository.
+    pub(crate) unpreviewed: BTreeMap<String, Branch>,
+    /// Like `unpreviewed`, for the Workspaces that are being deleted.
+    pub(crate) terminating: BTreeMap<String, Branch>,
+    /// All Workspaces of the namespace.
+    pub(crate) all: BTreeMap<String, Arc<WorkspaceRelations>>,
+    pub(crate) default_branch: Option<String>,
+    /// Whether a Workspace follows the default branch, whatever its name is.
+    pub(crate) uses_default_branch: bool,
+}
+
+/// A Workspace that has previews enabled.
+#[derive(Clone)]
+pub(crate) struct Target {
+    pub(crate) workspace: Arc<Workspace>,
+    pub(crate) branch: Branch,
+    pub(crate) flux: Option<FluxFilter>,
+    pub(crate) unavailable: Option<Unavailable>,
+    /// Whether it is not fetching its branch.
+    pub(crate) is_stalled: bool,
+    /// The branch's commit, if the Workspace is stalled at another one.
+    pub(crate) unfetched: Option<String>,
+}
+
+/// Why this operator cannot plan a Workspace.
+#[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
+pub(crate) enum Unavailable {
+    OtherShard,
+    Undecodable,
+}
+
+impl Unavailable {
+    pub(crate) fn message(self) -> &'static str {
+        match self {
+            Self::OtherShard => {
+                "The Workspace is in another shard than the Repository. Give both the same shard label."
+            }
+            Self::Undecodable => "The operator cannot decode the Workspace. See its Ready condition.",
+        }
+    }
+}
+
+/// How a Workspace relates to others.
+pub(crate) struct WorkspaceRelations {
+    pub(crate) dependencies: BTreeSet<WorkspaceKey>,
+    /// The dependencies that its spec names.
+    pub(crate) declared: BTreeSet<WorkspaceKey>,
+    /// The Secrets and ConfigMaps that it reads, and those to which it writes its outputs.
+    pub(crate) reads: BTreeSet<(InputKind, String)>,
+    pub(crate) writes: BTreeSet<(InputKind, String)>,
+    /// The namespaces in `spec.outputs.shareWith`.
+    pub(crate) shared_with: Vec<String>,
+    /// The Repository that it names instead, although its source has this one's URL.
+    pub(crate) other_repository: Option<String>,
+}
+
+/// How a branch relates to those that the targets follow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Following {
+    /// One follows this branch, or none is known to follow any.
+    Target,
+    /// They follow only other branches.
+    Others,
+}
+
+impl Target {
+    pub(crate) fn follows(&self, branch: &str) -> bool {
+        self.branch != Branch::Default && self.branch.may_be(branch, None)
+    }
+
+    /// The commit that the Workspace has fetched.
+    pub(crate) fn commit(&self) -> Option<&str> {
+        self.source()?.revision.as_deref().map(commit_of)
+    }
+
+    /// `policies` identifies the rules of the PlanPolicies. A drift check that finds nothing changes no part of the result.
+    pub(crate) fn basis(&self, policies: &str) -> WorkspaceBasis {
+        let metadata = &self.workspace.metadata;
+        let status = self.workspace.status.as_ref();
+
+        let inputs = status.and_then(|status| Some(&status.inputs.as_ref()?.digest));
+        let source = status.and_then(|status| {
+            Some((
+                &status.source.as_ref()?.config_digest,
+                &status.last_handled_reconcile_at,
+            ))
+        });
+        let mut files = json!([metadata.uid, metadata.generation, inputs, source, self.flux]);
+        // A preview merges into the branch's current commit, whose changes a stalled Workspace's status does not show.
+        if self.unfetched.is_some() || self.unavailable.is_some() {
+            files = json!([files, self.unfetched, self.unavailable]);
+        }
+
+        let plan = status.map(|status| {
+            let pending = status
+                .plan
+                .as_ref()
+                .filter(|plan| plan.standing == Standing::Pending);
+            json!([
+                pending.map(|plan| &plan.digest),
+                status.spent_plans.first(),
+                status
+                    .state
+                    .as_ref()
+                    .map(|state| (&state.lineage, state.resource_count)),
+                status.backend,
+                status.providers,
+            ])
+        });
+
+        let commit = self.commit().unwrap_or_default().chars();
+        WorkspaceBasis {
+            files: ShortHash::of(&files),
+            plan: ShortHash::of(&json!([plan, policies])),
+            commit: commit.filter(char::is_ascii_alphanumeric).take(12).collect(),
+        }
+    }
+
+    fn source(&self) -> Option<&SourceStatus> {
+        self.workspace.status.as_ref()?.source.as_ref()
+    }
+
+    fn config_digest(&self) -> Option<&str> {
+        self.source()?.config_digest.as_deref()
+    }
+}
+
+impl Targets {
+    /// Whether a Workspace has fetched a commit since `before` that changes its files, or that no other Workspace on its branch had.
+    pub(crate) fn may_reveal_merge(&self, before: &Self) -> bool {
+        let known: BTreeSet<_> = before
+            .by_name
+            .values()
+            .map(|target| (&target.branch, target.commit()))
+            .collect();
+
+        self.by_name.iter().any(|(name, target)| {
+            let Some(earlier) = before
+                .by_name
+                .get(name)
+                .filter(|earlier| earlier.commit() != target.commit())
+            else {
+                return false;
+            };
+            earlier.config_digest() != target.config_digest()
+                || !known.contains(&(&earlier.branch, target.commit()))
+        })
+    }
+
+    /// Adds the facts from the host. `commits` has the commit of each branch in `stalled_branches`.
+    pub(crate) fn resolve_branches(
+        &mut self,
+        default_branch: Option<&str>,
+        commits: &BTreeMap<String, String>,
+    ) {
+        self.default_branch = default_branch.map(str::to_owned);
+        for target in self.by_name.values_mut() {
+            if let (Branch::Default, Some(name)) = (&target.branch, default_branch) {
+                target.branch = Branch::Named(name.to_owned());
+            }
+
+            let commit = match &target.branch {
+                Branch::Named(name) if target.is_stalled => commits.get(name),
+                _ => None,
+            };
+            target.unfetched = commit
+                .filter(|commit| target.commit() != Some(commit.as_str()))
+                .cloned();
+        }
+    }
+
+    /// Whether `follows` is conclusive for every target.
+    pub(crate) fn are_resolved(&self) -> bool {
+        self.by_name
+            .values()
+            .all(|target| target.branch != Branch::Default)
+    }
+
+    /// The branches whose commits no Workspace's status reveals.
+    pub(crate) fn stalled_branches(&self) -> BTreeSet<String> {
+        let stalled = self.by_name.values().filter_map(|target| match &target.branch {
+            Branch::Named(name) if target.is_stalled => Some(name.clone()),
+            _ => None,
+        });
+        stalled.collect()
+    }
+
+    pub(crate) fn followers(&self, branch: &str) -> Vec<&Target> {
+        self.by_name
+            .values()
+            .filter(|target| target.follows(branch))
+            .collect()
+    }
+
+    /// The Workspaces of the followers, sorted by name.
+    pub(crate) fn workspaces_on(&self, branch: &str) -> Vec<&Workspace> {
+        self.followers(branch)
+            .into_iter()
+            .map(|target| &*target.workspace)
+            .collect()
+    }
+
+    /// A Workspace whose branch is unknown does not make every target a followed one, unless no branch is known.
+    pub(crate) fn following(&self, branch: &str) -> Following {
+        let branches = || self.by_name.values().map(|target| &target.branch);
+        let is_own = |own: &Branch| matches!(own, Branch::Named(name) if name == branch);
+        let is_known = |own: &Branch| matches!(own, Branch::Named(_) | Branch::Default);
+
+        if branches().any(is_known) && !branches().any(is_own) {
+            Following::Others
+        } else {
+            Following::Target
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{PreviewPhase, WorkspacePreview, WorkspaceSpec};
+
+    use super::*;
+    use crate::preview::basis::{PreviewBasis, Selection};
+
+    #[test]
+    fn an_unrelated_commit_causes_one_poll_for_each_branch() {
+        let target = |branch: &str, commit: &str, files: &str| {
+            let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+            workspace.status.get_or_insert_default().source = Some(SourceStatus {
+                revision: Some(commit.to_owned()),
+                config_digest: Some(files.to_owned()),
+                ..SourceStatus::default()
+            });
+            Target {
+                workspace: workspace.into(),
+                branch: Branch::Named(branch.to_owned()),
+                flux: None,
+                unavailable: None,
+                is_stalled: false,
+                unfetched: None,
+            }
+        };
+        let fetches = [
+            ("first", "main", "same", true),
+            ("second", "main", "same", false),
+            ("affected", "main", "changed", true),
+            ("promoted", "production", "same", true),
+        ];
+        let mut targets = BTreeMap::from(
+            fetches.map(|(name, branch, ..)| (name.to_owned(), target(branch, "old", "same"))),
+        );
+        for (name, branch, files, expected) in fetches {
+            let before = Targets {
+                by_name: targets.clone(),
+                ..Targets::default()
+            };
+            targets.insert(name.to_owned(), target(branch, "new", files));
+            let after = Targets {
+                by_name: targets.clone(),
+                ..Targets::default()
+            };
+            assert_eq!(after.may_reveal_merge(&before), expected, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_result_ends_with_the_target_commit_even_if_the_workspace_does_not_fetch() {
+        let basis = |commit: &str| {
+            let target = Target {
+                workspace: Workspace::new("app", WorkspaceSpec::default()).into(),
+                branch: Branch::Default,
+                flux: None,
+                unavailable: None,
+                is_stalled: true,
+                unfetched: Some(commit.to_owned()),
+            };
+            PreviewBasis {
+                selection: Selection {
+                    files: target.basis("").files,
+                    ..Selection::default()
+                },
+                ..PreviewBasis::default()
+            }
+        };
+        let entry = WorkspacePreview {
+            phase: PreviewPhase::Unaffected,
+            basis: basis("a").to_string(),
+            ..WorkspacePreview::default()
+        };
+        assert!(basis("a").is_met_by(&entry) && !basis("b").is_met_by(&entry));
+    }
+}

@@ -1,0 +1,212 @@
+//! Notices what no listing of pull requests shows: a report that another user has changed, a new pipeline, and the merge queue.
+
+use std::time::Duration;
+
+use ashlar_api::{ConsoleUrl, GitProvider, Repository};
+use ashlar_clock::Instant;
+use ashlar_githost::{Host, HostError, HostErrorKind, StatusTarget};
+use serde_json::json;
+
+use crate::{
+    preview::basis::ShortHash,
+    repository::{
+        connection::Connection,
+        model::{memory::Memory, request::TrackedRequest, statuses::SharedStatuses, target::Targets},
+    },
+    task::Task,
+};
+
+const DEFAULT_BRANCH_INTERVAL: Duration = Duration::from_secs(3600);
+
+#[derive(Default)]
+pub(super) struct Auditor {
+    /// The number of audits so far. It selects what to look at next.
+    turn: usize,
+    audited_at: Option<Instant>,
+    default_branch_read_at: Option<Instant>,
+}
+
+impl Auditor {
+    /// Spends one request after each poll, and on GitLab one more for each open pull request.
+    pub(super) async fn audit(
+        &mut self,
+        task: &Task,
+        repository: &Repository,
+        connection: &mut Connection,
+        targets: &Targets,
+        memory: &mut Memory,
+    ) {
+        let is_prompted = std::mem::take(&mut connection.is_prompted);
+        let Some(host) = connection.healthy_host() else {
+            return;
+        };
+        let verifier = Verifier {
+            host,
+            targets,
+            console: task.services.console.as_ref(),
+            statuses: SharedStatuses::of(repository, targets, memory),
+        };
+
+        if repository.spec.provider == GitProvider::GitLab
+            && let Err(error) = verifier.verify_pipelines(memory).await
+        {
+            return connection.record_failure(&error);
+        }
+
+        // If an event caused the poll, a further request would delay the preview of a push. Events must not postpone the audits forever, though.
+        let is_hurried =
+            is_prompted && self.audited_at.get_or_insert_with(Instant::now).elapsed() < connection.interval;
+        if !is_hurried {
+            self.turn += 1;
+            self.audited_at = Some(Instant::now());
+        }
+
+        let has_queue = repository.spec.provider == GitProvider::GitHub && memory.open().next().is_some();
+        let default_branch_age = self
+            .default_branch_read_at
+            .get_or_insert_with(Instant::now)
+            .elapsed();
+        let result = if has_queue && (is_hurried || self.turn.is_multiple_of(2)) {
+            let read = read_merge_queue(host, memory).await;
+            connection.queue_problem = queue_problem(&read, memory);
+            read
+        } else if is_hurried {
+            Ok(())
+        } else if default_branch_age > DEFAULT_BRANCH_INTERVAL {
+            self.default_branch_read_at = None;
+            host.default_branch()
+                .await
+                .map(|branch| connection.default_branch = Some(branch))
+        } else {
+            // The merge queue takes every other turn.
+            let turn = if has_queue { self.turn / 2 } else { self.turn };
+            verifier.verify_one(memory, turn).await
+        };
+
+        match result {
+            Ok(()) => {}
+            Err(error) if error.kind == HostErrorKind::Rejected => {
+                tracing::debug!(%error, "an audit was rejected")
+            }
+            Err(error) => connection.record_failure(&error),
+        }
+    }
+}
+
+async fn read_merge_queue(host: &Host, memory: &mut Memory) -> Result<(), HostError> {
+    let queued = host.queued_commits().await?;
+
+    let mut known = std::mem::take(&mut memory.merge_queue);
+    for (number, commit) in queued {
+        let mut entry = known.remove(&commit).unwrap_or_default();
+        entry.number = number;
+        memory.merge_queue.insert(commit, entry);
+    }
+    Ok(())
+}
+
+/// Why the host rejected reading the merge queue, or writing a status for it.
+fn queue_problem(read: &Result<(), HostError>, memory: &Memory) -> Option<String> {
+    if let Err(error) = read
+        && error.kind == HostErrorKind::Rejected
+    {
+        return Some(error.message.clone());
+    }
+
+    let mut rejections = memory.merge_queue.values().flat_map(|entry| &entry.rejection);
+    rejections.next().map(|rejection| rejection.message.clone())
+}
+
+/// Compares the reports on the host with those that were written. One that differs loses its hash, and is therefore posted again.
+struct Verifier<'a> {
+    host: &'a Host,
+    targets: &'a Targets,
+    console: Option<&'a ConsoleUrl>,
+    statuses: SharedStatuses,
+}
+
+impl Verifier<'_> {
+    /// Each pull request has two turns: one for its comment, and one for its commit statuses.
+    async fn verify_one(&self, memory: &mut Memory, turn: usize) -> Result<(), HostError> {
+        let mut reported: Vec<_> = memory
+            .open_mut()
+            .filter(|request| request.report.is_current)
+            .collect();
+        let Some(index) = (turn / 2).checked_rem(reported.len()) else {
+            return Ok(());
+        };
+        let request = reported.swap_remove(index);
+
+        match request.status.report.comment_id {
+            Some(id) if turn.is_multiple_of(2) => self.verify_comment(request, id).await,
+            _ => {
+                let target = self.status_target(request).await?;
+                self.verify_statuses(request, target).await
+            }
+        }
+    }
+
+    async fn verify_comment(&self, request: &mut TrackedRequest, id: i64) -> Result<(), HostError> {
+        let comment = self.host.comment(request.number(), id).await?;
+        let text_hash = comment.map(|comment| ShortHash::of(&json!(comment.text)).to_string());
+        if text_hash != request.status.report.text_hash {
+            request.status.report.comment_hash = None;
+        }
+        Ok(())
+    }
+
+    /// A pull request whose pipeline cannot be read gets its status again, which reports the error.
+    async fn verify_pipelines(&self, memory: &mut Memory) -> Result<(), HostError> {
+        for request in memory.open_mut() {
+            match self.verify_pipeline(request).await {
+                Ok(()) => {}
+                Err(error) if error.retry_after.is_some() => return Err(error),
+                Err(_) => request.status.report.status_hash = None,
+            }
+        }
+        Ok(())
+    }
+
+    /// A new pipeline on GitLab lacks the status that blocks the merge or proves its preview.
+    async fn verify_pipeline(&self, request: &mut TrackedRequest) -> Result<(), HostError> {
+        if request.status.report.status_hash.is_none() {
+            return Ok(());
+        }
+
+        let target = self.status_target(request).await?;
+        if request.report.status_target.as_ref() != Some(&target) {
+            self.verify_statuses(request, target).await?;
+        }
+        Ok(())
+    }
+
+    async fn verify_statuses(
+        &self,
+        request: &mut TrackedRequest,
+        target: StatusTarget,
+    ) -> Result<(), HostError> {
+        let wanted = self.statuses.for_request(request, self.targets, self.console);
+        let states = self.host.statuses(&target, &wanted.context).await?;
+        let are_shown = wanted.statuses.iter().all(|status| status.is_shown(&states));
+
+        // An older GitLab does not report to which pipeline a status belongs.
+        let earlier_pipeline = request
+            .report
+            .status_target
+            .as_ref()
+            .and_then(|earlier| earlier.pipeline);
+        let is_new_pipeline = earlier_pipeline.is_some() && earlier_pipeline != target.pipeline;
+
+        if is_new_pipeline || !are_shown {
+            request.status.report.status_hash = None;
+        }
+        request.report.status_target = Some(target);
+        Ok(())
+    }
+
+    async fn status_target(&self, request: &TrackedRequest) -> Result<StatusTarget, HostError> {
+        self.host
+            .status_target(request.number(), &request.status.head_commit)
+            .await
+    }
+}

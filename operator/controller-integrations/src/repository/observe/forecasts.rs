@@ -1,0 +1,144 @@
+//! Reads what the gate would consider after a merge: the policies, and each previewed Workspace's approvals and dependencies.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use ashlar_api::{PreviewPlan, Workspace};
+use ashlar_clock::Instant;
+use ashlar_controller_reconciler::{
+    cluster::{approvals, index::ObjectKey, output_states::OutputStates},
+    workspace::{
+        context::Context,
+        proposal::{ForecastFacts, Proposal, Upstream},
+    },
+};
+use ashlar_policy::Review;
+
+use crate::{
+    preview::entry::has_forecast,
+    repository::model::{
+        memory::Memory,
+        observation::{ForecastInputs, WorkspaceForecastInputs},
+        target::Targets,
+    },
+    task::Task,
+};
+
+/// Verifying PlanApprovals and reading a state cost several requests, so the results are reused for this long.
+const CACHE_LIFETIME: Duration = Duration::from_secs(300);
+
+#[derive(Default)]
+pub(super) struct ForecastReader {
+    /// By the name of the Workspace.
+    cache: BTreeMap<String, CachedFacts>,
+}
+
+struct CachedFacts {
+    /// The generation of the Workspace, and the digests of its previews, for which the facts were read.
+    generation: Option<i64>,
+    digests: Vec<String>,
+    read_at: Instant,
+    reviews: Result<Vec<Review>, String>,
+    is_new_to_flux: Result<bool, String>,
+}
+
+impl ForecastReader {
+    /// Discards the facts that may be outdated. The next apply or empty plan ends a switch to Flux.
+    pub(super) fn expire(&mut self, namespace: &str, changed: &BTreeSet<ObjectKey>) {
+        self.cache.retain(|name, cached| {
+            cached.reviews.is_ok()
+                && cached.is_new_to_flux == Ok(false)
+                && cached.read_at.elapsed() < CACHE_LIFETIME
+                && !changed.contains(&approvals::watch_key(namespace, name))
+        });
+    }
+
+    /// Returns `None` if no open pull request has an entry that needs a forecast.
+    pub(super) async fn read<'a>(
+        &mut self,
+        task: &'a Task,
+        targets: &Targets,
+        memory: &Memory,
+    ) -> Option<ForecastInputs<'a>> {
+        let mut plans_by_workspace = BTreeMap::<&str, Vec<&PreviewPlan>>::new();
+        for entry in memory.open().flat_map(|request| &request.status.workspaces) {
+            if has_forecast(entry) {
+                plans_by_workspace
+                    .entry(&entry.name)
+                    .or_default()
+                    .extend(&entry.plan);
+            }
+        }
+
+        let context = task.context();
+        let mut workspaces = BTreeMap::new();
+        for (name, plans) in plans_by_workspace {
+            let Some(target) = targets.by_name.get(name) else {
+                continue;
+            };
+            let cached = self.cached_facts(context, name, &target.workspace, &plans).await;
+            let inputs = WorkspaceForecastInputs {
+                reviews: cached.reviews.clone(),
+                is_new_to_flux: cached.is_new_to_flux.clone(),
+                upstream: Upstream::read(context, &target.workspace).await,
+            };
+            workspaces.insert(name.to_owned(), inputs);
+        }
+
+        if workspaces.is_empty() {
+            return None;
+        }
+        Some(ForecastInputs {
+            admission: &context.options.admission,
+            policies: context.read_policies(&task.namespace).await,
+            workspaces,
+        })
+    }
+
+    async fn cached_facts(
+        &mut self,
+        context: &Context,
+        name: &str,
+        workspace: &Workspace,
+        plans: &[&PreviewPlan],
+    ) -> &CachedFacts {
+        let digests: Vec<&str> = plans.iter().map(|plan| &*plan.digest).collect();
+        let generation = workspace.metadata.generation;
+
+        let is_cached = self
+            .cache
+            .get(name)
+            .is_some_and(|cached| cached.generation == generation && cached.digests == digests);
+        if !is_cached {
+            let facts = CachedFacts {
+                generation,
+                digests: digests.iter().copied().map(str::to_owned).collect(),
+                is_new_to_flux: Box::pin(is_new_to_flux(context, workspace, plans)).await,
+                reviews: ForecastFacts::read_reviews(context, workspace, &digests).await,
+                read_at: Instant::now(),
+            };
+            self.cache.insert(name.to_owned(), facts);
+        }
+        &self.cache[name]
+    }
+}
+
+/// The switch to a Flux source matters only to a plan that deletes objects, so the state is read only for one.
+async fn is_new_to_flux(
+    context: &Context,
+    workspace: &Workspace,
+    plans: &[&PreviewPlan],
+) -> Result<bool, String> {
+    if workspace.spec.source.source_ref.is_none() || plans.iter().all(|plan| plan.destroys == 0) {
+        return Ok(false);
+    }
+
+    let proposal = Proposal::read(context, workspace, OutputStates::default(), &BTreeMap::new()).await;
+    let proposal = proposal.map_err(|problem| problem.message)?;
+    proposal
+        .was_applied_without_flux()
+        .await
+        .map_err(|problem| problem.message)
+}

@@ -1,0 +1,179 @@
+//! Reads everything that a decision needs. Its only writes withdraw approvals, create and delete PullRequests as the host lists
+//! them, request fetches, and advance checks.
+//!
+//! | Module | Reads |
+//! |---|---|
+//! | `workspaces`, `origin` | The Workspaces, and the branches that they follow |
+//! | `poll`, `host_report` | The pull requests on the host |
+//! | `audit` | The comments and commit statuses that were posted, and the merge queue |
+//! | `previews` | The permissions for forks, the PlanApprovals and the progress of checks |
+//! | `coverage` | The dependencies, also in other namespaces |
+//! | `forecasts` | What the gate would consider after a merge |
+//! | `merges` | How far each Workspace is with a merge |
+
+mod audit;
+mod coverage;
+mod forecasts;
+mod host_report;
+mod merges;
+mod origin;
+mod poll;
+mod previews;
+mod workspaces;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{Approval, Repository};
+use ashlar_clock::Instant;
+use ashlar_controller_reconciler::{
+    cluster::{custom, index::ObjectKey},
+    policy,
+};
+use ashlar_policy::Rules;
+use kube::ResourceExt;
+
+use self::{audit::Auditor, forecasts::ForecastReader, workspaces::WorkspaceReader};
+use super::{
+    connection::Connection,
+    model::{
+        expectations::Expectations,
+        memory::{Memory, PreviewKey},
+        observation::Observation,
+        statuses::are_rivals,
+        target::Targets,
+    },
+    store,
+};
+use crate::{preview::evaluation::Evaluation, task::Task};
+
+/// Call its methods in the order in which they are defined.
+pub(super) struct Observer<'a> {
+    task: &'a Task,
+    workspaces: WorkspaceReader,
+    pub(super) targets: Targets,
+    auditor: Auditor,
+    forecasts: ForecastReader,
+}
+
+impl<'a> Observer<'a> {
+    pub(super) fn new(task: &'a Task, repository: &Repository) -> Self {
+        Self {
+            task,
+            workspaces: WorkspaceReader::new(repository),
+            targets: Targets::default(),
+            auditor: Auditor::default(),
+            forecasts: ForecastReader::default(),
+        }
+    }
+
+    /// Reads the Workspaces, PullRequests and Repositories that have `changed`.
+    pub(super) async fn read_cluster(
+        &mut self,
+        repository: &Repository,
+        connection: &mut Connection,
+        memory: &mut Memory,
+        changed: &BTreeSet<ObjectKey>,
+    ) -> kube::Result<()> {
+        let task = self.task;
+        self.forecasts.expire(&task.namespace, changed);
+
+        // A new revision is often a merge, which must be known before its pull request is previewed again.
+        let targets = self.workspaces.read(task, changed).await?;
+        if targets.may_reveal_merge(&self.targets) {
+            connection.poll_soon();
+            for request in memory.requests.values_mut() {
+                request.host.is_state_current = false;
+            }
+        }
+        self.targets = targets;
+
+        store::refresh(task, memory, changed).await?;
+        // After a restart, the poll can close a pull request whose checks still have to be stopped.
+        memory.adopt_checks(&self.targets);
+
+        // No watch reports a Repository in another shard, so each poll looks too.
+        let has_other_changed = changed
+            .iter()
+            .any(|key| key.kind == "Repository" && key.name != task.name);
+        if has_other_changed || connection.is_poll_due() {
+            let all =
+                custom::list::<Repository>(&task.context().cached_client, Some(&task.namespace)).await?;
+            let rival = all.iter().find(|other| are_rivals(repository, other));
+            connection.rival = rival.map(ResourceExt::name_any);
+        }
+        Ok(())
+    }
+
+    /// Polls the host, if that is due.
+    pub(super) async fn read_host(
+        &mut self,
+        repository: &Repository,
+        connection: &mut Connection,
+        memory: &mut Memory,
+    ) -> kube::Result<()> {
+        if connection.is_poll_due() {
+            poll::run(self.task, repository, connection, &mut self.targets, memory).await?;
+            self.auditor
+                .audit(self.task, repository, connection, &self.targets, memory)
+                .await;
+        }
+        self.targets
+            .resolve_branches(connection.default_branch.as_deref(), &connection.branch_commits);
+        Ok(())
+    }
+
+    pub(super) fn record_results(&self, memory: &mut Memory, results: Vec<(PreviewKey, Evaluation)>) {
+        for (key, evaluation) in results {
+            if let Some(phase) = memory.record_result(&key, evaluation, &self.targets, ashlar_clock::now()) {
+                self.task.context().metrics().integrations.record_preview(phase);
+            }
+        }
+    }
+
+    /// Reads the remaining facts, as far as the pull requests in `memory` need them.
+    pub(super) async fn observe<'s>(
+        &'s mut self,
+        repository: &'s Repository,
+        connection: &mut Connection,
+        memory: &mut Memory,
+    ) -> kube::Result<Observation<'s>> {
+        let task = self.task;
+        let targets = &self.targets;
+
+        let mut requests = BTreeMap::new();
+        merges::read(task, connection, targets, memory, &mut requests).await;
+        let links = coverage::read(task, &repository.spec.url, targets, memory, &mut requests).await;
+
+        let rules = match memory.open().next() {
+            Some(_) => read_rules(task).await,
+            None => None,
+        };
+        let policies = rules.as_ref().map(Rules::fingerprint).unwrap_or_default();
+
+        let mut observed = Observation {
+            namespace: &task.namespace,
+            expected: Expectations::new(repository, targets, &policies),
+            console: task.services.console.as_ref(),
+            now: ashlar_clock::now(),
+            instant: Instant::now(),
+            is_host_available: connection.healthy_host().is_some(),
+            has_rival: connection.rival.is_some(),
+            check_rules: None,
+            links,
+            forecasts: self.forecasts.read(task, targets, memory).await,
+            requests,
+        };
+        previews::read(task, memory, rules.as_ref(), &mut observed).await?;
+
+        // The reads can take a while, and the decision schedules from these times.
+        observed.now = ashlar_clock::now();
+        observed.instant = Instant::now();
+        Ok(observed)
+    }
+}
+
+/// The rules of the PlanPolicies, or `None` if they are unreadable or invalid.
+async fn read_rules(task: &Task) -> Option<Rules> {
+    let policies = task.context().read_policies(&task.namespace).await.ok()?;
+    policy::rules(&policies, &Approval::default()).ok()
+}

@@ -1,0 +1,299 @@
+//! Brings the PullRequests up to date with the Git host.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use ashlar_api::{ForkPolicy, PullRequestSettings, PullRequestState, Repository};
+use ashlar_clock::Instant;
+use ashlar_githost::{Host, HostError, HostErrorKind, Request};
+
+use super::host_report::{PollError, Recorder};
+use crate::{
+    repository::{
+        connection::Connection,
+        model::{
+            failure::HostFailure, memory::Memory, places::needs_place, request::TrackedRequest,
+            target::Targets,
+        },
+        store,
+    },
+    task::Task,
+};
+
+const MAX_TRACKED: usize = 500;
+const MAX_REVIEWS: usize = 200;
+
+pub(super) async fn run(
+    task: &Task,
+    repository: &Repository,
+    connection: &mut Connection,
+    targets: &mut Targets,
+    memory: &mut Memory,
+) -> kube::Result<()> {
+    let started_at = Instant::now();
+    let result = poll(task, repository, connection, targets, memory).await;
+    let is_answered = !matches!(result, Err(PollError::Host(_)));
+    task.context().metrics().integrations.record_poll(is_answered);
+
+    match result {
+        Ok(()) => {
+            connection.record_poll();
+            let failures = memory.requests.values().flat_map(|tracked| &tracked.host.failure);
+            for failure in failures.filter(|failure| failure.is_recent() && failure.retry_at > started_at) {
+                connection.poll_by(failure.retry_at);
+            }
+        }
+        Err(PollError::Host(error)) => connection.record_failure(&error),
+        Err(PollError::Api(error)) => {
+            // A lasting error, such as a full quota, must not turn the retries into polls.
+            connection.record_poll();
+            return Err(error);
+        }
+    }
+    Ok(())
+}
+
+async fn poll(
+    task: &Task,
+    repository: &Repository,
+    connection: &mut Connection,
+    targets: &mut Targets,
+    memory: &mut Memory,
+) -> Result<(), PollError> {
+    if let (Some(host), None) = (connection.host(), &connection.default_branch) {
+        connection.default_branch = Some(host.default_branch().await?);
+    }
+    let Some(host) = connection.host() else {
+        return Ok(());
+    };
+
+    let listed = host.open_requests().await?.into_iter();
+    let mut untracked: BTreeMap<i64, Request> = listed.map(|report| (report.number, report)).collect();
+    let known = read_tracked(host, &mut untracked, memory).await?;
+
+    let reports: Vec<&Request> = untracked.values().chain(known.values().flatten()).collect();
+    read_branches(connection, targets, &reports).await?;
+
+    let Some(host) = connection.host() else {
+        return Ok(());
+    };
+    let recorder = Recorder {
+        task,
+        spec: &repository.spec,
+        host,
+        targets,
+    };
+    for (number, report) in known {
+        update_known(&recorder, memory, number, report).await?;
+    }
+    let excess = add_new(&recorder, repository, memory, untracked.into_values().collect()).await?;
+    read_due_reviews(host, targets, memory).await?;
+
+    connection.excess = excess;
+    Ok(())
+}
+
+/// `report` is `None` if the pull request no longer exists.
+async fn update_known(
+    recorder: &Recorder<'_>,
+    memory: &mut Memory,
+    number: i64,
+    report: Option<Request>,
+) -> Result<(), PollError> {
+    let open_head = |memory: &Memory| {
+        let tracked = memory.requests.get(&number).filter(|tracked| tracked.is_open());
+        tracked.map(|tracked| tracked.status.head_commit.clone())
+    };
+    let head_before = open_head(memory);
+
+    let allows_forks = recorder.spec.pull_requests.forks != ForkPolicy::Never;
+    match (memory.requests.get_mut(&number), report) {
+        (Some(tracked), Some(report)) if allows_forks || !report.fork => {
+            recorder.record(tracked, report).await?
+        }
+        _ => store::remove(recorder.task, memory, number).await?,
+    }
+
+    if let Some(head) = head_before
+        && open_head(memory).as_ref() != Some(&head)
+    {
+        memory.outdate_statuses_of(&head);
+    }
+    Ok(())
+}
+
+/// Starts tracking those of the `reports` that are within the limits, and returns how many are not.
+async fn add_new(
+    recorder: &Recorder<'_>,
+    repository: &Repository,
+    memory: &mut Memory,
+    reports: Vec<Request>,
+) -> Result<usize, PollError> {
+    let used_places = memory.open().filter(|tracked| needs_place(tracked)).count();
+    let capacity = MAX_TRACKED.saturating_sub(memory.open().count());
+    let (admitted, excess) = select(reports, &repository.spec.pull_requests, used_places, capacity);
+
+    for report in admitted {
+        let tracked = store::create(recorder.task, repository, report.number).await?;
+        let tracked = memory
+            .requests
+            .entry(report.number)
+            .insert_entry(tracked)
+            .into_mut();
+        recorder.record(tracked, report).await?;
+    }
+    Ok(excess)
+}
+
+/// Reads the reviews of each new merge, or else of one earlier merge. An apply reads its reviews again in any case.
+async fn read_due_reviews(host: &Host, targets: &Targets, memory: &mut Memory) -> Result<(), HostError> {
+    let requests = memory.requests.values_mut();
+    let mut waiting: Vec<_> = requests
+        .filter(|tracked| can_use_reviews(targets, tracked))
+        .collect();
+    waiting.sort_by_key(|tracked| tracked.host.reviews_read_at);
+
+    for (index, tracked) in waiting.into_iter().enumerate() {
+        if index == 0 || tracked.host.reviews_read_at.is_none() {
+            read_reviews(host, targets, tracked).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Takes the tracked pull requests out of `open`, and reads those that it lacks. `None` means that one no longer exists.
+async fn read_tracked(
+    host: &Host,
+    open: &mut BTreeMap<i64, Request>,
+    memory: &mut Memory,
+) -> Result<BTreeMap<i64, Option<Request>>, HostError> {
+    let mut known = BTreeMap::new();
+    for (number, tracked) in &mut memory.requests {
+        if let Some(request) = open.remove(number) {
+            known.insert(*number, Some(request));
+            continue;
+        }
+
+        // A listing can skip an entry if it changes between two pages, so only this answer closes a pull request.
+        let was_open = tracked.status.state == PullRequestState::Open;
+        if !was_open && !may_be_merged(tracked) {
+            continue;
+        }
+
+        let is_merged = |report: &Request| report.state == PullRequestState::Merged;
+        match host.request(*number).await {
+            Ok(report) if was_open || report.as_ref().is_some_and(is_merged) => {
+                known.insert(*number, report);
+            }
+            Ok(_) => {
+                tracked.host.is_state_current = true;
+                tracked.host.failure = None;
+            }
+            Err(error) => HostFailure::record(&mut tracked.host.failure, error, Instant::now())?,
+        }
+    }
+    Ok(known)
+}
+
+/// Updates the default branch and the commits that no Workspace reports, as far as the `requests` depend on them.
+async fn read_branches(
+    connection: &mut Connection,
+    targets: &mut Targets,
+    requests: &[&Request],
+) -> Result<(), HostError> {
+    let Some(host) = connection.host() else {
+        return Ok(());
+    };
+
+    let reported = requests.iter().find_map(|request| request.default_branch.clone());
+    let mut default_branch = connection.default_branch.clone();
+    // Any other target can be the default branch under a new name.
+    let has_other_target = requests
+        .iter()
+        .any(|request| Some(&request.target_branch) != default_branch.as_ref());
+    if reported.is_some() {
+        default_branch = reported;
+    } else if has_other_target && targets.uses_default_branch {
+        default_branch = Some(host.default_branch().await?);
+    }
+    targets.resolve_branches(default_branch.as_deref(), &connection.branch_commits);
+
+    let mut commits = BTreeMap::new();
+    for branch in targets.stalled_branches() {
+        if requests.iter().any(|request| request.target_branch == branch) {
+            let commit = host.branch_commit(&branch).await?;
+            commits.extend(commit.map(|commit| (branch, commit)));
+        }
+    }
+    targets.resolve_branches(default_branch.as_deref(), &commits);
+
+    connection.default_branch = default_branch;
+    connection.branch_commits = commits;
+    Ok(())
+}
+
+/// A closed pull request can be reopened and merged between two polls, so that no listing contains it.
+fn may_be_merged(tracked: &TrackedRequest) -> bool {
+    let status = &tracked.status;
+    status.state == PullRequestState::Closed
+        && !tracked.host.is_state_current
+        && tracked.followed().next().is_some()
+}
+
+/// The pull requests to start tracking, and how many more exceed a limit. Forks come last, because anyone can open them.
+fn select(
+    mut requests: Vec<Request>,
+    settings: &PullRequestSettings,
+    used_places: usize,
+    mut capacity: usize,
+) -> (Vec<Request>, usize) {
+    requests.retain(|request| {
+        (!request.draft || settings.drafts) && (!request.fork || settings.forks != ForkPolicy::Never)
+    });
+    requests.sort_by_key(|request| (request.fork, Reverse(request.number)));
+
+    let limit = usize::try_from(settings.max_open).unwrap_or(0);
+    let mut free = limit.saturating_sub(used_places);
+    let total = requests.len();
+    requests.retain(|request| {
+        // Half of the places are reserved for the repository's own branches.
+        let is_admitted = capacity > 0 && (!request.fork || free > limit.div_ceil(2));
+        if is_admitted {
+            capacity -= 1;
+            free = free.saturating_sub(1);
+        }
+        is_admitted
+    });
+
+    let excess = total - requests.len();
+    (requests, excess)
+}
+
+fn can_use_reviews(targets: &Targets, tracked: &TrackedRequest) -> bool {
+    let entries = tracked.followed();
+    let mut workspaces = entries.filter_map(|entry| targets.by_name.get(&entry.name));
+    tracked.is_merged()
+        && workspaces.any(|target| target.workspace.spec.approval.pull_request_reviews.is_some())
+}
+
+async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut TrackedRequest) -> Result<(), HostError> {
+    let mut reviews = match host.reviews(tracked.object.spec.number).await {
+        Err(error) if error.kind == HostErrorKind::Rejected => {
+            tracing::warn!(%error, "failed to read the reviews of a pull request");
+            Vec::new()
+        }
+        reviews => reviews?,
+    };
+
+    // Anyone may review a public repository, so the limit drops those that no Workspace lists.
+    let targets = targets.by_name.values();
+    let requirements = targets.flat_map(|target| &target.workspace.spec.approval.pull_request_reviews);
+    let listed = requirements
+        .flat_map(|requirement| &requirement.users)
+        .collect::<Vec<_>>();
+    reviews.sort_by_key(|review| !listed.contains(&&review.user.id));
+    reviews.truncate(MAX_REVIEWS);
+
+    tracked.status.reviews = reviews;
+    tracked.host.reviews_read_at = Some(ashlar_clock::now());
+    Ok(())
+}

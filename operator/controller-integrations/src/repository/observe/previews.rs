@@ -1,0 +1,159 @@
+//! Reads what the previews of open pull requests wait for: permissions for forks, PlanApprovals, and the progress of checks.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{ApprovalDecision, Operation, OperationPhase, OperationType};
+use ashlar_controller_model::{
+    check::{CheckProgress, CheckRule},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_controller_reconciler::{
+    cluster::operations::{ACCEPTED_BY, ORIGINAL_UID},
+    policy::checks::disabled,
+};
+use ashlar_policy::Rules;
+use kube::ResourceExt;
+
+use crate::{
+    preview::{checks::CheckRules, entry, tracker::PreviewTracker},
+    repository::{
+        model::{
+            expectations::Expectations, memory::Memory, observation::Observation, request::TrackedRequest,
+            target::Targets,
+        },
+        store,
+    },
+    task::Task,
+};
+
+pub(super) async fn read(
+    task: &Task,
+    memory: &Memory,
+    rules: Option<&Rules>,
+    observed: &mut Observation<'_>,
+) -> kube::Result<()> {
+    if let Some(rules) = rules {
+        observed.check_rules = Some(check_rules(task, rules).await);
+    }
+
+    let expected = &observed.expected;
+    for request in memory.open() {
+        let facts = observed.requests.entry(request.number()).or_default();
+
+        if expected.may_reset(request, observed.is_host_available) {
+            facts.permissions = permissions(task, request, expected.targets).await;
+            facts.decisions = decisions(task, request, expected).await?;
+        }
+        if let Some(rules) = &observed.check_rules
+            && let Some(tracker) = memory.trackers.get(&request.number())
+        {
+            facts.check_answers = advance_checks(task, request, tracker, expected, rules).await;
+        }
+    }
+    Ok(())
+}
+
+async fn check_rules(task: &Task, rules: &Rules) -> CheckRules {
+    let to_check_rule = |(name, rule): (String, &_)| CheckRule {
+        name,
+        rule: Clone::clone(rule),
+    };
+    let rules: Vec<CheckRule> = rules.checks().map(to_check_rule).collect();
+
+    let version = match &task.context().options.checker {
+        Some(checker) if !rules.is_empty() => checker.version(&rules).await,
+        _ => String::new(),
+    };
+    CheckRules { rules, version }
+}
+
+/// Starts or collects the checks that are due. It never waits for a container.
+async fn advance_checks(
+    task: &Task,
+    request: &TrackedRequest,
+    tracker: &PreviewTracker,
+    expected: &Expectations<'_>,
+    rules: &CheckRules,
+) -> BTreeMap<String, CheckProgress> {
+    let mut answers = BTreeMap::new();
+    if !request.has_checks() {
+        return answers;
+    }
+
+    for due in tracker.due_checks(&expected.listing(request), &request.status.workspaces, rules) {
+        let progress = match &task.context().options.checker {
+            Some(checker) => checker.advance(&due).await,
+            None => disabled(&due),
+        };
+        answers.insert(due.scope.workspace.name, progress);
+    }
+    answers
+}
+
+/// Listing the PlanApprovals bypasses the cache, so it is done only if resetting an entry could drop an earlier plan.
+async fn decisions(
+    task: &Task,
+    request: &TrackedRequest,
+    expected: &Expectations<'_>,
+) -> kube::Result<Option<Vec<(String, ApprovalDecision)>>> {
+    let entries = &request.status.workspaces;
+    let has_earlier_plans = entries.iter().any(|entry| entry.plans().count() > 1);
+    if !has_earlier_plans
+        || expected
+            .listing(request)
+            .current(entries)
+            .iter()
+            .all(Option::is_some)
+    {
+        return Ok(None);
+    }
+
+    let approvals = store::approvals(task, request).await?.into_iter();
+    Ok(Some(
+        approvals
+            .map(|approval| (approval.spec.digest, approval.spec.decision))
+            .collect(),
+    ))
+}
+
+/// The users who allowed a fork's head commit, for the Workspaces whose entries do not name one yet.
+async fn permissions(task: &Task, request: &TrackedRequest, targets: &Targets) -> BTreeMap<String, String> {
+    let mut permissions = BTreeMap::new();
+    if !request.status.fork {
+        return permissions;
+    }
+
+    for workspace in targets.workspaces_on(&request.status.target_branch) {
+        let workspace = WorkspaceRef::of(workspace);
+        let entry = entry::find(&request.status.workspaces, &workspace.name);
+        if entry.is_some_and(|entry| entry.allowed_by.is_some()) {
+            continue;
+        }
+
+        let context = task.context();
+        let operations = context.operations.list(&context.cached_client, &workspace).await;
+        let mut operations = operations.into_iter().flatten();
+        if let Some(operation) = operations.find(|operation| allows(operation, request, &workspace)) {
+            permissions.insert(workspace.name, operation.spec.requester);
+        }
+    }
+    permissions
+}
+
+/// The Workspace's reconciler completes only Operations that it has verified.
+fn allows(operation: &Operation, request: &TrackedRequest, workspace: &WorkspaceRef) -> bool {
+    let spec = &operation.spec;
+    let is_for_head = spec.ty == OperationType::Preview
+        && spec.pull_request == request.object.metadata.name
+        && spec.commit.as_ref() == Some(&request.status.head_commit);
+
+    let annotations = operation.annotations();
+    let is_verified = annotations.get(ORIGINAL_UID) == operation.metadata.uid.as_ref()
+        && annotations.get(ACCEPTED_BY) == Some(&workspace.uid);
+    let has_succeeded = operation
+        .status
+        .as_ref()
+        .is_some_and(|status| status.phase == OperationPhase::Succeeded);
+
+    is_for_head && is_verified && has_succeeded
+}
