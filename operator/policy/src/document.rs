@@ -37,7 +37,7 @@ pub(crate) const VARIABLES: [Variable; 3] = [
 ];
 
 /// Each field of `plan` that counts the changes with one action.
-const COUNTS: [(&str, ChangeAction); 9] = [
+pub(crate) const COUNTS: [(&str, ChangeAction); 9] = [
     ("creates", ChangeAction::Create),
     ("updates", ChangeAction::Update),
     ("deletes", ChangeAction::Delete),

@@ -2,6 +2,7 @@
 //!
 //! - [`Rules`] holds the CEL rules of the PlanPolicies that [`cover`](covers) a Workspace, and its `autoWhen` expressions.
 //!   It evaluates them for a plan in the JSON format of `terraform show -json`, and finds probable mistakes in them.
+//! - [`may_match_destroy`] predicts whether a rule can match a destroy that is not planned yet.
 //! - [`tally`] counts PlanApprovals against approval requirements.
 //! - [`closure`] checks apply windows.
 //!
@@ -13,6 +14,7 @@
 
 mod approvals;
 mod check;
+mod destroy;
 mod document;
 mod expression;
 mod names;
@@ -21,6 +23,7 @@ mod selector;
 mod windows;
 
 pub use approvals::{Authors, Review, Shortfall, Tally, tally};
+pub use destroy::may_match_destroy;
 pub use expression::NameKind;
 pub use names::{RuleName, matches_any};
 pub use rules::{Rules, needs_masked_value, needs_unknown_value, validate};

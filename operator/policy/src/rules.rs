@@ -19,7 +19,7 @@ use crate::{
 };
 
 /// The cost limit of a rule is `BASE_COST + COST_PER_PLAN_VALUE * size of the plan`.
-const BASE_COST: u64 = 1_000_000;
+pub(crate) const BASE_COST: u64 = 1_000_000;
 const COST_PER_PLAN_VALUE: u64 = 10;
 const MAX_ADDRESSES: usize = 3;
 const MAX_MESSAGE_CHARS: usize = 600;
@@ -305,7 +305,7 @@ fn compile(source: &str, has_change: bool) -> Result<Expression, String> {
     Expression::compile(source, &VARIABLES[..2 + usize::from(has_change)])
 }
 
-fn compile_rule(rule: &PolicyRule) -> Result<Expression, String> {
+pub(crate) fn compile_rule(rule: &PolicyRule) -> Result<Expression, String> {
     compile(
         rule.expression.as_deref().unwrap_or("true"),
         rule.changes.is_some(),

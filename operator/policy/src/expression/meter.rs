@@ -25,6 +25,9 @@ const MAX_PATTERN_BYTES: usize = 512;
 const REGEX_COMPILE_COST: u64 = 20_000;
 const REGEX_COST_PER_BYTE: u64 = 2;
 
+pub(super) const READ: &str = "@read";
+pub(super) const COPY: &str = "@copy";
+pub(super) const USE: &str = "@use";
 pub(super) const MATCHES: &str = "@matches";
 pub(super) const SPLIT: &str = "@split";
 pub(super) const IS_UNKNOWN: &str = "isUnknown";
@@ -43,9 +46,9 @@ pub(super) enum Access {
 impl Access {
     pub(super) fn function(self) -> &'static str {
         match self {
-            Self::Read => "@read",
-            Self::Copy => "@copy",
-            Self::Use => "@use",
+            Self::Read => READ,
+            Self::Copy => COPY,
+            Self::Use => USE,
         }
     }
 }
@@ -135,7 +138,7 @@ impl Meter {
         Ok(())
     }
 
-    fn charge(&self, cost: u64) -> Result<(), String> {
+    pub(super) fn charge(&self, cost: u64) -> Result<(), String> {
         self.spent.fetch_add(cost, Ordering::Relaxed);
         self.check()
     }

@@ -2,10 +2,12 @@
 //!
 //! The `cel` crate has neither, so `instrument` wraps the nodes of an expression in calls to the functions of `meter`.
 //! It has no type checker either; `check` finds probable mistakes without affecting the evaluation.
+//! `predict` evaluates an expression for plans that do not exist yet.
 
 mod check;
 mod instrument;
 mod meter;
+pub(crate) mod predict;
 mod types;
 pub(crate) mod value;
 

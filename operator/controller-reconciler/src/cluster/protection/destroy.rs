@@ -2,7 +2,8 @@
 //!
 //! It cannot if it needs something to be created there: a Job, a PlanApproval or a token. Nor can it if a rule denies it, a resource
 //! has `prevent_destroy`, or it waits for a Workspace that outlives the namespace. A wait that an edit of the spec ends, such as
-//! `approvedPlan`, `suspend` or `deletionProtection`, is no obstacle. Without a plan, a rule counts if it might match.
+//! `approvedPlan`, `suspend` or `deletionProtection`, is no obstacle. There is no plan yet, so a rule counts unless
+//! [`may_match_destroy`] or the resource types in the state show that it cannot match.
 //!
 //! Another Workspace that names the same state is no obstacle either, because it is deleted with the namespace.
 
@@ -13,7 +14,7 @@ use ashlar_api::{
     RunPhase, StateStatus, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
-use ashlar_policy::matches_any;
+use ashlar_policy::{matches_any, may_match_destroy};
 
 use crate::cluster::{dependencies::dependents::has_state_elsewhere, service_accounts::wants_kubeconfig};
 
@@ -32,6 +33,8 @@ pub(super) struct Destroy {
     pub(super) shared_with: BTreeSet<String>,
     execution: Option<ExecutionMode>,
     requires_approvals: bool,
+    /// Whether a plan refreshes the state first. Otherwise, a destroy plan also lists the moves of its objects.
+    refreshes: bool,
     /// What the spec needs a token for.
     token_use: Option<&'static str>,
 }
@@ -39,10 +42,12 @@ pub(super) struct Destroy {
 /// The facts outside the Workspace object that affect its destroy.
 pub(super) struct DestroyContext<'a> {
     pub(super) jobs_by_default: bool,
-    /// The rules that cover the namespace and pass [`may_block_destroys`], with the names of their policies.
+    /// The rules that cover the namespace and pass [`may_block_some_destroy`], with the names of their policies.
     pub(super) rules: &'a [(&'a str, &'a PolicyRule)],
     /// The resource types in the state, if they are known.
     pub(super) types: Option<&'a BTreeSet<String>>,
+    /// Whether the removal of a resource may trigger an action.
+    pub(super) may_invoke: bool,
     /// One of [`Destroy::configs`] that has a token.
     pub(super) token_config: Option<&'a ProviderConfigRef>,
     /// The address of a resource with `prevent_destroy`.
@@ -73,6 +78,7 @@ impl Destroy {
                 .collect(),
             execution: spec.execution.as_ref().and_then(|execution| execution.mode),
             requires_approvals: spec.approval.require.is_some(),
+            refreshes: spec.plan.refresh,
             token_use: token_use(spec, status),
         })
     }
@@ -95,7 +101,7 @@ impl Destroy {
             return Some("PlanApprovals for spec.approval.require".to_owned());
         }
         let mut rules = context.rules.iter();
-        if let Some((policy, rule)) = rules.find(|(_, rule)| may_select(rule, context.types)) {
+        if let Some((policy, rule)) = rules.find(|(_, rule)| self.may_match(rule, context)) {
             let need = if rule.effect == RuleEffect::Deny {
                 "a change of policy"
             } else {
@@ -108,6 +114,34 @@ impl Destroy {
             .map(|config| format!("{} {}", config.kind.as_str(), config.name));
         let purpose = self.token_use.map(str::to_owned).or(config)?;
         Some(format!("a ServiceAccount token for {purpose}"))
+    }
+
+    /// The actions that the destroy can have in addition to `delete` and `forget`.
+    pub(super) fn further_actions(&self, may_invoke: bool) -> Vec<ChangeAction> {
+        let mut actions = Vec::new();
+        if !self.refreshes {
+            actions.push(ChangeAction::Move);
+        }
+        if may_invoke {
+            actions.push(ChangeAction::Invoke);
+        }
+        actions
+    }
+
+    fn may_match(&self, rule: &PolicyRule, context: &DestroyContext<'_>) -> bool {
+        // The state does not list the types of actions.
+        let may_select_action = context.may_invoke && selects_invocations(rule);
+        if !may_select_action && !may_select_resource(rule, context.types) {
+            return false;
+        }
+
+        let WorkspaceRef { namespace, name, .. } = &self.workspace;
+        may_match_destroy(
+            rule,
+            namespace,
+            Some(name),
+            &self.further_actions(context.may_invoke),
+        )
     }
 }
 
@@ -154,19 +188,15 @@ fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static 
     wants_kubeconfig(spec, is_read).then_some("spec.providers.kubeconfig")
 }
 
-/// Whether the rule can deny some destroy plan, or require PlanApprovals for it.
-pub(super) fn may_block_destroys(rule: &PolicyRule) -> bool {
-    let removes = |action: &ChangeAction| matches!(action, ChangeAction::Delete | ChangeAction::Forget);
-    match (rule.effect, &rule.changes) {
-        (RuleEffect::Warn, _) => false,
-        (_, Some(changes)) => changes.actions.is_empty() || changes.actions.iter().any(removes),
-        (RuleEffect::RequireApproval, None) => true,
-        // Most such rules restrict what may be created, often in every namespace.
-        (RuleEffect::Deny, None) => rule
-            .expression
-            .as_ref()
-            .is_none_or(|text| text.contains("delete")),
-    }
+/// Whether the rule can deny the destroy of any Workspace in the namespace, or require PlanApprovals for it.
+///
+/// A `Warn` rule cannot: if it is inconclusive, `spec.approval.approvedPlan` approves the plan.
+pub(super) fn may_block_some_destroy(
+    rule: &PolicyRule,
+    namespace: &str,
+    further_actions: &[ChangeAction],
+) -> bool {
+    rule.effect != RuleEffect::Warn && may_match_destroy(rule, namespace, None, further_actions)
 }
 
 /// The patterns of the resource types that the rule is limited to.
@@ -177,7 +207,13 @@ pub(super) fn type_patterns(rule: &PolicyRule) -> &[String] {
     }
 }
 
-fn may_select(rule: &PolicyRule, types: Option<&BTreeSet<String>>) -> bool {
+fn selects_invocations(rule: &PolicyRule) -> bool {
+    rule.changes
+        .as_ref()
+        .is_none_or(|changes| changes.actions.is_empty() || changes.actions.contains(&ChangeAction::Invoke))
+}
+
+fn may_select_resource(rule: &PolicyRule, types: Option<&BTreeSet<String>>) -> bool {
     let patterns = type_patterns(rule);
     let is_selected = |name: &String| matches_any(patterns, name);
     patterns.is_empty() || types.is_none_or(|types| types.iter().any(is_selected))

@@ -65,6 +65,18 @@ impl Fixture {
         workspaces.apply(Event::Apply(object(workspace)), member)
     }
 
+    /// Reports a state Secret with this baseline.
+    fn record(&mut self, baseline: Value) {
+        let record = json!({"baseline": baseline}).to_string();
+        let secret = json!({"metadata": {
+            "namespace": "team", "name": SECRET,
+            "labels": {"tfstateWorkspace": "default", "tfstateSecretSuffix": "app"},
+            "annotations": {"ashlar.dev/record": record},
+        }});
+        let states = &mut self.view.scopes.entry(None).or_default().states;
+        states.apply(Event::Apply(object(&secret)), state_facts);
+    }
+
     /// The annotations to set (`+`) and to remove (`-`).
     fn changes(&mut self) -> Option<String> {
         let settings = ProtectionSettings {
@@ -165,14 +177,7 @@ fn prevent_destroy_counts_while_the_state_records_it() {
         (json!({"protected": "a.b"}), "+r/deletion-blocked"),
         (json!({}), ""),
     ] {
-        let record = json!({"baseline": baseline}).to_string();
-        let secret = json!({"metadata": {
-            "namespace": "team", "name": SECRET,
-            "labels": {"tfstateWorkspace": "default", "tfstateSecretSuffix": "app"},
-            "annotations": {"ashlar.dev/record": record},
-        }});
-        let states = &mut fixture.view.scopes.entry(None).or_default().states;
-        states.apply(Event::Apply(object(&secret)), state_facts);
+        fixture.record(baseline);
         assert_eq!(fixture.changes().unwrap(), expected);
     }
 }
@@ -203,4 +208,25 @@ fn a_dependent_counts_if_it_has_resources_and_outlives_the_namespace() {
         let due = fixture.view.take_due(fixture.now);
         assert_eq!(due.contains(&"team".to_owned()), namespace != "unshared");
     }
+}
+
+#[test]
+fn a_rule_about_actions_counts_while_the_state_may_have_destroy_events() {
+    let mut fixture = Fixture::new(json!({"annotations": {"r/has-workspaces": "true"}}));
+    fixture.workspace("team", "InProcess", 1);
+    let changes = json!({"types": ["aws_lambda_invoke"], "actions": ["invoke"]});
+    let rule = json!({"name": "r", "effect": "Deny", "changes": changes});
+    let policy = object::<PlanPolicy>(&json!({"metadata": {"name": "p"}, "spec": {"rules": [rule]}}));
+    let policies = &mut fixture.view.policies;
+    policies.apply(Event::Apply(policy), |policy| Some(policy.decoded?.spec));
+    assert_eq!(fixture.changes().unwrap(), "");
+
+    fixture.record(json!({"destroy_settings": ["0123abcd"]}));
+    assert_eq!(fixture.changes().unwrap(), "+r/deletion-blocked");
+
+    // The types in the state say nothing about actions.
+    let destroy = fixture.view.take_unread(fixture.now).unwrap();
+    let types = BTreeSet::from(["aws_vpc".to_owned()]);
+    fixture.view.set_types(destroy, Some(types), fixture.now);
+    assert_eq!(fixture.changes().unwrap(), "+r/deletion-blocked");
 }

@@ -5,13 +5,15 @@ use std::{
     time::Duration,
 };
 
-use ashlar_api::{PlanPolicySpec, PolicyRule, ProviderConfigKind, ProviderConfigRef, StateStatus};
+use ashlar_api::{
+    ChangeAction, PlanPolicySpec, PolicyRule, ProviderConfigKind, ProviderConfigRef, StateStatus,
+};
 use ashlar_clock::Instant;
 use ashlar_policy::covers;
 use kube::api::ObjectMeta;
 
 use super::{
-    destroy::{Destroy, DestroyContext, may_block_destroys, rejection, type_patterns},
+    destroy::{Destroy, DestroyContext, may_block_some_destroy, rejection, type_patterns},
     mirror::{Key, Mirror},
 };
 use crate::cluster::trigger::Scope;
@@ -53,11 +55,13 @@ pub(super) struct Contents {
     pub(super) states: Mirror<StateFacts>,
 }
 
-#[derive(PartialEq)]
+#[derive(Default, PartialEq)]
 pub(super) struct StateFacts {
     /// The address of a resource with `prevent_destroy`.
     pub(super) protected: Option<String>,
     pub(super) former_owners: Vec<String>,
+    /// Whether the removal of a resource may trigger an action.
+    pub(super) may_invoke: bool,
 }
 
 #[derive(Default)]
@@ -95,6 +99,25 @@ pub(super) struct Update {
 impl ProtectionSettings {
     pub(super) fn key(&self, name: &str) -> String {
         format!("{}/{name}", self.prefix)
+    }
+}
+
+impl Contents {
+    fn state_facts(&self, destroy: &Destroy) -> Option<&StateFacts> {
+        let state = destroy.state.as_ref()?;
+        self.states.get(&destroy.workspace.namespace, &state.secret)
+    }
+
+    /// The actions that any destroy in the namespace can have in addition to `delete` and `forget`.
+    fn further_actions(&self, namespace: &str) -> Vec<ChangeAction> {
+        let mut actions = Vec::new();
+        for (_, member) in self.workspaces.within(namespace) {
+            if let Some(destroy) = &member.destroy {
+                let may_invoke = self.state_facts(destroy).is_some_and(|facts| facts.may_invoke);
+                actions.extend(destroy.further_actions(may_invoke));
+            }
+        }
+        actions
     }
 }
 
@@ -220,12 +243,12 @@ impl View {
         rejection(destroys.filter_map(|destroy| {
             let name = destroy.workspace.name.as_str();
             let types = self.types.get(&(namespace.to_owned(), name.to_owned()));
-            let secret = destroy.state.as_ref().map(|state| state.secret.as_str());
-            let facts = secret.and_then(|secret| contents.states.get(namespace, secret));
+            let facts = contents.state_facts(destroy);
             let context = DestroyContext {
                 jobs_by_default: settings.jobs_by_default,
                 rules: &rules,
                 types: types.map(|types| &types.names),
+                may_invoke: facts.is_some_and(|facts| facts.may_invoke),
                 token_config: destroy.configs.iter().find(has_token),
                 protected: facts.and_then(|facts| facts.protected.as_deref()),
                 dependent: self.foreign_dependent(destroy, facts.map_or(&[], |facts| &facts.former_owners)),
@@ -280,7 +303,18 @@ impl View {
     }
 
     /// The rules that might deny, or require PlanApprovals for, a destroy in the namespace.
+    ///
+    /// Evaluating each rule once for the namespace avoids most evaluations for its Workspaces.
     fn rules(&self, namespace: &str) -> Vec<(&str, &PolicyRule)> {
+        let Some(contents) = self.contents(namespace) else {
+            return Vec::new();
+        };
+        let mut members = contents.workspaces.within(namespace);
+        if members.all(|(_, member)| member.destroy.is_none()) {
+            return Vec::new();
+        }
+
+        let further_actions = contents.further_actions(namespace);
         let metadata = self.namespaces.get("", namespace);
         let labels = metadata
             .and_then(|metadata| metadata.labels.clone())
@@ -288,7 +322,10 @@ impl View {
         let mut rules = Vec::new();
         for (name, policy) in self.policies.within("") {
             if covers(policy, &labels) == Ok(true) {
-                let blocking = policy.rules.iter().filter(|rule| may_block_destroys(rule));
+                let blocking = policy
+                    .rules
+                    .iter()
+                    .filter(|rule| may_block_some_destroy(rule, namespace, &further_actions));
                 rules.extend(blocking.map(|rule| (name, rule)));
             }
         }

@@ -109,10 +109,13 @@ pub(super) fn member(workspace: Lenient<Workspace>) -> Option<Member> {
 pub(super) fn state_facts(secret: Lenient<Identity<Secret>>) -> Option<StateFacts> {
     let record = StateEntry::from_metadata(&secret.metadata)?.record;
     let baseline = StateRecord::parse(record.as_deref()).baseline;
-    (baseline.protected.is_some() || !baseline.former_owners.is_empty()).then_some(StateFacts {
+    let facts = StateFacts {
         protected: baseline.protected,
         former_owners: baseline.former_owners,
-    })
+        // The settings are hashes, so a destroy event looks the same as `destroy = false`.
+        may_invoke: !baseline.destroy_settings.is_empty(),
+    };
+    (facts != StateFacts::default()).then_some(facts)
 }
 
 impl Watches {

@@ -7,7 +7,7 @@ use super::*;
 /// Changes an applied `Destroy` Workspace whose state has one `aws_vpc`, under one rule.
 fn obstacle(spec: Value, status: Value, rule: Option<Value>, jobs_by_default: bool) -> String {
     let mut object = json!({
-        "metadata": {"name": "app"},
+    "metadata": {"namespace": "team", "name": "app"},
         "spec": {"source": {}, "deletionPolicy": "Destroy"},
         "status": {"state": state(1)},
     });
@@ -17,7 +17,9 @@ fn obstacle(spec: Value, status: Value, rule: Option<Value>, jobs_by_default: bo
         }
     }
     let rule: Option<PolicyRule> = rule.map(|rule| serde_json::from_value(rule).unwrap());
-    let blocking = rule.iter().filter(|rule| may_block_destroys(rule));
+    let blocking = rule
+        .iter()
+        .filter(|rule| may_block_some_destroy(rule, "team", &[ChangeAction::Move]));
     let rules = Vec::from_iter(blocking.map(|rule| ("p", rule)));
     let types = BTreeSet::from(["aws_vpc".to_owned()]);
     let Some(destroy) = Destroy::of(&serde_json::from_str(&object.to_string()).unwrap()) else {
@@ -27,6 +29,7 @@ fn obstacle(spec: Value, status: Value, rule: Option<Value>, jobs_by_default: bo
         jobs_by_default,
         rules: &rules,
         types: Some(&types),
+        may_invoke: false,
         token_config: destroy.configs.iter().find(|config| config.name == "federated"),
         protected: None,
         dependent: None,
@@ -158,6 +161,24 @@ fn a_deny_rule_counts_if_it_is_about_deletions() {
         (json!(null), None, true),
         (json!(null), Some("plan.deletes > 0"), true),
         (json!(null), Some("plan.creates > 100"), false),
+        (
+            json!(null),
+            Some("!plan.changes.all(c, c.actions[0] in ['create', 'update'])"),
+            true,
+        ),
+        (json!(null), Some("size(plan.changes) > 100"), true),
+        (json!(null), Some("workspace.name == 'app'"), true),
+        (json!(null), Some("workspace.name == 'do-not-delete'"), false),
+        (
+            json!(null),
+            Some("workspace.namespace == 'production' && plan.deletes > 0"),
+            false,
+        ),
+        (
+            json!({}),
+            Some("'create' in change.actions && change.after.public"),
+            false,
+        ),
         (json!({"actions": ["delete"]}), Some("change.before.keep"), true),
         (json!({"actions": ["create", "update"]}), None, false),
         (json!({"types": ["aws_db_instance"]}), None, false),
@@ -170,6 +191,15 @@ fn a_deny_rule_counts_if_it_is_about_deletions() {
         };
         let found = obstacle(json!({}), json!({}), Some(rule.clone()), false);
         assert_eq!(found, expected, "{rule}");
+    }
+}
+
+#[test]
+fn a_rule_about_moves_counts_only_without_a_refresh() {
+    for (refresh, expected) in [(true, ""), (false, "PlanApprovals if rule p/r matches")] {
+        let rule = json!({"name": "r", "effect": "RequireApproval", "expression": "plan.moves > 0"});
+        let spec = json!({"plan": {"refresh": refresh}});
+        assert_eq!(obstacle(spec, json!({}), Some(rule), false), expected);
     }
 }
 
