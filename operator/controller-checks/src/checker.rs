@@ -140,19 +140,21 @@ impl JobChecker {
             };
         }
         let identity = self.signer.identity(request, rule, snapshot.as_ref().ok());
-        let mut result = identity
+        let mut state = identity
             .find(&request.recorded)
-            .unwrap_or_else(|| results::pending(request, rule));
-        result.output = result.output.filter(|_| request.diff.is_some());
-        if !results::is_due(&result, ashlar_clock::now()) {
-            let poll_at = result.retry_at.as_ref().map(|time| time.0);
+            .unwrap_or_else(|| results::pending(request, rule).into());
+        if request.diff.is_none() {
+            state.result.output = None;
+        }
+        if !results::is_due(&state, ashlar_clock::now()) {
+            let poll_at = state.result.retry_at.as_ref().map(|time| time.0);
             return Step {
-                result: identity.seal(result),
+                result: identity.seal(state),
                 poll_at,
                 ..Step::default()
             };
         }
-        let name = identity.job_name(result.attempts);
+        let name = identity.job_name(state.result.attempts);
         let attempt = snapshot.as_ref().map(|snapshot| Attempt {
             name: &name,
             scope: &request.scope,
@@ -166,7 +168,8 @@ impl JobChecker {
             Ok(attempt) => self.advance_attempt(attempt).await,
             Err(error) => Report::inconclusive(error.cause.clone()),
         };
-        results::update(&mut result, &report.observation, rule, ashlar_clock::now());
+        results::update(&mut state, &report.observation, rule, ashlar_clock::now());
+        let result = &mut state.result;
         if let (Ok(attempt), Some(pod), Some(diff)) = (&attempt, &report.pod, &request.diff) {
             let outputs = Outputs::new(&self.client, &request.scope, scope_id);
             match outputs.publish(attempt, diff, &self.jobs.pods.api, pod).await {
@@ -180,7 +183,7 @@ impl JobChecker {
             result.message += NO_DIFF;
         }
         Step {
-            result: identity.seal(result),
+            result: identity.seal(state),
             job: Some(name),
             poll_at: ashlar_clock::now().checked_add(report.poll_after).ok(),
             is_export_missing: matches!(report.observation, Observation::ExportMissing),
@@ -264,10 +267,11 @@ impl Checker for JobChecker {
                 continue;
             }
             let identity = self.signer.identity(request, rule, snapshot.as_ref().ok());
-            let recorded = identity.find(&request.recorded);
-            progress
-                .results
-                .push(recorded.unwrap_or_else(|| identity.seal(results::pending(request, rule))));
+            let result = match identity.find(&request.recorded) {
+                Some(state) => state.result,
+                None => identity.seal(results::pending(request, rule).into()),
+            };
+            progress.results.push(result);
         }
         progress
     }

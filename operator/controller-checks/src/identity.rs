@@ -2,6 +2,7 @@
 
 use ashlar_api::CheckResult;
 use ashlar_controller_model::check::{CheckRequest, CheckRule, CheckScope};
+use ashlar_status::released_text::check_result::reports_missing_export;
 use ashlar_store::kube::{OperatorKey, WorkspaceKeys};
 use serde_json::{Value, json};
 use subtle::ConstantTimeEq;
@@ -15,6 +16,23 @@ pub(crate) struct Signer(WorkspaceKeys);
 pub(crate) struct Identity<'a> {
     signer: &'a Signer,
     hash: String,
+}
+
+/// A result, with a fact for which [`CheckResult`] has no field. The seal stores that fact.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct CheckState {
+    pub(crate) result: CheckResult,
+    /// Whether the result is inconclusive because the exported plan was missing.
+    pub(crate) awaits_export: bool,
+}
+
+impl From<CheckResult> for CheckState {
+    fn from(result: CheckResult) -> Self {
+        Self {
+            result,
+            awaits_export: false,
+        }
+    }
 }
 
 impl Signer {
@@ -62,19 +80,38 @@ impl Identity<'_> {
         format!("ashlar-check-{:.32}-{}", self.hash, attempts.saturating_add(1))
     }
 
-    pub(crate) fn seal(&self, mut result: CheckResult) -> CheckResult {
+    /// Authenticates a result. The purpose of the hash depends on [`CheckState::awaits_export`], so the seal also stores that.
+    pub(crate) fn seal(&self, state: CheckState) -> CheckResult {
+        let purpose = if state.awaits_export {
+            "result without export"
+        } else {
+            "result"
+        };
+
+        let mut result = state.result;
         result.seal.clear();
-        result.seal = self.signer.hash("result", json!([self.hash, result]));
+        result.seal = self.signer.hash(purpose, json!([self.hash, result]));
         result
     }
 
-    /// The result that was sealed for this identity.
-    pub(crate) fn find(&self, recorded: &[CheckResult]) -> Option<CheckResult> {
-        let is_authentic = |result: &CheckResult| {
-            let expected = self.seal(result.clone()).seal;
+    /// The recorded result that was sealed for this identity.
+    pub(crate) fn find(&self, recorded: &[CheckResult]) -> Option<CheckState> {
+        let mut results = recorded.iter().map(original);
+        let mut state = results.find_map(|result| self.verify(&result))?;
+        state.awaits_export |= reports_missing_export(&state.result);
+        Some(state)
+    }
+
+    /// Returns the state that has this result's seal, if the result is authentic.
+    pub(crate) fn verify(&self, result: &CheckResult) -> Option<CheckState> {
+        let candidates = [false, true].map(|awaits_export| CheckState {
+            result: result.clone(),
+            awaits_export,
+        });
+        candidates.into_iter().find(|candidate| {
+            let expected = self.seal(candidate.clone()).seal;
             bool::from(expected.as_bytes().ct_eq(result.seal.as_bytes()))
-        };
-        recorded.iter().map(original).find(is_authentic)
+        })
     }
 }
 

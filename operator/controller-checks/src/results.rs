@@ -10,7 +10,10 @@ use ashlar_controller_model::{
 };
 use jiff::Timestamp;
 
-use crate::{identity::carry_over, verdict::Verdict};
+use crate::{
+    identity::{CheckState, carry_over},
+    verdict::Verdict,
+};
 
 const FIRST_RETRY: Duration = Duration::from_secs(10);
 const MAX_RETRY: Duration = Duration::from_secs(600);
@@ -49,11 +52,11 @@ pub(crate) fn delayed(request: &CheckRequest, rule: &CheckRule, cause: &str) -> 
 }
 
 /// Whether the check needs an attempt now. The return of a missing export ends the backoff.
-pub(crate) fn is_due(result: &CheckResult, now: Timestamp) -> bool {
-    match result.phase {
+pub(crate) fn is_due(state: &CheckState, now: Timestamp) -> bool {
+    match state.result.phase {
         CheckPhase::Pending => true,
         CheckPhase::Passed | CheckPhase::Matched => false,
-        CheckPhase::Inconclusive => !is_backing_off(result, now) || result.message.contains(EXPORT_MISSING),
+        CheckPhase::Inconclusive => state.awaits_export || !is_backing_off(&state.result, now),
     }
 }
 
@@ -62,27 +65,33 @@ fn is_backing_off(result: &CheckResult, now: Timestamp) -> bool {
 }
 
 /// Updates a result that is due. It needs a new seal afterwards.
-pub(crate) fn update(result: &mut CheckResult, observation: &Observation, rule: &CheckRule, now: Timestamp) {
-    let progress = match observation {
-        Observation::Ended(verdict) => return end(result, verdict, rule, now),
-        Observation::ExportMissing if is_backing_off(result, now) => return,
+pub(crate) fn update(state: &mut CheckState, observation: &Observation, rule: &CheckRule, now: Timestamp) {
+    match observation {
+        Observation::Unknown => {}
+        Observation::Queued => record_progress(state, rule, "is waiting for other checks to end"),
+        Observation::Running(job) => record_progress(state, rule, &format!("is being checked by Job {job}")),
+        Observation::ExportMissing if is_backing_off(&state.result, now) => {}
         Observation::ExportMissing => {
-            return end(
-                result,
-                &Verdict::Inconclusive(EXPORT_MISSING.to_owned()),
-                rule,
-                now,
-            );
+            let verdict = Verdict::Inconclusive(EXPORT_MISSING.to_owned());
+            end(&mut state.result, &verdict, rule, now);
+            state.awaits_export = true;
         }
-        Observation::Unknown => return,
-        Observation::Queued => "is waiting for other checks to end".to_owned(),
-        Observation::Running(job) => format!("is being checked by Job {job}"),
-    };
+        Observation::Ended(verdict) => {
+            end(&mut state.result, verdict, rule, now);
+            state.awaits_export = false;
+        }
+    }
+}
+
+fn record_progress(state: &mut CheckState, rule: &CheckRule, progress: &str) {
+    let result = &mut state.result;
     result.retry_at = None;
+
     // During a retry, the message still explains the last failure, unless that is known to be resolved.
-    if result.phase == CheckPhase::Pending || result.message.contains(EXPORT_MISSING) {
+    if result.phase == CheckPhase::Pending || state.awaits_export {
         result.phase = CheckPhase::Pending;
         result.message = format!("Rule {} {progress}.", rule.name);
+        state.awaits_export = false;
     }
 }
 
@@ -118,16 +127,16 @@ mod tests {
         Timestamp::from_second(second).unwrap()
     }
 
-    fn after(observations: &[Observation]) -> CheckResult {
+    fn after(observations: &[Observation]) -> CheckState {
         let rule = CheckRule {
             name: "p/r".to_owned(),
             rule: Default::default(),
         };
-        let mut result = CheckResult::default();
+        let mut state = CheckState::default();
         for observation in observations {
-            update(&mut result, observation, &rule, at(0));
+            update(&mut state, observation, &rule, at(0));
         }
-        result
+        state
     }
 
     #[test]
@@ -136,10 +145,10 @@ mod tests {
         let failed = after(&[crash()]);
         assert!(!is_due(&failed, at(9)) && is_due(&failed, at(10)));
         assert_eq!(
-            after(&[crash(), Observation::Queued]),
+            after(&[crash(), Observation::Queued]).result,
             CheckResult {
                 retry_at: None,
-                ..failed
+                ..failed.result
             }
         );
         assert_eq!(
@@ -157,7 +166,9 @@ mod tests {
             missing
         );
         assert_eq!(
-            after(&[Observation::ExportMissing, Observation::Queued]).phase,
+            after(&[Observation::ExportMissing, Observation::Queued])
+                .result
+                .phase,
             CheckPhase::Pending
         );
     }

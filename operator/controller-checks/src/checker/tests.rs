@@ -362,3 +362,41 @@ async fn the_export_of_a_preview_is_deleted_once_its_verdict_is_recorded() {
         }
     }
 }
+
+/// A request whose recorded result is backing off after a missing export, which has since returned.
+async fn export_is_back() -> (ApiServer, CheckRequest) {
+    let cluster = cluster();
+    let mut request = request(&cluster, "u").await;
+    let store = exports::store(&client(&cluster), &checker(&cluster).key, &request.scope);
+    store.remove("digest").await.unwrap();
+    let missing = advance(&cluster, &mut request).await;
+    assert!(missing.phase == CheckPhase::Inconclusive && missing.retry_at.is_some());
+    assert_eq!(checker(&cluster).confirm(&request).await.results, [missing]);
+    store.save("digest", b"{}").await.unwrap();
+    (cluster, request)
+}
+
+#[tokio::test]
+async fn a_returned_export_ends_the_backoff_whatever_the_message() {
+    let released = "Rule p/r is inconclusive: the plan that its check reads is no longer stored. A new plan resolves this.";
+    for (message, keeps_seal_purpose, jobs) in [
+        ("Reworded.", true, 1),
+        (released, false, 1),
+        ("Crashed.", false, 0),
+    ] {
+        let (cluster, mut request) = export_is_back().await;
+        let checker = checker(&cluster);
+        let snapshot = checker.snapshot(&request.rules[0], Read::Live).await.ok();
+        let identity = checker
+            .signer
+            .identity(&request, &request.rules[0], snapshot.as_ref());
+
+        let mut state = identity.verify(&request.recorded[0]).unwrap();
+        state.result.message = message.to_owned();
+        state.awaits_export &= keeps_seal_purpose;
+        request.recorded = vec![identity.seal(state)];
+
+        assert_eq!(advance(&cluster, &mut request).await.attempts, 1, "{message}");
+        assert_eq!(cluster.list(JOBS).len(), jobs, "{message}");
+    }
+}

@@ -3,6 +3,7 @@
 //! Earlier releases recorded some facts only in a sentence. The current operator records them in typed form, so the text
 //! in this module is frozen, and rewording a current message never requires a change here.
 
+pub mod check_result;
 pub mod hcp_cutover;
 pub mod omitted_errors;
 pub mod outdated_crd;
