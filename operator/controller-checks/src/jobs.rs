@@ -2,8 +2,11 @@
 //!
 //! Creating a Job only claims a slot, because its Pod cannot start without the Secret. A replica creates that Secret after a
 //! list has shown that the claim is within the limit. Of two concurrent claims, at least one sees the other.
+//!
+//! If the claims exceed the limit, the later ones withdraw, and the earlier ones look again in a later call. An earlier claim
+//! cannot start immediately, because its rival may have listed the Jobs before this claim existed.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 use ashlar_controller_model::{
     field_manager::post_params,
@@ -11,7 +14,7 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_runs::executor::job::objects::{self, is_owned_by};
 use ashlar_store::kube::PlanStore;
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::{
     batch::v1::Job,
     core::v1::{Pod, Secret},
@@ -34,8 +37,10 @@ use crate::{
 const SHORT_POLL: SignedDuration = SignedDuration::from_secs(2);
 /// In case a watch fails.
 const LONG_POLL: SignedDuration = SignedDuration::from_secs(30);
-/// Replicas with competing claims wait for a random part of this time, so that only one of them withdraws.
-const MAX_JITTER_MS: u64 = 200;
+/// When a claim looks again whether its rivals have withdrawn.
+const CLAIM_POLL: SignedDuration = SignedDuration::from_millis(500);
+/// A claim that is still contested at this age withdraws, because the wait counts against the check's timeout.
+const CLAIM_TIMEOUT: SignedDuration = SignedDuration::from_secs(5);
 
 pub(crate) struct Jobs {
     client: Client,
@@ -132,8 +137,9 @@ impl Jobs {
             return self.claim(attempt).await;
         }
         if let Some(job) = self.jobs.get(attempt.name, Read::Live).await? {
-            self.queue.lock().serve(attempt.name, ashlar_clock::now());
-            return self.observe(attempt, &job).await;
+            let report = self.observe(attempt, &job).await?;
+            self.leave_queue_unless_waiting(attempt, &report);
+            return Ok(report);
         }
         match exports.contains(attempt.digest).await {
             Ok(true) => self.claim(attempt).await,
@@ -183,7 +189,7 @@ impl Jobs {
         if secret.is_some_and(|secret| belongs_to(&secret.metadata, job)) {
             return Ok(self.running(attempt));
         }
-        // A replica stopped after its claim.
+        // The claim was contested, or its replica has stopped.
         self.complete_claim(attempt, job).await
     }
 
@@ -204,21 +210,31 @@ impl Jobs {
             Err(kube::Error::Api(status)) if status.is_already_exists() => self.running(attempt),
             Err(error) => self.failure("create the check's Job", &error),
         };
-        if !matches!(report.observation, Observation::Queued) {
-            self.queue.lock().serve(attempt.name, ashlar_clock::now());
-        }
+        self.leave_queue_unless_waiting(attempt, &report);
         Ok(report)
     }
 
-    /// Lets the Job's Pod start, or withdraws the Job if another replica has taken the slot.
-    async fn complete_claim(&self, attempt: &Attempt<'_>, job: &Job) -> kube::Result<Report> {
-        if self.exceeds_limit().await? {
-            tokio::time::sleep(Duration::from_millis(rand::random_range(0..MAX_JITTER_MS))).await;
-            if self.exceeds_limit().await? {
-                objects::delete(&self.jobs.api, &job.metadata).await?;
-                return Ok(Observation::Queued.into());
-            }
+    fn leave_queue_unless_waiting(&self, attempt: &Attempt<'_>, report: &Report) {
+        if !matches!(report.observation, Observation::Queued) {
+            self.queue.lock().serve(attempt.name, ashlar_clock::now());
         }
+    }
+
+    /// Lets the Job's Pod start if the claim is within the limit. Otherwise, the claim waits for its rivals or withdraws.
+    async fn complete_claim(&self, attempt: &Attempt<'_>, job: &Job) -> kube::Result<Report> {
+        let active = self.active_jobs(Read::Live).await?;
+        let limit = self.settings.max_concurrent;
+        if active.len() > limit {
+            if keeps_contested_claim(job, &active, limit, ashlar_clock::now()) {
+                return Ok(Report {
+                    poll_after: CLAIM_POLL,
+                    ..Observation::Queued.into()
+                });
+            }
+            objects::delete(&self.jobs.api, &job.metadata).await?;
+            return Ok(Observation::Queued.into());
+        }
+
         Ok(match self.create_secret(attempt, job).await {
             Ok(()) => self.running(attempt),
             Err(error) => self.failure("create the check's Secret", &error),
@@ -282,24 +298,23 @@ impl Jobs {
         Ok(self.queue.lock().has_turn(attempt.name, &load))
     }
 
-    async fn exceeds_limit(&self) -> kube::Result<bool> {
-        let load = self.load(Read::Live).await?;
-        Ok(load.running.len() > load.limit)
-    }
-
-    /// Outdated Pods can only overstate the load.
     async fn load(&self, read: Read) -> kube::Result<Load> {
-        let jobs = self.jobs.list(read).await?;
-        let pods = self.pods.list(Read::Cached).await?;
-        let active = jobs
+        let active = self.active_jobs(read).await?;
+        let namespaces = active
             .iter()
-            .filter(|job| verdict::is_active(job, pod_of(job, &pods)));
+            .map(|job| manifest::workspace_of(&job.metadata).unwrap_or_default().0);
         Ok(Load {
             limit: self.settings.max_concurrent,
-            running: active
-                .map(|job| manifest::workspace_of(&job.metadata).unwrap_or_default().0)
-                .collect(),
+            running: namespaces.collect(),
         })
+    }
+
+    /// The Jobs that occupy a slot. The Pods always come from the cache, where an outdated one can only overstate the load.
+    async fn active_jobs(&self, read: Read) -> kube::Result<Vec<Arc<Job>>> {
+        let mut jobs = self.jobs.list(read).await?;
+        let pods = self.pods.list(Read::Cached).await?;
+        jobs.retain(|job| verdict::is_active(job, pod_of(job, &pods)));
+        Ok(jobs)
     }
 
     fn running(&self, attempt: &Attempt<'_>) -> Report {
@@ -313,6 +328,14 @@ impl Jobs {
     fn secrets(&self) -> Api<Secret> {
         Api::namespaced(self.client.clone(), &self.settings.namespace)
     }
+}
+
+/// Whether a claim gets a slot once the later claims have withdrawn. All replicas order the Jobs in the same way.
+fn keeps_contested_claim(claim: &Job, active: &[Arc<Job>], limit: usize, now: Timestamp) -> bool {
+    let position = |job: &Job| (verdict::created_at(job), job.name_any());
+    let earlier = active.iter().filter(|job| position(job) < position(claim));
+    let age = now.duration_since(verdict::created_at(claim));
+    earlier.count() < limit && age < CLAIM_TIMEOUT
 }
 
 fn belongs_to(object: &ObjectMeta, job: &Job) -> bool {

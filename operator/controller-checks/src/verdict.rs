@@ -24,7 +24,7 @@ pub(crate) enum Verdict {
     Inconclusive(String),
 }
 
-fn created_at(job: &Job) -> Timestamp {
+pub(crate) fn created_at(job: &Job) -> Timestamp {
     job.metadata
         .creation_timestamp
         .as_ref()

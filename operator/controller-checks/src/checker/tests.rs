@@ -400,3 +400,49 @@ async fn a_returned_export_ends_the_backoff_whatever_the_message() {
         assert_eq!(cluster.list(JOBS).len(), jobs, "{message}");
     }
 }
+
+/// Two Jobs without Secrets for one slot, as two replicas create them at the same time. The first has the earlier claim.
+async fn contested_claims(age: jiff::SignedDuration) -> (ApiServer, [CheckRequest; 2]) {
+    let cluster = cluster();
+    let mut requests = [request(&cluster, "1").await, request(&cluster, "2").await];
+    let mut jobs = Vec::new();
+    for request in &mut requests {
+        advance(&cluster, request).await;
+        let job = cluster.list(JOBS).remove(0);
+        cluster.remove(&format!("{JOBS}/{}", name(&job)));
+        cluster.remove(&format!("secrets/{}", name(&job)));
+        jobs.push(job);
+    }
+
+    let mut created = ashlar_clock::now() - age;
+    for mut job in jobs {
+        job["metadata"]["creationTimestamp"] = json!(created);
+        cluster.put(&format!("{JOBS}/{}", name(&job)), job);
+        created += jiff::SignedDuration::from_secs(1);
+    }
+    (cluster, requests)
+}
+
+fn jobs_and_secrets(cluster: &ApiServer) -> (usize, usize) {
+    (cluster.list(JOBS).len(), secrets(cluster).len())
+}
+
+#[tokio::test]
+async fn the_earlier_claim_starts_only_after_the_later_one_has_withdrawn() {
+    // A creation time in the future keeps the claim from expiring on a busy machine.
+    let (cluster, [mut earlier, mut later]) = contested_claims(jiff::SignedDuration::from_hours(-1)).await;
+    advance(&cluster, &mut earlier).await;
+    assert_eq!(jobs_and_secrets(&cluster), (2, 0));
+    advance(&cluster, &mut later).await;
+    assert_eq!(jobs_and_secrets(&cluster), (1, 0));
+    advance(&cluster, &mut earlier).await;
+    advance(&cluster, &mut later).await;
+    assert_eq!(jobs_and_secrets(&cluster), (1, 1));
+}
+
+#[tokio::test]
+async fn a_claim_withdraws_if_its_rival_stays() {
+    let (cluster, [mut earlier, _]) = contested_claims(jiff::SignedDuration::from_secs(6)).await;
+    assert_eq!(advance(&cluster, &mut earlier).await.phase, CheckPhase::Pending);
+    assert_eq!(jobs_and_secrets(&cluster), (1, 0));
+}
