@@ -137,6 +137,7 @@ fn random_destroy(random: &mut StdRng, further_actions: &[ChangeAction]) -> Json
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "a test may read its seed")]
 fn a_rule_that_is_predicted_not_to_match_has_no_result_for_any_destroy() {
     let first: u64 = std::env::var("ASHLAR_TEST_SEED").map_or(0, |seed| seed.parse().unwrap());
     let mut cleared = 0;

@@ -167,3 +167,22 @@ fn every_declared_field_has_an_estimate() {
         }
     }
 }
+
+#[test]
+fn deep_and_repetitive_expressions_end_without_overflowing_the_stack() {
+    let check_all = || {
+        for (prefix, suffix) in [
+            ("[", "]"),
+            ("", "+1"),
+            ("", ".a"),
+            ("[1,2,3,4,5,6,7,8].map(a,", ")"),
+        ] {
+            for depth in [9, 30, 37, 300] {
+                let source = format!("{}plan.deletes{}", prefix.repeat(depth), suffix.repeat(depth));
+                assert!(may_match_destroy(&rule(Json::Null, &source), "team", None, &[]));
+            }
+        }
+    };
+    let thread = std::thread::Builder::new().stack_size(4 << 20);
+    thread.spawn(check_all).unwrap().join().unwrap();
+}
