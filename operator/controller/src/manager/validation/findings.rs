@@ -151,7 +151,7 @@ pub(super) fn notice(old: Option<&ValidationStatus>, new: &ValidationStatus) -> 
     if current.status == "False" && is_changed {
         return Some(Notice::warning(reason, &current.message));
     }
-    if reason == Reason::Valid && is_changed && before.is_some() {
+    if reason == Reason::Valid && before.is_some_and(|before| before.reason != current.reason) {
         return Some(Notice::normal(reason, &current.message));
     }
     let reported = old.map(|old| &old.warnings[..]).unwrap_or_default();
