@@ -4,16 +4,14 @@ use ashlar_api::{
     Approval, ApprovalPolicy, ApprovalRequirement, Check, PlanPolicySpec, PolicyRule, RuleEffect, RuleResult,
     escape_prose,
 };
+use ashlar_status::released_text::rule_result::{reports_masked_value, reports_unknown_value};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
 use crate::{
     check,
     document::{Document, VARIABLES},
-    expression::{
-        self, Evaluator, Expression, NameKind, Report,
-        value::{MASKED, UNKNOWN},
-    },
+    expression::{self, ErrorKind, EvaluationError, Evaluator, Expression, NameKind, Report},
     names::RuleName,
     selector, windows,
 };
@@ -251,6 +249,7 @@ impl Rules {
         for (index, source) in self.auto_when.iter().enumerate() {
             let rule = format!("autoWhen[{index}]");
             let outcome = compile(source, false)
+                .map_err(EvaluationError::from)
                 .and_then(|expression| evaluator.evaluate(&expression, &document.variables(None)));
             let message = match &outcome {
                 Ok(true) => continue,
@@ -289,12 +288,12 @@ pub fn validate(policy: &PlanPolicySpec) -> Vec<String> {
 
 /// Whether the result is inconclusive because the expression needs a masked value.
 pub fn needs_masked_value(result: &RuleResult) -> bool {
-    result.inconclusive && result.message.trim_end_matches('.').ends_with(MASKED)
+    reports_masked_value(result)
 }
 
 /// Whether the result is inconclusive only because the expression needs unknown values.
 pub fn needs_unknown_value(result: &RuleResult) -> bool {
-    result.inconclusive && result.message.trim_end_matches('.').ends_with(UNKNOWN)
+    reports_unknown_value(result)
 }
 
 fn matches_every_plan(rule: &PolicyRule) -> bool {
@@ -328,7 +327,7 @@ fn evaluate_rule(rule: &PolicyRule, document: &Document, cost_limit: u64) -> Opt
         Err(error) => return (!subjects.is_empty()).then_some(Finding::Inconclusive(error)),
     };
     let evaluator = Evaluator::new(cost_limit);
-    let (mut matches, mut first_error) = (Vec::new(), None::<String>);
+    let (mut matches, mut first_error) = (Vec::new(), None::<EvaluationError>);
     for change in subjects {
         let outcome = evaluator.evaluate(&expression, &document.variables(change));
         match (outcome, change) {
@@ -338,13 +337,18 @@ fn evaluate_rule(rule: &PolicyRule, document: &Document, cost_limit: u64) -> Opt
             (Err(error), None) => first_error = Some(error),
             (Err(error), Some(change)) => {
                 // Any other error is reported first, because it remains when the values are known.
-                first_error.take_if(|first| first.ends_with(UNKNOWN) && !error.ends_with(UNKNOWN));
-                first_error.get_or_insert_with(|| format!("for {:.200}, {error}", change.address));
+                first_error.take_if(|first| {
+                    first.kind == ErrorKind::UnknownValue && error.kind != ErrorKind::UnknownValue
+                });
+                first_error.get_or_insert_with(|| EvaluationError {
+                    kind: error.kind,
+                    message: format!("for {:.200}, {error}", change.address),
+                });
             }
         }
     }
     if matches.is_empty() {
-        first_error.map(Finding::Inconclusive)
+        first_error.map(|error| Finding::Inconclusive(error.message))
     } else {
         Some(Finding::Matched(matches))
     }
@@ -468,6 +472,26 @@ mod tests {
             json!({"expression": "change.type == ''"}),
             "Rule p/r is inconclusive: there is no variable \"change\"; use plan or workspace.",
         );
+    }
+
+    #[test]
+    fn an_unknown_value_is_reported_only_without_another_error() {
+        for (expression, is_unknown) in [
+            ("change.after.id == 'a'", true),
+            (
+                "change.name == 'ssh' ? change.after.typo : change.after.id == 'a'",
+                false,
+            ),
+            (
+                "change.name == 'ssh' ? change.after.id == 'a' : change.after.typo",
+                false,
+            ),
+        ] {
+            let spec = policy(json!({"changes": {"types": ["aws_rule"]}, "expression": expression}));
+            let results = Rules::new([("p", &spec)], &Approval::default()).evaluate(&plan(), "team", "app");
+            assert!(results[0].inconclusive);
+            assert_eq!(needs_unknown_value(&results[0]), is_unknown, "{expression}");
+        }
     }
 
     #[test]

@@ -17,7 +17,10 @@ use cel::{
 };
 use regex::bytes::{Regex, RegexBuilder};
 
-use super::value::{Contents, Obstacle, as_unavailable};
+use super::{
+    error::EvaluationError,
+    value::{Contents, Obstacle, as_unavailable},
+};
 
 /// The size limit of a compiled regex. It bounds both the compile time and the matching time per byte.
 const MAX_REGEX_BYTES: usize = 64 << 10;
@@ -81,7 +84,9 @@ impl Meter {
                 access.function(),
                 Box::new(move |call| {
                     let value = argument(call)?;
-                    meter.access(&*value, access).map_err(|error| call.error(error))?;
+                    meter
+                        .access(&*value, access)
+                        .map_err(EvaluationError::into_execution)?;
                     Ok(value)
                 }),
             );
@@ -143,10 +148,10 @@ impl Meter {
         self.check()
     }
 
-    fn access(&self, value: &dyn Val, access: Access) -> Result<(), String> {
+    fn access(&self, value: &dyn Val, access: Access) -> Result<(), EvaluationError> {
         self.charge(1)?;
         if let Some(unavailable) = as_unavailable(value) {
-            return Err(unavailable.message());
+            return Err(unavailable.into());
         }
         // Counting the characters of a string takes linear time.
         if access == Access::Read && value.downcast_ref::<CelString>().is_none() {
@@ -154,8 +159,8 @@ impl Meter {
         }
         let contents = Contents::of(value);
         self.charge(contents.size)?;
-        match contents.unavailable {
-            Some(unavailable) if access == Access::Use => Err(unavailable.message()),
+        match &contents.unavailable {
+            Some(unavailable) if access == Access::Use => Err(unavailable.into()),
             _ => Ok(()),
         }
     }

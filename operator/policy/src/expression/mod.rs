@@ -5,6 +5,7 @@
 //! `predict` evaluates an expression for plans that do not exist yet.
 
 mod check;
+mod error;
 mod instrument;
 mod meter;
 pub(crate) mod predict;
@@ -14,13 +15,15 @@ pub(crate) mod value;
 use std::sync::{Arc, LazyLock};
 
 use cel::{
-    Context, Env, ExecutionError, IdedExpr, Value, common::types::CelBool, context::VariableResolver,
-    parser::PrattParser,
+    Context, Env, IdedExpr, Value, common::types::CelBool, context::VariableResolver, parser::PrattParser,
 };
 
-pub(crate) use self::check::Report;
 use self::meter::Meter;
 pub use self::types::NameKind;
+pub(crate) use self::{
+    check::Report,
+    error::{ErrorKind, EvaluationError},
+};
 
 const MAX_LENGTH: usize = 4096;
 const MAX_PARSER_DEPTH: u16 = 32;
@@ -96,41 +99,21 @@ impl<'v> Evaluator<'v> {
         &self,
         expression: &Expression,
         variables: &dyn VariableResolver,
-    ) -> Result<bool, String> {
+    ) -> Result<bool, EvaluationError> {
         let mut scope = self.context.new_inner_scope();
         scope.set_variable_resolver(variables);
         let result = Value::resolve_val(&expression.tree, &scope);
         // `||`, `&&` and `all` can discard the error of an operand.
         self.meter.check()?;
-        let value = result.map_err(|error| describe(error, &expression.source))?;
+        let value = result.map_err(|error| EvaluationError::of_execution(error, &expression.source))?;
         match value.downcast_ref::<CelBool>() {
             Some(boolean) => Ok(*boolean.inner()),
             None => Err(format!(
                 "the result has type {}, but must be a bool",
                 value.get_type().name()
-            )),
+            )
+            .into()),
         }
-    }
-}
-
-/// Describes an error without the values that `cel` quotes: readers of the status may lack access to the plan.
-fn describe(error: ExecutionError, source: &str) -> String {
-    use ExecutionError as Error;
-    match error {
-        Error::FunctionError { function, message } if function.starts_with('@') => message,
-        Error::FunctionError { function, .. } => format!("the function {function} failed for its argument"),
-        Error::NoSuchKey(key) if source.contains(&**key) => format!("there is no field {key:?}"),
-        Error::NoSuchKey(_) => "a map lacks a computed key".to_owned(),
-        Error::NoSuchOverload(_) | Error::UnexpectedType { .. } | Error::InvalidArgumentCount { .. } => {
-            error.to_string()
-        }
-        Error::UnsupportedBinaryOperator(operator, ..) => {
-            format!("the operator {operator} does not support the types of its operands")
-        }
-        Error::IndexOutOfBounds(_) => "a list index is out of range".to_owned(),
-        Error::DivisionByZero(_) | Error::RemainderByZero(_) => "division by zero".to_owned(),
-        Error::Overflow(..) => "an integer overflowed".to_owned(),
-        _ => "an operation does not support the type or value of its operand".to_owned(),
     }
 }
 

@@ -25,7 +25,9 @@ fn evaluate(source: &str) -> Result<bool, String> {
         &unknown,
         [&json!({"secret": true}), &json!(false)],
     ));
-    Evaluator::new(100_000).evaluate(&Expression::compile(source, &[("v", &[])])?, &variable)
+    Evaluator::new(100_000)
+        .evaluate(&Expression::compile(source, &[("v", &[])])?, &variable)
+        .map_err(|error| error.message)
 }
 
 #[track_caller]

@@ -17,10 +17,6 @@ use serde_json::Value as Json;
 
 /// The text that replaces a sensitive value in the JSON of a Plan object.
 const MASK: &str = "(sensitive value)";
-/// Ends the message about a masked value.
-pub(crate) const MASKED: &str = "masked as sensitive";
-/// Ends the message about an unknown value.
-pub(crate) const UNKNOWN: &str = "known only after apply";
 const BYTES_PER_UNIT: usize = 32;
 
 pub(crate) type Value = Box<dyn Val>;
@@ -41,10 +37,12 @@ pub(super) enum Obstacle {
 }
 
 impl Unavailable {
+    /// The released functions `needs_masked_value` and `needs_unknown_value` receive only a `RuleResult`, so they recognize
+    /// the end of this message. It must stay as `ashlar_status::released_text::rule_result` has it.
     pub(super) fn message(&self) -> String {
         let cause = match self.obstacle {
-            Obstacle::Unknown => UNKNOWN,
-            Obstacle::Masked => MASKED,
+            Obstacle::Unknown => "known only after apply",
+            Obstacle::Masked => "masked as sensitive",
             Obstacle::Absent => "available only in the output of `kubectl ashlar plan -o json`",
         };
         format!("{} is {cause}", self.path)

@@ -11,4 +11,5 @@ pub mod plan_summary;
 pub mod prevented_destroy;
 pub mod preview_limit;
 pub mod preview_role;
+pub mod rule_result;
 pub mod still_desired;
