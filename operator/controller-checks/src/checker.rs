@@ -1,4 +1,6 @@
-//! Implements [`Checker`] with Jobs. The process holds nothing that a restart could lose, except the order of the queue.
+//! Implements [`Checker`] with Jobs, by taking each rule through the steps that the crate's documentation lists.
+//!
+//! The process holds nothing that a restart could lose, except the order of the queue.
 
 use std::{sync::Arc, time::Duration};
 
@@ -17,18 +19,18 @@ use tokio::{sync::broadcast, task::JoinSet};
 use crate::{
     exports,
     identity::Signer,
-    jobs::{Jobs, Report},
+    jobs::{AttemptReport, Jobs},
     manifest::{self, Attempt},
     mirror::Read,
     outputs::Outputs,
     redaction,
-    results::{self, Observation},
+    results::{self, AttemptState},
     settings::Settings,
     snapshot::Snapshot,
     sources::{self, SourceError, Sources},
     transfer::Issuer,
     triggers::Triggers,
-    verdict::Verdict,
+    verdict::CheckVerdict,
 };
 
 /// The resolution of timers and of the queue.
@@ -47,10 +49,11 @@ pub struct JobChecker {
 
 /// The progress of one rule.
 #[derive(Default)]
-struct Step {
+struct RuleProgress {
     result: CheckResult,
     /// The attempt whose result the caller has not recorded yet.
     job: Option<String>,
+    /// When to advance the rule again without an event.
     poll_at: Option<Timestamp>,
     is_export_missing: bool,
     /// If true, any Job or output of the scope may still be needed.
@@ -94,6 +97,7 @@ impl JobChecker {
             // Every unfinished check has a timer.
             None => self.triggers.fire_timers(Timestamp::MAX),
         };
+
         tokio::join!(
             self.sources.config_maps.watch(&source_changed),
             self.sources.secrets.watch(&source_changed),
@@ -117,28 +121,30 @@ impl JobChecker {
             .rule
             .check
             .as_ref()
-            .ok_or_else(|| "it has no check".to_owned())?;
+            .ok_or_else(|| SourceError::permanent("it has no check".to_owned()))?;
         self.sources.snapshot(check, read).await
     }
 
-    async fn advance_rule(&self, request: &CheckRequest, scope_id: &str, rule: &CheckRule) -> Step {
+    async fn advance_rule(&self, request: &CheckRequest, scope_id: &str, rule: &CheckRule) -> RuleProgress {
         let check = rule.rule.check.clone().unwrap_or_default();
         // Register before reading, so that no edit is missed.
         for source in check.files_from.iter().chain(&check.env_from) {
             self.triggers
                 .add_reader(scope_id, sources::name_of(source), workspace_of(&request.scope));
         }
+
         let snapshot = self.snapshot(rule, Read::Cached).await;
         if let Err(error) = &snapshot
             && error.is_temporary
         {
-            return Step {
+            return RuleProgress {
                 result: results::delayed(request, rule, &error.cause),
                 poll_at: ashlar_clock::now().checked_add(SOURCE_RETRY).ok(),
                 is_version_unknown: true,
-                ..Step::default()
+                ..RuleProgress::default()
             };
         }
+
         let identity = self.signer.identity(request, rule, snapshot.as_ref().ok());
         let mut state = identity
             .find(&request.recorded)
@@ -148,12 +154,13 @@ impl JobChecker {
         }
         if !results::is_due(&state, ashlar_clock::now()) {
             let poll_at = state.result.retry_at.as_ref().map(|time| time.0);
-            return Step {
+            return RuleProgress {
                 result: identity.seal(state),
                 poll_at,
-                ..Step::default()
+                ..RuleProgress::default()
             };
         }
+
         let name = identity.job_name(state.result.attempts);
         let attempt = snapshot.as_ref().map(|snapshot| Attempt {
             name: &name,
@@ -166,28 +173,75 @@ impl JobChecker {
         });
         let report = match &attempt {
             Ok(attempt) => self.advance_attempt(attempt).await,
-            Err(error) => Report::inconclusive(error.cause.clone()),
+            Err(error) => AttemptReport::inconclusive(error.cause.clone()),
         };
-        results::update(&mut state, &report.observation, rule, ashlar_clock::now());
-        let result = &mut state.result;
-        if let (Ok(attempt), Some(pod), Some(diff)) = (&attempt, &report.pod, &request.diff) {
-            let outputs = Outputs::new(&self.client, &request.scope, scope_id);
-            match outputs.publish(attempt, diff, &self.jobs.pods.api, pod).await {
-                Ok(output) => result.output = output,
-                Err(error) => {
-                    tracing::warn!(%error, job = attempt.name, "failed to publish the output of a check");
-                    result.message += " The check's output is unavailable; see the operator's log.";
-                }
-            }
-        } else if report.pod.is_some() && result.phase != CheckPhase::Passed {
-            result.message += NO_DIFF;
+
+        results::update(&mut state, &report.state, rule, ashlar_clock::now());
+        if let (Ok(attempt), Some(pod)) = (&attempt, &report.pod) {
+            self.attach_output(&mut state.result, attempt, pod, request).await;
         }
-        Step {
+
+        RuleProgress {
             result: identity.seal(state),
             job: Some(name),
             poll_at: ashlar_clock::now().checked_add(report.poll_after).ok(),
-            is_export_missing: matches!(report.observation, Observation::ExportMissing),
+            is_export_missing: matches!(report.state, AttemptState::ExportMissing),
             is_version_unknown: false,
+        }
+    }
+
+    /// Publishes the log of an ended attempt, or explains in the result why it has no output.
+    async fn attach_output(
+        &self,
+        result: &mut CheckResult,
+        attempt: &Attempt<'_>,
+        pod: &str,
+        request: &CheckRequest,
+    ) {
+        let Some(diff) = &request.diff else {
+            if result.phase != CheckPhase::Passed {
+                result.message += NO_DIFF;
+            }
+            return;
+        };
+
+        let outputs = Outputs::new(&self.client, attempt.scope, attempt.scope_id);
+        match outputs.publish(attempt, diff, &self.jobs.pods.api, pod).await {
+            Ok(output) => result.output = output,
+            Err(error) => {
+                tracing::warn!(%error, job = attempt.name, "failed to publish the output of a check");
+                result.message += " The check's output is unavailable; see the operator's log.";
+            }
+        }
+    }
+
+    /// Deletes the Jobs, the export and the outputs that the scope no longer needs. `jobs` are the attempts that remain.
+    async fn clean_up(
+        &self,
+        request: &CheckRequest,
+        scope_id: &str,
+        jobs: &[String],
+        results: &[CheckResult],
+    ) {
+        log_cleanup(self.jobs.retain(scope_id, jobs, Read::Cached).await);
+
+        // A pull request can stay open for months. If a rule changes, a new preview exports the plan again.
+        let is_preview = request.scope.pull_request.is_some();
+        let is_conclusive = results
+            .iter()
+            .all(|result| matches!(result.phase, CheckPhase::Passed | CheckPhase::Matched));
+        if is_preview && is_conclusive && results == request.recorded {
+            self.remove_export(&request.scope, &request.digest).await;
+        }
+
+        let has_output = request
+            .recorded
+            .iter()
+            .chain(results)
+            .any(|result| result.output.is_some());
+        if has_output {
+            let outputs = Outputs::new(&self.client, &request.scope, scope_id);
+            log_cleanup(outputs.retain(results, request.diff.as_ref()).await);
         }
     }
 
@@ -200,11 +254,11 @@ impl JobChecker {
         }
     }
 
-    async fn advance_attempt(&self, attempt: &Attempt<'_>) -> Report {
+    async fn advance_attempt(&self, attempt: &Attempt<'_>) -> AttemptReport {
         let exports = exports::store(&self.client, &self.key, attempt.scope);
         let mut report = self.jobs.advance(attempt, &self.sources.secrets, &exports).await;
         // A container runtime or an admission webhook can quote a variable.
-        if let Observation::Ended(Verdict::Inconclusive(cause)) = &mut report.observation {
+        if let AttemptState::Ended(CheckVerdict::Inconclusive(cause)) = &mut report.state {
             *cause = redaction::redact(cause, &attempt.snapshot.secrets);
         }
         report
@@ -215,7 +269,10 @@ impl JobChecker {
 impl Checker for JobChecker {
     async fn advance(&self, request: &CheckRequest) -> CheckProgress {
         let scope_id = self.signer.scope_id(&request.scope);
-        let (mut progress, mut jobs, mut polls) = (CheckProgress::default(), Vec::new(), Vec::new());
+
+        let mut progress = CheckProgress::default();
+        let mut jobs = Vec::new();
+        let mut polls = Vec::new();
         let mut is_version_unknown = false;
         for rule in &request.rules {
             let step = self.advance_rule(request, &scope_id, rule).await;
@@ -225,31 +282,15 @@ impl Checker for JobChecker {
             jobs.extend(step.job);
             polls.extend(step.poll_at);
         }
+
         let timer = polls
             .into_iter()
             .min()
             .map(|time| (time, workspace_of(&request.scope)));
         self.triggers.set_timer(&scope_id, timer);
-        if is_version_unknown {
-            return progress;
-        }
-        log_cleanup(self.jobs.retain(&scope_id, &jobs, Read::Cached).await);
-        // A pull request can stay open for months. If a rule changes, a new preview exports the plan again.
-        let is_conclusive = progress
-            .results
-            .iter()
-            .all(|result| matches!(result.phase, CheckPhase::Passed | CheckPhase::Matched));
-        if request.scope.pull_request.is_some() && is_conclusive && progress.results == request.recorded {
-            self.remove_export(&request.scope, &request.digest).await;
-        }
-        let has_output = request
-            .recorded
-            .iter()
-            .chain(&progress.results)
-            .any(|result| result.output.is_some());
-        if has_output {
-            let outputs = Outputs::new(&self.client, &request.scope, &scope_id);
-            log_cleanup(outputs.retain(&progress.results, request.diff.as_ref()).await);
+
+        if !is_version_unknown {
+            self.clean_up(request, &scope_id, &jobs, &progress.results).await;
         }
         progress
     }
@@ -266,6 +307,7 @@ impl Checker for JobChecker {
                     .push(results::delayed(request, rule, &error.cause));
                 continue;
             }
+
             let identity = self.signer.identity(request, rule, snapshot.as_ref().ok());
             let result = match identity.find(&request.recorded) {
                 Some(state) => state.result,

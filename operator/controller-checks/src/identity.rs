@@ -1,4 +1,6 @@
 //! Keyed hashes that name a check's objects and authenticate its results. Pure.
+//!
+//! The *seal* of a result is a keyed hash of its fields and of the check's [`Identity`]. The inputs of all hashes are a stored format.
 
 use ashlar_api::CheckResult;
 use ashlar_controller_model::check::{CheckRequest, CheckRule, CheckScope};
@@ -12,7 +14,7 @@ use crate::snapshot::Snapshot;
 /// Holds a key that no run receives, because no Workspace has its UID.
 pub(crate) struct Signer(WorkspaceKeys);
 
-/// One version of one rule, for one plan of one scope in one round.
+/// One version of one rule, for one plan of one scope. A user's request to reconcile also gives the check a new identity.
 pub(crate) struct Identity<'a> {
     signer: &'a Signer,
     hash: String,
@@ -45,7 +47,7 @@ impl Signer {
             .keyed_hash(json!([purpose, content]).to_string().as_bytes())
     }
 
-    /// A label value.
+    /// Identifies the scope, in a form that fits into a label value.
     pub(crate) fn scope_id(&self, scope: &CheckScope) -> String {
         format!(
             "{:.32}",
@@ -53,6 +55,8 @@ impl Signer {
         )
     }
 
+    /// A hash of the rule with its files and variables.
+    ///
     /// A rule whose files or variables are unavailable has no snapshot. Under that version, it can only be inconclusive.
     pub(crate) fn version(&self, rule: &CheckRule, snapshot: Option<&Snapshot>) -> String {
         let content = snapshot.map(|snapshot| self.0.keyed_hash(&snapshot.encode()));
@@ -65,7 +69,8 @@ impl Signer {
         rule: &CheckRule,
         snapshot: Option<&Snapshot>,
     ) -> Identity<'_> {
-        let (scope, version) = (self.scope_id(&request.scope), self.version(rule, snapshot));
+        let scope = self.scope_id(&request.scope);
+        let version = self.version(rule, snapshot);
         let content = json!([scope, request.digest, request.round, request.masked, version]);
         Identity {
             signer: self,
@@ -124,6 +129,7 @@ pub(crate) fn carry_over(pending: CheckResult, recorded: &[CheckResult]) -> Chec
     }
 }
 
+/// The result that [`carry_over`] has stored in this one, or else this one.
 fn original(result: &CheckResult) -> CheckResult {
     serde_json::from_str(&result.seal).unwrap_or_else(|_| result.clone())
 }

@@ -26,11 +26,11 @@ use crate::{
     manifest::{self, Attempt, SCOPE_LABEL},
     mirror::{Mirror, Read},
     queue::{Load, Queue},
-    results::Observation,
+    results::AttemptState,
     settings::Settings,
     sources::{is_denied, request_failure},
     transfer::{Issuer, Ticket},
-    verdict::{self, Verdict},
+    verdict::{self, CheckVerdict},
 };
 
 /// For changes that no watch reports, such as the rejection of a Pod.
@@ -54,32 +54,32 @@ pub(crate) struct Jobs {
 }
 
 /// The state of an attempt.
-pub(crate) struct Report {
-    pub(crate) observation: Observation,
+pub(crate) struct AttemptReport {
+    pub(crate) state: AttemptState,
     /// The Pod whose log is the output of the ended attempt.
     pub(crate) pod: Option<String>,
     /// When to look again without an event.
     pub(crate) poll_after: SignedDuration,
 }
 
-impl From<Observation> for Report {
-    fn from(observation: Observation) -> Self {
-        let poll_after = match observation {
-            Observation::Queued | Observation::ExportMissing => LONG_POLL,
+impl From<AttemptState> for AttemptReport {
+    fn from(state: AttemptState) -> Self {
+        let poll_after = match state {
+            AttemptState::Queued | AttemptState::ExportMissing => LONG_POLL,
             // The call after the end of an attempt deletes its Job.
-            Observation::Running(_) | Observation::Unknown | Observation::Ended(_) => SHORT_POLL,
+            AttemptState::Running(_) | AttemptState::Unknown | AttemptState::Ended(_) => SHORT_POLL,
         };
         Self {
-            observation,
+            state,
             pod: None,
             poll_after,
         }
     }
 }
 
-impl Report {
+impl AttemptReport {
     pub(crate) fn inconclusive(cause: String) -> Self {
-        Observation::Ended(Verdict::Inconclusive(cause)).into()
+        AttemptState::Ended(CheckVerdict::Inconclusive(cause)).into()
     }
 }
 
@@ -108,7 +108,7 @@ impl Jobs {
         attempt: &Attempt<'_>,
         secrets: &Mirror<Secret>,
         exports: &PlanStore,
-    ) -> Report {
+    ) -> AttemptReport {
         match self.try_advance(attempt, secrets, exports).await {
             Ok(report) => report,
             Err(error) if is_denied(&error) => self.failure("manage the check's Job", &error),
@@ -118,7 +118,7 @@ impl Jobs {
                     job = attempt.name,
                     "failed to read the Job of a check"
                 );
-                Observation::Unknown.into()
+                AttemptState::Unknown.into()
             }
         }
     }
@@ -128,23 +128,27 @@ impl Jobs {
         attempt: &Attempt<'_>,
         secrets: &Mirror<Secret>,
         exports: &PlanStore,
-    ) -> kube::Result<Report> {
+    ) -> kube::Result<AttemptReport> {
         if let Some(report) = self.cached_progress(attempt, secrets).await? {
             return Ok(report);
         }
+
+        // A queued attempt has no Job, unless the watch shows one.
         let is_queued = self.queue.lock().contains(attempt.name);
         if is_queued && self.jobs.get(attempt.name, Read::Cached).await?.is_none() {
             return self.claim(attempt).await;
         }
+
         if let Some(job) = self.jobs.get(attempt.name, Read::Live).await? {
             let report = self.observe(attempt, &job).await?;
             self.leave_queue_unless_waiting(attempt, &report);
             return Ok(report);
         }
+
         match exports.contains(attempt.digest).await {
             Ok(true) => self.claim(attempt).await,
-            Ok(false) => Ok(Observation::ExportMissing.into()),
-            Err(diags) => Ok(Report::inconclusive(format_errors(&diags))),
+            Ok(false) => Ok(AttemptState::ExportMissing.into()),
+            Err(diags) => Ok(AttemptReport::inconclusive(format_errors(&diags))),
         }
     }
 
@@ -153,38 +157,49 @@ impl Jobs {
         &self,
         attempt: &Attempt<'_>,
         secrets: &Mirror<Secret>,
-    ) -> kube::Result<Option<Report>> {
+    ) -> kube::Result<Option<AttemptReport>> {
         let Some(job) = self.jobs.get(attempt.name, Read::Cached).await? else {
             return Ok(None);
         };
         let secret = secrets.get(attempt.name, Read::Cached).await?;
-        let (pods, now) = (self.pods.list(Read::Cached).await?, ashlar_clock::now());
-        let is_running = secret.is_some_and(|secret| belongs_to(&secret.metadata, &job))
-            && pod_of(&job, &pods)
-                .is_some_and(|pod| verdict::of_pod(attempt.check, &job, pod, now).is_none());
-        Ok(is_running.then(|| Report {
-            poll_after: LONG_POLL.min(verdict::deadline(&job, attempt.check).duration_since(now)),
+        let pods = self.pods.list(Read::Cached).await?;
+        let now = ashlar_clock::now();
+
+        let has_secret = secret.is_some_and(|secret| belongs_to(&secret.metadata, &job));
+        let is_undecided =
+            pod_of(&job, &pods).is_some_and(|pod| verdict::of_pod(attempt.check, &job, pod, now).is_none());
+        if !has_secret || !is_undecided {
+            return Ok(None);
+        }
+
+        let until_deadline = verdict::deadline(&job, attempt.check).duration_since(now);
+        Ok(Some(AttemptReport {
+            poll_after: LONG_POLL.min(until_deadline),
             ..self.running(attempt)
         }))
     }
 
-    async fn observe(&self, attempt: &Attempt<'_>, job: &Job) -> kube::Result<Report> {
-        let (namespace, uid) = (&self.settings.namespace, job.metadata.uid.as_deref());
+    /// Reads the state of an existing Job from the API server, and completes its claim if that is still open.
+    async fn observe(&self, attempt: &Attempt<'_>, job: &Job) -> kube::Result<AttemptReport> {
+        let namespace = &self.settings.namespace;
+        let uid = job.metadata.uid.as_deref();
         let (pods, creation) = objects::job_pods(&self.client, namespace, attempt.name, uid, false).await?;
-        let pods = Vec::from_iter(pods.into_iter().map(Arc::new));
+        let pods: Vec<_> = pods.into_iter().map(Arc::new).collect();
         let pod = pod_of(job, &pods);
+
         let verdict = match pod {
             Some(pod) => verdict::of_pod(attempt.check, job, pod, ashlar_clock::now()),
             None => verdict::without_pod(attempt.check, job, &creation, ashlar_clock::now()),
         };
         if let Some(verdict) = verdict {
-            return Ok(Report {
+            return Ok(AttemptReport {
                 pod: pod
                     .filter(|pod| verdict::has_started(pod))
                     .map(|pod| pod.name_any()),
-                ..Report::from(Observation::Ended(verdict))
+                ..AttemptReport::from(AttemptState::Ended(verdict))
             });
         }
+
         let secret = self.secrets().get_metadata_opt(attempt.name).await?;
         if secret.is_some_and(|secret| belongs_to(&secret.metadata, job)) {
             return Ok(self.running(attempt));
@@ -193,17 +208,20 @@ impl Jobs {
         self.complete_claim(attempt, job).await
     }
 
-    async fn claim(&self, attempt: &Attempt<'_>) -> kube::Result<Report> {
+    /// Enters the queue, and creates the Job if it is the attempt's turn.
+    async fn claim(&self, attempt: &Attempt<'_>) -> kube::Result<AttemptReport> {
         self.queue
             .lock()
             .enter(attempt.name, attempt.scope_id, attempt.scope, ashlar_clock::now());
         if !self.has_turn(attempt, Read::Cached).await? {
-            return Ok(Observation::Queued.into());
+            return Ok(AttemptState::Queued.into());
         }
+
         let _claiming = self.claiming.lock().await;
         if !self.has_turn(attempt, Read::Live).await? {
-            return Ok(Observation::Queued.into());
+            return Ok(AttemptState::Queued.into());
         }
+
         let job = manifest::job(attempt, &self.settings).map_err(kube::Error::SerdeError)?;
         let report = match self.jobs.api.create(&post_params(), &job).await {
             Ok(job) => self.complete_claim(attempt, &job).await?,
@@ -214,25 +232,25 @@ impl Jobs {
         Ok(report)
     }
 
-    fn leave_queue_unless_waiting(&self, attempt: &Attempt<'_>, report: &Report) {
-        if !matches!(report.observation, Observation::Queued) {
+    fn leave_queue_unless_waiting(&self, attempt: &Attempt<'_>, report: &AttemptReport) {
+        if !matches!(report.state, AttemptState::Queued) {
             self.queue.lock().serve(attempt.name, ashlar_clock::now());
         }
     }
 
     /// Lets the Job's Pod start if the claim is within the limit. Otherwise, the claim waits for its rivals or withdraws.
-    async fn complete_claim(&self, attempt: &Attempt<'_>, job: &Job) -> kube::Result<Report> {
+    async fn complete_claim(&self, attempt: &Attempt<'_>, job: &Job) -> kube::Result<AttemptReport> {
         let active = self.active_jobs(Read::Live).await?;
         let limit = self.settings.max_concurrent;
         if active.len() > limit {
             if keeps_contested_claim(job, &active, limit, ashlar_clock::now()) {
-                return Ok(Report {
+                return Ok(AttemptReport {
                     poll_after: CLAIM_POLL,
-                    ..Observation::Queued.into()
+                    ..AttemptState::Queued.into()
                 });
             }
             objects::delete(&self.jobs.api, &job.metadata).await?;
-            return Ok(Observation::Queued.into());
+            return Ok(AttemptState::Queued.into());
         }
 
         Ok(match self.create_secret(attempt, job).await {
@@ -242,7 +260,8 @@ impl Jobs {
     }
 
     async fn create_secret(&self, attempt: &Attempt<'_>, job: &Job) -> kube::Result<()> {
-        let (api, deadline) = (self.secrets(), verdict::deadline(job, attempt.check));
+        let api = self.secrets();
+        let deadline = verdict::deadline(job, attempt.check);
         let ticket = Ticket::issue(
             &self.issuer,
             attempt.name,
@@ -255,6 +274,7 @@ impl Jobs {
             Err(kube::Error::Api(status)) if status.is_already_exists() => {}
             result => return result.map(drop),
         }
+
         match api.get_metadata_opt(attempt.name).await? {
             Some(existing) if belongs_to(&existing.metadata, job) => return Ok(()),
             // It has the used ticket of an earlier Job with this name.
@@ -267,10 +287,10 @@ impl Jobs {
     /// Stops the attempts of a scope, except these. After a failure, their deadline and TTL remove them.
     pub(crate) async fn retain(&self, scope_id: &str, names: &[String], read: Read) -> kube::Result<()> {
         self.queue.lock().retain(scope_id, names);
+
         for job in self.jobs.list(read).await? {
-            if job.labels().get(SCOPE_LABEL).is_some_and(|id| id == scope_id)
-                && !names.contains(&job.name_any())
-            {
+            let is_in_scope = job.labels().get(SCOPE_LABEL).is_some_and(|id| id == scope_id);
+            if is_in_scope && !names.contains(&job.name_any()) {
                 objects::delete(&self.jobs.api, &job.metadata).await?;
                 // Revoke the ticket without waiting for the garbage collector.
                 let secret = ObjectMeta {
@@ -317,12 +337,12 @@ impl Jobs {
         Ok(jobs)
     }
 
-    fn running(&self, attempt: &Attempt<'_>) -> Report {
-        Observation::Running(format!("{}/{}", self.settings.namespace, attempt.name)).into()
+    fn running(&self, attempt: &Attempt<'_>) -> AttemptReport {
+        AttemptState::Running(format!("{}/{}", self.settings.namespace, attempt.name)).into()
     }
 
-    fn failure(&self, action: &str, error: &kube::Error) -> Report {
-        Report::inconclusive(request_failure(action, &self.settings.namespace, error))
+    fn failure(&self, action: &str, error: &kube::Error) -> AttemptReport {
+        AttemptReport::inconclusive(request_failure(action, &self.settings.namespace, error))
     }
 
     fn secrets(&self) -> Api<Secret> {

@@ -23,17 +23,37 @@ pub(crate) const TOOL_CONTAINER: &str = "check";
 pub(crate) const SCOPE_LABEL: &str = "ashlar.dev/check-scope";
 const WORKSPACE_ANNOTATION: &str = "ashlar.dev/check-workspace";
 const RULE_ANNOTATION: &str = "ashlar.dev/check-rule";
+const DEFAULT_TIMEOUT_SECONDS: u64 = 300;
+const MIN_TIMEOUT_SECONDS: u64 = 1;
+/// The UID and GID of both containers.
 const USER: u32 = 65532;
 /// Lets the operator read the output after a timeout, before Kubernetes deletes the Pod.
 const DEADLINE_MARGIN_SECONDS: u64 = 10;
 /// Kubernetes deletes a Job whose result no replica collects. A long plan of the Workspace can delay the collection.
 const TTL_SECONDS: u32 = 6 * 3600;
-/// The default request and limit of each resource.
-const RESOURCES: [(&str, &str, &str); 3] = [
-    ("cpu", "100m", "2"),
-    ("memory", "256Mi", "2Gi"),
-    ("ephemeral-storage", "128Mi", "2Gi"),
+const RESOURCE_DEFAULTS: [ResourceDefault; 3] = [
+    ResourceDefault {
+        name: "cpu",
+        request: "100m",
+        limit: "2",
+    },
+    ResourceDefault {
+        name: "memory",
+        request: "256Mi",
+        limit: "2Gi",
+    },
+    ResourceDefault {
+        name: "ephemeral-storage",
+        request: "128Mi",
+        limit: "2Gi",
+    },
 ];
+
+struct ResourceDefault {
+    name: &'static str,
+    request: &'static str,
+    limit: &'static str,
+}
 
 /// One execution of a check.
 pub(crate) struct Attempt<'a> {
@@ -48,7 +68,11 @@ pub(crate) struct Attempt<'a> {
 }
 
 pub(crate) fn timeout(check: &Check) -> Duration {
-    spec_duration(check.timeout.as_deref().unwrap_or_default(), 300, 1)
+    spec_duration(
+        check.timeout.as_deref().unwrap_or_default(),
+        DEFAULT_TIMEOUT_SECONDS,
+        MIN_TIMEOUT_SECONDS,
+    )
 }
 
 /// The namespace and name of the Workspace that a Job or Pod checks.
@@ -72,6 +96,7 @@ pub(crate) fn job(attempt: &Attempt<'_>, settings: &Settings) -> serde_json::Res
         WORKSPACE_ANNOTATION: format!("{}/{}", workspace.namespace, workspace.name),
         RULE_ANNOTATION: attempt.rule,
     });
+
     serde_json::from_value(json!({
         "metadata": {"name": attempt.name, "labels": labels, "annotations": annotations},
         "spec": {
@@ -115,9 +140,11 @@ fn pod(attempt: &Attempt<'_>, settings: &Settings) -> Value {
         json!({"name": "plan", "mountPath": "/ashlar/plan.json", "subPath": "plan.json", "readOnly": true}),
         json!({"name": "tmp", "mountPath": "/tmp"}),
     ];
+
     let files = attempt.snapshot.files();
-    let items =
-        Vec::from_iter(files.map(|file| json!({"key": file.key, "path": format!("files/{}", file.name)})));
+    let items: Vec<_> = files
+        .map(|file| json!({"key": file.key, "path": format!("files/{}", file.name)}))
+        .collect();
     // A volume without items would contain every key, including the ticket.
     if !items.is_empty() {
         volumes.push(json!({"name": "files", "secret": {"secretName": attempt.name, "items": items}}));
@@ -126,6 +153,7 @@ fn pod(attempt: &Attempt<'_>, settings: &Settings) -> Value {
             json!({"name": "files", "mountPath": "/ashlar/files", "subPath": "files", "readOnly": true}),
         );
     }
+
     let tool = json!({
         "name": TOOL_CONTAINER,
         "image": attempt.check.image,
@@ -134,6 +162,7 @@ fn pod(attempt: &Attempt<'_>, settings: &Settings) -> Value {
         "env": variables(attempt),
         "volumeMounts": mounts,
     });
+
     json!({
         "restartPolicy": "Never",
         "automountServiceAccountToken": false,
@@ -168,15 +197,19 @@ fn fetch_container(settings: &Settings) -> Value {
 
 /// As with `envFrom`, the kubelet expands `$(NAME)` in the command, but not in these values.
 fn variables(attempt: &Attempt<'_>) -> Vec<Value> {
-    let mut variables = Vec::from_iter(attempt.snapshot.variables().map(|variable| {
-        json!({"name": variable.name, "valueFrom": {"secretKeyRef": {"name": attempt.name, "key": variable.key}}})
-    }));
+    let mut variables = Vec::new();
+    for variable in attempt.snapshot.variables() {
+        let source = json!({"secretKeyRef": {"name": attempt.name, "key": variable.key}});
+        variables.push(json!({"name": variable.name, "valueFrom": source}));
+    }
+
     if variables.iter().all(|variable| variable["name"] != "HOME") {
         variables.push(json!({"name": "HOME", "value": "/tmp"}));
     }
     variables
 }
 
+/// Adds the resource limits and the security context to a container.
 fn restrict(mut container: Value, settings: &Settings) -> Value {
     container["resources"] = json!(with_defaults(settings.pod.resources.clone()));
     container["securityContext"] = json!({
@@ -189,14 +222,17 @@ fn restrict(mut container: Value, settings: &Settings) -> Value {
 fn with_defaults(mut resources: ResourceRequirements) -> ResourceRequirements {
     let requests = resources.requests.get_or_insert_default();
     let limits = resources.limits.get_or_insert_default();
-    for (name, request, limit) in RESOURCES {
-        let (has_request, has_limit) = (requests.contains_key(name), limits.contains_key(name));
+
+    for ResourceDefault { name, request, limit } in RESOURCE_DEFAULTS {
+        let has_request = requests.contains_key(name);
+        let has_limit = limits.contains_key(name);
         let request = requests
             .entry(name.to_owned())
             .or_insert(Quantity(request.to_owned()));
         let limit = limits
             .entry(name.to_owned())
             .or_insert(Quantity(limit.to_owned()));
+
         let exceeds = quantity::parse(&request.0) > quantity::parse(&limit.0);
         if exceeds && !has_request {
             *request = limit.clone();

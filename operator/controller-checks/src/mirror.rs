@@ -44,26 +44,21 @@ impl<K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Debug + Send + S
     }
 
     pub(crate) async fn get(&self, name: &str, read: Read) -> kube::Result<Option<Arc<K>>> {
-        let cached = self
-            .objects
-            .lock()
-            .as_ref()
-            .map(|objects| objects.get(name).cloned());
-        match cached.filter(|_| read == Read::Cached) {
-            Some(object) => Ok(object),
-            None => Ok(self.api.get_opt(name).await?.map(Arc::new)),
+        if read == Read::Cached
+            && let Some(objects) = self.objects.lock().as_ref()
+        {
+            return Ok(objects.get(name).cloned());
         }
+        Ok(self.api.get_opt(name).await?.map(Arc::new))
     }
 
     pub(crate) async fn list(&self, read: Read) -> kube::Result<Vec<Arc<K>>> {
-        let cached = self
-            .objects
-            .lock()
-            .as_ref()
-            .map(|objects| Vec::from_iter(objects.values().cloned()));
-        if let Some(objects) = cached.filter(|_| read == Read::Cached) {
-            return Ok(objects);
+        if read == Read::Cached
+            && let Some(objects) = self.objects.lock().as_ref()
+        {
+            return Ok(objects.values().cloned().collect());
         }
+
         let params = ListParams {
             label_selector: self.selector.clone(),
             ..ListParams::default()
@@ -79,6 +74,7 @@ impl<K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Debug + Send + S
             // A watcher does not report that it has resumed, so each failure leads to a new list.
             self.follow(changed).await;
             *self.objects.lock() = None;
+
             if started.elapsed() > MAX_RETRY {
                 delay = FIRST_RETRY;
             }
@@ -87,6 +83,7 @@ impl<K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Debug + Send + S
         }
     }
 
+    /// Lists the objects and applies their changes, until the watch fails.
     async fn follow(&self, changed: &(dyn Fn(Option<&ObjectMeta>) + Sync)) {
         let config = watcher::Config {
             label_selector: self.selector.clone(),
@@ -94,6 +91,7 @@ impl<K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Debug + Send + S
             ..watcher::Config::default()
         };
         let mut events = watcher::watcher(self.api.clone(), config).boxed();
+
         let mut listed = BTreeMap::new();
         while let Some(event) = events.next().await {
             match event {

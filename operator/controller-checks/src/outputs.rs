@@ -1,7 +1,7 @@
 //! Publishes the output of checks as Plan objects, which need the same permission as a diff.
 //!
-//! An output belongs to the diff. Until its plan is released, it also belongs to the diff's owner, because a later plan with the
-//! same digest keeps the results but may delete the diff.
+//! The Plan object with the diff owns each output. While the plan is pending, the diff's owner owns the output too, because a later
+//! plan with the same digest keeps the results but may delete the diff. *Releasing* an output removes that second owner.
 
 use std::time::Duration;
 
@@ -60,6 +60,7 @@ impl<'a> Outputs<'a> {
         if text.trim().is_empty() {
             return Ok(None);
         }
+
         // The name depends on the content, and a preview must not share an object with the merged plan.
         let summary = match &attempt.scope.pull_request {
             Some(pull_request) => format!("check {} for {pull_request}", attempt.rule),
@@ -70,9 +71,11 @@ impl<'a> Outputs<'a> {
             json: "{}".to_owned(),
         };
         let (reference, parts) = content.pack(&attempt.scope.workspace.name, attempt.digest, &summary)?;
+
         let owners = self.owners(diff).await.map_err(describe)?;
         let owners = owners.unwrap_or_else(|| vec![attempt.scope.workspace.owner_reference()]);
-        for (name, spec) in Vec::from_iter(reference.names().zip(parts)) {
+        let named_parts: Vec<_> = reference.names().zip(parts).collect();
+        for (name, spec) in named_parts {
             let mut object = Plan::new(&name, spec);
             object
                 .labels_mut()
@@ -97,16 +100,20 @@ impl<'a> Outputs<'a> {
                 .any(|result| result.output.as_ref().is_some_and(|output| output.name == name));
             let owners = object.owner_references();
             let is_attached = diff.is_some_and(|diff| owners.iter().any(|owner| owner.name == diff.name));
-            let Some(diff) = diff.filter(|_| is_current) else {
-                // The message of a failed Operation can refer to a released output.
-                let is_released = matches!(owners, [owner] if owner.kind == Plan::kind(&()));
-                if is_attached || !is_released {
-                    objects::delete(&self.api, &object.metadata).await?;
+
+            match diff {
+                Some(diff) if is_current => {
+                    if !is_attached && let Some(owners) = self.owners(diff).await? {
+                        self.set_owners(&name, &owners).await?;
+                    }
                 }
-                continue;
-            };
-            if !is_attached && let Some(owners) = self.owners(diff).await? {
-                self.set_owners(&name, &owners).await?;
+                _ => {
+                    // The message of a failed Operation can refer to a released output.
+                    let is_released = matches!(owners, [owner] if owner.kind == Plan::kind(&()));
+                    if is_attached || !is_released {
+                        objects::delete(&self.api, &object.metadata).await?;
+                    }
+                }
             }
         }
         Ok(())

@@ -2,6 +2,9 @@
 //!
 //! The next slot goes to the namespace with the fewest running checks, and among those to the one that was served longest ago.
 //! Within a namespace, the plans of Workspaces precede previews.
+//!
+//! An attempt starts only when its Workspace is reconciled. When a slot is free, the queue therefore makes an *offer*: it names the
+//! Workspace to reconcile. The attempt answers by entering the queue again.
 
 use std::collections::BTreeMap;
 
@@ -19,18 +22,30 @@ const OFFER_INTERVAL: SignedDuration = SignedDuration::from_secs(2);
 pub(crate) struct Queue {
     /// In the order of arrival.
     waiting: Vec<Entry>,
+    /// When each namespace last got a slot.
     served_at: BTreeMap<String, Timestamp>,
 }
 
 struct Entry {
     job: String,
     scope_id: String,
+    /// The namespace and name.
     workspace: (String, String),
     is_preview: bool,
+    /// When the attempt last entered the queue.
     seen_at: Timestamp,
     /// The time of an unanswered offer.
     offered_at: Option<Timestamp>,
     last_offered_at: Option<Timestamp>,
+}
+
+/// The lowest rank gets the next slot. The fields are compared in order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    checks_ahead: usize,
+    served_at: Option<Timestamp>,
+    /// The position in the order of arrival.
+    index: usize,
 }
 
 /// The use of slots by all replicas.
@@ -51,7 +66,10 @@ impl Queue {
 
     pub(crate) fn enter(&mut self, job: &str, scope_id: &str, scope: &CheckScope, now: Timestamp) {
         match self.waiting.iter_mut().find(|entry| entry.job == job) {
-            Some(entry) => (entry.seen_at, entry.offered_at) = (now, None),
+            Some(entry) => {
+                entry.seen_at = now;
+                entry.offered_at = None;
+            }
             None => self.waiting.push(Entry {
                 job: job.to_owned(),
                 scope_id: scope_id.to_owned(),
@@ -68,8 +86,11 @@ impl Queue {
     /// Removes an attempt that has had its turn.
     pub(crate) fn serve(&mut self, job: &str, now: Timestamp) {
         if let Some(index) = self.waiting.iter().position(|entry| entry.job == job) {
-            self.served_at.insert(self.waiting.remove(index).workspace.0, now);
+            let (namespace, _) = self.waiting.remove(index).workspace;
+            self.served_at.insert(namespace, now);
         }
+
+        // The history only matters while attempts compete.
         if self.is_empty() {
             self.served_at.retain(|_, time| *time == now);
         }
@@ -90,6 +111,7 @@ impl Queue {
     /// Returns the Workspaces whose turn has begun.
     pub(crate) fn offer(&mut self, load: &Load, now: Timestamp) -> Vec<(String, String)> {
         self.expire(now);
+
         let mut workspaces = Vec::new();
         for index in self.next(load) {
             let entry = &mut self.waiting[index];
@@ -116,22 +138,29 @@ impl Queue {
 
     /// The indexes of the attempts that get the free slots.
     fn next(&self, load: &Load) -> Vec<usize> {
+        // By namespace, the number of checks that are running or are ahead in the queue.
         let mut ahead = BTreeMap::<&str, usize>::new();
         for namespace in &load.running {
             *ahead.entry(namespace).or_default() += 1;
         }
-        let mut ranks = Vec::new();
-        let mut entries = Vec::from_iter(self.waiting.iter().enumerate());
+
+        let mut entries: Vec<_> = self.waiting.iter().enumerate().collect();
         entries.sort_by_key(|(_, entry)| entry.is_preview);
+        let mut ranks = Vec::new();
         for (index, entry) in entries {
             let namespace = entry.workspace.0.as_str();
             let count = ahead.entry(namespace).or_default();
-            ranks.push((*count, self.served_at.get(namespace), index));
+            ranks.push(Rank {
+                checks_ahead: *count,
+                served_at: self.served_at.get(namespace).copied(),
+                index,
+            });
             *count += 1;
         }
+
         ranks.sort_unstable();
         let free = load.limit.saturating_sub(load.running.len());
-        ranks.into_iter().take(free).map(|(_, _, index)| index).collect()
+        ranks.into_iter().take(free).map(|rank| rank.index).collect()
     }
 }
 

@@ -15,15 +15,16 @@ const TRUNCATED: &str = "\n(The output is truncated at 64 KiB.)\n";
 const MIN_SECRET_BYTES: usize = 4;
 /// A shorter part of an encoded secret would match unrelated text.
 const MIN_EMBEDDED_BYTES: usize = 6;
+const ESCAPE: char = '\u{1b}';
+const BELL: char = '\u{7}';
 
 /// A log of more than [`MAX_OUTPUT_BYTES`] is taken to be incomplete.
 pub(crate) fn output(log: &[u8], secrets: &BTreeSet<Vec<u8>>) -> String {
     let text = plain_text(log);
     // The log can end inside a character of a secret.
-    let mut text = escape_controls(&redact(
-        text.trim_end_matches(char::REPLACEMENT_CHARACTER),
-        secrets,
-    ));
+    let text = text.trim_end_matches(char::REPLACEMENT_CHARACTER);
+    let mut text = escape_controls(&redact(text, secrets));
+
     if log.len().max(text.len()) > MAX_OUTPUT_BYTES {
         text.truncate(text.floor_char_boundary(MAX_OUTPUT_BYTES - TRUNCATED.len()));
         text += TRUNCATED;
@@ -33,23 +34,31 @@ pub(crate) fn output(log: &[u8], secrets: &BTreeSet<Vec<u8>>) -> String {
 
 /// Replaces the secrets, even if they overlap, are wrapped, or are cut off by the size limit or by log rotation.
 pub(crate) fn redact(text: &str, secrets: &BTreeSet<Vec<u8>>) -> String {
-    let patterns = BTreeSet::from_iter(secrets.iter().flat_map(|secret| forms(secret)));
+    let patterns: BTreeSet<_> = secrets.iter().flat_map(|secret| forms(secret)).collect();
     let Some(ends) = match_ends(text.replace('\n', "").as_bytes(), &patterns) else {
         return REDACTED.to_owned();
     };
-    let (mut redacted, mut offset, mut hidden_until) = (String::new(), 0, 0);
+
+    // Both positions refer to the text without its line breaks.
+    let mut offset = 0;
+    let mut hidden_until = 0;
+    let mut redacted = String::new();
     for character in text.chars() {
         let is_break = character == '\n';
         if !is_break && ends[offset] > hidden_until {
+            // A match that overlaps the previous one only extends its placeholder.
             if offset >= hidden_until {
                 redacted += REDACTED;
             }
             hidden_until = ends[offset];
         }
+
         if offset >= hidden_until {
             redacted.push(character);
         }
-        offset += if is_break { 0 } else { character.len_utf8() };
+        if !is_break {
+            offset += character.len_utf8();
+        }
     }
     redacted
 }
@@ -61,6 +70,8 @@ fn match_ends(text: &[u8], patterns: &BTreeSet<String>) -> Option<Vec<usize>> {
     for occurrence in automaton.find_overlapping_iter(text) {
         ends[occurrence.start()] = occurrence.end().max(ends[occurrence.start()]);
     }
+
+    // The text can end with the beginning of a secret, or begin with the end of one.
     for pattern in patterns.iter().map(String::as_bytes) {
         let lengths = || (MIN_SECRET_BYTES..=pattern.len().min(text.len())).rev();
         if let Some(length) = lengths().find(|length| text.ends_with(&pattern[..*length])) {
@@ -82,13 +93,16 @@ fn forms(secret: &[u8]) -> Vec<String> {
             .chain([text.as_str()])
             .map(|line| line.trim().to_owned()),
     );
+
     // `secret_forms` does not cover the encodings of binary and long values.
     if secret.len() >= MIN_SECRET_BYTES {
         forms.push(BASE64_STANDARD_NO_PAD.encode(secret));
+        // Inside a longer text, base64 encodes the secret in groups of three bytes that can start at any of three offsets.
         let groups = (0..3).map(|offset| secret[offset..].as_chunks::<3>().0.as_flattened());
         let groups = groups.filter(|bytes| bytes.len() >= MIN_EMBEDDED_BYTES);
         forms.extend(groups.map(|bytes| BASE64_STANDARD_NO_PAD.encode(bytes)));
     }
+
     let forms = forms.iter().map(|form| form.replace(['\r', '\n'], ""));
     forms.filter(|form| form.len() >= MIN_SECRET_BYTES).collect()
 }
@@ -98,7 +112,7 @@ fn plain_text(bytes: &[u8]) -> String {
     let decoded = String::from_utf8_lossy(bytes)
         .replace("\r\n", "\n")
         .replace('\r', "\n");
-    let mut pieces = decoded.split('\u{1b}');
+    let mut pieces = decoded.split(ESCAPE);
     let first = pieces.next();
     first.into_iter().chain(pieces.map(after_sequence)).collect()
 }
@@ -108,9 +122,11 @@ fn after_sequence(text: &str) -> &str {
     // An operating system command, such as a link, ends with a bell or with another sequence.
     if text.starts_with(']') {
         return text
-            .find(['\u{7}', '\n'])
-            .map_or("", |end| text[end..].trim_start_matches('\u{7}'));
+            .find([BELL, '\n'])
+            .map_or("", |end| text[end..].trim_start_matches(BELL));
     }
+
+    // Any other sequence has parameter and intermediate bytes in these ranges, and then one final byte.
     let rest = match text.strip_prefix('[') {
         Some(parameters) => parameters.trim_start_matches(|character: char| (' '..='?').contains(&character)),
         None => text.trim_start_matches(|character: char| (' '..='/').contains(&character)),

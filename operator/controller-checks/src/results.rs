@@ -12,7 +12,7 @@ use jiff::Timestamp;
 
 use crate::{
     identity::{CheckState, carry_over},
-    verdict::Verdict,
+    verdict::CheckVerdict,
 };
 
 const FIRST_RETRY: Duration = Duration::from_secs(10);
@@ -20,14 +20,14 @@ const MAX_RETRY: Duration = Duration::from_secs(600);
 const EXPORT_MISSING: &str = "the plan that its check reads is no longer stored. A new plan resolves this";
 
 /// What is known about the current attempt.
-pub(crate) enum Observation {
+pub(crate) enum AttemptState {
     Queued,
     /// Holds the Job's namespace and name.
     Running(String),
     /// A read failed temporarily. The attempt may still be running.
     Unknown,
     ExportMissing,
-    Ended(Verdict),
+    Ended(CheckVerdict),
 }
 
 pub(crate) fn pending(request: &CheckRequest, rule: &CheckRule) -> CheckResult {
@@ -65,18 +65,18 @@ fn is_backing_off(result: &CheckResult, now: Timestamp) -> bool {
 }
 
 /// Updates a result that is due. It needs a new seal afterwards.
-pub(crate) fn update(state: &mut CheckState, observation: &Observation, rule: &CheckRule, now: Timestamp) {
+pub(crate) fn update(state: &mut CheckState, observation: &AttemptState, rule: &CheckRule, now: Timestamp) {
     match observation {
-        Observation::Unknown => {}
-        Observation::Queued => record_progress(state, rule, "is waiting for other checks to end"),
-        Observation::Running(job) => record_progress(state, rule, &format!("is being checked by Job {job}")),
-        Observation::ExportMissing if is_backing_off(&state.result, now) => {}
-        Observation::ExportMissing => {
-            let verdict = Verdict::Inconclusive(EXPORT_MISSING.to_owned());
+        AttemptState::Unknown => {}
+        AttemptState::Queued => record_progress(state, rule, "is waiting for other checks to end"),
+        AttemptState::Running(job) => record_progress(state, rule, &format!("is being checked by Job {job}")),
+        AttemptState::ExportMissing if is_backing_off(&state.result, now) => {}
+        AttemptState::ExportMissing => {
+            let verdict = CheckVerdict::Inconclusive(EXPORT_MISSING.to_owned());
             end(&mut state.result, &verdict, rule, now);
             state.awaits_export = true;
         }
-        Observation::Ended(verdict) => {
+        AttemptState::Ended(verdict) => {
             end(&mut state.result, verdict, rule, now);
             state.awaits_export = false;
         }
@@ -95,13 +95,19 @@ fn record_progress(state: &mut CheckState, rule: &CheckRule, progress: &str) {
     }
 }
 
-fn end(result: &mut CheckResult, verdict: &Verdict, rule: &CheckRule, now: Timestamp) {
+/// Records the verdict of an attempt, and schedules a retry if it is inconclusive.
+fn end(result: &mut CheckResult, verdict: &CheckVerdict, rule: &CheckRule, now: Timestamp) {
     let (phase, text) = match (verdict, &rule.rule.message) {
-        (Verdict::Passed, _) => (CheckPhase::Passed, "passed its check".to_owned()),
-        (Verdict::Matched, None) => (CheckPhase::Matched, "matches".to_owned()),
-        (Verdict::Matched, Some(message)) => (CheckPhase::Matched, format!("matches: {}", message.trim())),
-        (Verdict::Inconclusive(cause), _) => (CheckPhase::Inconclusive, format!("is inconclusive: {cause}")),
+        (CheckVerdict::Passed, _) => (CheckPhase::Passed, "passed its check".to_owned()),
+        (CheckVerdict::Matched, None) => (CheckPhase::Matched, "matches".to_owned()),
+        (CheckVerdict::Matched, Some(message)) => {
+            (CheckPhase::Matched, format!("matches: {}", message.trim()))
+        }
+        (CheckVerdict::Inconclusive(cause), _) => {
+            (CheckPhase::Inconclusive, format!("is inconclusive: {cause}"))
+        }
     };
+
     result.phase = phase;
     result.message = truncate(&escape_prose(&format!(
         "Rule {} {}.",
@@ -127,7 +133,7 @@ mod tests {
         Timestamp::from_second(second).unwrap()
     }
 
-    fn after(observations: &[Observation]) -> CheckState {
+    fn after(observations: &[AttemptState]) -> CheckState {
         let rule = CheckRule {
             name: "p/r".to_owned(),
             rule: Default::default(),
@@ -141,11 +147,11 @@ mod tests {
 
     #[test]
     fn an_inconclusive_check_backs_off_and_stays_inconclusive_during_its_retry() {
-        let crash = || Observation::Ended(Verdict::Inconclusive("it crashed".to_owned()));
+        let crash = || AttemptState::Ended(CheckVerdict::Inconclusive("it crashed".to_owned()));
         let failed = after(&[crash()]);
         assert!(!is_due(&failed, at(9)) && is_due(&failed, at(10)));
         assert_eq!(
-            after(&[crash(), Observation::Queued]).result,
+            after(&[crash(), AttemptState::Queued]).result,
             CheckResult {
                 retry_at: None,
                 ..failed.result
@@ -159,14 +165,14 @@ mod tests {
 
     #[test]
     fn a_check_starts_as_soon_as_its_export_is_back() {
-        let missing = after(&[Observation::ExportMissing]);
+        let missing = after(&[AttemptState::ExportMissing]);
         assert!(is_due(&missing, at(0)));
         assert_eq!(
-            after(&[Observation::ExportMissing, Observation::ExportMissing]),
+            after(&[AttemptState::ExportMissing, AttemptState::ExportMissing]),
             missing
         );
         assert_eq!(
-            after(&[Observation::ExportMissing, Observation::Queued])
+            after(&[AttemptState::ExportMissing, AttemptState::Queued])
                 .result
                 .phase,
             CheckPhase::Pending

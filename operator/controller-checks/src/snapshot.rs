@@ -1,7 +1,10 @@
-//! The files and variables of a check at one moment. A version covers exactly what a Job receives. Pure.
+//! The files and variables of a check at one moment. Pure.
+//!
+//! One snapshot is both hashed into the check's identity and given to its Job, so a result covers exactly what the tool read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ashlar_api::CheckSource;
 use ashlar_controller_model::hash::canonical;
 
 pub(crate) type Entries = BTreeMap<String, Vec<u8>>;
@@ -23,6 +26,13 @@ pub(crate) struct Entry<'a> {
 }
 
 impl Snapshot {
+    /// Remembers the values of a Secret, so that they can be redacted.
+    pub(crate) fn add_secrets(&mut self, source: &CheckSource, data: &Entries) {
+        if source.secret_ref.is_some() {
+            self.secrets.extend(data.values().cloned());
+        }
+    }
+
     pub(crate) fn files(&self) -> impl Iterator<Item = Entry<'_>> {
         numbered("file", &self.files)
     }

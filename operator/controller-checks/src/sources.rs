@@ -26,13 +26,21 @@ pub(crate) struct SourceError {
     pub(crate) is_temporary: bool,
 }
 
-impl From<String> for SourceError {
-    fn from(cause: String) -> Self {
+impl SourceError {
+    /// An error that lasts until a user changes the rule or its sources.
+    pub(crate) fn permanent(cause: String) -> Self {
         Self {
             cause,
             is_temporary: false,
         }
     }
+}
+
+/// The data of a ConfigMap or Secret.
+struct Content {
+    data: Entries,
+    /// Only a ConfigMap has these.
+    binary_data: Entries,
 }
 
 pub(crate) fn name_of(source: &CheckSource) -> &str {
@@ -48,12 +56,12 @@ pub(crate) fn is_denied(error: &kube::Error) -> bool {
 /// The cause of an inconclusive result after a request in the namespace for checks.
 pub(crate) fn request_failure(action: &str, namespace: &str, error: &kube::Error) -> String {
     let cause = format!("the operator failed to {action} ({:.500})", api_error(error));
-    match is_denied(error) {
-        true => format!(
-            "{cause}. Check that the namespace {namespace} exists, and that its RBAC rules, quota and admission rules allow this"
-        ),
-        false => cause,
+    if !is_denied(error) {
+        return cause;
     }
+    format!(
+        "{cause}. Check that the namespace {namespace} exists, and that its RBAC rules, quota and admission rules allow this"
+    )
 }
 
 impl Sources {
@@ -68,33 +76,29 @@ impl Sources {
     /// As in a Pod, the last source of a variable wins, and a ConfigMap's `binaryData` defines none.
     pub(crate) async fn snapshot(&self, check: &Check, read: Read) -> Result<Snapshot, SourceError> {
         let mut snapshot = Snapshot::default();
-        for (index, source) in check.files_from.iter().chain(&check.env_from).enumerate() {
-            let (data, binary_data) = self.read(source, read).await?;
-            if source.secret_ref.is_some() {
-                snapshot.secrets.extend(data.values().cloned());
-            }
-            if index < check.files_from.len() {
-                let entries = data.into_iter().chain(binary_data);
-                snapshot
-                    .files
-                    .extend(entries.map(|(key, value)| (format!("{}/{key}", name_of(source)), value)));
-            } else {
-                snapshot.variables.extend(data);
+        for source in &check.files_from {
+            let content = self.read(source, read).await?;
+            snapshot.add_secrets(source, &content.data);
+            for (key, value) in content.data.into_iter().chain(content.binary_data) {
+                snapshot.files.insert(format!("{}/{key}", name_of(source)), value);
             }
         }
+        for source in &check.env_from {
+            let content = self.read(source, read).await?;
+            snapshot.add_secrets(source, &content.data);
+            snapshot.variables.extend(content.data);
+        }
+
         if snapshot.size() > MAX_BYTES {
-            return Err(
-                "its files and variables exceed 1 MB. Put large files in the image"
-                    .to_owned()
-                    .into(),
-            );
+            let cause = "its files and variables exceed 1 MB. Put large files in the image";
+            return Err(SourceError::permanent(cause.to_owned()));
         }
         Ok(snapshot)
     }
 
-    /// Returns `data` and `binaryData`.
-    async fn read(&self, source: &CheckSource, read: Read) -> Result<(Entries, Entries), SourceError> {
-        let (namespace, name) = (&self.namespace, name_of(source));
+    async fn read(&self, source: &CheckSource, read: Read) -> Result<Content, SourceError> {
+        let namespace = &self.namespace;
+        let name = name_of(source);
         let (kind, content) = if source.secret_ref.is_some() {
             let secret = self.secrets.get(name, read).await;
             (
@@ -105,31 +109,38 @@ impl Sources {
             let map = self.config_maps.get(name, read).await;
             ("ConfigMap", map.map(|map| map.as_deref().map(config_map_content)))
         };
+
         let object = format!("{kind} \"{namespace}/{name}\"");
-        content
-            .map_err(|error| SourceError {
+        match content {
+            Ok(Some(content)) => Ok(content),
+            Ok(None) => Err(SourceError::permanent(format!(
+                "{object} not found. The check starts when it is created"
+            ))),
+            Err(error) => Err(SourceError {
                 cause: request_failure(&format!("read {object}"), namespace, &error),
                 is_temporary: !is_denied(&error),
-            })?
-            .ok_or_else(|| format!("{object} not found. The check starts when it is created").into())
+            }),
+        }
     }
 }
 
-fn secret_content(secret: &Secret) -> (Entries, Entries) {
+fn secret_content(secret: &Secret) -> Content {
     let data = secret.data.iter().flatten();
-    (
-        data.map(|(key, bytes)| (key.clone(), bytes.0.clone())).collect(),
-        Entries::new(),
-    )
+    Content {
+        data: data.map(|(key, bytes)| (key.clone(), bytes.0.clone())).collect(),
+        binary_data: Entries::new(),
+    }
 }
 
-fn config_map_content(map: &ConfigMap) -> (Entries, Entries) {
-    let (data, binary_data) = (map.data.iter().flatten(), map.binary_data.iter().flatten());
-    (
-        data.map(|(key, text)| (key.clone(), text.clone().into_bytes()))
+fn config_map_content(map: &ConfigMap) -> Content {
+    let data = map.data.iter().flatten();
+    let binary_data = map.binary_data.iter().flatten();
+    Content {
+        data: data
+            .map(|(key, text)| (key.clone(), text.clone().into_bytes()))
             .collect(),
-        binary_data
+        binary_data: binary_data
             .map(|(key, bytes)| (key.clone(), bytes.0.clone()))
             .collect(),
-    )
+    }
 }

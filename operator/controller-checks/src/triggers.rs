@@ -67,9 +67,8 @@ impl Triggers {
         let affected = readers
             .iter()
             .filter(|((_, source), _)| name.is_none_or(|name| name == source.as_str()));
-        self.notify(BTreeSet::from_iter(
-            affected.map(|(_, workspace)| workspace.clone()),
-        ));
+        let workspaces: BTreeSet<_> = affected.map(|(_, workspace)| workspace.clone()).collect();
+        self.notify(workspaces);
     }
 
     pub(crate) fn remove(&self, scope_id: &str) {

@@ -17,7 +17,7 @@ const REJECTION_TIMEOUT: SignedDuration = SignedDuration::from_secs(5);
 const SLOW_START: &str = "If Pods need longer to start, raise check.timeout";
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum CheckVerdict {
     Passed,
     Matched,
     /// Holds the cause.
@@ -70,8 +70,10 @@ pub(crate) fn without_pod(
     job: &Job,
     creation: &PodCreation,
     now: Timestamp,
-) -> Option<Verdict> {
-    let (age, is_overdue) = (now.duration_since(created_at(job)), now > deadline(job, check));
+) -> Option<CheckVerdict> {
+    let age = now.duration_since(created_at(job));
+    let is_overdue = now > deadline(job, check);
+
     let problem = match creation {
         PodCreation::Rejected(cause) if age >= REJECTION_TIMEOUT || is_overdue => {
             format!(
@@ -82,14 +84,15 @@ pub(crate) fn without_pod(
         _ if is_finished(job) => PodCreation::Succeeded.problem(age)?,
         _ => creation.problem(age)?,
     };
-    Some(Verdict::Inconclusive(problem))
+    Some(CheckVerdict::Inconclusive(problem))
 }
 
 /// Returns `None` while the Pod can still produce a result.
-pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Option<Verdict> {
+pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Option<CheckVerdict> {
     let status = pod.status.clone().unwrap_or_default();
-    let [fetch, tool] =
-        [FETCH_CONTAINER, TOOL_CONTAINER].map(|name| diagnosis::container_state(&status, name));
+    let fetch = diagnosis::container_state(&status, FETCH_CONTAINER);
+    let tool = diagnosis::container_state(&status, TOOL_CONTAINER);
+
     // The kubelet reports an eviction only with the final phase, and a tool may exit with 0 when it is stopped.
     let end = tool.terminated.as_ref().filter(|_| diagnosis::has_ended(&status));
     let ended_at = end.and_then(finished_at).unwrap_or(now);
@@ -100,33 +103,36 @@ pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Opt
         ),
         _ => timed_out(check),
     });
+
+    // The most specific cause comes first.
     let problem = diagnosis::pod_failure(&status)
         .or_else(|| container_problem(&fetch, "Check the operator's image and its pull secrets"))
         .or_else(|| fetch_problem(check, job, &fetch, now))
         .or_else(|| container_problem(&tool, "Check the rule's check.image"))
         .or(overdue)
         .or_else(|| interruption(pod, &status));
+
     match (problem, end) {
-        (Some(problem), _) => Some(Verdict::Inconclusive(problem)),
+        (Some(problem), _) => Some(CheckVerdict::Inconclusive(problem)),
         (None, Some(end)) => Some(of_exit(check, end)),
-        (None, None) => {
-            diagnosis::has_ended(&status).then(|| Verdict::Inconclusive("its Pod was terminated".to_owned()))
-        }
+        (None, None) => diagnosis::has_ended(&status)
+            .then(|| CheckVerdict::Inconclusive("its Pod was terminated".to_owned())),
     }
 }
 
-fn of_exit(check: &Check, end: &ContainerStateTerminated) -> Verdict {
+fn of_exit(check: &Check, end: &ContainerStateTerminated) -> CheckVerdict {
     // The runtime's message can contain the command with its variables expanded.
     if matches!(end.reason.as_deref(), Some("StartError" | "ContainerCannotRun")) {
         let cause = "its container did not start. The image must contain the program in check.command, and no file named /ashlar. \
                      The command does not run in a shell, so each argument must be a separate list item";
-        return Verdict::Inconclusive(cause.to_owned());
+        return CheckVerdict::Inconclusive(cause.to_owned());
     }
+
     match end.exit_code {
-        0 => Verdict::Passed,
-        1 if check.match_exit_codes.is_empty() => Verdict::Matched,
-        code if check.match_exit_codes.contains(&code) => Verdict::Matched,
-        code => Verdict::Inconclusive(format!(
+        0 => CheckVerdict::Passed,
+        1 if check.match_exit_codes.is_empty() => CheckVerdict::Matched,
+        code if check.match_exit_codes.contains(&code) => CheckVerdict::Matched,
+        code => CheckVerdict::Inconclusive(format!(
             "its check exited with code {code}, which is not in check.matchExitCodes"
         )),
     }
@@ -149,14 +155,15 @@ fn container_problem(state: &ContainerState, remedy: &str) -> Option<String> {
             "its check ran out of memory (OOMKilled). Raise checks.resources.limits.memory".to_owned(),
         );
     }
+
     // The next attempt pulls again, so waiting for the kubelet's backoff would only occupy a slot.
-    let failed_pull = state
-        .waiting
-        .clone()
-        .filter(|waiting| waiting.reason.as_deref() == Some("ErrImagePull"));
-    let cause =
-        diagnosis::start_error(state).or(failed_pull.map(|waiting| quote(waiting.reason, waiting.message)))?;
+    let cause = diagnosis::start_error(state).or_else(|| pull_error(state))?;
     Some(format!("its container did not start ({cause}). {remedy}"))
+}
+
+fn pull_error(state: &ContainerState) -> Option<String> {
+    let waiting = state.waiting.clone()?;
+    (waiting.reason.as_deref() == Some("ErrImagePull")).then(|| quote(waiting.reason, waiting.message))
 }
 
 fn finished_at(end: &ContainerStateTerminated) -> Option<Timestamp> {
@@ -245,7 +252,7 @@ mod tests {
                     exit_code,
                     ..Default::default()
                 },
-            ) == Verdict::Matched
+            ) == CheckVerdict::Matched
         };
         assert_eq!([0, 1, 2].map(matches), [false, false, true]);
     }

@@ -1,4 +1,5 @@
-//! The init container's side. It connects directly, never through a proxy, and writes only a plan that is authentic and complete.
+//! The init container's side of a transfer. It connects directly, never through a proxy, and writes only a plan that is authentic
+//! and complete.
 
 use std::{
     fs::{self, File},
@@ -63,6 +64,7 @@ pub async fn fetch_plan(ticket: &Path, output: &Path) -> anyhow::Result<()> {
     let invalid = || anyhow!("{} is not a ticket for this version of Ashlar", ticket.display());
     let ticket: Ticket = serde_json::from_slice(&bytes).map_err(|_| invalid())?;
     let claims: Claims = serde_json::from_str(&ticket.claims).map_err(|_| invalid())?;
+
     let compressed = download(&ticket, retry_period(claims.expires_at, ashlar_clock::now()))
         .await
         .with_context(|| format!("failed to fetch the plan from {}", ticket.url))?;
@@ -88,10 +90,13 @@ async fn download(ticket: &Ticket, retry_period: Duration) -> anyhow::Result<Vec
         .connect_timeout(CONNECT_TIMEOUT)
         .read_timeout(READ_TIMEOUT)
         .build()?;
+
     let request = ticket
         .request(rand::random())
         .context("the request could not be encrypted")?;
-    let (started, mut delay) = (Instant::now(), FIRST_DELAY);
+
+    let started = Instant::now();
+    let mut delay = FIRST_DELAY;
     loop {
         match send(&client, ticket, request.clone()).await {
             Err(error) if error.is_transient() && started.elapsed() + delay < retry_period => {}
@@ -109,6 +114,7 @@ async fn send(client: &Client, ticket: &Ticket, request: Vec<u8>) -> Result<Vec<
     if status != StatusCode::OK {
         return Err(Rejection::from_status(status).map_or(FetchError::Status(status), FetchError::Rejected));
     }
+
     let mut body = Vec::new();
     while let Some(chunk) = response.chunk().await.map_err(FetchError::connection)? {
         if body.len() + chunk.len() > MAX_RESPONSE_BYTES {
@@ -116,6 +122,7 @@ async fn send(client: &Client, ticket: &Ticket, request: Vec<u8>) -> Result<Vec<
         }
         body.extend_from_slice(&chunk);
     }
+
     ticket
         .keys
         .decrypt(RESPONSE, &body)

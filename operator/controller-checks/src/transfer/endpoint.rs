@@ -1,4 +1,4 @@
-//! The operator's side: redeems a ticket and sends its plan. A request without a genuine ticket causes no API request.
+//! The operator's side of a transfer: redeems a ticket and sends its plan. A request without a genuine ticket causes no API request.
 
 use std::{sync::Arc, time::Duration};
 
@@ -64,12 +64,14 @@ impl Endpoint {
         if redemption.claims.expires_at <= ashlar_clock::now() {
             return Err(Rejection::Expired);
         }
+
         let Ok(Ok(permit)) = timeout(MAX_WAIT, self.transfers.clone().acquire_owned()).await else {
             return Err(unavailable(&redemption.claims, "other transfers are in progress"));
         };
         self.redeem(&redemption).await?;
         let Redemption { claims, keys, .. } = redemption;
         let compressed = self.load(&claims).await?;
+
         let body = spawn_blocking(move || {
             Some(Bytes::from_owner(Transfer {
                 bytes: keys.encrypt(RESPONSE, &compressed)?,
@@ -85,6 +87,7 @@ impl Endpoint {
         let name = &redemption.claims.job;
         let failed = |error: kube::Error| unavailable(&redemption.claims, &api_error(&error));
         let secret = self.attempts.get_opt(name).await.map_err(failed)?;
+
         // A later attempt can have the same name.
         let secret = secret.filter(|secret| {
             let ticket = secret.data.as_ref().and_then(|data| data.get(TICKET_KEY));
@@ -92,6 +95,7 @@ impl Endpoint {
                 && ticket.is_some_and(|ticket| redemption.is_for(&ticket.0))
         });
         let mut secret = secret.ok_or(Rejection::Expired)?;
+
         let id = &redemption.client_id;
         match secret
             .annotations_mut()
@@ -113,6 +117,7 @@ impl Endpoint {
         };
         let store = exports::store(&self.client, &self.key, &scope);
         let failed = |diags| unavailable(claims, &format_errors(&diags));
+
         // A new plan with the same digest can replace the chunks during the first read.
         for _ in 0..2 {
             if let Some(plan) = store
@@ -123,6 +128,7 @@ impl Endpoint {
                 return Ok(plan);
             }
         }
+
         // Only a missing export causes a new plan, so a corrupt one is deleted.
         if store.contains(&claims.digest).await.map_err(failed)? {
             store.remove(&claims.digest).await.map_err(failed)?;

@@ -73,6 +73,7 @@ impl Ticket {
             expires_at,
         };
         let claims = json!(claims).to_string();
+
         let ticket = Self {
             url: issuer.url.trim_end_matches('/').to_owned(),
             keys: derive_keys(&issuer.key, &claims),
