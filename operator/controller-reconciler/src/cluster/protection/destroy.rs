@@ -58,24 +58,23 @@ pub(super) struct DestroyContext<'a> {
 
 impl Destroy {
     pub(super) fn of(workspace: &Workspace) -> Option<Self> {
-        let (spec, status) = (&workspace.spec, workspace.status.as_ref()?);
+        let spec = &workspace.spec;
+        let status = workspace.status.as_ref()?;
+
         let destroys = spec.deletion_policy == DeletionPolicy::Destroy && spec.mode.changes_infrastructure();
         // A state that has only outputs also needs a destroy plan.
         let has_entries = may_have_resources(status) || !status.outputs.is_empty();
-        (destroys && has_entries).then(|| Self {
+        if !destroys || !has_entries {
+            return None;
+        }
+
+        let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
+        let shared_with = spec.outputs.iter().flat_map(|outputs| &outputs.share_with);
+        Some(Self {
             workspace: WorkspaceRef::of(workspace),
             state: status.state.clone(),
-            configs: spec
-                .providers
-                .as_ref()
-                .map(|providers| providers.config_refs.clone())
-                .unwrap_or_default(),
-            shared_with: spec
-                .outputs
-                .iter()
-                .flat_map(|outputs| &outputs.share_with)
-                .cloned()
-                .collect(),
+            configs: configs.cloned().collect(),
+            shared_with: shared_with.cloned().collect(),
             execution: spec.execution.as_ref().and_then(|execution| execution.mode),
             requires_approvals: spec.approval.require.is_some(),
             refreshes: spec.plan.refresh,
@@ -91,6 +90,7 @@ impl Destroy {
         if let Some(dependent) = &context.dependent {
             return Some(format!("its dependent {dependent} to be deleted first"));
         }
+
         let uses_jobs = self
             .execution
             .map_or(context.jobs_by_default, |mode| mode == ExecutionMode::Job);
@@ -100,6 +100,7 @@ impl Destroy {
         if self.requires_approvals {
             return Some("PlanApprovals for spec.approval.require".to_owned());
         }
+
         let mut rules = context.rules.iter();
         if let Some((policy, rule)) = rules.find(|(_, rule)| self.may_match(rule, context)) {
             let need = if rule.effect == RuleEffect::Deny {
@@ -109,11 +110,16 @@ impl Destroy {
             };
             return Some(format!("{need} if rule {policy}/{} matches", rule.name));
         }
-        let config = context
-            .token_config
-            .map(|config| format!("{} {}", config.kind.as_str(), config.name));
-        let purpose = self.token_use.map(str::to_owned).or(config)?;
-        Some(format!("a ServiceAccount token for {purpose}"))
+
+        if let Some(field) = self.token_use {
+            return Some(format!("a ServiceAccount token for {field}"));
+        }
+        let config = context.token_config?;
+        Some(format!(
+            "a ServiceAccount token for {} {}",
+            config.kind.as_str(),
+            config.name
+        ))
     }
 
     /// The actions that the destroy can have in addition to `delete` and `forget`.
@@ -147,14 +153,15 @@ impl Destroy {
 
 /// The dependencies in other namespaces whose destroys would wait until a user deletes or changes this Workspace.
 pub(super) fn foreign_dependencies(workspace: &Workspace) -> BTreeSet<String> {
-    let stays = workspace.metadata.deletion_timestamp.is_none();
-    let Some(status) = workspace
-        .status
-        .as_ref()
-        .filter(|status| stays && (may_have_resources(status) || has_state_elsewhere(workspace)))
-    else {
+    let Some(status) = &workspace.status else {
         return BTreeSet::new();
     };
+    let is_deleting = workspace.metadata.deletion_timestamp.is_some();
+    let has_resources = may_have_resources(status) || has_state_elsewhere(workspace);
+    if is_deleting || !has_resources {
+        return BTreeSet::new();
+    }
+
     let namespace = workspace.metadata.namespace.as_deref().unwrap_or_default();
     let declared = workspace.spec.dependencies(namespace);
     let all = declared
@@ -166,9 +173,15 @@ pub(super) fn foreign_dependencies(workspace: &Workspace) -> BTreeSet<String> {
 }
 
 fn may_have_resources(status: &WorkspaceStatus) -> bool {
-    let (run, state) = (status.run.as_ref(), status.state.as_ref());
-    run.is_some_and(|run| !matches!(run.phase, RunPhase::Fetching | RunPhase::Planning))
-        || state.is_some_and(|state| state.resource_count > 0)
+    let may_be_applying = status
+        .run
+        .as_ref()
+        .is_some_and(|run| !matches!(run.phase, RunPhase::Fetching | RunPhase::Planning));
+    may_be_applying
+        || status
+            .state
+            .as_ref()
+            .is_some_and(|state| state.resource_count > 0)
 }
 
 pub(super) fn has_token(files: &[CredentialFile]) -> bool {
@@ -180,6 +193,7 @@ fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static 
     if has_token(&spec.credential_files) {
         return Some("spec.credentialFiles");
     }
+
     let mut types = status
         .providers
         .iter()
@@ -222,17 +236,21 @@ fn may_select_resource(rule: &PolicyRule, types: Option<&BTreeSet<String>>) -> b
 /// The reason for rejecting the deletion of a namespace, given the name and obstacle of each affected Workspace.
 pub(super) fn rejection<'a>(mut obstacles: impl Iterator<Item = (&'a str, String)>) -> Option<String> {
     let named = obstacles.by_ref().take(MAX_NAMED);
-    let mut list = Vec::from_iter(named.map(|(name, need)| format!("Workspace {name} needs {need}")));
+    let mut list: Vec<_> = named
+        .map(|(name, need)| format!("Workspace {name} needs {need}"))
+        .collect();
+    if list.is_empty() {
+        return None;
+    }
     if list.len() == MAX_NAMED && obstacles.next().is_some() {
         list.push("and there are more".to_owned());
     }
-    (!list.is_empty()).then(|| {
-        format!(
-            "Ashlar could not finish destroying resources in a terminating namespace: {}. Delete these Workspaces \
-             and wait until they are gone, or set their spec.deletionPolicy to Retain.",
-            list.join("; ")
-        )
-    })
+
+    Some(format!(
+        "Ashlar could not finish destroying resources in a terminating namespace: {}. Delete these Workspaces \
+         and wait until they are gone, or set their spec.deletionPolicy to Retain.",
+        list.join("; ")
+    ))
 }
 
 #[cfg(test)]

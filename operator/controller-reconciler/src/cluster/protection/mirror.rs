@@ -7,12 +7,16 @@ use kube::{Resource, ResourceExt, runtime::watcher::Event};
 /// A namespace, which is empty for a cluster-scoped object, and a name.
 pub(super) type Key = (String, String);
 
+/// The namespace in the key of a cluster-scoped object.
+pub(super) const CLUSTER_SCOPED: &str = "";
+
 pub(super) struct Mirror<T> {
     items: BTreeMap<Key, T>,
     /// Whether the watch has listed all objects. False while a list is in progress.
     pub(super) is_listed: bool,
 }
 
+/// The objects whose summaries an event has changed.
 pub(super) enum Changed {
     Nothing,
     Object(Key),
@@ -44,6 +48,7 @@ impl<T: PartialEq> Mirror<T> {
             Event::InitApply(object) | Event::Apply(object) => (key_of(&object), summarize(object)),
             Event::Delete(object) => (key_of(&object), None),
         };
+
         if self.items.get(&key) == summary.as_ref() {
             return Changed::Nothing;
         }
@@ -51,6 +56,7 @@ impl<T: PartialEq> Mirror<T> {
             Some(summary) => self.items.insert(key.clone(), summary),
             None => self.items.remove(&key),
         };
+
         // The end of a list reports all its objects.
         if self.is_listed {
             Changed::Object(key)

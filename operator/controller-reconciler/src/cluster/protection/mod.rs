@@ -5,8 +5,10 @@
 //! | `has-workspaces` | A Workspace is not finalized yet | A terminating namespace keeps its inputs |
 //! | `deletion-blocked` | A destroy could not finish there, and why | The namespace cannot be deleted |
 //!
-//! Every replica computes them from its own watches, and writes a difference conditionally. Each release has its own prefix, so
-//! shards do not interfere, and the annotations of an uninstalled release have no effect. An idle cluster costs no requests.
+//! Every replica computes them from its own watches, and writes a difference conditionally. Each Helm release has its own prefix,
+//! so shards do not interfere, and the annotations of an uninstalled release have no effect. An idle cluster costs no requests.
+//!
+//! `watches` feeds the `view`, which derives the annotations. `destroy` decides whether one Workspace blocks the deletion.
 
 mod destroy;
 mod mirror;
@@ -84,6 +86,7 @@ impl NamespaceProtection {
                 self.update_due().await;
             }
         };
+
         let reads = async {
             loop {
                 let next = self.view.lock().take_unread(Instant::now());
@@ -95,6 +98,7 @@ impl NamespaceProtection {
                 self.view.lock().set_types(destroy, types, Instant::now());
             }
         };
+
         tokio::select! {
             () = updates => {}
             () = reads => {}
@@ -122,7 +126,7 @@ impl NamespaceProtection {
     async fn update_due(&self) {
         let due = self.view.lock().take_due(Instant::now());
         for batch in due.chunks(MAX_CONCURRENT_UPDATES) {
-            let updates = Vec::from_iter(batch.iter().map(|namespace| self.update(namespace)));
+            let updates: Vec<_> = batch.iter().map(|namespace| self.update(namespace)).collect();
             join_all(updates).await;
         }
     }
@@ -151,6 +155,7 @@ impl NamespaceProtection {
                 RETRY
             }
         };
+
         self.view.lock().schedule(namespace, Instant::now() + delay);
     }
 
@@ -160,14 +165,17 @@ impl NamespaceProtection {
         let Some(mut update) = update else {
             return Ok(None);
         };
+
         let mut recheck = (!update.released.is_empty()).then_some(RELEASE_TIME);
+
         // The watch may lag, so ask the API server before removing the protection.
         let key = self.settings.key(HAS_WORKSPACES);
-        if update.changes.get(&key) == Some(&None) && self.has_workspaces(namespace, &update.released).await?
-        {
+        let removes_protection = matches!(update.changes.get(&key), Some(None));
+        if removes_protection && self.has_workspaces(namespace, &update.released).await? {
             update.changes.remove(&key);
             recheck = Some(RETRY);
         }
+
         if !update.changes.is_empty() {
             let metadata = json!({"resourceVersion": update.resource_version, "annotations": update.changes});
             let patch = Patch::Merge(json!({"metadata": metadata}));
@@ -177,6 +185,7 @@ impl NamespaceProtection {
         Ok(recheck)
     }
 
+    /// Whether the API server has an unfinalized Workspace in the namespace, other than those with the `released` UIDs.
     async fn has_workspaces(&self, namespace: &str, released: &[String]) -> kube::Result<bool> {
         let api = Api::<Lenient<Identity<Workspace>>>::namespaced(self.client.clone(), namespace);
         let params = ListParams {
@@ -188,6 +197,7 @@ impl NamespaceProtection {
             Err(kube::Error::Api(status)) if status.code == 404 => return Ok(false),
             list => list?.items,
         };
+
         Ok(workspaces.iter().any(|workspace| {
             let uid = workspace.metadata.uid.as_ref();
             !workspace.is_finalized() && !uid.is_some_and(|uid| released.contains(uid))

@@ -43,10 +43,12 @@ fn metadata(json: &str) -> serde_json::Result<ObjectMeta> {
     struct Object {
         metadata: Box<RawValue>,
     }
+
     #[derive(Deserialize)]
     struct Finalizers {
         finalizers: Option<Vec<String>>,
     }
+
     let Object { metadata } = serde_json::from_str(json)?;
     let Finalizers { finalizers } = serde_json::from_str(metadata.get())?;
     let others = annotated_metadata(&mut serde_json::Deserializer::from_str(metadata.get()))?;

@@ -1,4 +1,7 @@
-//! What the watches have reported, the annotations that follow from it, and the pending work. It performs no I/O.
+//! The objects that the watches have reported, the annotations that follow from them, and the pending work. It performs no I/O.
+//!
+//! A *scope* is a watched namespace, or the whole cluster. A Workspace is *released* when the reconciler announces that it is
+//! about to remove the finalizer. It then counts as gone, although the watch still reports it.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -14,7 +17,7 @@ use kube::api::ObjectMeta;
 
 use super::{
     destroy::{Destroy, DestroyContext, may_block_some_destroy, rejection, type_patterns},
-    mirror::{Key, Mirror},
+    mirror::{CLUSTER_SCOPED, Key, Mirror},
 };
 use crate::cluster::trigger::Scope;
 
@@ -59,6 +62,7 @@ pub(super) struct Contents {
 pub(super) struct StateFacts {
     /// The address of a resource with `prevent_destroy`.
     pub(super) protected: Option<String>,
+    /// The names of deleted Workspaces that had this state. Dependents may still use them.
     pub(super) former_owners: Vec<String>,
     /// Whether the removal of a resource may trigger an action.
     pub(super) may_invoke: bool,
@@ -103,6 +107,15 @@ impl ProtectionSettings {
 }
 
 impl Contents {
+    fn is_listed(&self) -> bool {
+        self.workspaces.is_listed && self.token_configs.is_listed && self.states.is_listed
+    }
+
+    fn destroys<'a>(&'a self, namespace: &'a str) -> impl Iterator<Item = &'a Destroy> {
+        let members = self.workspaces.within(namespace);
+        members.filter_map(|(_, member)| member.destroy.as_ref())
+    }
+
     fn state_facts(&self, destroy: &Destroy) -> Option<&StateFacts> {
         let state = destroy.state.as_ref()?;
         self.states.get(&destroy.workspace.namespace, &state.secret)
@@ -111,11 +124,9 @@ impl Contents {
     /// The actions that any destroy in the namespace can have in addition to `delete` and `forget`.
     fn further_actions(&self, namespace: &str) -> Vec<ChangeAction> {
         let mut actions = Vec::new();
-        for (_, member) in self.workspaces.within(namespace) {
-            if let Some(destroy) = &member.destroy {
-                let may_invoke = self.state_facts(destroy).is_some_and(|facts| facts.may_invoke);
-                actions.extend(destroy.further_actions(may_invoke));
-            }
+        for destroy in self.destroys(namespace) {
+            let may_invoke = self.state_facts(destroy).is_some_and(|facts| facts.may_invoke);
+            actions.extend(destroy.further_actions(may_invoke));
         }
         actions
     }
@@ -137,15 +148,23 @@ impl View {
         let sharing = members
             .filter_map(|member| member.destroy.as_ref())
             .filter(|destroy| destroy.shared_with.contains(namespace));
-        let mut names = BTreeSet::from_iter(sharing.map(|destroy| destroy.workspace.namespace.clone()));
+        let mut names: BTreeSet<_> = sharing
+            .map(|destroy| destroy.workspace.namespace.clone())
+            .collect();
         names.insert(namespace.to_owned());
+
         for name in names {
             self.schedule(&name, time);
         }
     }
 
     pub(super) fn schedule_all(&mut self, time: Instant) {
-        for name in Vec::from_iter(self.namespaces.within("").map(|(name, _)| name.to_owned())) {
+        let names: Vec<_> = self
+            .namespaces
+            .within(CLUSTER_SCOPED)
+            .map(|(name, _)| name.to_owned())
+            .collect();
+        for name in names {
             self.schedule(&name, time);
         }
     }
@@ -171,8 +190,9 @@ impl View {
 
     /// `names` is `None` if the state could not be read. Every rule then counts until a retry succeeds.
     pub(super) fn set_types(&mut self, destroy: Destroy, names: Option<BTreeSet<String>>, now: Instant) {
+        self.schedule(&destroy.workspace.namespace, now);
+
         let key = (destroy.workspace.namespace, destroy.workspace.name);
-        self.schedule(&key.0, now);
         if let Some(names) = names {
             self.unread.remove(&key);
             let state = destroy.state;
@@ -192,40 +212,53 @@ impl View {
     ) -> Option<Update> {
         self.released.retain(|_, end| *end > now);
         self.request_types(namespace, now);
-        let (metadata, contents) = (self.namespaces.get("", namespace)?, self.contents(namespace)?);
-        let is_listed = self.policies.is_listed
-            && self.token_configs.is_listed
-            && contents.workspaces.is_listed
-            && contents.token_configs.is_listed
-            && contents.states.is_listed;
+
+        let metadata = self.namespaces.get(CLUSTER_SCOPED, namespace)?;
+        let contents = self.contents(namespace)?;
+        let is_listed = self.policies.is_listed && self.token_configs.is_listed && contents.is_listed();
         if !is_listed || namespace == settings.operator_namespace {
             return None;
         }
-        // In a terminating namespace, the annotation also protects the Role that lets the operator remove the finalizer.
+
+        // A terminating namespace ignores releases, because `has-workspaces` also protects the Role that lets the operator remove
+        // the finalizer.
         let is_active = metadata.deletion_timestamp.is_none();
         let (released, members): (Vec<&Member>, Vec<&Member>) = contents
             .workspaces
             .within(namespace)
             .map(|(_, member)| member)
             .partition(|member| is_active && self.released.contains_key(&member.uid));
-        let blocked = is_active.then(|| self.blocked(settings, namespace, contents, &members));
-        let wanted = [
-            (HAS_WORKSPACES, (!members.is_empty()).then(|| "true".to_owned())),
-            (DELETION_BLOCKED, blocked.flatten()),
-        ];
-        let current = metadata.annotations.as_ref();
-        let changes = wanted
-            .into_iter()
-            .map(|(name, value)| (settings.key(name), value))
-            .filter(|(key, value)| current.and_then(|current| current.get(key)) != value.as_ref());
+        let has_workspaces = (!members.is_empty()).then(|| "true".to_owned());
+        let deletion_blocked = if is_active {
+            self.deletion_blocked(settings, namespace, contents, &members)
+        } else {
+            None
+        };
+
+        let mut changes = BTreeMap::new();
+        for (name, wanted) in [
+            (HAS_WORKSPACES, has_workspaces),
+            (DELETION_BLOCKED, deletion_blocked),
+        ] {
+            let key = settings.key(name);
+            let current = metadata
+                .annotations
+                .as_ref()
+                .and_then(|annotations| annotations.get(&key));
+            if current != wanted.as_ref() {
+                changes.insert(key, wanted);
+            }
+        }
+
         Some(Update {
             resource_version: metadata.resource_version.clone(),
-            changes: changes.collect(),
+            changes,
             released: released.iter().map(|member| member.uid.clone()).collect(),
         })
     }
 
-    fn blocked(
+    /// The value of the annotation `deletion-blocked`, if the destroy of one of these Workspaces has an obstacle.
+    fn deletion_blocked(
         &self,
         settings: &ProtectionSettings,
         namespace: &str,
@@ -237,8 +270,11 @@ impl View {
             ProviderConfigKind::ProviderConfig => {
                 contents.token_configs.get(namespace, &config.name).is_some()
             }
-            ProviderConfigKind::ClusterProviderConfig => self.token_configs.get("", &config.name).is_some(),
+            ProviderConfigKind::ClusterProviderConfig => {
+                self.token_configs.get(CLUSTER_SCOPED, &config.name).is_some()
+            }
         };
+
         let destroys = members.iter().filter_map(|member| member.destroy.as_ref());
         rejection(destroys.filter_map(|destroy| {
             let name = destroy.workspace.name.as_str();
@@ -261,15 +297,16 @@ impl View {
     fn foreign_dependent(&self, destroy: &Destroy, former_names: &[String]) -> Option<String> {
         let own = &destroy.workspace;
         let workspaces = &self.contents(&own.namespace)?.workspaces;
+
         // Skip a former owner's name if an existing Workspace has that name.
         let names = former_names
             .iter()
             .filter(|name| workspaces.get(&own.namespace, name).is_none());
-        let keys = BTreeSet::from_iter(
-            names
-                .chain([&own.name])
-                .map(|name| format!("{}/{name}", own.namespace)),
-        );
+        let keys: BTreeSet<_> = names
+            .chain([&own.name])
+            .map(|name| format!("{}/{name}", own.namespace))
+            .collect();
+
         destroy.shared_with.iter().find_map(|namespace| {
             let mut members = self.contents(namespace)?.workspaces.within(namespace);
             let (name, _) = members.find(|(_, member)| !member.uses.is_disjoint(&keys))?;
@@ -280,24 +317,28 @@ impl View {
     /// Drops unneeded resource types, and schedules a read of outdated types, which stay in use until then.
     fn request_types(&mut self, namespace: &str, now: Instant) {
         let rules = self.rules(namespace);
-        let is_needed = rules.iter().any(|(_, rule)| !type_patterns(rule).is_empty());
-        let mut needed = BTreeMap::new();
-        if let Some(contents) = self.contents(namespace).filter(|_| is_needed) {
-            for (name, member) in contents.workspaces.within(namespace) {
-                if let Some(destroy) = &member.destroy {
-                    let key = (namespace.to_owned(), name.to_owned());
-                    let is_current = self
-                        .types
-                        .get(&key)
-                        .is_some_and(|types| types.state == destroy.state);
-                    needed.insert(key, is_current);
+        let selects_by_type = rules.iter().any(|(_, rule)| !type_patterns(rule).is_empty());
+
+        let mut needed = BTreeSet::new();
+        let mut outdated = Vec::new();
+        if selects_by_type && let Some(contents) = self.contents(namespace) {
+            for destroy in contents.destroys(namespace) {
+                let key = (namespace.to_owned(), destroy.workspace.name.clone());
+                if self
+                    .types
+                    .get(&key)
+                    .is_none_or(|types| types.state != destroy.state)
+                {
+                    outdated.push(key.clone());
                 }
+                needed.insert(key);
             }
         }
-        let is_kept = |key: &Key| key.0 != namespace || needed.contains_key(key);
+
+        let is_kept = |key: &Key| key.0 != namespace || needed.contains(key);
         self.types.retain(|key, _| is_kept(key));
         self.unread.retain(|key, _| is_kept(key));
-        for (key, _) in needed.into_iter().filter(|(_, is_current)| !is_current) {
+        for key in outdated {
             self.unread.entry(key).or_insert(now);
         }
     }
@@ -309,18 +350,18 @@ impl View {
         let Some(contents) = self.contents(namespace) else {
             return Vec::new();
         };
-        let mut members = contents.workspaces.within(namespace);
-        if members.all(|(_, member)| member.destroy.is_none()) {
+        if contents.destroys(namespace).next().is_none() {
             return Vec::new();
         }
 
         let further_actions = contents.further_actions(namespace);
-        let metadata = self.namespaces.get("", namespace);
+        let metadata = self.namespaces.get(CLUSTER_SCOPED, namespace);
         let labels = metadata
             .and_then(|metadata| metadata.labels.clone())
             .unwrap_or_default();
+
         let mut rules = Vec::new();
-        for (name, policy) in self.policies.within("") {
+        for (name, policy) in self.policies.within(CLUSTER_SCOPED) {
             if covers(policy, &labels) == Ok(true) {
                 let blocking = policy
                     .rules
@@ -332,6 +373,7 @@ impl View {
         rules
     }
 
+    /// The objects of the scope that includes the namespace.
     fn contents(&self, namespace: &str) -> Option<&Contents> {
         let own = self.scopes.get(&Some(namespace.to_owned()));
         own.or_else(|| self.scopes.get(&None))

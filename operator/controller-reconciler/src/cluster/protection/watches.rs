@@ -31,6 +31,7 @@ use crate::cluster::{
 pub(super) const DELAY: Duration = Duration::from_millis(300);
 /// Limits the memory that a list of whole Workspaces takes.
 const PAGE_SIZE: u32 = 100;
+/// The label selector for state Secrets.
 const STATES: &str = "tfstate=true";
 
 /// Where the objects of one watch are stored, and in what form.
@@ -52,24 +53,28 @@ pub(super) fn start(view: &Arc<Mutex<View>>, client: &Client, settings: &Protect
         view: view.clone(),
         tasks: JoinSet::new(),
     };
+
     let namespaces = Feed::<Identity<Namespace>, _> {
         mirror: |view, _| &mut view.namespaces,
         summarize: |namespace| Some(namespace.metadata),
         is_optional: false,
     };
     watches.follow(Api::all(client.clone()), &None, None, namespaces);
+
     let policies = Feed::<PlanPolicy, _> {
         mirror: |view, _| &mut view.policies,
         summarize: |policy| Some(policy.decoded?.spec),
         is_optional: true,
     };
     watches.follow(Api::all(client.clone()), &None, None, policies);
+
     let cluster_configs = Feed::<ClusterProviderConfig, _> {
         mirror: |view, _| &mut view.token_configs,
         summarize: |config| has_token(&config.decoded?.spec.config.credential_files).then_some(()),
         is_optional: true,
     };
     watches.follow(Api::all(client.clone()), &None, None, cluster_configs);
+
     for scope in &settings.scopes {
         let workspaces = Feed::<Workspace, _> {
             mirror: |view, scope| &mut view.scopes.entry(scope.clone()).or_default().workspaces,
@@ -78,12 +83,14 @@ pub(super) fn start(view: &Arc<Mutex<View>>, client: &Client, settings: &Protect
         };
         let selector = settings.label_selector.clone();
         watches.follow(scoped_api(client, scope), scope, selector, workspaces);
+
         let configs = Feed::<ProviderConfig, _> {
             mirror: |view, scope| &mut view.scopes.entry(scope.clone()).or_default().token_configs,
             summarize: |config| has_token(&config.decoded?.spec.credential_files).then_some(()),
             is_optional: true,
         };
         watches.follow(scoped_api(client, scope), scope, None, configs);
+
         let states = Feed::<Identity<Secret>, _> {
             mirror: |view, scope| &mut view.scopes.entry(scope.clone()).or_default().states,
             summarize: state_facts,
@@ -95,20 +102,23 @@ pub(super) fn start(view: &Arc<Mutex<View>>, client: &Client, settings: &Protect
 }
 
 pub(super) fn member(workspace: Lenient<Workspace>) -> Option<Member> {
-    (!workspace.is_finalized()).then(|| Member {
+    if workspace.is_finalized() {
+        return None;
+    }
+
+    let decoded = workspace.decoded.as_ref();
+    Some(Member {
         uid: workspace.metadata.uid.clone().unwrap_or_default(),
-        destroy: workspace.decoded.as_ref().and_then(Destroy::of),
-        uses: workspace
-            .decoded
-            .as_ref()
-            .map(foreign_dependencies)
-            .unwrap_or_default(),
+        destroy: decoded.and_then(Destroy::of),
+        uses: decoded.map(foreign_dependencies).unwrap_or_default(),
     })
 }
 
+/// Returns `None` if the record of the state has nothing that affects a destroy.
 pub(super) fn state_facts(secret: Lenient<Identity<Secret>>) -> Option<StateFacts> {
     let record = StateEntry::from_metadata(&secret.metadata)?.record;
     let baseline = StateRecord::parse(record.as_deref()).baseline;
+
     let facts = StateFacts {
         protected: baseline.protected,
         former_owners: baseline.former_owners,
@@ -133,8 +143,10 @@ impl Watches {
             label_selector: selector,
             ..watcher::Config::default().page_size(PAGE_SIZE)
         };
-        let (view, scope) = (self.view.clone(), scope.clone());
         let events = watcher(api, config).default_backoff().boxed();
+
+        let view = self.view.clone();
+        let scope = scope.clone();
         self.tasks.spawn(events.for_each(move |event| {
             feed.observe(&mut view.lock(), &scope, event);
             ready(())
@@ -154,6 +166,7 @@ impl<K: Resource<DynamicType = ()>, T: PartialEq> Feed<K, T> {
             // The reconciler watches the same kinds, and logs their errors.
             Err(_) => return,
         };
+
         let due = Instant::now() + DELAY;
         let changed = (self.mirror)(view, scope).apply(event, self.summarize);
         match changed {
