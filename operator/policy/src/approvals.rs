@@ -69,23 +69,28 @@ pub fn tally(
 ) -> Tally {
     let mut tally = Tally::default();
     let mut counts = vec![0; requirements.len()];
+
     for review in latest_by_user(reviews) {
         if is_rejection(review) {
             tally.rejected_by.push(approver(review, reviews));
             continue;
         }
-        let (mut counted, mut objection) = (false, None);
+
+        let mut is_counted = false;
+        let mut first_objection = None;
         for (requirement, count) in requirements.iter().zip(&mut counts) {
             match check(review, requirement, authors, now) {
                 Ok(expiry) => {
-                    (*count, counted) = (*count + 1, true);
+                    *count += 1;
+                    is_counted = true;
                     tally.next_expiry = tally.next_expiry.into_iter().chain(expiry).min();
                 }
-                Err(cause) => objection = objection.or(Some(cause)),
+                Err(cause) => first_objection = first_objection.or(Some(cause)),
             }
         }
-        match objection {
-            Some(message) if !counted => tally.ignored.push(IgnoredApproval {
+
+        match first_objection {
+            Some(message) if !is_counted => tally.ignored.push(IgnoredApproval {
                 username: escape_line(&review.spec.approver),
                 plan_approval: review.name.clone(),
                 message,
@@ -96,6 +101,7 @@ pub fn tally(
             }),
         }
     }
+
     for (index, (requirement, present)) in requirements.iter().zip(counts).enumerate() {
         // One of the approvers may be the unknown author.
         let extra = usize::from(requirement.exclude_author && !authors.complete);
@@ -122,6 +128,7 @@ fn latest_by_user(reviews: &[Review]) -> impl Iterator<Item = &Review> {
         let is_effective = is_rejection(review) || review.unverified.is_none();
         (is_effective, review.created, is_rejection(review), &review.name)
     });
+
     let mut latest = BTreeMap::new();
     for review in ordered {
         latest.insert(&review.spec.approver, review);
@@ -142,6 +149,7 @@ fn check(
     if requirement.exclude_author && authors.known.contains(&review.spec.approver) {
         return Err("the approver is an author of the change".to_owned());
     }
+
     let groups = &requirement.groups;
     if !groups.is_empty() && !groups.iter().any(|group| review.spec.groups.contains(group)) {
         return Err(format!(
@@ -149,6 +157,7 @@ fn check(
             escape_line(&groups.join(" or "))
         ));
     }
+
     let Some(lifetime) = &requirement.expire_after else {
         return Ok(None);
     };
@@ -161,19 +170,31 @@ fn check(
 
 /// Includes the comments that the user gave earlier with the same decision.
 fn approver(review: &Review, all: &[Review]) -> Approver {
-    let mut own = Vec::from_iter(all.iter().filter(|other| {
-        (&other.spec.approver, other.spec.decision) == (&review.spec.approver, review.spec.decision)
-            && (other.unverified.is_none() || other.name == review.name)
-    }));
+    let mut own: Vec<_> = all
+        .iter()
+        .filter(|other| {
+            let is_same_user = other.spec.approver == review.spec.approver;
+            let is_trusted = other.unverified.is_none() || other.name == review.name;
+            is_same_user && is_trusted && other.spec.decision == review.spec.decision
+        })
+        .collect();
     own.sort_by_key(|other| (other.created, &other.name));
-    let mut comments = Vec::from_iter(own.iter().filter_map(|other| other.spec.comment.as_deref()));
+
+    let mut comments: Vec<_> = own
+        .iter()
+        .filter_map(|other| other.spec.comment.as_deref())
+        .collect();
     comments.dedup();
-    let comment = Some(comments.join("; ")).filter(|_| !comments.is_empty());
+    let comment = escape_prose(&comments.join("; "))
+        .chars()
+        .take(MAX_COMMENT_CHARS)
+        .collect();
+
     Approver {
         username: escape_line(&review.spec.approver),
         plan_approval: review.name.clone(),
         time: review.created.into(),
-        comment: comment.map(|comment| escape_prose(&comment).chars().take(MAX_COMMENT_CHARS).collect()),
+        comment: (!comments.is_empty()).then_some(comment),
         message: None,
     }
 }

@@ -9,6 +9,7 @@ pub(crate) fn mistakes(check: &Check) -> Vec<String> {
     if check.image.is_empty() || check.command.first().is_none_or(String::is_empty) {
         mistakes.push("check needs an image and a command".to_owned());
     }
+
     if check
         .match_exit_codes
         .iter()
@@ -16,11 +17,13 @@ pub(crate) fn mistakes(check: &Check) -> Vec<String> {
     {
         mistakes.push("check.matchExitCodes must be from 1 to 125".to_owned());
     }
+
     if let Some(timeout) = &check.timeout
         && parse_duration(timeout).is_none_or(|timeout| timeout.as_secs() == 0)
     {
         mistakes.push("check.timeout must be a duration of at least 1s, such as 5m".to_owned());
     }
+
     let mut sources = check.files_from.iter().chain(&check.env_from);
     if sources.any(|source| source.config_map_ref.is_some() == source.secret_ref.is_some()) {
         mistakes.push(
@@ -28,6 +31,7 @@ pub(crate) fn mistakes(check: &Check) -> Vec<String> {
                 .to_owned(),
         );
     }
+
     let mut directories = BTreeSet::new();
     for source in &check.files_from {
         if let Some(object) = source.config_map_ref.as_ref().or(source.secret_ref.as_ref())

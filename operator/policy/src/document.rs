@@ -18,23 +18,25 @@ use crate::{
     names::matches_any,
 };
 
-/// The built-in variables. `change` is defined only for a rule that selects changes.
-pub(crate) const VARIABLES: [Variable; 3] = [
-    (
-        "plan",
-        &[
-            "creates", "updates", "deletes", "replaces", "reads", "forgets", "imports", "moves", "invokes",
-            "outputs", "drift", "missing", "deferred", "changes",
-        ],
-    ),
-    ("workspace", &["namespace", "name"]),
-    (
-        "change",
-        &[
-            "address", "module", "type", "name", "provider", "mode", "actions", "cause", "before", "after",
-        ],
-    ),
-];
+const PLAN: Variable = (
+    "plan",
+    &[
+        "creates", "updates", "deletes", "replaces", "reads", "forgets", "imports", "moves", "invokes",
+        "outputs", "drift", "missing", "deferred", "changes",
+    ],
+);
+const WORKSPACE: Variable = ("workspace", &["namespace", "name"]);
+const CHANGE: Variable = (
+    "change",
+    &[
+        "address", "module", "type", "name", "provider", "mode", "actions", "cause", "before", "after",
+    ],
+);
+
+/// The variables of an expression about the whole plan.
+pub(crate) const PLAN_VARIABLES: [Variable; 2] = [PLAN, WORKSPACE];
+/// All built-in variables. `change` is defined only for a rule that selects changes.
+pub(crate) const VARIABLES: [Variable; 3] = [PLAN, WORKSPACE, CHANGE];
 
 /// Each field of `plan` that counts the changes with one action.
 pub(crate) const COUNTS: [(&str, ChangeAction); 9] = [
@@ -49,15 +51,17 @@ pub(crate) const COUNTS: [(&str, ChangeAction); 9] = [
     ("invokes", ChangeAction::Invoke),
 ];
 
+/// A plan as CEL values.
 pub(crate) struct Document {
     pub(crate) changes: Vec<Change>,
     plan: Value,
     workspace: Value,
 }
 
+/// The change of a resource, or the invocation of an action.
 pub(crate) struct Change {
     pub(crate) address: String,
-    ty: String,
+    type_name: String,
     actions: Vec<ChangeAction>,
     value: Value,
 }
@@ -69,33 +73,16 @@ impl Document {
             .chain(dropped_objects(plan).map(Change::from_dropped_object))
             .chain(items(&plan["action_invocations"]).map(Change::of_action))
             .collect();
-        let count = |action| {
-            changes
-                .iter()
-                .filter(|change| change.actions.contains(&action))
-                .count()
-        };
-        let counts = COUNTS.map(|(field, action)| (field, count(action)));
-        let outputs = plan["output_changes"].as_object().into_iter().flatten();
-        let outputs = outputs.filter(|(_, output)| output["actions"] != json!(["no-op"]));
-        let missing =
-            items(&plan["resource_drift"]).filter(|drift| drift["change"]["actions"] == json!(["delete"]));
-        // A refresh-only plan also lists moved objects here.
-        let drift =
-            items(&plan["resource_drift"]).filter(|drift| drift["change"]["actions"] != json!(["no-op"]));
-        let others = [
-            ("outputs", outputs.count()),
-            ("drift", drift.count()),
-            ("missing", missing.count()),
-            ("deferred", items(&plan["deferred_changes"]).count()),
-        ];
-        let numbers = counts
-            .into_iter()
-            .chain(others)
-            .map(|(field, count)| (field, plain(&count.into())));
-        let all = list(changes.iter().map(|change| change.value.clone_as_boxed()));
+
+        let mut fields = Vec::new();
+        for (field, count) in counts(plan, &changes) {
+            fields.push((field, plain(&count.into())));
+        }
+        let values = changes.iter().map(|change| change.value.clone_as_boxed());
+        fields.push(("changes", list(values)));
+
         Self {
-            plan: object(numbers.chain([("changes", all)])),
+            plan: object(fields),
             workspace: plain(&json!({"namespace": namespace, "name": name})),
             changes,
         }
@@ -122,36 +109,63 @@ impl Change {
             .filter_map(|action| ChangeAction::deserialize(action).ok())
             .collect();
         let is_replacement = actions.len() > 1;
-        actions.extend(is_replacement.then_some(ChangeAction::Replace));
-        actions.extend(change.get("importing").map(|_| ChangeAction::Import));
-        actions.extend(resource.get("previous_address").map(|_| ChangeAction::Move));
+        if is_replacement {
+            actions.push(ChangeAction::Replace);
+        }
+        if change.get("importing").is_some() {
+            actions.push(ChangeAction::Import);
+        }
+        if resource.get("previous_address").is_some() {
+            actions.push(ChangeAction::Move);
+        }
+        if actions.is_empty() {
+            return None;
+        }
+
         // Mask a value both before and after the change if either is sensitive, because they are often equal.
         let sensitive = [&change["before_sensitive"], &change["after_sensitive"]];
         let unknown = &change["after_unknown"];
-        let values = [
-            attributes("change.before", &change["before"], &Json::Null, sensitive),
-            attributes("change.after", &change["after"], unknown, sensitive),
-        ];
-        (!actions.is_empty()).then(|| Self::new(resource, &resource["mode"], actions, values))
+        let before = attributes("change.before", &change["before"], &Json::Null, sensitive);
+        let after = attributes("change.after", &change["after"], unknown, sensitive);
+        Some(Self::new(resource, &resource["mode"], actions, before, after))
     }
 
     fn from_dropped_object(drift: &Json) -> Self {
-        let (mut resource, change) = (drift.clone(), &drift["change"]);
+        let mut resource = drift.clone();
         resource["cause"] = json!("Missing");
+
+        let change = &drift["change"];
         let sensitive = [&change["before_sensitive"]; 2];
         let before = attributes("change.before", &change["before"], &Json::Null, sensitive);
-        let values = [before, plain(&Json::Null)];
-        Self::new(&resource, &drift["mode"], vec![ChangeAction::Forget], values)
+        let after = plain(&Json::Null);
+        Self::new(
+            &resource,
+            &drift["mode"],
+            vec![ChangeAction::Forget],
+            before,
+            after,
+        )
     }
 
     fn of_action(action: &Json) -> Self {
-        let (config, unknown) = (&action["config_values"], &action["config_unknown"]);
-        let after = attributes("change.after", config, unknown, [&action["config_sensitive"]; 2]);
-        let values = [plain(&Json::Null), after];
-        Self::new(action, &json!("action"), vec![ChangeAction::Invoke], values)
+        let sensitive = [&action["config_sensitive"]; 2];
+        let before = plain(&Json::Null);
+        let after = attributes(
+            "change.after",
+            &action["config_values"],
+            &action["config_unknown"],
+            sensitive,
+        );
+        Self::new(
+            action,
+            &json!("action"),
+            vec![ChangeAction::Invoke],
+            before,
+            after,
+        )
     }
 
-    fn new(json: &Json, mode: &Json, actions: Vec<ChangeAction>, [before, after]: [Value; 2]) -> Self {
+    fn new(json: &Json, mode: &Json, actions: Vec<ChangeAction>, before: Value, after: Value) -> Self {
         let text = |field: &str| json[field].as_str().unwrap_or_default().to_owned();
         let string = |field: &str| plain(&text(field).into());
         let value = object([
@@ -169,17 +183,19 @@ impl Change {
             ("before", before),
             ("after", after),
         ]);
+
         Self {
             address: text("address"),
-            ty: text("type"),
+            type_name: text("type"),
             actions,
             value,
         }
     }
 
     pub(crate) fn is_selected(&self, ChangeSelector { types, actions }: &ChangeSelector) -> bool {
-        (types.is_empty() || matches_any(types, &self.ty))
-            && (actions.is_empty() || actions.iter().any(|action| self.actions.contains(action)))
+        let has_type = types.is_empty() || matches_any(types, &self.type_name);
+        let has_action = actions.is_empty() || actions.iter().any(|action| self.actions.contains(action));
+        has_type && has_action
     }
 }
 
@@ -200,17 +216,46 @@ impl VariableResolver for Variables<'_> {
     }
 }
 
+/// The numeric fields of the variable `plan`.
+fn counts(plan: &Json, changes: &[Change]) -> Vec<(&'static str, usize)> {
+    let mut counts = Vec::new();
+    for (field, action) in COUNTS {
+        let with_action = changes.iter().filter(|change| change.actions.contains(&action));
+        counts.push((field, with_action.count()));
+    }
+
+    let outputs = plan["output_changes"].as_object().into_iter().flatten();
+    let changed_outputs = outputs.filter(|(_, output)| output["actions"] != json!(["no-op"]));
+    // A refresh-only plan also lists moved objects as drift.
+    let drift = items(&plan["resource_drift"]).filter(|drift| !has_only_action(drift, "no-op"));
+    let missing = items(&plan["resource_drift"]).filter(|drift| has_only_action(drift, "delete"));
+    counts.extend([
+        ("outputs", changed_outputs.count()),
+        ("drift", drift.count()),
+        ("missing", missing.count()),
+        ("deferred", items(&plan["deferred_changes"]).count()),
+    ]);
+    counts
+}
+
 /// Objects that were deleted outside Ashlar, and that the plan removes from the state instead of recreating.
 fn dropped_objects(plan: &Json) -> impl Iterator<Item = &Json> {
-    fn object(resource: &Json) -> (Option<&str>, Option<&str>) {
-        (resource["address"].as_str(), resource["deposed"].as_str())
-    }
-    let changed =
-        items(&plan["resource_changes"]).filter(|resource| resource["change"]["actions"] != json!(["no-op"]));
-    let changed = BTreeSet::from_iter(changed.map(object));
-    items(&plan["resource_drift"]).filter(move |drift| {
-        drift["change"]["actions"] == json!(["delete"]) && !changed.contains(&object(drift))
-    })
+    let changed: BTreeSet<_> = items(&plan["resource_changes"])
+        .filter(|resource| !has_only_action(resource, "no-op"))
+        .map(object_key)
+        .collect();
+
+    items(&plan["resource_drift"])
+        .filter(move |drift| has_only_action(drift, "delete") && !changed.contains(&object_key(drift)))
+}
+
+/// The address of an object, and its key if it is deposed.
+fn object_key(resource: &Json) -> (Option<&str>, Option<&str>) {
+    (resource["address"].as_str(), resource["deposed"].as_str())
+}
+
+fn has_only_action(resource: &Json, action: &str) -> bool {
+    resource["change"]["actions"] == json!([action])
 }
 
 fn items(list: &Json) -> impl Iterator<Item = &Json> {

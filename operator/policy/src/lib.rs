@@ -20,12 +20,17 @@ mod expression;
 mod names;
 mod rules;
 mod selector;
+mod source;
 mod windows;
 
 pub use approvals::{Authors, Review, Shortfall, Tally, tally};
 pub use destroy::may_match_destroy;
 pub use expression::NameKind;
 pub use names::{RuleName, matches_any};
-pub use rules::{Rules, needs_masked_value, needs_unknown_value, validate};
+pub use rules::{
+    Rules,
+    evaluate::{needs_masked_value, needs_unknown_value},
+    lint::validate,
+};
 pub use selector::{covers, selector_warnings, selects};
 pub use windows::{Closure, closure, window_mistakes};

@@ -45,6 +45,7 @@ impl RuleName<'_> {
         if self.is_among(known) {
             return None;
         }
+
         let is_named = |name: &str| {
             let mut all = self.all.iter();
             all.any(|(kind, text)| *kind == self.kind && is_match(text, name))
@@ -55,10 +56,14 @@ impl RuleName<'_> {
                 known.find(|ty| is_typo(self.text, ty) && !is_named(ty))
             }
             NameKind::Provider => {
-                let own = self.text.rsplit('/').next();
-                let similar = Vec::from_iter(known.filter(|address| address.rsplit('/').next() == own));
-                let is_listed = similar.iter().any(|address| is_named(address));
-                similar.first().copied().filter(|_| !is_listed)
+                let provider_type = self.text.rsplit('/').next();
+                let similar: Vec<_> = known
+                    .filter(|address| address.rsplit('/').next() == provider_type)
+                    .collect();
+                if similar.iter().any(|address| is_named(address)) {
+                    return None;
+                }
+                similar.first().copied()
             }
             NameKind::Namespace => None,
         }
@@ -81,34 +86,58 @@ fn is_match(pattern: &str, name: &str) -> bool {
 ///
 /// Two edits are too many, because they turn the valid `awscc_s3_bucket` into `aws_s3_bucket`.
 fn is_typo(pattern: &str, ty: &str) -> bool {
-    let prefix = pattern.strip_suffix('*');
-    // A pattern that names only a provider is a special case: `oci_*` and `aci_*` differ in one letter, but both are valid.
-    let provider = prefix.map(|prefix| prefix.trim_end_matches('_'));
-    let provider = provider.filter(|provider| !provider.contains('_'));
-    let (text, ty) = match provider {
-        Some(provider) => (provider, ty.split('_').next().unwrap_or(ty)),
-        None => (prefix.unwrap_or(pattern), ty),
+    let Some(prefix) = pattern.strip_suffix('*') else {
+        return Edit::ALL.iter().any(|edit| {
+            edit.rests(pattern, ty)
+                .is_some_and(|(given, known)| given == known)
+        });
     };
-    let pairs = text.bytes().zip(ty.bytes());
-    let common = pairs.take_while(|(one, other)| one == other).count();
-    let (given, known) = (&text.as_bytes()[common..], &ty.as_bytes()[common..]);
-    let is_swap = given.first() == known.get(1) && given.get(1) == known.first();
-    // Each edit skips this many bytes of the pattern and of the type.
-    let edits = [
-        (1, 0, true),
-        (0, 1, true),
-        (1, 1, provider.is_none()),
-        (2, 2, is_swap),
-    ];
-    let is_partial = prefix.is_some() && provider.is_none();
-    edits
-        .into_iter()
-        .any(|(in_given, in_known, applies): (usize, usize, bool)| {
-            let rests = given.get(in_given..).zip(known.get(in_known..));
-            applies
-                && rests
-                    .is_some_and(|(given, known)| known == given || (is_partial && known.starts_with(given)))
-        })
+
+    let provider = prefix.trim_end_matches('_');
+    if provider.contains('_') {
+        return Edit::ALL.iter().any(|edit| {
+            edit.rests(prefix, ty)
+                .is_some_and(|(given, known)| known.starts_with(given))
+        });
+    }
+
+    // The pattern names only a provider. A wrong letter does not count, because both `oci_*` and `aci_*` are valid.
+    let known_provider = ty.split('_').next().unwrap_or(ty);
+    [Edit::Extra, Edit::Missing, Edit::Swapped].iter().any(|edit| {
+        edit.rests(provider, known_provider)
+            .is_some_and(|(given, known)| given == known)
+    })
+}
+
+/// A typo of one character, or of two adjacent ones.
+#[derive(Clone, Copy)]
+enum Edit {
+    Extra,
+    Missing,
+    Wrong,
+    Swapped,
+}
+
+impl Edit {
+    const ALL: [Self; 4] = [Self::Extra, Self::Missing, Self::Wrong, Self::Swapped];
+
+    /// Assumes this typo at the first difference between two names, and returns the rest of each name after it.
+    fn rests<'a>(self, given: &'a str, known: &'a str) -> Option<(&'a [u8], &'a [u8])> {
+        let pairs = given.bytes().zip(known.bytes());
+        let common = pairs.take_while(|(one, other)| one == other).count();
+        let given = &given.as_bytes()[common..];
+        let known = &known.as_bytes()[common..];
+
+        match self {
+            Self::Extra => Some((given.get(1..)?, known)),
+            Self::Missing => Some((given, known.get(1..)?)),
+            Self::Wrong => given.get(1..).zip(known.get(1..)),
+            Self::Swapped if given.first() == known.get(1) && given.get(1) == known.first() => {
+                given.get(2..).zip(known.get(2..))
+            }
+            Self::Swapped => None,
+        }
+    }
 }
 
 #[cfg(test)]

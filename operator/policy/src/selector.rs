@@ -17,6 +17,7 @@ pub fn covers(policy: &PlanPolicySpec, labels: &BTreeMap<String, String>) -> Res
 pub fn selects(selector: &LabelSelector, labels: &BTreeMap<String, String>) -> Result<bool, String> {
     let mut expected = selector.match_labels.iter().flatten();
     let mut matches = expected.all(|(key, value)| labels.get(key) == Some(value));
+
     for requirement in selector.match_expressions.iter().flatten() {
         let value = labels.get(&requirement.key);
         let values = requirement.values.as_deref().unwrap_or_default();
@@ -40,15 +41,8 @@ pub fn selects(selector: &LabelSelector, labels: &BTreeMap<String, String>) -> R
 ///
 /// `DoesNotExist` is not checked, because it usually names a label that exempts namespaces later.
 pub fn selector_warnings(selector: &LabelSelector, namespaces: &[BTreeMap<String, String>]) -> Vec<String> {
-    let labels = selector.match_labels.iter().flatten();
-    let mut terms = Vec::from_iter(labels.map(|(key, value)| (key, Some(value))));
-    for requirement in selector.match_expressions.iter().flatten() {
-        let values = requirement.values.iter().flatten();
-        terms.extend(values.map(|value| (&requirement.key, Some(value))));
-        terms.extend((requirement.operator == "Exists").then_some((&requirement.key, None)));
-    }
     let mut warnings = Vec::new();
-    for (key, value) in terms {
+    for (key, value) in named_labels(selector) {
         let mut found = namespaces.iter().filter_map(|labels| labels.get(key));
         if !found.any(|found| value.is_none_or(|value| value == found)) {
             let value = value.map(|value| format!("={value}")).unwrap_or_default();
@@ -57,14 +51,31 @@ pub fn selector_warnings(selector: &LabelSelector, namespaces: &[BTreeMap<String
             ));
         }
     }
-    if warnings.is_empty()
-        && namespaces
-            .iter()
-            .all(|labels| selects(selector, labels) == Ok(false))
-    {
+
+    let selects_nothing = namespaces
+        .iter()
+        .all(|labels| selects(selector, labels) == Ok(false));
+    if warnings.is_empty() && selects_nothing {
         warnings.push("namespaceSelector: no namespace satisfies all of its terms".to_owned());
     }
     warnings
+}
+
+/// The key and value of each label that the selector names. `Exists` names only a key.
+fn named_labels(selector: &LabelSelector) -> Vec<(&String, Option<&String>)> {
+    let mut labels = Vec::new();
+    for (key, value) in selector.match_labels.iter().flatten() {
+        labels.push((key, Some(value)));
+    }
+    for requirement in selector.match_expressions.iter().flatten() {
+        for value in requirement.values.iter().flatten() {
+            labels.push((&requirement.key, Some(value)));
+        }
+        if requirement.operator == "Exists" {
+            labels.push((&requirement.key, None));
+        }
+    }
+    labels
 }
 
 #[cfg(test)]

@@ -60,11 +60,14 @@ struct Window<'a> {
 
 /// Returns one message for each invalid window.
 pub fn window_mistakes(windows: &[ApplyWindow]) -> Vec<String> {
-    parse_all(windows, Timestamp::UNIX_EPOCH).1
+    let (_, errors) = parse_all(windows, Timestamp::UNIX_EPOCH);
+    errors
 }
 
+/// Returns the valid windows, and a message for each of the others.
 fn parse_all(specs: &[ApplyWindow], now: Timestamp) -> (Vec<Window<'_>>, Vec<String>) {
-    let (mut windows, mut errors) = (Vec::new(), Vec::new());
+    let mut windows = Vec::new();
+    let mut errors = Vec::new();
     for spec in specs {
         match Window::parse(spec, now) {
             Ok(window) => windows.push(window),
@@ -80,22 +83,28 @@ pub fn closure(windows: &[ApplyWindow], now: Timestamp) -> Result<Option<Closure
     if !errors.is_empty() {
         return Err(errors.join("; "));
     }
-    let Some((first, recheck_at)) = closed_until(&windows, now) else {
+
+    let Some((window, recheck_at)) = closed_until(&windows, now) else {
         return Ok(None);
     };
-    let (mut last, mut time) = (first, recheck_at);
-    let opens_at = (0..MAX_STEPS).find_map(|_| match closed_until(&windows, time) {
-        None => Some(time.to_zoned(last.zone.clone())),
-        Some(later) => {
-            (last, time) = later;
-            None
-        }
-    });
     Ok(Some(Closure {
-        deny_window: (first.spec.kind == WindowKind::Deny).then(|| first.spec.name.clone()),
-        opens_at,
+        deny_window: (window.spec.kind == WindowKind::Deny).then(|| window.spec.name.clone()),
+        opens_at: next_opening(&windows, window, recheck_at),
         recheck_at,
     }))
+}
+
+/// Follows consecutive closures, starting with the one that `first` ends at `time`. The result has the zone of the last window.
+fn next_opening(windows: &[Window<'_>], first: &Window<'_>, mut time: Timestamp) -> Option<Zoned> {
+    let mut zone = &first.zone;
+    for _ in 0..MAX_STEPS {
+        let Some((window, end)) = closed_until(windows, time) else {
+            return Some(time.to_zoned(zone.clone()));
+        };
+        zone = &window.zone;
+        time = end;
+    }
+    None
 }
 
 /// If no apply may start at `time`, returns the active `Deny` window and its end, or else the next `Allow` window and its start.
@@ -105,6 +114,7 @@ fn closed_until<'w, 'a>(windows: &'w [Window<'a>], time: Timestamp) -> Option<(&
     if denied.is_some() {
         return denied;
     }
+
     if of_kind(WindowKind::Allow).any(|window| window.active_until(time).is_some()) {
         return None;
     }
@@ -119,7 +129,8 @@ impl<'a> Window<'a> {
             .seconds(Seconds::Disallowed)
             .year(Year::Disallowed)
             .build();
-        let (schedule, zone) = (&spec.schedule, spec.time_zone.as_deref().unwrap_or("UTC"));
+        let schedule = &spec.schedule;
+        let zone = spec.time_zone.as_deref().unwrap_or("UTC");
         let cron = parser.parse(schedule).map_err(|_| {
             format!(
                 "schedule {schedule:?} is not a cron expression with five fields, such as \"0 9 * * MON-FRI\""
@@ -133,6 +144,7 @@ impl<'a> Window<'a> {
         });
         let zone = TimeZone::get(zone)
             .map_err(|_| format!("timeZone {zone:?} is not an IANA time zone, such as Europe/Berlin"));
+
         let window = match (cron, duration, zone) {
             (Ok(cron), Ok(duration), Ok(zone)) => Self {
                 spec,
@@ -142,10 +154,14 @@ impl<'a> Window<'a> {
                 starts: Cell::default(),
             },
             (cron, duration, zone) => {
-                let errors = [cron.err(), duration.err(), zone.err()];
-                return Err(Vec::from_iter(errors.into_iter().flatten()).join("; "));
+                let errors: Vec<_> = [cron.err(), duration.err(), zone.err()]
+                    .into_iter()
+                    .flatten()
+                    .collect();
+                return Err(errors.join("; "));
             }
         };
+
         match window.start_after(now) {
             Some(_) => Ok(window),
             None => Err(format!("schedule {schedule:?} never occurs")),
@@ -153,7 +169,8 @@ impl<'a> Window<'a> {
     }
 
     fn start_after(&self, time: Timestamp) -> Option<Timestamp> {
-        Some(self.starts_around(time)?.1)
+        let (_, next) = self.starts_around(time)?;
+        Some(next)
     }
 
     /// The end of the latest occurrence, if it contains `time`.
@@ -168,6 +185,7 @@ impl<'a> Window<'a> {
         if known.is_some_and(|(last, next)| (last..next).contains(&time)) {
             return known;
         }
+
         let time = self.whole_second(time)?;
         let last = self.cron.find_previous_occurrence(&time, true).ok()?;
         let next = self.cron.find_next_occurrence(&time, false).ok()?;

@@ -9,7 +9,7 @@ use serde_json::{Value as Json, json};
 use crate::{
     document::COUNTS,
     expression::predict::{Estimate, Frequency, Scalar, is_always_false},
-    rules::{BASE_COST, compile_rule},
+    source::{BASE_COST, Source},
 };
 
 /// The fields of `plan` that count something other than the changes with one action.
@@ -42,7 +42,7 @@ pub fn may_match_destroy(
     let globals = [("plan", plan_estimate(&kinds)), ("workspace", workspace)];
 
     // An invalid expression is inconclusive wherever it would be evaluated.
-    let expression = compile_rule(rule);
+    let expression = Source::of_rule(rule).compile();
     let may_match = |variables: &[(&str, Estimate)], frequency| match &expression {
         Ok(expression) => !is_always_false(expression, variables, frequency, BASE_COST),
         Err(_) => true,

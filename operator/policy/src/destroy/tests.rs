@@ -12,7 +12,7 @@ fn rule(changes: Json, expression: &str) -> PolicyRule {
 fn check(changes: Json, expressions: &[&str], expected: bool) {
     for expression in expressions {
         let rule = rule(changes.clone(), expression);
-        assert!(compile_rule(&rule).is_ok(), "{expression}");
+        assert!(Source::of_rule(&rule).compile().is_ok(), "{expression}");
         assert_eq!(
             may_match_destroy(&rule, "team", Some("app"), &[]),
             expected,

@@ -11,6 +11,7 @@ use cel::{
     common::ast::{CallExpr, ComprehensionExpr, EntryExpr, Expr, LiteralValue, operators},
 };
 
+use self::literals::Side;
 use super::{
     Variable,
     instrument::is_accumulator,
@@ -45,6 +46,7 @@ struct Checker<'a> {
     variables: &'a [Variable],
     /// The loop variables in scope, innermost last.
     locals: Vec<(String, Type)>,
+    /// How many patterns of `matches` have been compiled.
     patterns: usize,
     report: Report,
 }
@@ -152,8 +154,9 @@ impl Checker<'_> {
 
     fn call(&mut self, call: &CallExpr) -> Type {
         let nodes = call.target.as_deref().into_iter().chain(&call.args);
-        let operands = Vec::from_iter(nodes.map(|node| self.operand(node)));
-        let (function, text) = (call.func_name.as_str(), Type::Text(Values::Any));
+        let operands: Vec<_> = nodes.map(|node| self.operand(node)).collect();
+        let function = call.func_name.as_str();
+
         match (function, &operands[..]) {
             (
                 operators::EQUALS
@@ -164,26 +167,11 @@ impl Checker<'_> {
                 | operators::GREATER_EQUALS,
                 [left, right],
             ) => {
-                if let [left_node, right_node] = &call.args[..] {
-                    self.check_literal(function, left, true, right_node);
-                    self.check_literal(function, right, false, left_node);
-                }
-                if matches!(function, operators::EQUALS | operators::NOT_EQUALS) {
-                    self.compare(left, right);
-                } else {
-                    self.require_same_type(left, right);
-                }
+                self.check_comparison(call, left, right);
                 Type::Bool
             }
             (operators::IN, [item, container]) => {
-                for node in call.args.last().and_then(literals::elements).unwrap_or_default() {
-                    self.check_literal(operators::EQUALS, item, true, node);
-                }
-                match (container.element(), &container.ty) {
-                    (Some(element), _) => self.compare(item, &element),
-                    (None, Type::Object(_) | Type::Resource) => drop(self.index(container, item)),
-                    (None, _) => self.require_list(container, "the right operand of in"),
-                }
+                self.check_membership(call, item, container);
                 Type::Bool
             }
             (operators::LOGICAL_AND | operators::LOGICAL_OR | operators::LOGICAL_NOT, _) => {
@@ -194,9 +182,11 @@ impl Checker<'_> {
             }
             (operators::CONDITIONAL, [condition, first, second]) => {
                 self.require(condition, &Type::Bool, "a condition");
-                match call.args.last().is_some_and(is_accumulator) {
-                    true => first.ty.clone(),
-                    false => first.ty.clone().union(second.ty.clone()),
+                // The last branch of a step of `filter` only keeps the accumulator.
+                if call.args.last().is_some_and(is_accumulator) {
+                    first.ty.clone()
+                } else {
+                    first.ty.clone().union(second.ty.clone())
                 }
             }
             (operators::INDEX, [container, key]) => self.index(container, key),
@@ -218,10 +208,18 @@ impl Checker<'_> {
                 match left.ty {
                     Type::Count if function == operators::ADD && right.ty == Type::Count => Type::Count,
                     Type::Number | Type::Count => Type::Number,
-                    Type::Text(_) | Type::Literals(_) => text,
+                    Type::Text(_) | Type::Literals(_) => Type::Text(Values::Any),
                     _ => Type::Any,
                 }
             }
+            _ => self.function(function, &operands),
+        }
+    }
+
+    /// Checks a call of a named function, and returns the type of its result.
+    fn function(&mut self, function: &str, operands: &[Operand]) -> Type {
+        let text = Type::Text(Values::Any);
+        match (function, operands) {
             ("contains" | "endsWith" | "matches" | "startsWith", [subject, argument]) => {
                 for operand in [subject, argument] {
                     self.require(operand, &text, &format!("an argument of {function}"));
@@ -242,15 +240,45 @@ impl Checker<'_> {
         }
     }
 
+    fn check_comparison(&mut self, call: &CallExpr, left: &Operand, right: &Operand) {
+        let operator = call.func_name.as_str();
+        if let [left_node, right_node] = &call.args[..] {
+            self.check_literal(operator, left, Side::Left, right_node);
+            self.check_literal(operator, right, Side::Right, left_node);
+        }
+
+        if matches!(operator, operators::EQUALS | operators::NOT_EQUALS) {
+            self.compare(left, right);
+        } else {
+            self.require_same_type(left, right);
+        }
+    }
+
+    /// Checks `item in container`.
+    fn check_membership(&mut self, call: &CallExpr, item: &Operand, container: &Operand) {
+        for node in call.args.last().and_then(literals::elements).unwrap_or_default() {
+            self.check_literal(operators::EQUALS, item, Side::Left, node);
+        }
+
+        match (container.element(), &container.ty) {
+            (Some(element), _) => self.compare(item, &element),
+            (None, Type::Object(_) | Type::Resource) => drop(self.index(container, item)),
+            (None, _) => self.require_list(container, "the right operand of in"),
+        }
+    }
+
     fn comprehension(&mut self, comprehension: &ComprehensionExpr) -> Type {
         let range = self.operand(&comprehension.iter_range);
         if !matches!(range.ty, Type::Object(_)) {
             self.require_list(&range, "the target of a macro");
         }
+
         let element = range.element().map_or(Type::Any, |element| element.ty);
         self.locals.push((comprehension.iter_var.clone(), element));
         let step = self.infer(&comprehension.loop_step);
         self.locals.pop();
+
+        // `map` and `filter` start with an empty list.
         match comprehension.accu_init.expr {
             Expr::List(_) => step,
             _ => Type::Bool,
@@ -261,6 +289,7 @@ impl Checker<'_> {
         if let Some((left, right)) = left.element().zip(right.element()) {
             return self.compare(&left, &right);
         }
+
         match (&left.ty, &right.ty) {
             (Type::Text(values), Type::Literals(texts)) | (Type::Literals(texts), Type::Text(values)) => {
                 for text in texts {
@@ -276,9 +305,9 @@ impl Checker<'_> {
     }
 
     /// Checks the comparison of `operand` with `other`, if that is a literal number or list.
-    fn check_literal(&mut self, operator: &str, operand: &Operand, is_left: bool, other: &IdedExpr) {
+    fn check_literal(&mut self, operator: &str, operand: &Operand, side: Side, other: &IdedExpr) {
         match operand.ty {
-            Type::Count if literals::is_constant(operator, is_left, other) => self.warn(format!(
+            Type::Count if literals::is_constant(operator, side, other) => self.warn(format!(
                 "{} is never negative, so its comparison with {} always has the same result",
                 operand.name,
                 describe(other)
@@ -317,6 +346,7 @@ impl Checker<'_> {
             Type::Text(values) => *values,
             _ => Values::Any,
         };
+
         for text in texts.iter().map(String::as_str) {
             let warning = match function {
                 "contains" => values.mismatch(function, text, |value| value.contains(text)),
@@ -333,6 +363,7 @@ impl Checker<'_> {
                     }
                 }
             };
+
             if warning.is_none()
                 && function == "startsWith"
                 && values == Values::Names(NameKind::ResourceType)

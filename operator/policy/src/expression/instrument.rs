@@ -72,6 +72,7 @@ impl Visitor {
                 "the expression is nested more than {MAX_DEPTH} levels deep"
             ));
         }
+
         let is_optional = matches!(&node.expr, Expr::Call(call) if [operators::OPT_SELECT, operators::OPT_INDEX].contains(&&*call.func_name));
         match &mut node.expr {
             Expr::Literal(_) => {}
@@ -98,6 +99,7 @@ impl Visitor {
             }
             Expr::Struct(_) | Expr::Unspecified => return Err(unsupported()),
         }
+
         // An optional holds a copy of its value.
         if is_optional {
             wrap(node, Access::Copy.function());
@@ -113,6 +115,7 @@ impl Visitor {
         {
             return Ok(());
         }
+
         let mut known: Vec<_> = self.variables.iter().map(|(name, _)| &**name).collect();
         known.sort();
         Err(format!(
@@ -136,6 +139,7 @@ impl Visitor {
 
     fn call(&mut self, call: &mut CallExpr) -> Result<(), String> {
         let name = call.func_name.as_str();
+        // The name of an operator has other characters.
         let is_name_part = |letter: char| letter.is_ascii_alphanumeric() || "._".contains(letter);
         if name.chars().all(is_name_part) && !FUNCTIONS.contains(&name) {
             return Err(format!(
@@ -143,14 +147,16 @@ impl Visitor {
                 FUNCTIONS.join(", ")
             ));
         }
+
         let compares_with_null = call
             .args
             .iter()
             .any(|argument| argument.expr == Expr::Literal(LiteralValue::Null));
+        let accumulates = call.args.first().is_some_and(is_accumulator);
+
         let operands = call.target.as_deref_mut().into_iter().chain(&mut call.args);
-        let mut accumulates = false;
         for (index, operand) in operands.enumerate() {
-            accumulates |= is_accumulator(operand);
+            // An operand without an access is not wrapped.
             let access = match (name, index) {
                 (IS_UNKNOWN, _) => None,
                 // Wrapping a step of `map` or `filter` would prevent the evaluator from appending in place.
@@ -166,10 +172,11 @@ impl Visitor {
                 Some(access) => self.operand(operand, access)?,
                 None => self.visit(operand)?,
             }
-            if (name, index) == ("split", 0) {
+            if name == "split" && index == 0 {
                 wrap(operand, SPLIT);
             }
         }
+
         if name == "matches" {
             MATCHES.clone_into(&mut call.func_name);
         }
@@ -179,6 +186,7 @@ impl Visitor {
     fn comprehension(&mut self, comprehension: &mut ComprehensionExpr) -> Result<(), String> {
         // Each element is copied into the loop variable.
         self.operand(&mut comprehension.iter_range, Access::Copy)?;
+
         let outer = self.variables.len();
         let names = [&comprehension.iter_var]
             .into_iter()
@@ -186,6 +194,7 @@ impl Visitor {
         self.variables.extend(names.map(|name| (name.clone(), &[][..])));
         self.visit(&mut comprehension.loop_step)?;
         self.variables.truncate(outer);
+
         // `all` and `exists` continue after an error in their step, but not after one in their condition.
         if !matches!(comprehension.loop_cond.expr, Expr::Literal(_)) {
             wrap(&mut comprehension.loop_cond, Access::Read.function());
@@ -194,6 +203,7 @@ impl Visitor {
     }
 }
 
+/// Whether the node is the variable in which a macro collects its result. Only the parser can create a name with `@`.
 pub(super) fn is_accumulator(node: &IdedExpr) -> bool {
     matches!(&node.expr, Expr::Ident(name) if name.starts_with('@'))
 }

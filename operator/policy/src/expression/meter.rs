@@ -60,9 +60,11 @@ type Function = Box<
     dyn for<'c, 'v> Fn(&mut FunctionContext<'c, 'v>) -> Result<CowVal<'c, 'v>, ExecutionError> + Send + Sync,
 >;
 
+/// Adds up the cost of the expressions that one evaluator runs.
 pub(super) struct Meter {
     limit: u64,
     spent: AtomicU64,
+    /// The compiled regexes, by pattern.
     patterns: Mutex<BTreeMap<String, Result<Regex, String>>>,
 }
 
@@ -78,61 +80,54 @@ impl Meter {
     pub(super) fn register(self: &Arc<Self>, context: &mut Context<'_, '_>) {
         // Registration fails only for the name of a standard function.
         let mut add = |name: &str, function: Function| drop(context.add_function(name, function));
+
         for access in [Access::Read, Access::Copy, Access::Use] {
-            let meter = self.clone();
-            add(
-                access.function(),
-                Box::new(move |call| {
-                    let value = argument(call)?;
-                    meter
-                        .access(&*value, access)
-                        .map_err(EvaluationError::into_execution)?;
-                    Ok(value)
-                }),
-            );
+            add(access.function(), self.clone().access_function(access));
         }
-        let meter = self.clone();
-        add(
-            SPLIT,
-            Box::new(move |call| {
-                // Splitting can create one value per byte.
-                let value = argument(call)?;
-                let length = value
-                    .downcast_ref::<CelString>()
-                    .map_or(0, |text| text.inner().len());
-                meter.charge(length as u64).map_err(|error| call.error(error))?;
-                Ok(value)
-            }),
-        );
-        let meter = self.clone();
-        add(
-            MATCHES,
-            Box::new(move |call| {
-                let mut texts = call
-                    .this
-                    .iter()
-                    .chain(&call.args)
-                    .map(|value| value.downcast_ref::<CelString>());
-                let matched = match (texts.next().flatten(), texts.next().flatten(), texts.next()) {
-                    (Some(text), Some(pattern), None) => meter.matches(text.inner(), pattern.inner()),
-                    _ => Err("matches needs a string and a pattern".to_owned()),
-                };
-                Ok(CowVal::owned(CelBool::from(
-                    matched.map_err(|error| call.error(error))?,
-                )))
-            }),
-        );
-        add(
-            IS_UNKNOWN,
-            Box::new(|call| match as_unavailable(&*argument(call)?) {
-                Some(masked) if masked.obstacle == Obstacle::Masked => {
-                    Err(ExecutionError::function_error("@isUnknown", masked.message()))
-                }
-                unknown => Ok(CowVal::owned(CelBool::from(unknown.is_some()))),
-            }),
-        );
+        add(SPLIT, self.clone().split_function());
+        add(MATCHES, self.clone().matches_function());
+        add(IS_UNKNOWN, Box::new(is_unknown));
     }
 
+    /// Returns its argument, if that is available.
+    fn access_function(self: Arc<Self>, access: Access) -> Function {
+        Box::new(move |call| {
+            let value = argument(call)?;
+            self.access(&*value, access)
+                .map_err(EvaluationError::into_execution)?;
+            Ok(value)
+        })
+    }
+
+    /// Returns the string that is about to be split. Splitting can create one value per byte.
+    fn split_function(self: Arc<Self>) -> Function {
+        Box::new(move |call| {
+            let value = argument(call)?;
+            let length = value
+                .downcast_ref::<CelString>()
+                .map_or(0, |text| text.inner().len());
+            self.charge(length as u64).map_err(|error| call.error(error))?;
+            Ok(value)
+        })
+    }
+
+    /// Replaces CEL's `matches`, which has no limits.
+    fn matches_function(self: Arc<Self>) -> Function {
+        Box::new(move |call| {
+            let operands = call.this.iter().chain(&call.args);
+            let texts: Vec<_> = operands.map(|value| value.downcast_ref::<CelString>()).collect();
+            let [Some(text), Some(pattern)] = texts[..] else {
+                return Err(call.error("matches needs a string and a pattern"));
+            };
+
+            let is_match = self
+                .matches(text.inner(), pattern.inner())
+                .map_err(|error| call.error(error))?;
+            Ok(CowVal::owned(CelBool::from(is_match)))
+        })
+    }
+
+    /// Fails if the limit is exceeded.
     pub(super) fn check(&self) -> Result<(), String> {
         if self.spent.load(Ordering::Relaxed) > self.limit {
             return Err(format!(
@@ -153,6 +148,7 @@ impl Meter {
         if let Some(unavailable) = as_unavailable(value) {
             return Err(unavailable.into());
         }
+
         // Counting the characters of a string takes linear time.
         if access == Access::Read && value.downcast_ref::<CelString>().is_none() {
             return Ok(());
@@ -171,6 +167,7 @@ impl Meter {
         if !patterns.contains_key(pattern) {
             self.charge(REGEX_COMPILE_COST)?;
         }
+
         let regex = patterns
             .entry(pattern.to_owned())
             .or_insert_with(|| compile(pattern));
@@ -181,8 +178,20 @@ impl Meter {
     }
 }
 
+/// Fails for a masked value, because a plan's JSON does not show whether that is known.
+fn is_unknown<'c, 'v>(call: &mut FunctionContext<'c, 'v>) -> Result<CowVal<'c, 'v>, ExecutionError> {
+    let value = argument(call)?;
+    match as_unavailable(&*value) {
+        Some(masked) if masked.obstacle == Obstacle::Masked => {
+            Err(EvaluationError::from(masked).into_execution())
+        }
+        unavailable => Ok(CowVal::owned(CelBool::from(unavailable.is_some()))),
+    }
+}
+
 /// Compiles a byte regex. Unicode classes are disabled, because no size limit bounds the cost of compiling them.
 pub(super) fn compile(pattern: &str) -> Result<Regex, String> {
+    // The flags of a group follow `(?`.
     let enables_unicode = pattern.split("(?").skip(1).any(|group| {
         group
             .chars()
@@ -194,6 +203,7 @@ pub(super) fn compile(pattern: &str) -> Result<Regex, String> {
             "the pattern of matches uses the flag u or exceeds {MAX_PATTERN_BYTES} bytes"
         ));
     }
+
     RegexBuilder::new(pattern)
         .unicode(false)
         .size_limit(MAX_REGEX_BYTES)
@@ -206,6 +216,7 @@ pub(super) fn compile(pattern: &str) -> Result<Regex, String> {
         })
 }
 
+/// Takes the only argument of a call.
 fn argument<'c, 'v>(call: &mut FunctionContext<'c, 'v>) -> Result<CowVal<'c, 'v>, ExecutionError> {
     let count = call.args.len();
     call.args

@@ -67,6 +67,7 @@ fn parse(source: &str) -> Result<IdedExpr, String> {
     if source.chars().count() > MAX_LENGTH {
         return Err(format!("the expression is longer than {MAX_LENGTH} characters"));
     }
+
     let parser = PrattParser::new()
         .max_recursion_depth(MAX_PARSER_DEPTH)
         .enable_optional_syntax(true);
@@ -103,7 +104,8 @@ impl<'v> Evaluator<'v> {
         let mut scope = self.context.new_inner_scope();
         scope.set_variable_resolver(variables);
         let result = Value::resolve_val(&expression.tree, &scope);
-        // `||`, `&&` and `all` can discard the error of an operand.
+
+        // Check the limit again, because `||`, `&&` and `all` can discard the error of an operand.
         self.meter.check()?;
         let value = result.map_err(|error| EvaluationError::of_execution(error, &expression.source))?;
         match value.downcast_ref::<CelBool>() {

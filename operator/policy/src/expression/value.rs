@@ -17,6 +17,7 @@ use serde_json::Value as Json;
 
 /// The text that replaces a sensitive value in the JSON of a Plan object.
 const MASK: &str = "(sensitive value)";
+/// A string costs one unit for each this many bytes.
 const BYTES_PER_UNIT: usize = 32;
 
 pub(crate) type Value = Box<dyn Val>;
@@ -74,13 +75,14 @@ pub(crate) fn object<'a>(members: impl IntoIterator<Item = (&'a str, Value)>) ->
     let members = members
         .into_iter()
         .map(|(name, value)| (CelMapKey::String(CelString::from(name.to_owned())), value));
-    Box::new(CelMap::from(HashMap::from_iter(members)))
+    Box::new(CelMap::from(members.collect::<HashMap<_, _>>()))
 }
 
 pub(crate) fn list(items: impl IntoIterator<Item = Value>) -> Value {
-    Box::new(CelList::from(Vec::from_iter(items)))
+    Box::new(CelList::from(items.into_iter().collect::<Vec<_>>()))
 }
 
+/// Converts JSON that has no unknown or masked parts.
 pub(crate) fn plain(json: &Json) -> Value {
     match json {
         Json::Null => Box::new(CelNull),
@@ -105,16 +107,13 @@ pub(crate) fn absent(path: &str) -> Value {
 
 /// Converts attribute values. `unknown` and `sensitive` are trees of the same shape, with `true` at the affected values.
 pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&Json; 2]) -> Value {
-    if unknown == true || json == MASK || (!json.is_null() && sensitive.iter().any(|flag| *flag == true)) {
+    if let Some(obstacle) = obstacle_of(json, unknown, sensitive) {
         return Box::new(Unavailable {
             path: path.into(),
-            // A masked collection is flagged as unknown if any part of it is.
-            obstacle: match unknown == true && json != MASK {
-                true => Obstacle::Unknown,
-                false => Obstacle::Masked,
-            },
+            obstacle,
         });
     }
+
     match json {
         Json::Array(items) => list(items.iter().enumerate().map(|(index, item)| {
             let sensitive = sensitive.map(|flags| &flags[index]);
@@ -131,6 +130,21 @@ pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&J
             }))
         }
         _ => plain(json),
+    }
+}
+
+fn obstacle_of(json: &Json, unknown: &Json, sensitive: [&Json; 2]) -> Option<Obstacle> {
+    let is_sensitive = sensitive.iter().any(|flag| *flag == true);
+
+    // The mask comes first, because a masked collection is flagged as unknown if any part of it is.
+    if json == MASK {
+        Some(Obstacle::Masked)
+    } else if unknown == true {
+        Some(Obstacle::Unknown)
+    } else if is_sensitive && !json.is_null() {
+        Some(Obstacle::Masked)
+    } else {
+        None
     }
 }
 

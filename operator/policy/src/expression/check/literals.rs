@@ -7,17 +7,25 @@ use cel::{
 
 use crate::expression::types::ACTIONS;
 
-/// Whether comparing a count with `bound` always has the same result. `is_left` means that the count is on the left.
-pub(super) fn is_constant(operator: &str, is_left: bool, bound: &IdedExpr) -> bool {
+/// The position of an operand in a comparison.
+#[derive(Clone, Copy)]
+pub(super) enum Side {
+    Left,
+    Right,
+}
+
+/// Whether comparing a count, which is on this `side`, with `bound` always has the same result.
+pub(super) fn is_constant(operator: &str, side: Side, bound: &IdedExpr) -> bool {
     let bound = match &bound.expr {
         Expr::Literal(LiteralValue::Int(number)) => *number.inner() as f64,
         Expr::Literal(LiteralValue::UInt(number)) => *number.inner() as f64,
         Expr::Literal(LiteralValue::Double(number)) => *number.inner(),
         _ => return false,
     };
-    match (operator, is_left) {
-        (operators::LESS | operators::GREATER_EQUALS, true)
-        | (operators::GREATER | operators::LESS_EQUALS, false) => bound <= 0.0,
+
+    match (operator, side) {
+        (operators::LESS | operators::GREATER_EQUALS, Side::Left)
+        | (operators::GREATER | operators::LESS_EQUALS, Side::Right) => bound <= 0.0,
         _ => bound < 0.0,
     }
 }
@@ -29,6 +37,8 @@ pub(super) fn impossible_actions(node: &IdedExpr) -> Option<String> {
         _ => None,
     });
     let actions = actions.collect::<Option<Vec<&str>>>()?;
+
+    // Any change can end with `import` and then `move`.
     let rest = actions.strip_suffix(&["move"]).unwrap_or(&actions[..]);
     let rest = rest.strip_suffix(&["import"]).unwrap_or(rest);
     let is_possible = match rest {
@@ -39,6 +49,7 @@ pub(super) fn impossible_actions(node: &IdedExpr) -> Option<String> {
         | ["create", "delete" | "forget", "replace"] => true,
         _ => false,
     };
+
     (!is_possible).then(|| {
         format!(
             "the actions of a change are never {actions:?}; test for one action, such as 'replace' in change.actions"
