@@ -3,6 +3,9 @@
 //! `manager` connects the internal `ashlar-controller-*` crates, which do the work. `manifest` resolves a Workspace without a
 //! cluster, for `ashlar plan -f`. The names of those crates begin with this one's, so that a log filter for
 //! `ashlar_controller` covers them.
+//!
+//! The internal crates are, from the highest layer to the lowest: `integrations`, `reconciler`, `checks`, `runs`, `telemetry` and
+//! `model`. Each depends only on later ones, and this crate re-exports their released items.
 
 mod manager;
 mod manifest;

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc};
 
-use ashlar_api::{Workspace, WorkspaceKey, plugin_command};
+use ashlar_api::{Workspace, WorkspaceKey, WorkspaceSpec, plugin_command};
 use ashlar_config::{Input, VersionCheck, source::clean};
 use ashlar_controller_model::{
     bundle::{Bundle, engine_dialect, version_check},
@@ -54,26 +54,13 @@ impl Preview {
         let spec = &workspace.spec;
         let namespace = workspace.metadata.namespace.as_deref().unwrap_or("default");
         let objects = ReferencedObjects::of_manifests(namespace, config_maps, secrets);
-        let unresolved: Vec<String> = input_references(spec)
-            .into_iter()
-            .filter_map(|reference| {
-                let error = objects
-                    .select(reference.kind, reference.name, reference.key, reference.optional)
-                    .err()?;
-                Some(match objects.get(reference.kind, reference.name) {
-                    Ok(_) => format!("{}: {error}", reference.field),
-                    Err(_) => format!(
-                        "{}: {} is not in the input files.",
-                        reference.field,
-                        objects.describe(reference.kind, reference.name)
-                    ),
-                })
-            })
-            .chain(output_references(workspace))
-            .collect();
+
+        let mut unresolved = missing_references(spec, &objects);
+        unresolved.extend(output_references(workspace));
         if !unresolved.is_empty() {
             return Err(PreviewError::Unresolved(unresolved));
         }
+
         let status = workspace.status.clone().unwrap_or_default();
         let scope = PlanScope {
             kind: plan_kind(spec.mode),
@@ -133,12 +120,14 @@ impl Preview {
                 format!("{}: {error}.", root.display()),
             )
         };
+
         let files = read_config_files(root, "", self.options.dialect).map_err(unreadable)?;
         let mut tfvars = read_auto_tfvars(root).map_err(unreadable)?;
         let listed = variable_files::read(self.source_directory(root), &self.root, &self.variable_files);
         tfvars.extend(
             listed.map_err(|error| Diag::error("Failed to read a variable file", error.to_string()))?,
         );
+
         variables::parse(&files, self.options.dialect, &self.inputs.variables, tfvars)
     }
 
@@ -148,6 +137,7 @@ impl Preview {
         variable_files::suggest(diags, &self.root, &self.variable_files, paths);
     }
 
+    /// Removes the components of `spec.source.path` from the end of `root`.
     fn source_directory<'a>(&self, root: &'a Path) -> &'a Path {
         let depth = self.root.split('/').filter(|name| *name != ".").count();
         let top = root
@@ -170,10 +160,33 @@ impl Preview {
     }
 }
 
+/// One error for each reference to a ConfigMap, Secret or key that the input files lack.
+fn missing_references(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Vec<String> {
+    let mut errors = Vec::new();
+    for reference in input_references(spec) {
+        let Err(error) = objects.select(reference.kind, reference.name, reference.key, reference.optional)
+        else {
+            continue;
+        };
+
+        if objects.get(reference.kind, reference.name).is_ok() {
+            errors.push(format!("{}: {error}", reference.field));
+        } else {
+            let object = objects.describe(reference.kind, reference.name);
+            errors.push(format!(
+                "{}: {object} is not in the input files.",
+                reference.field
+            ));
+        }
+    }
+    errors
+}
+
 /// One error for each variable that reads another Workspace's output.
 fn output_references(workspace: &Workspace) -> impl Iterator<Item = String> {
     workspace.spec.variables.iter().filter_map(|variable| {
         let reference = variable.value_from.as_ref()?.output_ref.as_ref()?;
+
         let own_namespace = workspace.metadata.namespace.as_deref().unwrap_or("default");
         let key = WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), own_namespace);
         Some(format!(

@@ -354,7 +354,8 @@ impl OperatorArgs {
     }
 
     pub(crate) fn shutdown_period(&self) -> Option<Duration> {
-        Some(Duration::from_secs(self.shutdown_grace?.into()))
+        self.shutdown_grace
+            .map(|seconds| Duration::from_secs(seconds.into()))
     }
 
     /// The watched namespaces, or `None` for all.

@@ -50,6 +50,7 @@ impl CheckSettings {
         let Some(namespace) = &checks.checks_namespace else {
             return Ok(None);
         };
+
         ensure!(
             !namespace.is_empty(),
             "--checks-namespace is empty; omit it to disable checks"
@@ -62,6 +63,7 @@ impl CheckSettings {
             !args.namespaces.contains(namespace),
             "--checks-namespace is also a --namespace for Workspaces; use a dedicated namespace"
         );
+
         let (Some(address), Some(url), Some(image)) =
             (checks.checks_address, &checks.checks_url, &checks.checks_image)
         else {
@@ -86,6 +88,7 @@ impl CheckSettings {
         let listener = listen(self.address)
             .await
             .with_context(|| format!("failed to listen on {}; check --checks-address", self.address))?;
+
         let router = transfer::router(client.clone(), key.clone(), &self.checker.namespace);
         let (checker, mut tasks) = JobChecker::start(client.clone(), key.clone(), self.checker);
         tasks.spawn(ashlar_server::serve(
@@ -111,7 +114,9 @@ pub(super) fn forward_progress(
     trigger: ReconcileTrigger,
 ) -> JoinSet<()> {
     let mut events = checker.subscribe();
-    JoinSet::from_iter([async move {
+
+    let mut task = JoinSet::new();
+    task.spawn(async move {
         loop {
             match events.recv().await {
                 Ok((namespace, name)) => {
@@ -125,7 +130,8 @@ pub(super) fn forward_progress(
                 Err(RecvError::Closed) => return,
             }
         }
-    }])
+    });
+    task
 }
 
 #[cfg(test)]

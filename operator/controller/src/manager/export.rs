@@ -70,6 +70,7 @@ impl<T: Send + 'static> Exporter<T> {
             .redirect(Policy::none())
             .build()
             .with_context(|| format!("failed to create the client for {flag}"))?;
+
         let (queue, items) = mpsc::channel(MAX_QUEUED_ITEMS);
         let (stop, stopped) = oneshot::channel();
         let task = tokio::spawn(export(client, destination, items, stopped));
@@ -95,6 +96,7 @@ fn parse_url(flag: &str, text: &str, example: &str) -> anyhow::Result<Url> {
         .ok()
         .filter(|url| matches!(url.scheme(), "http" | "https"))
         .with_context(|| format!("{flag} must be an http or https URL, such as {example}"))?;
+
     // The URL must contain no secret: it is logged, and the collector's URL is passed to Jobs.
     ensure!(
         url.username().is_empty() && url.password().is_none() && url.query().is_none(),
@@ -118,11 +120,13 @@ async fn export<T>(
             1.. = items.recv_many(&mut batch, destination.max_batch) => {}
             _ = &mut stopped => return,
         }
+
         let request = client
             .post(destination.url.clone())
             .header(CONTENT_TYPE, "application/json")
             .body((destination.encode)(&batch));
         let result = send(request).await;
+        // Only the first of consecutive failures is logged.
         if let Err(error) = &result
             && !is_failing
         {
@@ -133,6 +137,7 @@ async fn export<T>(
             );
         }
         is_failing = result.is_err();
+
         if batch.len() < destination.max_batch {
             sleep(BATCH_DELAY).await;
         }

@@ -38,13 +38,17 @@ impl Readiness {
 
     /// Waits until all Workspaces are listed.
     pub(super) async fn wait(&self) {
-        while self.response().0 != StatusCode::OK {
+        while !self.is_ready() {
             tokio::time::sleep(std::time::Duration::from_millis(50)).await;
         }
     }
 
+    fn is_ready(&self) -> bool {
+        self.0.lock().is_empty()
+    }
+
     fn response(&self) -> (StatusCode, &'static str) {
-        if self.0.lock().is_empty() {
+        if self.is_ready() {
             (StatusCode::OK, "ok")
         } else {
             (
@@ -85,6 +89,7 @@ pub(super) async fn serve(
         let (_, merged) = by_port.entry(address.port()).or_insert((address, Router::new()));
         *merged = std::mem::take(merged).merge(router);
     }
+
     let mut servers = JoinSet::new();
     for (address, router) in by_port.into_values() {
         let listener = listen(address).await.with_context(|| {

@@ -13,7 +13,7 @@ use anyhow::Context as _;
 use ashlar_install::{Cache, CliConfig, InstallEvent, Installation, Installer, Location, Method};
 use ashlar_sources::{Client, Credentials, EgressPolicy, Keyring, Limits};
 
-use super::args::OperatorArgs;
+use super::args::{OperatorArgs, ProviderArgs};
 
 /// The keys under which the provider Secret can hold a CLI configuration.
 const CLI_CONFIG_NAMES: [&str; 3] = ["terraformrc", "terraformrc.json", ".terraformrc"];
@@ -29,39 +29,9 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
     let digests = cache.join("digests");
     let cache = Cache::new(cache, u64::from(flags.provider_cache_mib) << 20)
         .with_unpack_limit(u64::from(flags.provider_unpacked_mib) << 20);
-    let variables = |name: &str| std::env::var(name).ok();
-    let mut config = match flags
-        .provider_installation
-        .as_deref()
-        .filter(|text| !text.trim().is_empty())
-    {
-        Some(text) => CliConfig::parse_value("providers.installation", text, &variables)
-            .context("invalid --provider-installation (providers.installation in the chart)")?,
-        None => CliConfig::default(),
-    };
-    if let Some(directory) = &flags.provider_secret_dir {
-        config = config
-            .merge(read_cli_config(directory)?)
-            .context("provider_installation is set both by a flag and in the provider Secret")?;
-    }
-    let has_source =
-        config.installation.is_some() || !args.mirrors.is_empty() || !args.offered_sidecars()?.is_empty();
-    let registries = (!has_source).then(|| Method::new(Location::Direct));
-    let configured = config.installation.take().unwrap_or_default();
-    let mirrors = args
-        .mirrors
-        .iter()
-        .cloned()
-        .map(Location::Filesystem)
-        .map(Method::new);
-    let installation = Installation {
-        methods: mirrors
-            .chain(configured.methods)
-            .chain(registries)
-            .filter(|method| flags.provider_downloads || !method.location.is_remote())
-            .collect(),
-        overrides: configured.overrides,
-    };
+
+    let mut config = combined_config(flags)?;
+    let installation = installation(args, config.installation.take())?;
     let client = if installation.is_remote() {
         let limits = Limits {
             package_bytes: u64::from(flags.provider_package_mib) << 20,
@@ -74,11 +44,54 @@ pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<I
     } else {
         None
     };
+
     let installer = Installer::new(installation, cache, client)
         .with_digests_in(digests)
         .with_required_signatures(flags.require_provider_signatures)
         .with_public_registry(args.sources.public_registry);
     Ok(installer.with_listener(|notice| log_notice(&notice)))
+}
+
+/// Merges `--provider-installation` with the CLI configuration in the provider Secret.
+fn combined_config(flags: &ProviderArgs) -> anyhow::Result<CliConfig> {
+    let variables = |name: &str| std::env::var(name).ok();
+    let config = match &flags.provider_installation {
+        Some(text) if !text.trim().is_empty() => {
+            CliConfig::parse_value("providers.installation", text, &variables)
+                .context("invalid --provider-installation (providers.installation in the chart)")?
+        }
+        _ => CliConfig::default(),
+    };
+
+    let Some(directory) = &flags.provider_secret_dir else {
+        return Ok(config);
+    };
+    config
+        .merge(read_cli_config(directory)?)
+        .context("provider_installation is set both by a flag and in the provider Secret")
+}
+
+/// Local mirrors come first, then the configured methods. Registries are the default if providers have no other source.
+fn installation(args: &OperatorArgs, configured: Option<Installation>) -> anyhow::Result<Installation> {
+    let has_source = configured.is_some() || !args.mirrors.is_empty() || !args.offered_sidecars()?.is_empty();
+    let configured = configured.unwrap_or_default();
+
+    let mut methods = Vec::new();
+    for mirror in &args.mirrors {
+        methods.push(Method::new(Location::Filesystem(mirror.clone())));
+    }
+    methods.extend(configured.methods);
+    if !has_source {
+        methods.push(Method::new(Location::Direct));
+    }
+    if !args.providers.provider_downloads {
+        methods.retain(|method| !method.location.is_remote());
+    }
+
+    Ok(Installation {
+        methods,
+        overrides: configured.overrides,
+    })
 }
 
 /// Reads the CLI configuration from a mounted Secret, if it has one.
@@ -92,6 +105,7 @@ pub(super) fn read_cli_config(directory: &Path) -> anyhow::Result<CliConfig> {
                 return Err(error).with_context(|| format!("failed to read {}", path.display()));
             }
         };
+
         let text =
             String::from_utf8(bytes).map_err(|_| anyhow::anyhow!("{} is not valid UTF-8", path.display()))?;
         let variables = |name: &str| std::env::var(name).ok();
@@ -104,22 +118,22 @@ pub(super) fn read_cli_config(directory: &Path) -> anyhow::Result<CliConfig> {
 fn keyring(config: CliConfig, directory: Option<PathBuf>) -> anyhow::Result<Keyring> {
     let mut data = BTreeMap::new();
     for name in [".dockerconfigjson", "ca.crt"] {
-        let read = directory
-            .as_ref()
-            .map(|directory| std::fs::read(directory.join(name)));
-        if let Some(Ok(bytes)) = read {
+        if let Some(directory) = &directory
+            && let Ok(bytes) = std::fs::read(directory.join(name))
+        {
             data.insert(name.to_owned(), bytes);
         }
     }
     let shared =
         Credentials::from_secret(&data).context("the provider Secret (--provider-secret-dir) is invalid")?;
-    let (tokens, services) = (config.tokens, config.services);
-    let from_secret = directory
-        .as_deref()
-        .and_then(|directory| read_cli_config(directory).ok());
-    let from_secret: BTreeSet<String> = from_secret.map_or_else(BTreeSet::new, |from_secret| {
-        from_secret.tokens.into_keys().collect()
-    });
+
+    // The hosts whose initial tokens came from the Secret.
+    let from_secret: BTreeSet<String> = match directory.as_deref().map(read_cli_config) {
+        Some(Ok(config)) => config.tokens.into_keys().collect(),
+        Some(Err(_)) | None => BTreeSet::new(),
+    };
+    let CliConfig { tokens, services, .. } = config;
+
     Ok(Keyring::default()
         .with_fallback(move |_| Some(shared.clone()))
         .with_tokens(move |host| token(host, &tokens, &from_secret, directory.as_deref()))
@@ -134,14 +148,11 @@ fn token(
     from_secret: &BTreeSet<String>,
     directory: Option<&Path>,
 ) -> Option<String> {
-    let initial_token = || initial.get(host).cloned();
     match directory.map(read_cli_config) {
-        Some(Ok(mut now)) => now
-            .tokens
-            .remove(host)
-            .or_else(|| initial_token().filter(|_| !from_secret.contains(host))),
+        Some(Ok(mut current)) if current.tokens.contains_key(host) => current.tokens.remove(host),
+        Some(Ok(_)) if from_secret.contains(host) => None,
         // The file can be unreadable for a moment while the Secret is updated.
-        Some(Err(_)) | None => initial_token(),
+        Some(Ok(_) | Err(_)) | None => initial.get(host).cloned(),
     }
 }
 

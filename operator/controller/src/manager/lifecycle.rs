@@ -28,6 +28,9 @@ use super::{
     watches::Watches,
 };
 
+/// How often the result of a run is reported at shutdown, before it is left to the next replica.
+const MAX_REPORT_ATTEMPTS: usize = 3;
+
 pub(super) struct Operator {
     pub(super) args: OperatorArgs,
     /// The name of this replica.
@@ -51,16 +54,14 @@ impl Operator {
         requests: Vec<(Scope, Requests)>,
         mut shutdown: watch::Receiver<bool>,
     ) -> anyhow::Result<()> {
-        let (args, services, executor, pool) = (&self.args, &self.services, &self.executor, &self.pool);
-        let (context, scopes) = (&services.context, &args.scopes());
-        let (client, protection) = (&context.client, &context.options.namespace_protection);
+        let args = &self.args;
+        let context = &self.services.context;
+        let client = &context.client;
+        let scopes = &args.scopes();
         tracing::info!(replica = self.presence.id(), "starting the operator");
-        let mut maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
-        maintenance.spawn(self.plans.adapt(pool.clone()));
-        maintenance.spawn(process::release_free_memory());
-        if args.metrics_address.is_some() {
-            maintenance.spawn(retained_states::report(context.clone(), scopes.to_vec()));
-        }
+
+        let _maintenance = self.start_maintenance();
+        let protection = &context.options.namespace_protection;
         let _protection_watches = protection
             .as_ref()
             .map(|protection| protection.watch(&self.watch_client));
@@ -68,10 +69,12 @@ impl Operator {
             .iter()
             .map(|protection| protection.clone().maintain())
             .collect();
+
         let mut membership =
             Membership::new(client, &args.operator_namespace, &group(args, scopes), &self.name);
         // Find the other replicas first, or this replica would briefly claim every Workspace.
         membership.observe(&context.ownership).await;
+
         let (stop_watches, watches_stopped) = watch::channel(false);
         let watches = Watches {
             context: context.clone(),
@@ -96,9 +99,11 @@ impl Operator {
             checks_namespace: args.checks.checks_namespace.clone(),
             shutdown: watches_stopped,
         };
+
         let grace = args.shutdown_period();
         let (stop_tasks, tasks_stopped) = watch::channel(false);
-        let tasks = watches.serve_integrations(services, scopes, &tasks_stopped);
+        let tasks = watches.serve_integrations(&self.services, scopes, &tasks_stopped);
+
         let lifecycle = async {
             let serve = async {
                 // A replica that cannot list Workspaces must not take any from the others.
@@ -112,6 +117,7 @@ impl Operator {
                 () = serve => {}
                 _ = shutdown.wait_for(|requested| *requested) => {}
             }
+
             tracing::info!("shutting down; waiting for active runs");
             // Stop annotating namespaces now, to avoid competing with a new replica that has other settings.
             drop(annotating);
@@ -122,23 +128,40 @@ impl Operator {
                 tasks.join_all().await;
             };
             // The reconciler keeps running meanwhile, and publishes each result when its run finishes.
-            tokio::join!(biased; executor.drain(grace), hand_over);
+            tokio::join!(biased; self.executor.drain(grace), hand_over);
             stop_watches.send_replace(true);
         };
         tokio::join!(watches.run(requests), lifecycle);
 
         // A reconcile that was in progress may have started another run.
-        executor.drain(grace).await;
-        if let Some(pool) = pool {
+        self.executor.drain(grace).await;
+        if let Some(pool) = &self.pool {
             pool.close().await;
         }
-        for workspace in executor.workspaces() {
+        for workspace in self.executor.workspaces() {
             report_last_run(context, &workspace).await;
         }
         if let Some(protection) = protection {
             protection.flush().await;
         }
         self.presence.leave().await.map_err(store_error)
+    }
+
+    /// Starts the periodic tasks, which run until the result is dropped.
+    fn start_maintenance(&self) -> JoinSet<()> {
+        let mut tasks = JoinSet::new();
+        if let Some(pool) = &self.pool {
+            tasks.spawn(pool.clone().run_eviction());
+        }
+        tasks.spawn(self.plans.clone().adapt(self.pool.clone()));
+        tasks.spawn(process::release_free_memory());
+        if self.args.metrics_address.is_some() {
+            tasks.spawn(retained_states::report(
+                self.services.context.clone(),
+                self.args.scopes(),
+            ));
+        }
+        tasks
     }
 }
 
@@ -148,7 +171,7 @@ fn group(args: &OperatorArgs, scopes: &[Scope]) -> String {
 }
 
 async fn report_last_run(context: &Context, WorkspaceRef { namespace, name, .. }: &WorkspaceRef) {
-    for _ in 0..3 {
+    for _ in 0..MAX_REPORT_ATTEMPTS {
         let Err(error) = reconcile(context, namespace, name).await else {
             return;
         };

@@ -1,4 +1,7 @@
 //! The operator process: validates its settings, wires the reconciler to an executor, and shuts down gracefully.
+//!
+//! Each Workspace has one owner among the live replicas. Ownership only divides the work: the state's Lease prevents concurrent
+//! runs while replicas disagree. Every replica maintains the annotations of namespaces and the status of other kinds.
 
 pub(crate) mod args;
 pub(crate) mod checks;
@@ -79,6 +82,7 @@ use self::{
 /// released before this function returns.
 pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let shutdown = shutdown_signal().context("failed to install signal handlers")?;
+
     // Invalid settings stop the process before it creates anything in the cluster.
     if let Some(path) = &args.test_clock {
         follow_test_clock(path)?;
@@ -88,10 +92,13 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     settings::report_sandbox(&args);
     let sidecars = args.offered_sidecars()?;
     let checks = CheckSettings::new(&args)?;
+
     let pool = warm_pool(&args)?;
     let metrics = Arc::new(Metrics::new(pool.clone()));
     let traces = args.otlp_endpoint.as_deref().map(Exporter::traces).transpose()?;
     let events = args.events_address.as_deref().map(Exporter::events).transpose()?;
+
+    // The probes and metrics are served before the first request to the cluster.
     let scopes = args.scopes();
     let readiness = Readiness::new(scopes.clone());
     let _servers = http::serve([
@@ -110,7 +117,9 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         .transpose()?;
     let (client, watch_client) = clients(config)?;
     let cache = ApiCache::default();
-    let (client, cached_client) = (cache.uncached(&client), cache.cached(&client));
+    let cached_client = cache.cached(&client);
+    let client = cache.uncached(&client);
+
     let name = args.replica_id.clone().unwrap_or_else(host_name);
     let presence = Presence::announce(&client, &args.operator_namespace, &name).await;
     let presence = presence.map_err(store_error)?;
@@ -123,14 +132,17 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         pool: pool.clone(),
         sharing: args.warm.warm_share_for_checks.then(Sharing::default),
         ..run_settings.into_resources(
-            [client.clone(), cached_client.clone()],
+            client.clone(),
+            cached_client.clone(),
             presence.clone(),
             credentials,
         )
     });
+
     let plans = plan_queue(&args, &metrics);
     let spans = traces.as_ref().map(|traces| traces.queue.clone());
     let executor = executor(&args, &resources, &plans, &metrics, spans, trigger.clone());
+
     let provider_cache = provider_cache::start(&args.jobs, &key, &cached_client, &resources.runner).await?;
     let (tickets, _provider_cache) = provider_cache.unzip();
     let jobs = job_settings.map(|settings| {
@@ -145,16 +157,19 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         })
     });
     let dispatcher = dispatcher(executor.clone(), jobs.clone());
+
     let previews = PreviewExecutor {
         resources,
         plans: FairQueue::with_metrics(args.concurrency_preview.into(), Some(metrics.queue("preview"))),
         comparisons: FairQueue::new(args.concurrency_preview.into()),
         jobs,
     };
+
     let http = ApiClient::new(EgressPolicy::restricted(args.sources.permit_networks.clone()))
         .context("failed to set up the client for Git hosts and notifications")?;
     let checks = OptionFuture::from(checks.map(|checks| checks.start(&client, &key))).await;
     let (checker, _checks) = checks.transpose()?.unzip();
+
     let options = Options {
         checker: checker.clone().map(|checker| checker as Arc<dyn Checker>),
         notifications: events.as_ref().map(|events| events.queue.clone()),
@@ -170,6 +185,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         serves_webhooks: args.webhook_address.is_some(),
         label_selector: args.watch_label_selector.clone(),
     });
+
     let _progress =
         checker.map(|checker| checks::forward_progress(&checker, services.context.clone(), trigger.clone()));
     let webhooks = webhook::router(
@@ -193,6 +209,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         pool,
     };
     operator.serve(trigger, requests, shutdown).await?;
+
     OptionFuture::from(traces.map(Exporter::close)).await;
     OptionFuture::from(events.map(Exporter::close)).await;
     tracing::info!("the operator has stopped");
@@ -264,11 +281,19 @@ async fn options(
 }
 
 fn plan_queue(args: &OperatorArgs, metrics: &Metrics) -> Arc<FairQueue> {
+    /// By default, periodic checks get this many additional slots for each slot of `--concurrency-plan`.
+    const CHECK_SLOTS_PER_PLAN_SLOT: u16 = 4;
+    /// An administrator who has set `--concurrency-plan` below this may be protecting a cloud API, so checks get no more slots.
+    const MIN_SLOTS_FOR_EXTRA_CHECKS: u16 = 8;
+
     let slots = args.concurrency_plan;
-    // An administrator who has lowered the limit may be protecting a cloud API.
-    let default = if slots < 8 { 0 } else { slots * 4 };
+    let default_extra_slots = if slots < MIN_SLOTS_FOR_EXTRA_CHECKS {
+        0
+    } else {
+        slots * CHECK_SLOTS_PER_PLAN_SLOT
+    };
     let checks = CheckPolicy {
-        extra_slots: args.concurrency_check.unwrap_or(default).into(),
+        extra_slots: args.concurrency_check.unwrap_or(default_extra_slots).into(),
         shares_providers: args.warm.warm_share_for_checks,
     };
     FairQueue::with_checks(slots.into(), checks, Some(metrics.queue("plan")))

@@ -1,7 +1,8 @@
 //! Moves the states out of namespaces that are being deleted.
 //!
 //! The chart's admission policies stop the namespace controller until that is done. A Workspace that must be destroyed
-//! continues with the moved state, because nothing can be created in its own namespace.
+//! continues with the moved state, because nothing can be created in its own namespace. The state therefore leaves the namespace
+//! before its Workspace is destroyed.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -41,6 +42,14 @@ pub(super) struct StateRescue {
     pub(super) pending: Mutex<BTreeMap<String, String>>,
 }
 
+/// The result of an attempt to move states.
+#[derive(Clone, Copy, PartialEq)]
+enum MoveProgress {
+    Done,
+    /// A state is locked, so the attempt must be repeated.
+    Locked,
+}
+
 impl StateRescue {
     pub(super) fn observe(&self, namespace: &ObjectMeta) {
         let name = namespace.name.clone().unwrap_or_default();
@@ -61,24 +70,25 @@ impl StateRescue {
         // The time of the next attempt and the delay before it, by namespace UID.
         let mut retries = BTreeMap::<String, (Instant, Duration)>::new();
         // Clean up after each change to a terminating namespace, including its removal: a run may have left a Lease.
-        let mut cleanup = Some(Instant::now());
+        let mut cleanup_at = Some(Instant::now());
         loop {
             tokio::time::sleep(INTERVAL).await;
             let pending = self.pending.lock().clone();
             retries.retain(|uid, _| pending.values().any(|other| other == uid));
+
             for (namespace, uid) in pending {
                 let (due, delay) = retries.get(&uid).copied().unwrap_or((Instant::now(), INTERVAL));
                 if due > Instant::now() {
                     continue;
                 }
                 match self.rescue(&namespace, &uid).await {
-                    Ok(true) => {
+                    Ok(MoveProgress::Done) => {
                         self.pending.lock().remove(&namespace);
                         retries.remove(&uid);
-                        cleanup = Some(Instant::now());
+                        cleanup_at = Some(Instant::now());
                         continue;
                     }
-                    Ok(false) => {
+                    Ok(MoveProgress::Locked) => {
                         tracing::info!(namespace, "waiting for a state lock in a terminating namespace")
                     }
                     Err(error) => tracing::warn!(
@@ -89,8 +99,14 @@ impl StateRescue {
                 }
                 retries.insert(uid, (Instant::now() + delay, MAX_INTERVAL.min(delay * 2)));
             }
-            if cleanup.is_some_and(|due| due <= Instant::now()) {
-                cleanup = (!self.delete_leases().await).then(|| Instant::now() + MAX_INTERVAL);
+
+            if cleanup_at.is_some_and(|due| due <= Instant::now()) {
+                let is_clean = self.delete_leases().await;
+                cleanup_at = if is_clean {
+                    None
+                } else {
+                    Some(Instant::now() + MAX_INTERVAL)
+                };
             }
         }
     }
@@ -108,13 +124,14 @@ impl StateRescue {
         })
     }
 
-    /// Returns whether nothing remains to be done.
-    async fn rescue(&self, namespace: &str, uid: &str) -> Result<bool, String> {
+    /// Moves the states of a namespace, if it is still terminating, and then deletes the RoleBinding.
+    async fn rescue(&self, namespace: &str, uid: &str) -> Result<MoveProgress, String> {
         let failed = |error: kube::Error| api_error(&error);
         let current = terminating_uid(&self.client, namespace).await.map_err(failed)?;
         if current.as_deref() != Some(uid) {
-            return Ok(true);
+            return Ok(MoveProgress::Done);
         }
+
         // A Workspace may not own its state yet, as after a migration.
         let used = custom::list::<Workspace>(&self.client, Some(namespace))
             .await
@@ -123,9 +140,10 @@ impl StateRescue {
             .filter_map(|workspace| WorkspaceRef::of(workspace).slot().ok())
             .collect::<Vec<_>>();
         let moved = self.move_secrets(namespace, uid, used).await;
-        if !moved.map_err(|diags| format_errors(&diags))? {
-            return Ok(false);
+        if moved.map_err(|diags| format_errors(&diags))? == MoveProgress::Locked {
+            return Ok(MoveProgress::Locked);
         }
+
         if let Some(name) = &self.binding {
             let api = Api::<RoleBinding>::namespaced(self.client.clone(), namespace);
             match api.delete(name, &Default::default()).await {
@@ -135,31 +153,39 @@ impl StateRescue {
                 Err(error) => return Err(failed(error)),
             }
         }
-        Ok(true)
+        Ok(MoveProgress::Done)
     }
 
-    /// Moves or deletes every Secret that the admission policy holds. Returns false if a state is locked.
-    async fn move_secrets(&self, namespace: &str, uid: &str, mut states: Vec<Slot>) -> Result<bool, Diags> {
-        let (client, presence) = (&self.client, &self.presence);
+    /// Moves or deletes every Secret that the admission policy holds.
+    async fn move_secrets(
+        &self,
+        namespace: &str,
+        uid: &str,
+        mut states: Vec<Slot>,
+    ) -> Result<MoveProgress, Diags> {
+        let client = &self.client;
         states.extend(owned_states(client, namespace).await?);
         states.sort_by_cached_key(Slot::secret);
         states.dedup();
-        let mut result: Result<bool, Diags> = Ok(true);
+
+        // One state must not hold up the others, so errors are returned only after all have been tried.
+        let mut results = Vec::new();
         for from in &states {
-            // One state must not hold up the others.
-            let moved = self.move_state(uid, from).await;
-            result = result.and_then(|others| Ok(moved? && others));
+            results.push(self.move_state(uid, from).await);
         }
-        if !result? {
-            return Ok(false);
+        let moved = results.into_iter().collect::<Result<Vec<bool>, Diags>>()?;
+        if moved.contains(&false) {
+            return Ok(MoveProgress::Locked);
         }
+
         for copy in StateCopy::list(client, namespace).await? {
             let to = self.target(uid, copy.alias())?;
             let spare = self.spare_keys(copy.source()).await?;
-            if !copy.move_to(client, presence, &to, &spare).await? {
-                return Ok(false);
+            if !copy.move_to(client, &self.presence, &to, &spare).await? {
+                return Ok(MoveProgress::Locked);
             }
         }
+
         delete_leftovers(client, namespace).await?;
         if !states.is_empty() {
             tracing::info!(
@@ -167,11 +193,13 @@ impl StateRescue {
                 "moved the states of a terminating namespace to the operator's namespace"
             );
         }
-        Ok(true)
+        Ok(MoveProgress::Done)
     }
 
+    /// Returns false if the state is locked.
     async fn move_state(&self, namespace_uid: &str, from: &Slot) -> Result<bool, Diags> {
-        let (to, spare) = (self.target(namespace_uid, from)?, self.spare_keys(from).await?);
+        let to = self.target(namespace_uid, from)?;
+        let spare = self.spare_keys(from).await?;
         move_state_with_keys(&self.client, &self.presence, from, &to, &spare).await
     }
 

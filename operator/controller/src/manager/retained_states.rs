@@ -40,39 +40,55 @@ async fn count(
     scopes: &[Scope],
     operator_namespace: &str,
 ) -> kube::Result<BTreeMap<String, i64>> {
-    let (mut entries, mut uids) = (Vec::new(), BTreeSet::new());
-    let params = ListParams::default().match_any();
-    for scope in scopes {
-        let api = scoped_api::<Identity<Workspace>>(client, scope);
-        entries.extend(permitted(
-            StateEntry::list(client, scope.as_deref(), params.clone()).await,
-        )?);
-        let workspaces = permitted(api.list(&params).await.map(|list| list.items))?;
-        uids.extend(workspaces.iter().filter_map(ResourceExt::uid));
-    }
-    let is_watched = |scope: &Scope| scope.as_deref().is_none_or(|scope| scope == operator_namespace);
-    if !scopes.iter().any(is_watched) {
-        let found = permitted(StateEntry::list(client, Some(operator_namespace), params).await)?;
-        entries.extend(found.into_iter().filter(|entry| entry.moved_from.is_some()));
-    }
-    entries.retain(|entry| {
-        entry
-            .owner
-            .as_ref()
-            .is_none_or(|owner| !uids.contains(&owner.uid))
-    });
+    let mut entries = without_owner(client, scopes, operator_namespace).await?;
+
     // A tenant can annotate its own Secrets, but must not choose label values.
     for entry in &mut entries {
         if entry.slot.namespace() != operator_namespace {
             entry.moved_from = None;
         }
     }
+
     // Always export one series, so that a count of zero differs from a missing metric.
     let mut counts = BTreeMap::from([(operator_namespace.to_owned(), 0)]);
     for entry in StateUsers::retained(client, entries).await? {
         *counts.entry(entry.origin().to_owned()).or_insert(0) += 1;
     }
     Ok(counts)
+}
+
+/// The states whose owning Workspace does not exist.
+async fn without_owner(
+    client: &Client,
+    scopes: &[Scope],
+    operator_namespace: &str,
+) -> kube::Result<Vec<StateEntry>> {
+    let params = ListParams::default().match_any();
+    let mut entries = Vec::new();
+    let mut uids = BTreeSet::new();
+    for scope in scopes {
+        let states = StateEntry::list(client, scope.as_deref(), params.clone()).await;
+        entries.extend(permitted(states)?);
+
+        let api = scoped_api::<Identity<Workspace>>(client, scope);
+        let workspaces = permitted(api.list(&params).await.map(|list| list.items))?;
+        uids.extend(workspaces.iter().filter_map(ResourceExt::uid));
+    }
+
+    // The states of deleted namespaces are in the operator's namespace, which may not be watched.
+    let is_watched = |scope: &Scope| scope.as_deref().is_none_or(|scope| scope == operator_namespace);
+    if !scopes.iter().any(is_watched) {
+        let found = permitted(StateEntry::list(client, Some(operator_namespace), params).await)?;
+        entries.extend(found.into_iter().filter(|entry| entry.moved_from.is_some()));
+    }
+
+    entries.retain(|entry| {
+        entry
+            .owner
+            .as_ref()
+            .is_none_or(|owner| !uids.contains(&owner.uid))
+    });
+    Ok(entries)
 }
 
 /// The operator loses its permissions in a watched namespace that is deleted. It can list the Secrets of its own namespace only if

@@ -48,6 +48,7 @@ impl WorkRoot {
                 root.display()
             )
         })?;
+
         // Removes what a killed process left behind.
         let recreate = |name| {
             workdir::remove(&root.join(name));
@@ -96,7 +97,8 @@ impl LocalSettings {
     /// The result has no sidecars and reuses no provider processes.
     pub(super) fn into_resources(
         self,
-        [client, cached_client]: [Client; 2],
+        client: Client,
+        cached_client: Client,
         presence: Presence,
         credentials: CredentialStore,
     ) -> SharedResources {
@@ -160,19 +162,23 @@ fn runner(args: &OperatorArgs, work: &WorkRoot) -> anyhow::Result<Settings> {
     })
 }
 
+/// Resolves symbolic links, if the path exists.
+fn resolve(path: &Path) -> PathBuf {
+    path.canonicalize().unwrap_or_else(|_| path.to_owned())
+}
+
+/// The directories with the data of the operator or of Workspaces, which no program may read.
+fn private_directories(args: &OperatorArgs) -> Vec<PathBuf> {
+    let mut directories = vec![args.work_dir.as_path(), args.cache_dir.as_path()];
+    directories.extend(args.sources.source_cache_dir.as_deref());
+    directories.extend(args.providers.provider_secret_dir.as_deref());
+    directories.extend(["/var/run/secrets", "/proc"].map(Path::new));
+    directories.into_iter().map(resolve).collect()
+}
+
 /// Adds the directories of `--read-only` to the sandbox of every program.
 fn launcher_arguments(args: &OperatorArgs) -> anyhow::Result<Vec<OsString>> {
-    let resolve = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned());
-    let own = [&args.work_dir, &args.cache_dir]
-        .into_iter()
-        .chain(&args.sources.source_cache_dir);
-    let own = own
-        .chain(&args.providers.provider_secret_dir)
-        .map(PathBuf::as_path);
-    let private = Vec::from_iter(
-        own.chain(["/var/run/secrets", "/proc"].map(Path::new))
-            .map(resolve),
-    );
+    let private = private_directories(args);
 
     let mut arguments = vec!["launch".into()];
     for directory in &args.read_only {
@@ -224,6 +230,7 @@ fn process_limits(args: &ProcessArgs) -> anyhow::Result<ProcessLimits> {
         bounds.user.is_none() || rustix::process::geteuid().is_root(),
         "--provider-uid requires the operator to run as root; the chart's providers.uid value configures both"
     );
+
     bounds.cgroup.prepare().map_err(|error| anyhow!(
             "failed to set up cgroups for providers ({error}); make the operator's cgroup writable, or remove the \
              --provider-cgroup-* flags (providers.cgroup in the chart)"))?;
@@ -238,6 +245,7 @@ pub(super) fn report_sandbox(args: &OperatorArgs) {
         Err(error) if args.require_fence => tracing::error!(%sandbox, "providers cannot start: {error}"),
         Err(_) => tracing::warn!(%sandbox, "providers run without a complete sandbox"),
     }
+
     if args.allow_local_exec
         && let Err(error) = sandbox.check_local_exec()
     {

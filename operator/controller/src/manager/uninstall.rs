@@ -39,7 +39,8 @@ pub async fn stop_operator(args: StopOperatorArgs) -> anyhow::Result<()> {
     let config = Config::infer()
         .await
         .context("failed to load a kubeconfig or in-cluster configuration")?;
-    stop(&clients(config)?.0, &args).await
+    let (client, _) = clients(config)?;
+    stop(&client, &args).await
 }
 
 async fn stop(client: &Client, args: &StopOperatorArgs) -> anyhow::Result<()> {
@@ -71,6 +72,7 @@ async fn scale_down(client: &Client, args: &StopOperatorArgs) -> kube::Result<Ve
         .patch_scale(&args.deployment, &patch_params(), &patch)
         .await;
     ignore_not_found(scaled)?;
+
     let pods = Api::<Pod>::namespaced(client.clone(), &args.namespace);
     let params = ListParams::default().labels(&args.selector);
     Ok(pods.list(&params).await?.items)

@@ -8,7 +8,7 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_reconciler::workspace::context::Context;
 use k8s_openapi::api::core::v1::Secret;
-use kube::{Api, ResourceExt, api::ListParams};
+use kube::{Api, ResourceExt, api::ListParams, core::PartialObjectMeta};
 
 const INTERVAL: Duration = Duration::from_secs(300);
 
@@ -18,20 +18,26 @@ pub(in crate::manager) async fn sweep(context: Arc<Context>, api: Api<Secret>) {
         .fields(&format!("type={SECRET_TYPE}"))
         .match_any();
     loop {
-        let secrets = api.list_metadata(&params).await;
-        let secrets = secrets.inspect_err(|error| {
-            tracing::warn!(error = api_error(error), "failed to list the Secrets of Jobs")
-        });
-        for secret in secrets.into_iter().flatten() {
-            if let Some((namespace, name)) = secret.namespace().zip(secret.annotations().get(WORKSPACE_NAME))
-                && context.ownership.owns(&namespace, name)
-            {
-                context
-                    .executor
-                    .discard_orphaned_job(&namespace, name, None)
-                    .await;
+        match api.list_metadata(&params).await {
+            Ok(secrets) => {
+                for secret in secrets {
+                    discard_if_orphaned(&context, &secret).await;
+                }
             }
+            Err(error) => tracing::warn!(error = api_error(&error), "failed to list the Secrets of Jobs"),
         }
         ashlar_clock::sleep(INTERVAL).await;
+    }
+}
+
+async fn discard_if_orphaned(context: &Context, secret: &PartialObjectMeta<Secret>) {
+    if let Some(namespace) = secret.namespace()
+        && let Some(name) = secret.annotations().get(WORKSPACE_NAME)
+        && context.ownership.owns(&namespace, name)
+    {
+        context
+            .executor
+            .discard_orphaned_job(&namespace, name, None)
+            .await;
     }
 }

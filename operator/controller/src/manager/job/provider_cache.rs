@@ -13,6 +13,7 @@ pub(super) fn connect(settings: &mut Settings, args: &ProviderArgs, secret: &Sec
     let Some(ticket) = job::decode(secret, key::PROVIDER_CACHE) else {
         return;
     };
+
     let client = Arc::new(CacheClient(ticket));
     settings.schemas.use_upstream(client.clone());
     if has_own_settings(args, secret) {
@@ -31,7 +32,10 @@ fn has_own_settings(args: &ProviderArgs, secret: &Secret) -> bool {
         credential_files().filter_map(|name| fs::read(args.provider_secret_dir.as_ref()?.join(name)).ok());
     let installation = args.provider_installation.clone().map(String::into_bytes);
     let mut settings = files.chain(installation);
-    settings.any(|bytes| secret.data.iter().flatten().all(|(_, value)| value.0 != bytes))
+
+    // The operator passes its own settings in the Job's Secret.
+    let is_from_operator = |bytes: &Vec<u8>| secret.data.iter().flatten().any(|(_, value)| value.0 == *bytes);
+    settings.any(|bytes| !is_from_operator(&bytes))
 }
 
 #[cfg(test)]

@@ -40,6 +40,7 @@ pub(in crate::manager) fn source(
             .is_some_and(|pod| !pod.containers.is_empty()),
         "--job-template has no container"
     );
+
     if let Some(directory) = &args.providers.provider_secret_dir {
         ensure!(
             args.jobs.job_share_provider_secret || read_cli_config(directory)?.installation.is_none(),
@@ -47,30 +48,24 @@ pub(in crate::manager) fn source(
              providers.installation, or set jobs.shareProviderSecret"
         );
     }
+
     let args = args.clone();
     Ok(Arc::new(move || {
         let files = files(&args);
         let mut env = env(&args);
-        let locations = [
-            (
-                CA_DIRECTORY,
+        if files.contains_key(CA_DIRECTORY) {
+            env.push(public_setting(
                 "SSL_CERT_DIR",
                 format!("/etc/ssl/certs:{CA_DIRECTORY}"),
-            ),
-            (
-                PROVIDER_DIRECTORY,
+            ));
+        }
+        if files.contains_key(PROVIDER_DIRECTORY) {
+            env.push(public_setting(
                 "ASHLAR_PROVIDER_SECRET_DIR",
                 PROVIDER_DIRECTORY.to_owned(),
-            ),
-        ];
-        let mounted = locations
-            .into_iter()
-            .filter(|(directory, ..)| files.contains_key(directory));
-        env.extend(mounted.map(|(_, name, value)| Setting {
-            name,
-            value,
-            is_secret: false,
-        }));
+            ));
+        }
+
         JobSettings {
             template: template.clone(),
             cluster: cluster.clone(),
@@ -80,6 +75,7 @@ pub(in crate::manager) fn source(
     }))
 }
 
+/// The files to mount in a Job, by directory and name. Unreadable files and empty directories are omitted.
 fn files(args: &OperatorArgs) -> BTreeMap<&'static str, BTreeMap<String, Vec<u8>>> {
     let read = |name: &str, path: &Path| Some((name.to_owned(), fs::read(path).ok()?));
     let authorities = args
@@ -87,14 +83,23 @@ fn files(args: &OperatorArgs) -> BTreeMap<&'static str, BTreeMap<String, Vec<u8>
         .job_ca_file
         .iter()
         .filter_map(|path| read("ca.crt", path));
-    let names = credential_files()
-        .filter(|_| args.jobs.job_share_provider_secret)
-        .chain(["ca.crt"]);
-    let providers =
-        names.filter_map(|name| read(name, &args.providers.provider_secret_dir.as_ref()?.join(name)));
+
+    let mut provider_files = BTreeMap::new();
+    if let Some(directory) = &args.providers.provider_secret_dir {
+        let mut names = vec!["ca.crt"];
+        if args.jobs.job_share_provider_secret {
+            names.extend(credential_files());
+        }
+        provider_files.extend(
+            names
+                .into_iter()
+                .filter_map(|name| read(name, &directory.join(name))),
+        );
+    }
+
     let mut files = BTreeMap::from([
-        (CA_DIRECTORY, BTreeMap::from_iter(authorities)),
-        (PROVIDER_DIRECTORY, providers.collect()),
+        (CA_DIRECTORY, authorities.collect()),
+        (PROVIDER_DIRECTORY, provider_files),
     ]);
     files.retain(|_, files| !files.is_empty());
     files
@@ -109,6 +114,7 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
         evaluation,
         ..
     } = args;
+
     let optional = |number: Option<u32>| join(number, "");
     let paths = |paths: &[PathBuf]| join(paths.iter().map(|path| path.display()), ":");
     let public: &[(&str, &dyn Display)] = &[
@@ -151,31 +157,45 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
             &optional(evaluation.max_evaluation_seconds),
         ),
     ];
-    let proxies = ["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"].map(|name| {
-        let value = std::env::var(name).or_else(|_| std::env::var(name.to_ascii_lowercase()));
-        (name, value.unwrap_or_default())
-    });
-    let installation = (
-        "ASHLAR_PROVIDER_INSTALLATION",
-        providers.provider_installation.clone().unwrap_or_default(),
-    );
-    let setting = |is_secret| {
-        move |(name, value)| Setting {
-            name,
-            value,
-            is_secret,
-        }
-    };
-    let secret = proxies.into_iter().chain([installation]).map(setting(true));
-    public
+
+    let mut settings: Vec<_> = public
         .iter()
-        .map(|(name, value)| (*name, value.to_string()))
-        .map(setting(false))
-        .chain(secret)
-        .filter(|setting| !setting.value.is_empty())
-        .collect()
+        .map(|(name, value)| public_setting(name, value.to_string()))
+        .collect();
+    settings.extend(secret_settings(args));
+    settings.retain(|setting| !setting.value.is_empty());
+    settings
+}
+
+fn public_setting(name: &'static str, value: String) -> Setting {
+    Setting {
+        name,
+        value,
+        is_secret: false,
+    }
+}
+
+/// The settings that can contain credentials.
+fn secret_settings(args: &OperatorArgs) -> Vec<Setting> {
+    let secret = |name, value: Option<String>| Setting {
+        name,
+        value: value.unwrap_or_default(),
+        is_secret: true,
+    };
+
+    let mut settings = Vec::new();
+    for name in ["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"] {
+        let value = std::env::var(name).or_else(|_| std::env::var(name.to_ascii_lowercase()));
+        settings.push(secret(name, value.ok()));
+    }
+    settings.push(secret(
+        "ASHLAR_PROVIDER_INSTALLATION",
+        args.providers.provider_installation.clone(),
+    ));
+    settings
 }
 
 fn join(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
-    Vec::from_iter(items.into_iter().map(|item| item.to_string())).join(separator)
+    let texts: Vec<_> = items.into_iter().map(|item| item.to_string()).collect();
+    texts.join(separator)
 }

@@ -84,6 +84,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Channel<S> {
             Ok(payload)
         };
         let payload = within(IDLE_TIMEOUT, read).await?;
+
         // This comparison takes constant time.
         if self.next_mac(&payload) != mac {
             return Err(io::Error::other("a message failed authentication"));
@@ -117,6 +118,7 @@ fn decode<T: DeserializeOwned>(payload: &[u8]) -> io::Result<T> {
     rmp_serde::from_slice(payload).map_err(|_| io::Error::other("a message has an unknown format"))
 }
 
+/// Fails with `TimedOut` if the work exceeds the limit.
 pub(super) async fn within<T>(limit: Duration, work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
     let result = tokio::time::timeout(limit, work).await;
     result.map_err(|_| io::ErrorKind::TimedOut)?

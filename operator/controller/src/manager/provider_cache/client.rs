@@ -21,21 +21,26 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(8);
 pub(in crate::manager) struct CacheClient(pub(in crate::manager) Ticket);
 
 impl CacheClient {
+    /// Returns the first result, and the channel for anything that follows it.
     async fn request<T: DeserializeOwned>(
         &self,
         request: Request,
     ) -> Result<(T, Channel<TcpStream>), CacheMiss> {
         let send = async {
-            let stream = within(CONNECT_TIMEOUT, TcpStream::connect((&*self.0.host, self.0.port))).await?;
+            let Ticket { host, port, .. } = &self.0;
+            let stream = within(CONNECT_TIMEOUT, TcpStream::connect((host.as_str(), *port))).await?;
             stream.set_nodelay(true)?;
             let mut channel = Channel::open(stream, &self.0).await?;
             channel.send(&request).await?;
             Ok(channel)
         };
         let mut channel = send.await.map_err(|error| self.unreachable(error))?;
-        Ok((self.result(&mut channel).await?, channel))
+
+        let result = self.result(&mut channel).await?;
+        Ok((result, channel))
     }
 
+    /// Skips heartbeats until the result arrives.
     async fn result<T: DeserializeOwned>(&self, channel: &mut Channel<TcpStream>) -> Result<T, CacheMiss> {
         loop {
             let reply = channel.receive(MAX_MESSAGE_BYTES).await;
@@ -64,7 +69,8 @@ impl CacheClient {
 #[async_trait]
 impl UpstreamCache for CacheClient {
     async fn versions(&self, query: &ProviderQuery) -> Result<Vec<String>, CacheMiss> {
-        Ok(self.request(Request::Versions(query.clone())).await?.0)
+        let (versions, _) = self.request(Request::Versions(query.clone())).await?;
+        Ok(versions)
     }
 
     async fn package(
@@ -72,25 +78,28 @@ impl UpstreamCache for CacheClient {
         query: &PackageQuery,
     ) -> Result<(PackageManifest, Box<dyn Read + Send>), CacheMiss> {
         let (manifest, channel) = self.request(Request::Package(query.clone())).await?;
+
+        // The installer reads the files with blocking calls.
         let content = channel.stream.into_std().and_then(|stream| {
             stream.set_nonblocking(false)?;
             stream.set_read_timeout(Some(IDLE_TIMEOUT))?;
             Ok(stream)
         });
-        Ok((
-            manifest,
-            Box::new(content.map_err(|error| self.unreachable(error))?),
-        ))
+        let content = content.map_err(|error| self.unreachable(error))?;
+        Ok((manifest, Box::new(content)))
     }
 }
 
 #[async_trait]
 impl UpstreamSchemas for CacheClient {
     async fn get(&self, digest: &str) -> Option<Vec<u8>> {
-        let result = self.request::<ByteBuf>(Request::Schema(digest.to_owned())).await;
-        let result =
-            result.inspect_err(|miss| tracing::info!(?miss, "the provider cache supplied no schema"));
-        Some(result.ok()?.0.into_vec())
+        match self.request::<ByteBuf>(Request::Schema(digest.to_owned())).await {
+            Ok((packed, _)) => Some(packed.into_vec()),
+            Err(miss) => {
+                tracing::info!(?miss, "the provider cache supplied no schema");
+                None
+            }
+        }
     }
 
     async fn put(&self, digest: &str, packed: &[u8]) {

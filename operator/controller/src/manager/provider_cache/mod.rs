@@ -1,6 +1,7 @@
 //! The endpoint from which Jobs receive the operator's providers and schemas, and its client.
 //!
-//! A connection carries one request. The Job sends the claims of its ticket, and from then on every message has a MAC
+//! A Job's Secret has a *ticket*, which consists of *claims* about the run and a key that the operator derives from them.
+//! A connection carries one request. The Job sends the claims, and from then on every message has a MAC
 //! under the ticket's key. A package's files follow its manifest as raw bytes, which the Job verifies.
 //!
 //! The protocol is not HTTP or TLS, so that the kernel can send a gigabyte from the page cache without the operator
@@ -39,6 +40,7 @@ pub(super) async fn start(
         args.jobs != JobMode::Disabled,
         "--job-provider-cache-address needs Jobs; set --jobs"
     );
+
     let listener = listen(address)
         .await
         .with_context(|| format!("failed to listen on {address}; check --job-provider-cache-address"))?;
@@ -56,10 +58,10 @@ pub(super) async fn start(
         schemas: settings.schemas.clone(),
         slots: Default::default(),
     };
-    Ok(Some((
-        tickets,
-        JoinSet::from_iter([Arc::new(server).serve(listener)]),
-    )))
+
+    let mut task = JoinSet::new();
+    task.spawn(Arc::new(server).serve(listener));
+    Ok(Some((tickets, task)))
 }
 
 #[cfg(test)]

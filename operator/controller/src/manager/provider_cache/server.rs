@@ -60,7 +60,7 @@ pub(super) struct CacheServer {
 /// Limits the active requests.
 pub(super) struct Slots {
     all: Semaphore,
-    /// Each connection holds one reference.
+    /// The slots of each namespace. Each connection holds one reference, so the reference count is the number of connections.
     namespaces: Mutex<BTreeMap<String, Weak<Semaphore>>>,
 }
 
@@ -78,6 +78,7 @@ impl Slots {
     fn of_namespace(&self, namespace: &str) -> Option<Arc<Semaphore>> {
         let mut namespaces = self.namespaces.lock();
         namespaces.retain(|_, slots| slots.strong_count() > 0);
+
         let slots = namespaces.get(namespace).and_then(Weak::upgrade);
         let slots = slots.unwrap_or_else(|| Arc::new(Semaphore::new(MAX_ACTIVE_PER_NAMESPACE)));
         namespaces.insert(namespace.to_owned(), Arc::downgrade(&slots));
@@ -90,7 +91,9 @@ impl CacheServer {
         let mut handshakes = JoinSet::<io::Result<(Connection, Claims, Request)>>::new();
         let mut oldest_first = VecDeque::<AbortHandle>::new();
         let mut connections = JoinSet::<()>::new();
+
         loop {
+            // Only a new connection leaves this `select!`. The other branches collect finished tasks.
             let accepted = tokio::select! {
                 Some(_) = connections.join_next() => continue,
                 Some(handshake) = handshakes.join_next() => {
@@ -106,6 +109,7 @@ impl CacheServer {
                 }
                 accepted = listener.accept(), if connections.len() < MAX_CONNECTIONS => accepted,
             };
+
             match accepted {
                 Ok((stream, peer)) => {
                     oldest_first.retain(|handshake| !handshake.is_finished());
@@ -114,6 +118,7 @@ impl CacheServer {
                     {
                         oldest.abort();
                     }
+
                     let server = self.clone();
                     oldest_first.push_back(handshakes.spawn(async move {
                         server.authenticate(stream).await.inspect_err(|error| {
@@ -139,6 +144,7 @@ impl CacheServer {
             let miss = CacheMiss::Unreachable("this namespace has too many requests in progress".to_owned());
             return reply::<()>(&mut channel, Err(miss)).await;
         };
+
         match with_heartbeat(&mut channel, self.admit(&claims, &slots)).await? {
             Ok(_permits) => self.answer(channel, claims, request).await,
             Err(miss) => reply::<()>(&mut channel, Err(miss)).await,
@@ -156,6 +162,7 @@ impl CacheServer {
             slots.acquire().await.map_err(closed)?,
             self.slots.all.acquire().await.map_err(closed)?,
         ];
+
         let api = Api::<Secret>::namespaced(self.client.clone(), &claims.namespace);
         let secret = api.get_opt(&claims.secret_name).await.map_err(|error| {
             CacheMiss::Unreachable(format!(
@@ -172,7 +179,9 @@ impl CacheServer {
 
     async fn answer(&self, mut channel: Connection, claims: Claims, request: Request) -> io::Result<()> {
         let is_allowed = |provider: &Provider| self.allowed.allows(provider);
-        let (schemas, scope) = (self.schemas.clone(), claims.schema_scope);
+        let schemas = self.schemas.clone();
+        let scope = claims.schema_scope;
+
         match request {
             Request::Versions(query) => {
                 let versions = self.installer.export_versions(&query, is_allowed);
@@ -185,6 +194,7 @@ impl CacheServer {
                 let package = with_heartbeat(&mut channel, package).await?;
                 let manifest = package.as_ref().map(ExportedPackage::manifest);
                 reply(&mut channel, manifest.map_err(CacheMiss::clone)).await?;
+
                 let Ok(package) = package else { return Ok(()) };
                 send_files(channel.stream, package.files()).await?;
                 tracing::debug!(namespace = claims.namespace, "sent a provider to a Job");

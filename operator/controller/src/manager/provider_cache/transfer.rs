@@ -28,6 +28,7 @@ pub(super) async fn send_files(stream: tokio::net::TcpStream, files: Vec<(PathBu
     stream.set_nonblocking(false)?;
     stream.set_write_timeout(Some(IDLE_TIMEOUT))?;
     let _interrupter = Interrupter(stream.try_clone()?);
+
     // Reading a file that is not in the page cache blocks.
     let sending = tokio::task::spawn_blocking(move || {
         for (path, mut remaining) in files {
@@ -49,7 +50,10 @@ pub(super) async fn send_files(stream: tokio::net::TcpStream, files: Vec<(PathBu
 /// Sends up to `limit` bytes. For a socket, `io::copy` would copy them through this process.
 #[cfg(target_os = "linux")]
 fn send_part(stream: &TcpStream, file: &File, limit: u64) -> io::Result<u64> {
-    Ok(rustix::fs::sendfile(stream, file, None, limit.min(1 << 30) as usize)? as u64)
+    const MAX_BYTES_PER_CALL: u64 = 1 << 30;
+
+    let sent = rustix::fs::sendfile(stream, file, None, limit.min(MAX_BYTES_PER_CALL) as usize)?;
+    Ok(sent as u64)
 }
 
 #[cfg(not(target_os = "linux"))]

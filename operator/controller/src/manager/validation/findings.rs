@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{Approval, PlanPolicy, PlanPolicyStatus, Reason, ValidationStatus, escape_line};
+use ashlar_api::{
+    Approval, PlanPolicy, PlanPolicySpec, PlanPolicyStatus, Reason, ValidationStatus, escape_line,
+};
 use ashlar_controller_model::{message::truncate, time::status_time, warnings};
 use ashlar_controller_reconciler::cluster::events::Notice;
 use ashlar_policy::{NameKind, Rules, covers, selector_warnings, validate};
@@ -62,6 +64,7 @@ impl Findings {
             ),
             (None, None) => ("True", Reason::Valid, checked.to_owned()),
         };
+
         let unchanged = old.and_then(ready).filter(|ready| ready.status == status);
         let condition = Condition {
             type_: READY.to_owned(),
@@ -95,42 +98,23 @@ pub(super) fn policy_status(
     new_matches: Option<&BTreeMap<String, i64>>,
     now: Timestamp,
 ) -> PlanPolicyStatus {
-    let (spec, old) = (&policy.spec, policy.status.as_ref());
+    let spec = &policy.spec;
+    let old = policy.status.as_ref();
+
     let mut findings = Findings::of_selector(spec.namespace_selector.as_ref(), namespaces);
-    let mistakes = validate(spec).join("; ");
-    if !mistakes.is_empty() {
-        let message = format!("The policy is invalid, and can block plans: {mistakes}.");
-        findings.error = Some((Reason::InvalidConfiguration, message));
-    } else if checks == Checks::Disabled
-        && let Some(rule) = spec.rules.iter().find(|rule| rule.check.is_some())
-    {
-        let message = format!(
-            "Rule {:?} has a check, but checks are disabled. It is always inconclusive, and can block plans. Set \
-             checks.namespace in the chart.",
-            rule.name
-        );
-        findings.error = Some((Reason::InvalidConfiguration, message));
+    findings.error = policy_error(spec, checks).map(|message| (Reason::InvalidConfiguration, message));
+    findings.warnings.extend(rule_warnings(spec, namespaces));
+
+    let mut matches = BTreeMap::new();
+    for rule in &spec.rules {
+        let recorded = old.and_then(|old| old.matches.get(&rule.name)).unwrap_or(&0);
+        let added = new_matches.and_then(|new| new.get(&rule.name)).unwrap_or(&0);
+        matches.insert(rule.name.clone(), recorded.saturating_add(*added));
     }
-    let rules = Rules::new([("", spec)], &Approval::default());
-    let names = rules.check_names(|name| {
-        let is_named = |labels: &Labels| labels.get(NAME_LABEL).is_some_and(|own| own == name.text);
-        (name.kind == NameKind::Namespace && !namespaces.iter().any(is_named))
-            .then(|| format!("there is no namespace {:?}", name.text))
-    });
-    let texts = rules.warnings().into_iter().chain(names);
-    findings.warnings.extend(texts.map(|text| text + "."));
 
     let covered = namespaces
         .iter()
         .filter(|labels| covers(spec, labels) == Ok(true));
-    let sources = [old.map(|old| &old.matches), new_matches];
-    let matches = spec.rules.iter().map(|rule| {
-        let counts = sources
-            .iter()
-            .flatten()
-            .filter_map(|counts| counts.get(&rule.name));
-        (rule.name.clone(), counts.copied().fold(0, i64::saturating_add))
-    });
     PlanPolicyStatus {
         validation: findings.into_status_with(
             VALID_POLICY,
@@ -139,14 +123,47 @@ pub(super) fn policy_status(
             now,
         ),
         covered_namespaces: covered.count().try_into().unwrap_or(i64::MAX),
-        matches: matches.collect(),
+        matches,
     }
+}
+
+/// Why a policy is not ready.
+fn policy_error(spec: &PlanPolicySpec, checks: Checks) -> Option<String> {
+    let mistakes = validate(spec).join("; ");
+    if !mistakes.is_empty() {
+        return Some(format!("The policy is invalid, and can block plans: {mistakes}."));
+    }
+    if checks == Checks::Possible {
+        return None;
+    }
+
+    let rule = spec.rules.iter().find(|rule| rule.check.is_some())?;
+    Some(format!(
+        "Rule {:?} has a check, but checks are disabled. It is always inconclusive, and can block plans. Set \
+         checks.namespace in the chart.",
+        rule.name
+    ))
+}
+
+/// The probable mistakes in a policy's expressions, including comparisons with a namespace that does not exist.
+fn rule_warnings(spec: &PlanPolicySpec, namespaces: &[Labels]) -> Vec<String> {
+    let rules = Rules::new([("", spec)], &Approval::default());
+    let unknown_namespaces = rules.check_names(|name| {
+        let is_named = |labels: &Labels| labels.get(NAME_LABEL).is_some_and(|own| own == name.text);
+        let is_unknown = name.kind == NameKind::Namespace && !namespaces.iter().any(is_named);
+        is_unknown.then(|| format!("there is no namespace {:?}", name.text))
+    });
+
+    let texts = rules.warnings().into_iter().chain(unknown_namespaces);
+    texts.map(|text| text + ".").collect()
 }
 
 /// The event for a new error, a new warning, or the end of all problems.
 pub(super) fn notice(old: Option<&ValidationStatus>, new: &ValidationStatus) -> Option<Notice> {
-    let (before, current) = (old.and_then(ready), ready(new)?);
+    let before = old.and_then(ready);
+    let current = ready(new)?;
     let reason = Reason::parse(&current.reason)?;
+
     let is_changed = before.is_none_or(|before| before.message != current.message);
     if current.status == "False" && is_changed {
         return Some(Notice::warning(reason, &current.message));
@@ -154,6 +171,7 @@ pub(super) fn notice(old: Option<&ValidationStatus>, new: &ValidationStatus) -> 
     if reason == Reason::Valid && before.is_some_and(|before| before.reason != current.reason) {
         return Some(Notice::normal(reason, &current.message));
     }
+
     let reported = old.map(|old| &old.warnings[..]).unwrap_or_default();
     warnings::added(reported, &new.warnings).map(|message| Notice::warning(Reason::SpecWarning, message))
 }

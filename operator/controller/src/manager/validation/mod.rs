@@ -42,6 +42,10 @@ const TICK: Duration = Duration::from_millis(500);
 const RETRY: Duration = Duration::from_secs(10);
 /// The retry delay if a permission or a CRD is missing.
 const SLOW_RETRY: Duration = Duration::from_secs(600);
+/// Stands for the namespace of ClusterProviderConfigs, in the index of the objects that configurations refer to.
+const CLUSTER_SCOPED: &str = "";
+/// That index has one entry for all configurations of a namespace.
+const ALL_CONFIGS: &str = "";
 
 pub(super) struct Validator {
     pub(super) context: Arc<Context>,
@@ -52,26 +56,30 @@ pub(super) struct Validator {
 impl Validator {
     /// Runs until it is dropped.
     pub(super) async fn run(self) {
-        let (queue, mut has_warned) = (&self.context.validation, false);
+        let queue = &self.context.validation;
+        let mut has_warned = false;
         loop {
             tokio::time::sleep(TICK).await;
             for task in queue.take_due(Instant::now()) {
                 let Err(error) = self.handle(&task).await else {
                     continue;
                 };
+
                 let code = match &error {
                     kube::Error::Api(status) => status.code,
                     _ => 0,
                 };
                 let error = api_error(&error);
                 tracing::debug!(?task, error, "failed to update a status; retrying");
-                if matches!(code, 403 | 404) && !std::mem::replace(&mut has_warned, true) {
+                if matches!(code, 403 | 404) && !has_warned {
+                    has_warned = true;
                     tracing::info!(
                         ?task,
                         error,
                         "cannot write a status; check that the CRDs and RBAC rules are current"
                     );
                 }
+
                 let delay = match code {
                     409 => Duration::ZERO,
                     403 | 404 => SLOW_RETRY,
@@ -108,6 +116,7 @@ impl Validator {
         if policies.is_empty() {
             return Ok(());
         }
+
         let namespaces = self.namespaces().await?;
         for mut policy in policies {
             let name = policy.name_any();
@@ -119,6 +128,7 @@ impl Validator {
                 matches.get(&name),
                 ashlar_clock::now(),
             );
+
             let old = policy.status.replace(new.clone());
             if old.as_ref() != Some(&new) {
                 let old = old.map(|old| old.validation);
@@ -132,11 +142,11 @@ impl Validator {
     /// A policy that covers only the namespaces of other installations does not need checks in this one.
     fn checks(&self, policy: &PlanPolicy, namespaces: &[Labels]) -> Checks {
         let applies = |labels: &Labels| self.watches(labels) && covers(&policy.spec, labels) == Ok(true);
-        match self.checks_namespace.is_none()
-            && (self.scopes.contains(&None) || namespaces.iter().any(applies))
-        {
-            true => Checks::Disabled,
-            false => Checks::Possible,
+        let is_used_here = self.scopes.contains(&None) || namespaces.iter().any(applies);
+        if is_used_here && self.checks_namespace.is_none() {
+            Checks::Disabled
+        } else {
+            Checks::Possible
         }
     }
 
@@ -144,7 +154,8 @@ impl Validator {
         self.context
             .validation
             .references
-            .set(namespace, "", BTreeSet::new());
+            .set(namespace, ALL_CONFIGS, BTreeSet::new());
+
         for config in custom::list::<ProviderConfig>(&self.context.cached_client, Some(namespace)).await? {
             let findings = Findings {
                 error: self.config_error(&config.spec, namespace, namespace).await?,
@@ -158,21 +169,29 @@ impl Validator {
     /// Validates ClusterProviderConfigs. Their references resolve differently in each installation, so only an
     /// installation that can use a configuration checks them.
     async fn cluster_configs(&self) -> kube::Result<()> {
-        self.context.validation.references.set("", "", BTreeSet::new());
+        self.context
+            .validation
+            .references
+            .set(CLUSTER_SCOPED, ALL_CONFIGS, BTreeSet::new());
         let configs: Vec<ClusterProviderConfig> = custom::list(&self.context.cached_client, None).await?;
         if configs.is_empty() {
             return Ok(());
         }
+
         let namespaces = self.namespaces().await?;
         for config in configs {
             let selector = &config.spec.namespace_selector;
             let mut findings = Findings::of_selector(Some(selector), &namespaces);
+
             let mut selected = namespaces.clone();
             selected.retain(|labels| selects(selector, labels) == Ok(true));
             if selected.iter().any(|labels| self.watches(labels)) {
                 let namespace = &self.context.options.operator_namespace;
-                findings.error = self.config_error(&config.spec.config, namespace, "").await?;
+                findings.error = self
+                    .config_error(&config.spec.config, namespace, CLUSTER_SCOPED)
+                    .await?;
             } else if !selected.is_empty() {
+                // Another installation reports on this configuration.
                 continue;
             }
             self.report(config, |config| &mut config.status, findings).await?;
@@ -180,7 +199,7 @@ impl Validator {
         Ok(())
     }
 
-    /// Reads the referenced objects in `namespace`, and registers `reader` for their changes.
+    /// Reads the referenced objects in `namespace`. A change to one of them validates the configurations of the namespace `reader`.
     async fn config_error(
         &self,
         spec: &ProviderConfigSpec,
@@ -193,7 +212,13 @@ impl Validator {
                 RESERVED_NAMESPACE.to_owned(),
             )));
         }
-        let watch = |object: ObjectKey| self.context.validation.references.add(reader, "", object);
+
+        let watch = |object: ObjectKey| {
+            self.context
+                .validation
+                .references
+                .add(reader, ALL_CONFIGS, object)
+        };
         match provider_configs::check(&self.context.cached_client, namespace, spec, &watch).await {
             Ok(problem) => Ok(problem.map(|error| (error.reason(), error.to_string()))),
             Err(error) if error.is_forbidden() => Ok(Some((Reason::Unreadable, error.to_string()))),
@@ -216,6 +241,7 @@ impl Validator {
         if operations.is_empty() {
             return Ok(());
         }
+
         let Some(problem) = self.not_found_message(namespace, workspace).await? else {
             return Ok(());
         };
@@ -231,6 +257,7 @@ impl Validator {
         let Some(problem) = self.not_found_message(namespace, workspace).await? else {
             return Ok(());
         };
+
         for approval in custom::list::<PlanApproval>(&self.context.cached_client, Some(namespace)).await? {
             // A labeled PlanApproval is about to be deleted with its Workspace.
             if approval.spec.workspace == workspace && !approval.labels().contains_key(WORKSPACE_LABEL) {
@@ -274,6 +301,7 @@ impl Validator {
         Ok(list.iter().map(|namespace| namespace.labels().clone()).collect())
     }
 
+    /// Whether this installation serves the namespace with these labels.
     fn watches(&self, namespace: &Labels) -> bool {
         let name = namespace.get(NAME_LABEL);
         self.scopes
@@ -296,6 +324,7 @@ impl Validator {
         if old.as_ref() == Some(&new) {
             return Ok(());
         }
+
         *status(&mut object) = Some(new.clone());
         self.write(object, old.as_ref(), &new).await
     }
