@@ -11,6 +11,9 @@ use crate::{
     ui::{AlreadyReported, Printer},
 };
 
+/// The exit status of a shell for a program that cannot be executed.
+const CANNOT_EXECUTE: u8 = 126;
+
 /// Runs a command. The first argument is the program name. Call this before the process starts any thread.
 pub fn main(arguments: Vec<OsString>) -> ExitCode {
     if arguments
@@ -19,53 +22,29 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
     {
         return plugin::start(arguments);
     }
+
     // This must precede the first thread, because the process sandboxes itself and then executes a provider.
     if arguments.get(1).is_some_and(|word| word == "launch") {
         let error = ashlar_provider::launch::run(arguments.into_iter().skip(2));
-        Printer::new(true).error(&format!("{:#}", anyhow::Error::new(error)));
-        return ExitCode::from(126);
+        Printer::plain().error(&format!("{:#}", anyhow::Error::new(error)));
+        return ExitCode::from(CANNOT_EXECUTE);
     }
-    let command = Cli::command();
-    let words = match prepare_arguments(arguments, &command) {
-        Ok(words) => words,
-        Err(reason) => {
-            Printer::new(true).error(&reason);
-            return ExitCode::FAILURE;
-        }
-    };
-    let matches = command.try_get_matches_from(words);
-    let cli = match matches.and_then(|mut matches| Cli::from_arg_matches_mut(&mut matches)) {
+
+    let cli = match parse(arguments) {
         Ok(cli) => cli,
-        // Clap would exit with status 2, which means that a plan has changes.
-        Err(error) => {
-            // Scripts look for Terraform's capitalized prefix.
-            if let Some(message) = error.to_string().strip_prefix("error: ") {
-                Printer::new(true).error(message.trim_end());
-                return ExitCode::FAILURE;
-            }
-            let failed = error.use_stderr();
-            return match error.print() {
-                Ok(()) if !failed => ExitCode::SUCCESS,
-                _ => ExitCode::FAILURE,
-            };
-        }
+        Err(code) => return code,
     };
     if matches!(cli.command, Command::Run(_)) {
         ashlar_heap::configure();
     }
     log::init(&cli.command);
-    let env_no_color = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
-    let mut printer = Printer::new(cli.no_color || env_no_color);
-    if cli.compact_warnings {
-        printer = printer.compact();
-    }
-    if cli.command.is_json() {
-        printer = Printer::start_json();
-    }
+
+    let printer = printer_for(&cli);
     let role = match cli.command {
         Command::Run(_) | Command::Job(_) => Role::Operator,
         _ => Role::Command,
     };
+
     match runtime::block_on(role, printer, commands::run(cli.command, &printer)).flatten() {
         Ok(code) => code,
         Err(error) if error.is::<AlreadyReported>() => ExitCode::FAILURE,
@@ -73,6 +52,47 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
             printer.error(&format!("{error:#}"));
             ExitCode::FAILURE
         }
+    }
+}
+
+/// If there is no command to run, prints the help or the error and returns the exit status.
+fn parse(arguments: Vec<OsString>) -> Result<Cli, ExitCode> {
+    let command = Cli::command();
+    let words = prepare_arguments(arguments, &command).map_err(|reason| {
+        Printer::plain().error(&reason);
+        ExitCode::FAILURE
+    })?;
+
+    let matches = command.try_get_matches_from(words);
+    let cli = matches.and_then(|mut matches| Cli::from_arg_matches_mut(&mut matches));
+    cli.map_err(|error| print_usage(&error))
+}
+
+/// Prints a usage error, the help or the version. Clap would exit with status 2, which means that a plan has changes.
+fn print_usage(error: &clap::Error) -> ExitCode {
+    // Scripts look for Terraform's capitalized prefix.
+    if let Some(message) = error.to_string().strip_prefix("error: ") {
+        Printer::plain().error(message.trim_end());
+        return ExitCode::FAILURE;
+    }
+
+    match error.print() {
+        Ok(()) if !error.use_stderr() => ExitCode::SUCCESS,
+        _ => ExitCode::FAILURE,
+    }
+}
+
+fn printer_for(cli: &Cli) -> Printer {
+    if cli.command.is_json() {
+        return Printer::start_json();
+    }
+
+    let env_no_color = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+    let printer = Printer::new(cli.no_color || env_no_color);
+    if cli.compact_warnings {
+        printer.compact()
+    } else {
+        printer
     }
 }
 

@@ -13,11 +13,13 @@ pub(crate) fn init(command: &Command) {
         Command::ServeConsole(_) => ("info", LogFormat::Json),
         _ => ("off", LogFormat::Text),
     };
+
     let mut filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(default_level));
     // The Kubernetes client logs responses that it cannot decode, and they can contain Secret data.
     if let Ok(directive) = "kube_client::client=off".parse() {
         filter = filter.add_directive(directive);
     }
+
     let subscriber = tracing_subscriber::fmt()
         .with_env_filter(filter)
         .with_ansi(std::io::stderr().is_terminal())

@@ -9,6 +9,9 @@
 //!
 //! A panic hook handles the first case. A watchdog occupies one thread of the pool, which rules out the second case, and
 //! handles the third. Both exit without unwinding, so the state is recovered from its journal as after a crash.
+//!
+//! Every front end runs under this module, so that no process hangs or panics for lack of a thread. Other threads come from
+//! `thread::Builder`, and its error is handled.
 
 use std::{
     fmt::Display,
@@ -81,6 +84,7 @@ pub(crate) fn block_on<T>(
         .enable_all()
         .build()
         .context("Failed to start the async runtime")?;
+
     // During a panic, this sender is dropped before the runtime, which waits for the watchdog.
     let (running, stopped) = mpsc::channel::<()>();
     runtime.spawn_blocking(move || {
@@ -88,6 +92,7 @@ pub(crate) fn block_on<T>(
             exit_without_thread(printer, error);
         }
     });
+
     let output = runtime.block_on(command);
     drop(running);
     runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
@@ -120,10 +125,12 @@ fn watch_blocking_pool(stopped: &Receiver<()>, max_failed_probes: u32) -> io::Re
         if stopped.recv_timeout(PROBE_INTERVAL) != Err(RecvTimeoutError::Timeout) {
             return Ok(());
         }
+
         if has_run.swap(false, Ordering::Relaxed) {
             failed_probes = 0;
             continue;
         }
+
         match thread::Builder::new()
             .stack_size(ashlar_runner::THREAD_STACK)
             .spawn(|| ())

@@ -59,6 +59,7 @@ impl StateLocation {
         let (Some(namespace), Some(suffix)) = (&selector.namespace, &selector.suffix) else {
             return Ok(None);
         };
+
         let slot = Slot::new(namespace, &selector.workspace, suffix, Default::default())
             .map_err(printer.reporter())?;
         let config = kube::Config::infer()
@@ -114,6 +115,7 @@ impl LockedState {
             after.lineage = new_lineage();
         }
         after.serial = before.serial + 1;
+
         self.save_as_is(&after).await
     }
 
@@ -166,9 +168,11 @@ async fn open_in_cluster(
         tokio::time::sleep(SLOW_LOCK).await;
         printer.note("Waiting for the state lock. Taking over an expired lock takes 20 seconds.");
     });
+
     let info = LockInfo::here(operation).expiring();
     let attempt = acquire_for_cli(client, slot, info, defer_interrupt(printer)).await;
     notice.abort();
+
     let lock = match attempt? {
         LockAttempt::Held(lock) => lock,
         LockAttempt::Busy(holder) => {
@@ -180,6 +184,7 @@ async fn open_in_cluster(
             return Err(Diag::error("Error acquiring the state lock", detail).into());
         }
     };
+
     match KubeStore::open(client, &lock, None).await {
         Ok((store, recovered)) => Ok((LockedState::Cluster(Box::new(store), lock), recovered)),
         Err(mut diags) => {
@@ -198,6 +203,7 @@ pub(crate) async fn update<T>(
 ) -> anyhow::Result<T> {
     let location = StateLocation::resolve_writable(selector, printer).await?;
     let (locked, recovered) = LockedState::open(location, operation, printer).await?;
+
     let mut state = recovered.state.clone();
     let report = printer.reporter();
     let result = match edit(&mut state) {
@@ -208,6 +214,7 @@ pub(crate) async fn update<T>(
             .map_err(report),
         Err(error) => Err(error),
     };
+
     locked.close().await.map_err(report)?;
     result
 }
@@ -234,8 +241,10 @@ pub(crate) async fn pull(selector: &StateArgs, printer: &Printer) -> anyhow::Res
         StateLocation::File(file, _) => FileStore::pull(file).await,
         StateLocation::Cluster(client, slot) => ashlar_store::kube::pull(&client, &slot).await,
     };
+
     let pulled = pulled.map_err(printer.reporter())?;
     printer.diags(&pulled.recovered.warnings, &Sources::new());
+
     if pulled.bytes.as_ref().is_none_or(Vec::is_empty) {
         let options = match selector.namespace {
             Some(_) => "--namespace, --suffix and the Terraform workspace",

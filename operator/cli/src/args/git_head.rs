@@ -15,10 +15,12 @@ pub(crate) struct Head {
 
 /// Returns `None` if `root` is not the top of a checkout, has no commit, or stores its references in a reftable.
 pub(crate) fn read(root: &Path) -> Option<Head> {
+    // In a linked work tree, `.git` is a file that names the real directory.
     let git = match text(&root.join(".git")) {
         Some(link) => root.join(link.strip_prefix("gitdir: ")?),
         None => root.join(".git"),
     };
+
     let mut inputs = vec![git.join("HEAD")];
     let mut commit = text(&git.join("HEAD"))?;
     if let Some(branch) = commit.strip_prefix("ref: ") {

@@ -58,6 +58,7 @@ pub(crate) fn not_unicode(name: &str) -> String {
 pub(crate) fn normalize_flags(words: Vec<OsString>, cli: &clap::Command) -> Result<Vec<OsString>, String> {
     let mut command = cli;
     let mut global_args: Vec<&Arg> = Vec::new();
+    // The name of the flag at each index, and for each name, the index and value of its last occurrence.
     let mut flag_names = BTreeMap::new();
     let mut last_occurrence = BTreeMap::new();
     for (index, word) in words.iter().enumerate().skip(1) {
@@ -72,6 +73,7 @@ pub(crate) fn normalize_flags(words: Vec<OsString>, cli: &clap::Command) -> Resu
             }
             continue;
         };
+
         let (name, value) = match flag.split_once('=') {
             Some((name, value)) => (name, Some(value)),
             None => (flag, None),
@@ -88,17 +90,25 @@ pub(crate) fn normalize_flags(words: Vec<OsString>, cli: &clap::Command) -> Resu
         {
             continue;
         }
+
         let is_set = value
             .map_or(Ok(true), parse_bool)
             .map_err(|reason| format!("Invalid option {text}: {reason}."))?;
         flag_names.insert(index, name.to_owned());
         last_occurrence.insert(name.to_owned(), (index, is_set));
     }
-    let normalize = |(index, word): (usize, OsString)| match flag_names.get(&index) {
-        None => Some(word),
-        Some(name) => (last_occurrence.get(name) == Some(&(index, true))).then(|| format!("--{name}").into()),
-    };
-    Ok(words.into_iter().enumerate().filter_map(normalize).collect())
+
+    let mut normalized = Vec::new();
+    for (index, word) in words.into_iter().enumerate() {
+        match flag_names.get(&index) {
+            None => normalized.push(word),
+            Some(name) if last_occurrence.get(name) == Some(&(index, true)) => {
+                normalized.push(format!("--{name}").into())
+            }
+            Some(_) => {}
+        }
+    }
+    Ok(normalized)
 }
 
 /// Removes a `-chdir=DIR` that precedes the command, and returns the directory.
@@ -113,6 +123,7 @@ fn take_chdir(words: &mut Vec<OsString>) -> Result<Option<PathBuf>, String> {
         let (name, dir) = option.split_once('=').unwrap_or((option, ""));
         (name == "chdir").then_some((index, dir))
     });
+
     match found {
         None => Ok(None),
         Some((_, "")) => Err("-chdir requires an equals sign and a directory: -chdir=DIR.".to_owned()),
@@ -133,6 +144,7 @@ fn find_command(words: &[OsString]) -> Option<(usize, String)> {
     };
     let index = (1..words.len()).find(is_positional)?;
     let name = words.get(index)?.to_str()?;
+
     let subcommand = words.get(index + 1).and_then(|word| word.to_str());
     match subcommand.filter(|subcommand| GROUPS.contains(&name) && !subcommand.starts_with('-')) {
         Some(subcommand) => Some((index + 2, format!("{name} {subcommand}"))),

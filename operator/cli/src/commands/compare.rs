@@ -11,8 +11,10 @@ use ashlar_plan::{
 use ashlar_runner::schemas_of_plan;
 use serde_json::Value;
 
+use super::status;
 use crate::local::session::Session;
 
+const BYTE_ORDER_MARK: &str = "\u{feff}";
 const HOW_TO_CREATE: &str =
     "Create it with `terraform plan -out=tfplan` and `terraform show -json tfplan > plan.json`, in UTF-8.";
 
@@ -20,8 +22,10 @@ const HOW_TO_CREATE: &str =
 pub(super) fn read(path: &Path) -> anyhow::Result<Value> {
     let name = path.display();
     let bytes = std::fs::read(path).with_context(|| format!("Failed to read {name}"))?;
-    let plan: Value = serde_json::from_slice(bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes))
+    let json = bytes.strip_prefix(BYTE_ORDER_MARK.as_bytes()).unwrap_or(&bytes);
+    let plan: Value = serde_json::from_slice(json)
         .map_err(|error| anyhow::anyhow!("{name} is not a JSON plan: {error}. {HOW_TO_CREATE}"))?;
+
     let is_supported = plan["format_version"]
         .as_str()
         .is_some_and(|version| version.starts_with("0.") || version.starts_with("1."));
@@ -46,18 +50,20 @@ pub(super) async fn report(
     let (_, schemas) = loaded.map_err(session.printer.reporter())?;
     let mut differences = compare_plans(terraform, &plan_json(plan, &schemas));
     differences.retain(|difference| !difference.is_extra_masking);
+
     if differences.is_empty() {
         session
             .printer
             .result("\nAshlar would make the same changes as Terraform.\n");
         return Ok(ExitCode::SUCCESS);
     }
-    let lines = differences
+
+    let lines: String = differences
         .iter()
-        .map(|difference| format!("  {}\n", escape_line(&difference.to_string())));
+        .map(|difference| format!("  {}\n", escape_line(&difference.to_string())))
+        .collect();
     session.printer.result(&format!(
-        "\nThe plans differ:\n\n{}\nCheck that both used the same state, variables, options and provider versions.\n",
-        String::from_iter(lines)
-    ));
-    Ok(ExitCode::from(2))
+"\nThe plans differ:\n\n{lines}\nCheck that both used the same state, variables, options and provider versions.\n"
+));
+    Ok(status::has_differences())
 }

@@ -33,6 +33,7 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
     printer.check(&new_diags, &sources)?;
     let (workspace, recovered) = workspace::read_state(dir, args.root.backend_args, printer).await?;
     printer.diags(&recovered.warnings, &sources);
+
     let downloads = ModuleDownloads::open(dir, &args.download, printer)?;
     let request = EvaluateRequest {
         files: read_config_files(dir, "", args.language.dialect)?,
@@ -51,12 +52,14 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
     let Some(evaluation) = evaluation else {
         return Ok(ExitCode::FAILURE);
     };
+
     let (values, new_diags) = evaluation.values();
     let new_diags = redact_diags(new_diags, &evaluation.redact);
     printer.diags(&new_diags, &sources);
     if new_diags.has_errors() {
         printer.note("Some values are unknown because of the errors above.");
     }
+
     let scope = values.root().scope();
     let status = run_session(printer, |text| {
         evaluation.reset_budget();
@@ -64,13 +67,18 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
         let mut sources = sources.clone();
         let file = sources.add("<console-input>", text);
         let (expr, mut diags) = parse_expression(&sources, file);
-        let evaluated = (!diags.has_errors()).then(|| evaluate_for_console(&expr, &scope));
-        let (answer, new_diags) = evaluated.unwrap_or_default();
-        diags.extend(new_diags);
+        let mut answer = String::new();
+        if !diags.has_errors() {
+            let (value, new_diags) = evaluate_for_console(&expr, &scope);
+            answer = value;
+            diags.extend(new_diags);
+        }
+
         let diags = redact_diags(diags, &evaluation.redact);
         printer.diags(&diags, &sources);
         (!diags.has_errors()).then_some(answer)
     });
+
     evaluation.close().await;
     status
 }
@@ -79,11 +87,10 @@ pub(crate) async fn run(args: &ConsoleArgs, printer: &Printer) -> anyhow::Result
 fn run_session(printer: &Printer, evaluate: impl Fn(&str) -> Option<String>) -> anyhow::Result<ExitCode> {
     let editor = io::stdin().is_terminal().then(DefaultEditor::new).transpose();
     let mut editor = editor.context("Failed to initialize the terminal")?;
+    // As in Terraform, piped input prints only its last answer, and ends at the first error.
     let mut final_answer = editor.is_none().then(String::new);
-    while let Some(entry) = match &mut editor {
-        Some(editor) => typed_entry(editor, printer).context("Failed to read from the terminal")?,
-        None => piped_entry().context("Failed to read standard input")?,
-    } {
+
+    while let Some(entry) = next_entry(editor.as_mut(), printer)? {
         let answer = match entry.trim() {
             "exit" => return Ok(ExitCode::SUCCESS),
             "help" => Some(HELP.to_owned()),
@@ -92,6 +99,7 @@ fn run_session(printer: &Printer, evaluate: impl Fn(&str) -> Option<String>) -> 
             text if is_unfinished(text) && !is_unfinished(&entry) => evaluate(&entry),
             text => evaluate(text),
         };
+
         match (&editor, answer) {
             (Some(_), Some(answer)) => printer.result(&(answer + "\n")),
             (Some(_), None) => {}
@@ -99,10 +107,18 @@ fn run_session(printer: &Printer, evaluate: impl Fn(&str) -> Option<String>) -> 
             (None, answer) => final_answer = answer,
         }
     }
+
     if let Some(answer) = final_answer {
         printer.result(&(answer + "\n"));
     }
     Ok(ExitCode::SUCCESS)
+}
+
+fn next_entry(editor: Option<&mut DefaultEditor>, printer: &Printer) -> anyhow::Result<Option<String>> {
+    match editor {
+        Some(editor) => typed_entry(editor, printer).context("Failed to read from the terminal"),
+        None => piped_entry().context("Failed to read standard input"),
+    }
 }
 
 /// Appends lines to `entry` until it is complete or the lines end.

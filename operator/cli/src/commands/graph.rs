@@ -23,6 +23,7 @@ pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<(
             names.join(", ")
         );
     }
+
     let workdir = Workdir::open(&args.root, printer)?;
     let dir = &workdir.path;
     let mut sources = Sources::new();
@@ -31,15 +32,18 @@ pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<(
     let (workspace, recovered) = workspace::read_state(dir, backend_args, printer).await?;
     let downloads = ModuleDownloads::open(dir, &args.download, printer)?;
     let files = inputs::require_config(dir, args.language.dialect)?;
+
     // Only const variables affect the graph, because they can select modules and providers.
     let (mut root, _) = read_root(&files, args.language.dialect, &mut Sources::new());
     root.variables.retain(|_, variable| variable.constant);
-    let (mut constants, diags) = match root.variables.is_empty() {
-        true => Default::default(),
-        false => inputs::collect_variables(dir, &VariableArgs::default(), &mut sources)?,
+    let (mut constants, diags) = if root.variables.is_empty() {
+        Default::default()
+    } else {
+        inputs::collect_variables(dir, &VariableArgs::default(), &mut sources)?
     };
     printer.check(&diags, &sources)?;
     constants.retain(|name, _| root.variables.contains_key(name));
+
     let request = EvaluateRequest {
         files,
         inputs: constants,
@@ -54,6 +58,7 @@ pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<(
         evaluate_state_with(&workdir.settings, request, args.version.check(), &mut sources).await;
     downloads.save(evaluation.is_some())?;
     printer.diags(&diags, &sources);
+
     let evaluation = evaluation.ok_or(AlreadyReported)?;
     let graph = evaluation.graph(args.after.as_deref());
     evaluation.close().await;

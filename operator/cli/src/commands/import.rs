@@ -11,6 +11,7 @@ use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::source_text;
 use ashlar_port::{Record, RunStore, Subject};
 use ashlar_state::outcome_from_state;
+use ashlar_store::Recovered;
 use ashlar_value::Value;
 
 use crate::{
@@ -19,10 +20,10 @@ use crate::{
         backend::Scope,
         encryption::{self, Writes},
         inputs,
-        session::{PlanParams, Purpose, Session},
+        session::{PlanParams, PreparedPlan, Purpose, Session},
     },
     state_store,
-    ui::Printer,
+    ui::{AlreadyReported, Printer},
 };
 
 /// The file name of the generated `import` block in diagnostics.
@@ -38,9 +39,10 @@ fn options(args: &ImportArgs) -> anyhow::Result<PlanOptions> {
 
 fn undeclared_message(address: &ResourceInstance) -> String {
     let resource = &address.resource.resource;
-    let module = match address.resource.module.is_root() {
-        true => "the root module".to_owned(),
-        false => address.resource.module.to_string(),
+    let module = if address.resource.module.is_root() {
+        "the root module".to_owned()
+    } else {
+        address.resource.module.to_string()
     };
     format!(
         "Cannot import into {address}: it has no resource block.\n\nAdd one to {module}, then import again. \
@@ -54,6 +56,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     if address.resource.resource.mode != Mode::Managed {
         bail!("Cannot import into {address}: only managed resources can be imported.");
     }
+
     let session = Session::open(&args.run.root, Scope::BackendFiles, printer)?;
     inputs::require_config(&session.workdir.path, args.run.language.dialect)?;
     let report = printer.reporter();
@@ -66,56 +69,65 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
             ashlar_api::shell_word(&address.to_string())
         );
     }
-    // Quoting escapes any template sequences in the ID.
-    let id = source_text(&Value::string(&*args.id));
-    let block = format!("import {{\n  to = {address}\n  id = {id}\n}}\n");
-    let extra_files = vec![(GENERATED_FILE.into(), block.into())];
-    let options = options(args)?;
-    let params = PlanParams {
-        run: &args.run,
-        options: &options,
-        destroy: false,
-        generate: None,
-        extra_files,
-        last_begun: recovered.begun.as_deref(),
-        has_uncertain_changes: !recovered.uncertain.is_empty(),
-        purpose: Purpose::Import,
-    };
-    let result = session.plan(recovered.state.clone(), params).await?;
-    let mut kinds = result.diags.iter().filter_map(Diag::kind);
-    if kinds.any(|kind| kind == DiagKind::UndeclaredImportTarget) {
-        bail!("{}", undeclared_message(address));
-    }
-    // The user did not ask for targeting, so that warning would be confusing.
-    let diags = result
-        .diags
-        .iter()
-        .filter(|diag| diag.kind() != Some(DiagKind::TargetingInEffect));
-    let diags: Diags = diags.cloned().collect();
-    let Some(prepared) = result.prepared.filter(|_| !diags.has_errors()) else {
-        return Err(printer.report(&diags, &result.sources));
-    };
-    printer.diags(&diags, &result.sources);
+
+    let prepared = plan_import(&session, args, &recovered).await?;
     let refreshed = &prepared.plan.prior_state;
     let object = refreshed.current(address).cloned();
     let resource = refreshed.resources.get(&address.resource);
     let (Some(object), Some(resource)) = (object, resource) else {
         bail!("The provider returned no object for {address}. Check the import ID.");
     };
+
     let mut state = recovered.state;
     state.set(address, None, &resource.provider_of(&address.key), Some(object));
     if state.lineage.is_empty() {
         state.lineage = state_store::new_lineage();
     }
     state.serial += 1;
+
     // Recording an outcome resolves any uncertain change of this instance.
     let subject = Subject::Object(address.clone(), None);
     let record = Record::Outcome(outcome_from_state(&state, &subject).map_err(report)?);
     store.journal(vec![record]).await.map_err(report)?;
     let bytes = ashlar_state::write(&state, state_store::TERRAFORM_VERSION).map_err(report)?;
     store.save(bytes, 1).await.map_err(report)?;
+
     printer.result(&format!(
         "\nImport successful!\n\nThe object is now in the state and is managed as {address}.\n"
     ));
     Ok(())
+}
+
+/// Plans the import, and prints the diagnostics. Fails if one of them is an error.
+async fn plan_import(
+    session: &Session<'_>,
+    args: &ImportArgs,
+    recovered: &Recovered,
+) -> anyhow::Result<PreparedPlan> {
+    let address = &args.address;
+    // Quoting escapes any template sequences in the ID.
+    let id = source_text(&Value::string(&*args.id));
+    let block = format!("import {{\n  to = {address}\n  id = {id}\n}}\n");
+    let params = PlanParams {
+        run: &args.run,
+        options: &options(args)?,
+        destroy: false,
+        generate: None,
+        extra_files: vec![(GENERATED_FILE.into(), block.into())],
+        last_begun: recovered.begun.as_deref(),
+        has_uncertain_changes: !recovered.uncertain.is_empty(),
+        purpose: Purpose::Import,
+    };
+    let result = session.plan(recovered.state.clone(), params).await?;
+
+    let mut kinds = result.diags.iter().filter_map(Diag::kind);
+    if kinds.any(|kind| kind == DiagKind::UndeclaredImportTarget) {
+        bail!("{}", undeclared_message(address));
+    }
+
+    // The user did not ask for targeting, so that warning would be confusing.
+    let is_shown = |diag: &Diag| diag.kind() != Some(DiagKind::TargetingInEffect);
+    let diags: Diags = result.diags.into_iter().filter(is_shown).collect();
+    session.printer.check(&diags, &result.sources)?;
+    Ok(result.prepared.ok_or(AlreadyReported)?)
 }

@@ -13,6 +13,7 @@ mod query;
 mod show;
 mod sidecar;
 mod state;
+mod status;
 mod taint;
 pub(crate) mod unlock;
 mod unsupported;
@@ -22,16 +23,28 @@ mod workspace;
 
 use std::process::ExitCode;
 
-use crate::{args::Command, ui::Printer};
+use crate::{
+    args::{ApplyArgs, Command},
+    ui::Printer,
+};
 
 pub(crate) async fn run(command: Command, printer: &Printer) -> anyhow::Result<ExitCode> {
     match command {
         // These commands choose their exit status.
         Command::Plan(args) if args.preview.is_requested() => return preview::run(&args, printer).await,
         Command::Plan(args) => return plan::run(&args, printer).await,
-        Command::Apply(args) => return apply::run(&args, args.destroy, printer).await,
-        Command::Destroy(args) => return apply::run(&args, true, printer).await,
-        Command::Refresh(args) => return apply::run(&args.into_apply(), false, printer).await,
+        Command::Apply(args) => return apply::run(&args, printer).await,
+        Command::Destroy(args) => {
+            return apply::run(
+                &ApplyArgs {
+                    destroy: true,
+                    ..args
+                },
+                printer,
+            )
+            .await;
+        }
+        Command::Refresh(args) => return apply::run(&args.into_apply(), printer).await,
         Command::Console(args) => return console::run(&args, printer).await,
         Command::Query(args) => return query::run(&args, printer).await,
         Command::Validate(args) => return validate::run(&args, printer).await,

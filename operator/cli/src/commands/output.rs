@@ -5,6 +5,7 @@
 use anyhow::bail;
 use ashlar_eval::format_value;
 use ashlar_plan::text;
+use ashlar_state::State;
 use ashlar_value::{Type, Value, convert, json};
 use serde_json::{Map, Value as Json, json};
 
@@ -24,40 +25,50 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
         );
         return Ok(());
     }
-    let requested = match &args.name {
-        None => None,
-        Some(name) => match state.outputs.get(name.as_str()) {
-            Some(output) => Some((name, output)),
-            None => bail!(
-                "The state has no output named {name:?}. `ashlar output` lists the stored outputs, and \
-                 `ashlar apply` stores new ones."
-            ),
-        },
+
+    let Some(name) = &args.name else {
+        printer.result(&if args.json {
+            all_as_json(&state)?
+        } else {
+            all_as_text(&state)
+        });
+        return Ok(());
     };
-    match requested {
-        Some((name, output)) if args.raw => printer.result(&raw(name, &output.value)?),
-        Some((_, output)) if args.json => printer.result(&format!("{}\n", value_json(&output.value)?)),
-        Some((_, output)) => printer.result(&format!("{}\n", format_value(&output.value))),
-        None if args.json => {
-            let mut all = Map::new();
-            for (name, output) in &state.outputs {
-                let entry = json!({
-                    "sensitive": output.sensitive,
-                    "type": json::type_to_json(&output.value.ty()),
-                    "value": value_json(&output.value)?,
-                });
-                all.insert(name.to_string(), entry);
-            }
-            printer.result(&format!("{:#}\n", Json::Object(all)));
-        }
-        None => {
-            // Omit the "Outputs:" heading.
-            let all = text::outputs(&state, text::Style::Plain);
-            let lines = all.split_once("\n\n").map_or("", |(_, lines)| lines);
-            printer.result(lines);
-        }
-    }
+    let Some(output) = state.outputs.get(name.as_str()) else {
+        bail!(
+            "The state has no output named {name:?}. `ashlar output` lists the stored outputs, and \
+             `ashlar apply` stores new ones."
+        );
+    };
+
+    let text = if args.raw {
+        raw(name, &output.value)?
+    } else if args.json {
+        format!("{}\n", value_json(&output.value)?)
+    } else {
+        format!("{}\n", format_value(&output.value))
+    };
+    printer.result(&text);
     Ok(())
+}
+
+fn all_as_json(state: &State) -> anyhow::Result<String> {
+    let mut all = Map::new();
+    for (name, output) in &state.outputs {
+        let entry = json!({
+            "sensitive": output.sensitive,
+            "type": json::type_to_json(&output.value.ty()),
+            "value": value_json(&output.value)?,
+        });
+        all.insert(name.to_string(), entry);
+    }
+    Ok(format!("{:#}\n", Json::Object(all)))
+}
+
+/// Omits the "Outputs:" heading.
+fn all_as_text(state: &State) -> String {
+    let all = text::outputs(state, text::Style::Plain);
+    all.split_once("\n\n").map_or("", |(_, lines)| lines).to_owned()
 }
 
 /// Formats a primitive value without quotes or a trailing newline.

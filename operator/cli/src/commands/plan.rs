@@ -1,11 +1,12 @@
 //! `ashlar plan`: prints the planned changes, and the digest with which to approve them.
 
-use std::process::ExitCode;
+use std::{path::Path, process::ExitCode};
 
 use ashlar_api::shell_word;
 use ashlar_config::Files;
+use ashlar_plan::Plan;
 
-use super::{apply::UNCERTAIN_CHANGES_NOTE, compare};
+use super::{apply::UNCERTAIN_CHANGES_NOTE, compare, status};
 use crate::{
     args::PlanArgs,
     local::{
@@ -20,8 +21,13 @@ use crate::{
 pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
     let compared = args.compare.as_deref().map(compare::read).transpose()?;
     let session = Session::open(&args.run.root, Scope::BackendFiles, printer)?;
-    let writes = args.out.as_ref().map_or(Writes::Nothing, |_| Writes::Plan);
+    let writes = if args.out.is_some() {
+        Writes::Plan
+    } else {
+        Writes::Nothing
+    };
     encryption::check(&session.workdir.path, writes, printer)?;
+
     let (lock, mut recovered) = session
         .lock_read_only("OperationTypePlan", args.run.lock_timeout)
         .await?;
@@ -33,35 +39,25 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         extra_files: Files::new(),
         last_begun: recovered.begun.as_deref(),
         has_uncertain_changes: !recovered.uncertain.is_empty(),
-        purpose: args.out.as_ref().map_or(Purpose::Show, |_| Purpose::Store),
+        purpose: if args.out.is_some() {
+            Purpose::Store
+        } else {
+            Purpose::Show
+        },
     };
     let state = std::mem::take(&mut recovered.state);
     let prepared = session.plan(state, params).await?.print(printer)?;
     drop(lock);
+
     if args.steps {
         printer.result(&plan_text::steps(&prepared.plan));
     }
-    let root = &args.run.root;
-    let dir = match root.dir.to_str() {
-        Some(".") => String::new(),
-        _ => format!("--dir {} ", shell_word(&root.dir.to_string_lossy())),
-    };
+
+    let dir = dir_option(&args.run.root.dir);
     if let Some(path) = &args.out {
         let header = plan_file::Header::new(&recovered).with_directory(&session.workdir.path);
         plan_file::save(path, &prepared.bytes, &header)?;
-        if prepared.plan.errored {
-            printer.note(&format!(
-                "\nSaved the incomplete plan to {}. You can inspect it with `ashlar show`, but you cannot \
-                 apply it.",
-                path.display()
-            ));
-            return Ok(ExitCode::FAILURE);
-        }
-        printer.note(&format!(
-            "\nSaved the plan to {}. Apply it with `ashlar apply {dir}{}`.",
-            path.display(),
-            shell_word(&path.to_string_lossy())
-        ));
+        printer.note(&saved_note(&prepared.plan, path, &dir));
     }
     if prepared.plan.errored {
         return Ok(ExitCode::FAILURE);
@@ -69,6 +65,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     if let Some(terraform) = &compared {
         return compare::report(&session, terraform, &prepared.plan).await;
     }
+
     let wants_apply = prepared.plan.wants_apply();
     let only_acknowledges = !wants_apply && !recovered.uncertain.is_empty();
     if only_acknowledges {
@@ -81,10 +78,35 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
             if args.destroy { "destroy" } else { "apply" },
         ));
     }
+
     // The process is about to end, and freeing a large plan takes time.
     std::mem::forget(prepared);
-    Ok(match wants_apply && args.detailed_exitcode {
-        true => ExitCode::from(2),
-        false => ExitCode::SUCCESS,
+    Ok(if wants_apply && args.detailed_exitcode {
+        status::has_differences()
+    } else {
+        ExitCode::SUCCESS
     })
+}
+
+/// The `--dir` option for a suggested command, with a trailing space. It is empty for the current directory.
+fn dir_option(dir: &Path) -> String {
+    match dir.to_str() {
+        Some(".") => String::new(),
+        _ => format!("--dir {} ", shell_word(&dir.to_string_lossy())),
+    }
+}
+
+fn saved_note(plan: &Plan, path: &Path, dir_option: &str) -> String {
+    if plan.errored {
+        return format!(
+            "\nSaved the incomplete plan to {}. You can inspect it with `ashlar show`, but you cannot \
+             apply it.",
+            path.display()
+        );
+    }
+    format!(
+        "\nSaved the plan to {}. Apply it with `ashlar apply {dir_option}{}`.",
+        path.display(),
+        shell_word(&path.to_string_lossy())
+    )
 }

@@ -37,11 +37,13 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
         let diag = Diag::error("No configuration files", detail);
         return Err(printer.report(&diag.into(), &sources));
     }
+
     let workdir = Workdir::open(&args.root, printer)?;
     let (variables, variable_diags) = inputs::collect_variables(&dir, &args.values, &mut sources)?;
     printer.check(&variable_diags, &sources)?;
     let (workspace, recovered) = workspace::read_state(&dir, args.root.backend_args, printer).await?;
     printer.diags(&recovered.warnings, &sources);
+
     let downloads = ModuleDownloads::open(&dir, &args.download, printer)?;
     let request = QueryRequest {
         files,
@@ -59,15 +61,17 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
     let outcome = query_with(&workdir.settings, request, args.version.check(), &mut sources).await;
     let failed = outcome.diags.has_errors();
     downloads.save(!failed)?;
+
     for listing in &outcome.listings {
         if printer.is_json() {
-            messages(listing)
-                .into_iter()
-                .for_each(|message| printer.message(message));
+            for message in messages(listing) {
+                printer.message(message);
+            }
         } else {
             printer.result(&table(listing));
         }
     }
+
     printer.diags(&redact_diags(outcome.diags, &outcome.redact), &sources);
     if failed {
         return Ok(ExitCode::FAILURE);
@@ -83,19 +87,24 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
 /// Formats one aligned row per object, followed by an empty line.
 fn table(listing: &Listing) -> String {
     let objects = listing.objects.as_deref().unwrap_or_default();
-    let identities = Vec::from_iter(objects.iter().map(|object| identity_text(&object.identity)));
+    let identities: Vec<_> = objects
+        .iter()
+        .map(|object| identity_text(&object.identity))
+        .collect();
     let Some(width) = identities.iter().map(|text| text.chars().count()).max() else {
         return String::new();
     };
-    let rows = objects.iter().zip(identities).map(|(object, identity)| {
+
+    let mut rows = String::new();
+    for (object, identity) in objects.iter().zip(identities) {
         // A width in a format string panics above 65,535.
         let padding = " ".repeat(width - identity.chars().count());
-        format!(
+        rows += &format!(
             "{}   {identity}{padding}   {}\n",
             listing.address, object.display_name
-        )
-    });
-    String::from_iter(rows) + "\n"
+        );
+    }
+    rows + "\n"
 }
 
 /// Warns about the blocks without results, which the table would not mention.
@@ -119,6 +128,7 @@ fn messages(listing: &Listing) -> Vec<Message> {
     let message = |text: &str, kind: &'static str, content: Json| {
         Message::info(format!("{address}: {text}"), kind, json!({ kind: content }))
     };
+
     let mut start = json!({ "address": address, "resource_type": kind });
     if let Some(config) = &listing.config {
         let (masked, sensitive_paths) = without_sensitive(config);
@@ -128,6 +138,7 @@ fn messages(listing: &Listing) -> Vec<Message> {
         }
     }
     let mut output = vec![message("Starting query...", "list_start", start)];
+
     let Some(objects) = &listing.objects else {
         return output;
     };
@@ -163,6 +174,7 @@ fn without_sensitive(value: &Value) -> (Value, Vec<String>) {
         })
     });
     paths.sort();
+
     // If masking fails, the whole value is withheld.
     let masked = masked.unwrap_or_else(|_| Value::null(value.ty()));
     (masked.unmark_deep().0, paths)

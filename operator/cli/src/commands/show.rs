@@ -42,6 +42,7 @@ pub(crate) async fn run_instance(args: &ShowInstanceArgs, printer: &Printer) -> 
             args.address
         );
     }
+
     let schemas = viewer.schemas(&state).await?;
     let text = text::stored_object(&state, &args.address, &schemas, printer.style());
     printer.result(&text.map_err(printer.reporter())?);
@@ -75,6 +76,7 @@ impl<'a> Viewer<'a> {
             };
             return self.print_state(&recovered, json).await;
         }
+
         let Some((_, stored)) = plan_file::split(&bytes) else {
             bail!(
                 "The plan file {} is corrupt or was written by an incompatible version. Create a new plan.",
@@ -88,14 +90,14 @@ impl<'a> Viewer<'a> {
     async fn print_plan(&self, plan: &Plan, json: bool) -> anyhow::Result<()> {
         let loaded = schemas_of_plan(&self.workdir.settings, &self.workdir.path, plan).await;
         let (tree, schemas) = loaded.map_err(self.printer.reporter())?;
-        self.printer.result(&if json {
-            format!(
-                "{}\n",
-                whole_plan_json(plan, &tree, &schemas).map_err(self.printer.reporter())?
-            )
+
+        let text = if json {
+            let json = whole_plan_json(plan, &tree, &schemas).map_err(self.printer.reporter())?;
+            format!("{json}\n")
         } else {
             text::render_with_config(plan, Some(&tree), &schemas, self.printer.style())
-        });
+        };
+        self.printer.result(&text);
         Ok(())
     }
 
@@ -107,6 +109,7 @@ impl<'a> Viewer<'a> {
             self.printer.result(&format!("{json}\n"));
             return Ok(());
         }
+
         for intent in &recovered.uncertain {
             self.printer.note(&format!(
                 "Uncertain: {} of {} started, but its outcome is unknown.",
@@ -117,6 +120,7 @@ impl<'a> Viewer<'a> {
             self.printer.result("No state.\n");
             return Ok(());
         }
+
         let schemas = self.schemas(state).await?;
         self.printer
             .result(&text::stored_state(state, &schemas, self.printer.style()));

@@ -15,6 +15,7 @@ use crate::{args::SidecarArgs, local::workdir::launcher};
 pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<()> {
     let mut terminate = signal(SignalKind::terminate()).context("Failed to install the SIGTERM handler")?;
     let mut interrupt = signal(SignalKind::interrupt()).context("Failed to install the SIGINT handler")?;
+
     let (stop, stopped) = oneshot::channel::<()>();
     let stopped = async { drop(stopped.await) };
     let log = if args.provider_log {
@@ -31,6 +32,7 @@ pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<()> {
         log,
         stopped,
     );
+
     let forced_exit = async {
         tokio::select! {
             _ = terminate.recv() => {
@@ -43,6 +45,7 @@ pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<()> {
             _ = interrupt.recv() => {}
         }
     };
+
     tokio::select! {
         served = serve => {
             let program = args.program.display();

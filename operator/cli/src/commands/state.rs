@@ -4,15 +4,16 @@
 
 use std::{io::Read, path::Path};
 
+use anyhow::{Context, bail};
+use ashlar_diag::{Diag, DiagKind};
+use ashlar_state::{State, edit, instances, object_id, select};
+
 use crate::{
     args::{ListArgs, MoveArgs, PushArgs, RemoveArgs, ReplaceProviderArgs, StateArgs, StateCommand},
     local::prompt,
     state_store::{self, LockedState, StateLocation, new_lineage},
     ui::Printer,
 };
-use anyhow::{Context, bail};
-use ashlar_diag::{Diag, DiagKind};
-use ashlar_state::{State, edit, instances, object_id, select};
 
 pub(crate) async fn run(command: StateCommand, printer: &Printer) -> anyhow::Result<()> {
     match command {
@@ -40,6 +41,7 @@ async fn list(args: &ListArgs, printer: &Printer) -> anyhow::Result<()> {
     } else {
         select(&state, &args.addresses).map_err(printer.reporter())?
     };
+
     for address in selected {
         let has_id = |id: &String| state.current(&address).and_then(object_id).as_ref() == Some(id);
         if args.id.as_ref().is_none_or(has_id) {
@@ -61,13 +63,16 @@ async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
         let moved = edit::relocate(state, &args.source, &args.destination);
         moved.map_err(|diags| printer.reporter()(diags.map(with_list_advice)))
     };
-    let moved = match args.dry_run {
-        true => change(&mut state_store::peek(&args.selector, printer).await?)?,
-        false => state_store::update(&args.selector, "state-mv", printer, change).await?,
+    let moved = if args.dry_run {
+        change(&mut state_store::peek(&args.selector, printer).await?)?
+    } else {
+        state_store::update(&args.selector, "state-mv", printer, change).await?
     };
+
     let verb = if args.dry_run { "Would move" } else { "Move" };
     for entry in &moved {
-        let (from, to) = (entry.from.to_string(), entry.to.to_string());
+        let from = entry.from.to_string();
+        let to = entry.to.to_string();
         printer.result(&format!("{verb} {from:?} to {to:?}\n"));
     }
     if !args.dry_run {
@@ -78,10 +83,12 @@ async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
 
 async fn remove(args: &RemoveArgs, printer: &Printer) -> anyhow::Result<()> {
     let change = |state: &mut State| anyhow::Ok(edit::remove(state, &args.addresses));
-    let removed = match args.dry_run {
-        true => change(&mut state_store::peek(&args.selector, printer).await?)?,
-        false => state_store::update(&args.selector, "state-rm", printer, change).await?,
+    let removed = if args.dry_run {
+        change(&mut state_store::peek(&args.selector, printer).await?)?
+    } else {
+        state_store::update(&args.selector, "state-rm", printer, change).await?
     };
+
     let verb = if args.dry_run { "Would remove" } else { "Removed" };
     for address in &removed {
         printer.result(&format!("{verb} {address}\n"));
@@ -92,27 +99,37 @@ async fn remove(args: &RemoveArgs, printer: &Printer) -> anyhow::Result<()> {
         (false, 0) => bail!(
             "Invalid target address: no resource instance matches {}. Run `ashlar state list` to see the \
              available addresses.",
-            Vec::from_iter(args.addresses.iter().map(ToString::to_string)).join(", ")
+            args.addresses
+                .iter()
+                .map(ToString::to_string)
+                .collect::<Vec<_>>()
+                .join(", ")
         ),
         (false, count) => printer.result(&format!("Successfully removed {count} resource instance(s).\n")),
     }
     Ok(())
 }
 
+/// The path `-` is standard input.
+fn read_input(file: &Path) -> anyhow::Result<Vec<u8>> {
+    if file != Path::new("-") {
+        return std::fs::read(file).with_context(|| format!("Failed to read state file {}", file.display()));
+    }
+
+    let mut bytes = Vec::new();
+    let read = std::io::stdin().lock().read_to_end(&mut bytes);
+    read.context("Failed to read the state from standard input")?;
+    Ok(bytes)
+}
+
 async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
-    let file = &args.file;
-    let bytes = if file == Path::new("-") {
-        let mut bytes = Vec::new();
-        let read = std::io::stdin().lock().read_to_end(&mut bytes);
-        read.context("Failed to read the state from standard input")?;
-        bytes
-    } else {
-        std::fs::read(file).with_context(|| format!("Failed to read state file {}", file.display()))?
-    };
+    let bytes = read_input(&args.file)?;
     let mut new = ashlar_state::read(&bytes).map_err(printer.reporter())?;
+
     let store = StateLocation::resolve_writable(&args.selector, printer).await?;
     let location = store.to_string();
     let (locked, recovered) = LockedState::open(store, "state-push", printer).await?;
+
     let allowed = if args.force {
         Ok(())
     } else {
@@ -130,6 +147,7 @@ async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
     };
     let closed = locked.close().await;
     result.and(closed).map_err(printer.reporter())?;
+
     // `terraform state pull` prints an empty state if the backend has none.
     if instances(&new).next().is_none() && new.outputs.is_empty() {
         printer.note("Warning: the input has no resources or outputs. Check the backend and workspace that it came from.");
@@ -138,14 +156,18 @@ async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
     printer.note(&if recovered.state == new {
         format!("The state in {location} is already up to date.")
     } else {
-        let (serial, count) = (new.serial, instances(&new).count());
+        let serial = new.serial;
+        let count = instances(&new).count();
         format!("Pushed the state to {location}: serial {serial}, {count} resource instance(s).")
     });
     Ok(())
 }
 
 async fn replace_provider(args: &ReplaceProviderArgs, printer: &Printer) -> anyhow::Result<()> {
-    let (selector, from, to) = (&args.selector, &args.from, &args.to);
+    let ReplaceProviderArgs {
+        selector, from, to, ..
+    } = args;
+
     // Ask before locking, so that a pending prompt does not block other runs.
     let mut preview = state_store::peek(selector, printer).await?;
     let affected = edit::replace_provider(&mut preview, from, to);
@@ -153,6 +175,7 @@ async fn replace_provider(args: &ReplaceProviderArgs, printer: &Printer) -> anyh
         printer.result("No resource uses that provider.\n");
         return Ok(());
     }
+
     let mut text = format!(
         "The provider of {} resource(s) will change:\n  - {from}\n  + {to}\n\n",
         affected.len()
@@ -161,15 +184,15 @@ async fn replace_provider(args: &ReplaceProviderArgs, printer: &Printer) -> anyh
         text.push_str(&format!("  {address}\n"));
     }
     printer.result(&text);
-    let is_approved = args.auto_approve || {
-        let question = "Do you want to make these changes?";
-        prompt::confirm(question, printer)
-            .context("Approval is required, but interactive input is unavailable. Pass --auto-approve.")?
-    };
+
+    let is_approved = args.auto_approve
+        || prompt::confirm("Do you want to make these changes?", printer)
+            .context("Approval is required, but interactive input is unavailable. Pass --auto-approve.")?;
     if !is_approved {
         printer.result("The change was not approved. The state was not modified.\n");
         return Ok(());
     }
+
     state_store::update(selector, "state-replace-provider", printer, |state| {
         if edit::replace_provider(state, from, to) != affected {
             bail!(

@@ -33,6 +33,7 @@ async fn set_status(
         Ok(true)
     })
     .await?;
+
     if exists {
         printer.result(&format!("Resource instance {address} {outcome}.\n"));
     } else {

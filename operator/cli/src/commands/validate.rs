@@ -17,6 +17,7 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
     let workdir = Workdir::open(&args.root, printer)?;
     let dir = &workdir.path;
     let mut sources = Sources::new();
+
     let ValidateOutcome { diags, limits } = match read_config_files(dir, "", args.language.dialect) {
         Ok(files) => {
             let (variables, variable_diags) = inputs::collect_variables(dir, &args.values, &mut sources)?;
@@ -32,6 +33,7 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
                 &mut sources,
             )
             .await;
+
             // Variable values are used only to select modules and providers, but their files must still parse.
             validated.diags.extend(variable_diags);
             validated.limits = backend::without_unused_warning(validated.limits, dir, args.root.backend_args);
@@ -46,6 +48,7 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
             }
         }
     };
+
     if args.json {
         printer.result(&format!("{:#}\n", result_json(&diags, &sources)));
     } else {
@@ -55,9 +58,10 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
         return Ok(ExitCode::FAILURE);
     }
     if !args.json {
-        printer.result(match diags.is_empty() {
-            true => "The configuration is valid.\n",
-            false => "The configuration is valid, but has warnings.\n",
+        printer.result(if diags.is_empty() {
+            "The configuration is valid.\n"
+        } else {
+            "The configuration is valid, but has warnings.\n"
         });
         if !limits.is_empty() {
             printer.note("Planning this configuration with Ashlar will report:");

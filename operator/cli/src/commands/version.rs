@@ -12,10 +12,12 @@ use serde_json::{Map, Value as Json, json};
 use crate::{args::VersionArgs, ui::Printer};
 
 pub(crate) fn run(args: &VersionArgs, printer: &Printer) -> anyhow::Result<()> {
-    let (ashlar, terraform) = (env!("CARGO_PKG_VERSION"), Dialect::Terraform.version());
+    let ashlar = env!("CARGO_PKG_VERSION");
+    let terraform = Dialect::Terraform.version();
     let platform = format!("linux_{}", ashlar_install::Platform::current().arch);
     // As in Terraform, this command ignores an unreadable lock file.
     let locked = locked_versions(&args.dir).unwrap_or_default();
+
     if args.json {
         let selections = locked.iter();
         let selections: Map<String, Json> = selections

@@ -2,6 +2,8 @@
 //!
 //! Behavior reference: Terraform `internal/command/workspace_*.go`, `meta.go`.
 
+use std::path::Path;
+
 use anyhow::{bail, ensure};
 use ashlar_addr::Mode;
 use ashlar_diag::Diag;
@@ -43,7 +45,8 @@ pub(crate) async fn run(command: &WorkspaceCommand, printer: &Printer) -> anyhow
 
 fn list(root: &WorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
     let current = selected_name(root, printer)?;
-    for name in names(&locate_all(root, printer)?.0, printer)? {
+    let (workspaces, _) = locate_all(root, printer)?;
+    for name in names(&workspaces, printer)? {
         let mark = if name == current { "*" } else { " " };
         printer.result(&format!("{mark} {name}\n"));
     }
@@ -72,7 +75,8 @@ fn overridden(name: &str) -> String {
 }
 
 async fn new(args: &NewWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
-    let (name, report) = (&args.name, printer.reporter());
+    let name = &args.name;
+    let report = printer.reporter();
     check_name(name)?;
     let (workspaces, record) = locate_all(&args.root, printer)?;
     ensure!(
@@ -81,22 +85,19 @@ async fn new(args: &NewWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
     );
     let exists = names(&workspaces, printer)?.contains(name);
     ensure!(!exists, "Workspace {name:?} already exists");
-    let initial_state = args.state.as_ref().map(|path| {
-        encryption::check(&args.root.dir, Writes::State, printer)?;
-        let state = State {
-            lineage: state_store::new_lineage(),
-            serial: 1,
-            ..state_store::read_file(path, printer)?
-        };
-        ashlar_state::write(&state, TERRAFORM_VERSION).map_err(report)
-    });
-    let initial_state = initial_state.transpose()?;
+
+    let initial_state = match &args.state {
+        Some(path) => Some(copy_state(&args.root, path, printer)?),
+        None => None,
+    };
     workspaces.create(name).map_err(report)?;
     record.save()?;
     if let Some(bytes) = initial_state {
         let opened = FileStore::open(workspaces.state(name), "workspace-new").await;
-        opened.map_err(report)?.0.save(bytes, 0).await.map_err(report)?;
+        let (store, _) = opened.map_err(report)?;
+        store.save(bytes, 0).await.map_err(report)?;
     }
+
     workspaces.select(name).map_err(report)?;
     printer.result(&format!(
         "Created and switched to workspace {name:?}!\n\nThis workspace has its own state, separate from \
@@ -105,11 +106,35 @@ async fn new(args: &NewWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Encodes the state in a file as the first version of a new lineage.
+fn copy_state(root: &WorkspaceArgs, path: &Path, printer: &Printer) -> anyhow::Result<Vec<u8>> {
+    encryption::check(&root.dir, Writes::State, printer)?;
+    let state = State {
+        lineage: state_store::new_lineage(),
+        serial: 1,
+        ..state_store::read_file(path, printer)?
+    };
+    ashlar_state::write(&state, TERRAFORM_VERSION).map_err(printer.reporter())
+}
+
+/// One indented line for each managed object, each after a line break.
+fn managed_objects(state: &State) -> String {
+    let mut list = String::new();
+    for (address, deposed, _) in state.objects() {
+        if address.resource.resource.mode == Mode::Managed {
+            let suffix = deposed.map_or_else(String::new, |key| format!(" (deposed object {key})"));
+            list += &format!("\n  {address}{suffix}");
+        }
+    }
+    list
+}
+
 fn select(args: &SelectWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
     let name = &args.name;
     check_name(name)?;
     let (workspaces, record) = locate_all(&args.root, printer)?;
     ensure!(env_override()?.is_none(), overridden(name));
+
     let outcome = match workspaces.selected() {
         Ok(current) if current == *name => return Ok(()),
         _ if names(&workspaces, printer)?.contains(name) => "Switched",
@@ -120,13 +145,15 @@ fn select(args: &SelectWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
         }
         _ => bail!("Cannot select {name:?}: no such workspace. To create it, add --or-create."),
     };
+
     workspaces.select(name).map_err(printer.reporter())?;
     printer.result(&format!("{outcome} to workspace {name:?}.\n"));
     Ok(())
 }
 
 async fn delete(args: &DeleteWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
-    let (name, report) = (&args.name, printer.reporter());
+    let name = &args.name;
+    let report = printer.reporter();
     ensure!(
         *name != selected_name(&args.root, printer)?,
         "Cannot delete {name:?} while it is the active workspace. Select another one first."
@@ -135,13 +162,11 @@ async fn delete(args: &DeleteWorkspaceArgs, printer: &Printer) -> anyhow::Result
     let (workspaces, record) = locate_all(&args.root, printer)?;
     let exists = names(&workspaces, printer)?.contains(name);
     ensure!(exists, "Workspace {name:?} doesn't exist.");
+
     let opened = FileStore::open(workspaces.state(name), "workspace-delete").await;
     let (store, recovered) = opened.map_err(report)?;
     record.save()?;
-    let list = String::from_iter(recovered.state.objects().filter_map(|(address, deposed, _)| {
-        let suffix = deposed.map_or_else(String::new, |key| format!(" (deposed object {key})"));
-        (address.resource.resource.mode == Mode::Managed).then(|| format!("\n  {address}{suffix}"))
-    }));
+    let list = managed_objects(&recovered.state);
     if !list.is_empty() && !args.force {
         let detail = format!(
             "Workspace {name:?} still manages these resources:{list}\n\nDestroy them first, or pass --force \
@@ -149,6 +174,7 @@ async fn delete(args: &DeleteWorkspaceArgs, printer: &Printer) -> anyhow::Result
         );
         return Err(report(Diag::error("Workspace is not empty", detail).into()));
     }
+
     // The store has files open in the directory.
     drop(store);
     workspaces.remove(name).map_err(report)?;

@@ -36,6 +36,7 @@ pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {
             .map(PathBuf::from),
         ..CliConfig::default()
     };
+
     let explicit_path = explicit_path();
     let paths = match &explicit_path {
         Some(path) => vec![path.clone()],
@@ -60,9 +61,11 @@ pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {
             .and_then(|read| merged.merge(read))
             .context("Invalid CLI configuration")?;
     }
+
     let tokens = std::env::vars_os()
         .filter_map(|(name, value)| Some((token_host(name.to_str()?)?, value.into_string().ok()?)));
     merged.tokens.extend(tokens);
+
     if let Some(dir) = merged.plugin_cache.as_ref().filter(|dir| !dir.is_dir()) {
         anyhow::bail!(
             "The provider cache {} is not an existing directory. Create it, or unset \
@@ -109,6 +112,7 @@ fn default_paths(home: Option<&Path>) -> Vec<PathBuf> {
         })
         .collect();
     fragments.sort();
+
     std::iter::once(home.join(".terraformrc"))
         .chain(fragments)
         .collect()

@@ -31,27 +31,18 @@ impl RemoteStateReader for UserStates {
 }
 
 pub(crate) fn keyring(config: &CliConfig) -> Keyring {
-    let home = std::env::home_dir();
     let tokens = config.tokens.clone();
-    let netrc = std::env::var_os("NETRC")
-        .map(PathBuf::from)
-        .or_else(|| home.as_deref().map(|home| home.join(".netrc")));
-    let netrc = netrc
-        .and_then(|path| std::fs::read_to_string(path).ok())
-        .unwrap_or_default();
-    let docker = home.and_then(|home| std::fs::read(home.join(".docker/config.json")).ok());
-    let registries = docker.map(|json| [(".dockerconfigjson".to_owned(), json)].into());
-    // A Docker configuration that uses a credential store contains no accounts.
-    let registries = registries
-        .and_then(|data| Credentials::from_secret(&data).ok())
-        .unwrap_or_default();
+    let netrc = read_netrc().unwrap_or_default();
+    let docker = docker_accounts().unwrap_or_default();
+
     let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
     let aws = variable("AWS_ACCESS_KEY_ID").zip(variable("AWS_SECRET_ACCESS_KEY"));
     let aws = aws.map(|(key, secret)| (key, secret, variable("AWS_SESSION_TOKEN")));
     let google = variable("GOOGLE_OAUTH_ACCESS_TOKEN");
+
     let fallback = move |host: &str| {
         let mut credentials = netrc_account(&netrc, host).unwrap_or_default();
-        credentials.registries.clone_from(&registries.registries);
+        credentials.registries.clone_from(&docker.registries);
         if host.ends_with(".amazonaws.com") || host.ends_with(".amazonaws.com.cn") {
             credentials.access_key.clone_from(&aws);
         }
@@ -60,10 +51,26 @@ pub(crate) fn keyring(config: &CliConfig) -> Keyring {
         }
         Some(credentials)
     };
+
     Keyring::default()
         .with_fallback(fallback)
         .with_tokens(move |host| tokens.get(host).cloned())
         .with_services(config.services.clone())
+}
+
+fn read_netrc() -> Option<String> {
+    let path = match std::env::var_os("NETRC") {
+        Some(path) => PathBuf::from(path),
+        None => std::env::home_dir()?.join(".netrc"),
+    };
+    std::fs::read_to_string(path).ok()
+}
+
+/// A Docker configuration that uses a credential store contains no accounts.
+fn docker_accounts() -> Option<Credentials> {
+    let json = std::fs::read(std::env::home_dir()?.join(".docker/config.json")).ok()?;
+    let data = [(".dockerconfigjson".to_owned(), json)].into();
+    Credentials::from_secret(&data).ok()
 }
 
 /// The account for a host in a `.netrc` file.
@@ -73,7 +80,10 @@ fn netrc_account(text: &str, host: &str) -> Option<Credentials> {
         .lines()
         .filter(|line| !line.trim_start().starts_with('#'))
         .flat_map(str::split_whitespace);
-    let (mut host_matches, mut login, mut password) = (false, None, None);
+
+    let mut host_matches = false;
+    let mut login = None;
+    let mut password = None;
     while let Some(word) = words.next() {
         match word {
             "machine" | "default" => {
@@ -87,7 +97,7 @@ fn netrc_account(text: &str, host: &str) -> Option<Credentials> {
             _ => {}
         }
     }
-    Some(Credentials::basic(login?, password?)).filter(|_| host_matches)
+    Some(Credentials::basic(login?, password?))
 }
 
 #[cfg(test)]

@@ -22,16 +22,22 @@ pub(crate) fn check(dir: &Path, writes: Writes, printer: &Printer) -> anyhow::Re
     let variable = std::env::var_os(Encryption::VARIABLE).unwrap_or_default();
     let variable = variable.to_string_lossy();
     let read = || read_config(dir, Dialect::OpenTofu).map(|files| Encryption::read(&files, &variable));
+
     let diag = match writes {
         Writes::Nothing => None,
         Writes::Plan => diagnose(&read()?.plan, "plan"),
         Writes::State => diagnose(&read()?.state, "state"),
     };
-    let unused = || {
-        let detail = "Ashlar cannot encrypt or decrypt states and plans as OpenTofu does.";
-        (!variable.trim().is_empty()).then(|| Diag::warning("Unused TF_ENCRYPTION variable", detail))
+    let diag = match diag {
+        None if !variable.trim().is_empty() => {
+            let detail = "Ashlar cannot encrypt or decrypt states and plans as OpenTofu does.";
+            Some(Diag::warning("Unused TF_ENCRYPTION variable", detail))
+        }
+        diag => diag,
     };
-    Ok(printer.check(&diag.or_else(unused).into_iter().collect(), &Sources::new())?)
+
+    let diags = diag.into_iter().collect();
+    Ok(printer.check(&diags, &Sources::new())?)
 }
 
 /// A saved plan has its own configuration, which may no longer be in the directory.
@@ -51,6 +57,7 @@ fn diagnose(target: &EncryptionTarget, kind: &str) -> Option<Diag> {
         );
         return Some(Diag::error("Encryption is enforced", detail));
     }
+
     target.is_encrypted().then(|| {
         let detail = format!(
             "Ashlar does not apply the encryption block or TF_ENCRYPTION, so the {kind} file has sensitive values in plain \

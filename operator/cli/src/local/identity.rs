@@ -23,11 +23,13 @@ impl Identity {
         // This also adds a missing `.gitignore` to an existing directory, so that the key is never committed.
         create_ignored_directory(&private_dir)
             .with_context(|| format!("Failed to create directory {}", private_dir.display()))?;
+
         let path = private_dir.join("identity.json");
         if let Some(identity) = private_file::read(&path, "delete it to generate a new key for plan digests")?
         {
             return Ok(identity);
         }
+
         let identity = Self {
             uid: hex::encode(rand::random::<[u8; 16]>()),
             key: hex::encode(rand::random::<[u8; 32]>()),

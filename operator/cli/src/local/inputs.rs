@@ -56,6 +56,7 @@ pub(crate) fn collect_variables(
 ) -> anyhow::Result<(BTreeMap<Arc<str>, Input>, Diags)> {
     let mut inputs = BTreeMap::new();
     let mut diags = Diags::new();
+
     for path in implicit_variable_files(dir)?.iter().chain(&values.var_files) {
         let name = path.display().to_string();
         let bytes = fs::read(path).with_context(|| format!("Failed to read variable file {name}"))?;
@@ -64,12 +65,14 @@ pub(crate) fn collect_variables(
         inputs.extend(file_inputs);
         diags.extend(file_diags);
     }
+
     for item in &values.vars {
         let (name, text) = item
             .split_once('=')
             .with_context(|| format!("Invalid --var {item:?}: expected NAME=VALUE."))?;
         inputs.insert(name.trim().into(), text_input(text, Origin::Direct));
     }
+
     Ok((merge_with_environment(dir, inputs)?, diags))
 }
 
@@ -82,6 +85,7 @@ fn implicit_variable_files(dir: &Path) -> anyhow::Result<Vec<PathBuf>> {
         .map(|entry| entry.path())
         .filter(|path| path.to_str().is_some_and(is_auto))
         .collect();
+
     let defaults = ["terraform.tfvars", "terraform.tfvars.json"].map(|name| dir.join(name));
     Ok(defaults
         .into_iter()
@@ -108,6 +112,7 @@ fn merge_with_environment(
         }
     }
     inputs.append(&mut overrides);
+
     for name in invalid_names {
         // `is_declared` comes last because it parses the configuration.
         if !inputs.contains_key(&name) && is_declared(dir, &name) {

@@ -22,10 +22,12 @@ use crate::{args::RootArgs, ui::Printer};
 pub(crate) fn installer(root: &RootArgs, dir: &Path, printer: &Printer) -> anyhow::Result<Installer> {
     let config = cli_config::load(printer)?;
     let installation = installation(root, dir, &config);
-    let client = match installation.is_remote() {
-        true => Some(client(&config)?),
-        false => None,
+    let client = if installation.is_remote() {
+        Some(client(&config)?)
+    } else {
+        None
     };
+
     Ok(build(installation, dir, client, *printer)?
         .with_plugin_cache(config.plugin_cache)
         .with_digests_in(cache_dir(dir).join("digests")))
@@ -33,9 +35,10 @@ pub(crate) fn installer(root: &RootArgs, dir: &Path, printer: &Printer) -> anyho
 
 /// An installer that uses only `location`, and ignores `provider_installation`.
 pub(crate) fn for_location(location: Location, dir: &Path, printer: &Printer) -> anyhow::Result<Installer> {
-    let client = match location.is_remote() {
-        true => Some(client(&cli_config::load(printer)?)?),
-        false => None,
+    let client = if location.is_remote() {
+        Some(client(&cli_config::load(printer)?)?)
+    } else {
+        None
     };
     let installation = Installation {
         methods: vec![Method::new(location)],
@@ -72,6 +75,7 @@ fn client(config: &CliConfig) -> anyhow::Result<Client> {
     let retries = retries
         .and_then(|text| text.parse().ok())
         .filter(|count| *count > 0);
+
     let client = Client::new(limits, EgressPolicy::unrestricted(), credentials::keyring(config))?;
     Ok(match retries {
         Some(retries) => client.with_retries(retries),
@@ -99,12 +103,14 @@ fn implied_installation(dir: &Path, home: Option<&Path>, data: &[PathBuf]) -> In
         .chain(data.iter().map(|dir| dir.join("terraform/plugins")))
         .filter(|dir| dir.is_dir())
         .collect();
+
     // A provider in a local mirror is never downloaded.
     let exclude = dirs
         .iter()
         .flat_map(|dir| providers_in(dir))
         .map(|provider: Provider| Pattern::from(&provider))
         .collect();
+
     let mut methods = Vec::new();
     // Reuse the packages that `terraform init` installed.
     let initialized = dir.join(paths::data_dir()).join("providers");
@@ -116,6 +122,7 @@ fn implied_installation(dir: &Path, home: Option<&Path>, data: &[PathBuf]) -> In
         exclude,
         ..Method::new(Location::Direct)
     });
+
     Installation {
         methods,
         ..Installation::default()

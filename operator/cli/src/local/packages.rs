@@ -36,6 +36,7 @@ impl ModuleDownloads {
         } else {
             read(&path)?
         };
+
         let cache = paths::cache_dir(dir).join("sources");
         let config = cli_config::load(printer)?;
         let registry = cli_config::public_registry()?;
@@ -46,6 +47,7 @@ impl ModuleDownloads {
                 credentials::keyring(&config),
             ))
         };
+
         let notice = announce_downloads(*printer);
         let directory = paths::data_dir().join("modules");
         let directory = directory.to_str().context("TF_DATA_DIR must be valid UTF-8")?;
@@ -53,6 +55,7 @@ impl ModuleDownloads {
         if !download.upgrade {
             packages = packages.adopting_installed();
         }
+
         Ok(Self {
             packages,
             path,
@@ -68,6 +71,7 @@ impl ModuleDownloads {
                 pins.entry(call.clone()).or_insert_with(|| pin.clone());
             }
         }
+
         if pins == self.initial_pins {
             return Ok(());
         }

@@ -18,6 +18,7 @@ fn resolve(value: &OsStr) -> PathBuf {
     if value.is_empty() {
         return ".terraform".into();
     }
+
     let mut path = PathBuf::new();
     for component in Path::new(value).components() {
         match component {

@@ -22,6 +22,8 @@ use super::{
 use crate::args::VariableArgs;
 
 const MAGIC: &[u8] = b"ashlar plan ";
+/// The first bytes of a ZIP archive.
+const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 
 /// The circumstances of planning that the plan itself does not record.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -93,6 +95,7 @@ pub(crate) fn save(path: &Path, bytes: &[u8], header: &Header) -> anyhow::Result
         Some(directory) if !directory.as_os_str().is_empty() => directory,
         _ => Path::new("."),
     };
+
     let mut file = tempfile::NamedTempFile::new_in(directory).with_context(context)?;
     let line = serde_json::to_vec(header).with_context(context)?;
     for part in [MAGIC, &line, b"\n", bytes] {
@@ -109,7 +112,7 @@ pub(crate) fn is_plan(bytes: &[u8]) -> bool {
 /// Fails for a plan file of Terraform or OpenTofu, which is a ZIP archive.
 pub(crate) fn reject_terraform_plan(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
     anyhow::ensure!(
-        !bytes.starts_with(b"PK\x03\x04"),
+        !bytes.starts_with(ZIP_MAGIC),
         "{} is a Terraform or OpenTofu plan file, which Ashlar cannot read. Use the tool that created it, \
         or create a new plan with `ashlar plan --out FILE`.",
         path.display()
@@ -142,9 +145,11 @@ pub(crate) fn open(
             path.display()
         );
     };
+
     if let Some(reason) = header.directory_error(&session.workdir.path) {
         bail!("{reason}");
     }
+
     let plan = wire::decode(stored).map_err(session.printer.reporter())?;
     if plan.options.workspace != session.workspace.name {
         bail!(
@@ -154,6 +159,7 @@ pub(crate) fn open(
             session.workspace.name
         );
     }
+
     if plan.errored {
         bail!("Cannot apply incomplete plan: planning failed. Fix the errors and create a new plan.");
     }
@@ -163,16 +169,19 @@ pub(crate) fn open(
     if let Some(reason) = header.stale_error(&Header::new(recovered)) {
         bail!("{reason}");
     }
+
     let mut sources = Sources::new();
     let (inputs, diags) = inputs::collect_variables(&session.workdir.path, values, &mut sources)?;
     if diags.has_errors() {
         return Err(session.printer.report(&diags, &sources));
     }
+
     // Check the variables before the apply is recorded as started, so that the user can retry with the same plan.
     let diags = check_apply_inputs(&plan, &inputs, &mut sources);
     if diags.has_errors() {
         return Err(session.printer.report(&diags, &sources));
     }
+
     Ok(PreparedPlan {
         plan,
         bytes: Vec::new(),

@@ -18,11 +18,12 @@ use ashlar_value::Dialect;
 use parking_lot::Mutex;
 use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 
-use super::inputs;
+use super::{inputs, signals::INTERRUPTED_STATUS};
 use crate::ui::Printer;
 
 /// Prompts for each required variable of the root module that has no value.
 pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BTreeMap<Arc<str>, Input>) {
+    // Parsing only the files with variables is faster, and usually shows that there is nothing to ask.
     let declaring = inputs::filter_by_block_type(files, &["variable"]);
     let (declared, _) = read_root(&declaring, dialect, &mut Sources::new());
     let has_value =
@@ -30,16 +31,22 @@ pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BT
     if declared.variables.iter().all(has_value) {
         return;
     }
+
     // Planning reports any configuration errors.
     let (root, diags) = read_root(files, dialect, &mut Sources::new());
     if diags.has_errors() {
         return;
     }
+
     for variable in root.variables.values() {
         if variable.default.is_some() || values.contains_key(&variable.name) {
             continue;
         }
-        let _echo_guard = variable.sensitive.then(EchoGuard::disable_echo).flatten();
+        let _echo_guard = if variable.sensitive {
+            EchoGuard::disable_echo()
+        } else {
+            None
+        };
         let mut out = std::io::stderr().lock();
         let Some(text) = ask(variable, &mut std::io::stdin().lock(), &mut out) else {
             return;
@@ -63,8 +70,10 @@ fn ask(variable: &Variable, input: &mut impl BufRead, output: &mut impl Write) -
 /// Returns whether the user answers exactly `yes`, or `None` if there is no input.
 pub(crate) fn confirm(question: &str, printer: &Printer) -> Option<bool> {
     printer.note(&format!("\n{question}\n  Only 'yes' is accepted.\n"));
-    let (mut input, mut output) = (std::io::stdin().lock(), std::io::stderr().lock());
-    Some(read_answer("  Enter a value: ", &mut input, &mut output)? == "yes")
+    let mut input = std::io::stdin().lock();
+    let mut output = std::io::stderr().lock();
+    let answer = read_answer("  Enter a value: ", &mut input, &mut output)?;
+    Some(answer == "yes")
 }
 
 /// Prints a prompt and reads one line. Returns `None` if the input ends before a newline, so that a truncated answer
@@ -72,6 +81,7 @@ pub(crate) fn confirm(question: &str, printer: &Printer) -> Option<bool> {
 fn read_answer(question: &str, input: &mut impl BufRead, output: &mut impl Write) -> Option<String> {
     output.write_all(question.as_bytes()).ok()?;
     output.flush().ok()?;
+
     let mut line = String::new();
     let read = input.read_line(&mut line);
     let _ = output.write_all(b"\n");
@@ -104,6 +114,7 @@ impl EchoGuard {
         let before = tcgetattr(std::io::stdin()).ok()?;
         let mut without_echo = before.clone();
         without_echo.local_modes.remove(LocalModes::ECHO);
+
         // SIGINT must restore the terminal. Installing a handler disables the default action for good, so the handler
         // also has to exit, until `delegate_interrupts` is called.
         HANDLER.call_once(|| {
@@ -111,11 +122,12 @@ impl EchoGuard {
                 while tokio::signal::ctrl_c().await.is_ok() {
                     restore_terminal();
                     if !INTERRUPTS_DELEGATED.load(Ordering::SeqCst) {
-                        std::process::exit(130);
+                        std::process::exit(INTERRUPTED_STATUS);
                     }
                 }
             });
         });
+
         *SAVED_TERMINAL.lock() = Some(before);
         tcsetattr(std::io::stdin(), OptionalActions::Flush, &without_echo).ok()?;
         Some(Self)

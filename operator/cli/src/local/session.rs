@@ -1,4 +1,6 @@
 //! The steps that `plan`, `apply` and `import` share: locking the state and creating a plan.
+//!
+//! An *uncertain change* is one that an interrupted run started, and whose outcome is unknown.
 
 use std::{
     collections::BTreeMap,
@@ -66,11 +68,14 @@ pub(crate) struct PlanResult {
 impl PlanResult {
     /// Prints the diagnostics, after the plan in JSON mode. Fails if there is not even a partial plan.
     pub(crate) fn print(self, printer: &Printer) -> anyhow::Result<PreparedPlan> {
-        if let Some(prepared) = self.prepared.as_ref().filter(|_| printer.is_json()) {
+        if printer.is_json()
+            && let Some(prepared) = &self.prepared
+        {
             for message in messages::from_plan(&prepared.plan) {
                 printer.message(message);
             }
         }
+
         printer.diags(&self.diags, &self.sources);
         Ok(self.prepared.ok_or(AlreadyReported)?)
     }
@@ -102,6 +107,60 @@ pub(crate) enum Purpose {
     Apply,
     /// It reads the objects that it imports, and does not compare them with the configuration.
     Import,
+}
+
+impl PlanParams<'_> {
+    /// Fails if the options contradict each other, or would overwrite a file.
+    fn check(&self) -> anyhow::Result<()> {
+        if let Some(reason) = self.options.conflict(self.destroy) {
+            anyhow::bail!("{reason}");
+        }
+
+        let Some(file) = self.generate else {
+            return Ok(());
+        };
+        if self.destroy || self.options.refresh_only {
+            anyhow::bail!(
+                "--generate-config-out cannot be combined with destroy mode or --refresh-only, because \
+                 those plans do not import resources."
+            );
+        }
+        // As in Terraform, the path is relative to the working directory, not to `--dir`.
+        if file.exists() {
+            anyhow::bail!(
+                "The file {} already exists, and --generate-config-out does not overwrite files. Move the \
+                 file or choose another name.",
+                file.display()
+            );
+        }
+        Ok(())
+    }
+
+    fn engine_options(&self, workspace: &str) -> Options {
+        let options = self.options;
+        let mode = if self.destroy {
+            Mode::Destroy
+        } else if options.refresh_only || options.invoke.is_some() {
+            Mode::RefreshOnly
+        } else {
+            Mode::Normal
+        };
+
+        Options {
+            mode,
+            refresh: options.refresh,
+            replace: options.replace.clone(),
+            parallelism: self.run.parallelism,
+            workspace: workspace.to_owned(),
+            dialect: self.run.language.dialect,
+            allow_deferral: options.allow_deferral,
+            invoke: options.invoke.iter().cloned().collect(),
+            selection: Selection {
+                targets: options.targeting.targets.clone(),
+                excludes: options.targeting.excludes.clone(),
+            },
+        }
+    }
 }
 
 struct ImportHooks;
@@ -169,6 +228,7 @@ impl<'a> Session<'a> {
             tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
             opened = open().await;
         }
+
         let (store, recovered) = opened
             .map_err(OpenError::into_diags)
             .map_err(self.printer.reporter())?;
@@ -179,6 +239,8 @@ impl<'a> Session<'a> {
 
     /// Creates a plan. Prints progress, invalid inputs and, except for an import, the text of the plan.
     pub(crate) async fn plan(&self, state: State, params: PlanParams<'_>) -> anyhow::Result<PlanResult> {
+        params.check()?;
+        let engine_options = params.engine_options(&self.workspace.name);
         let PlanParams {
             run,
             options,
@@ -189,45 +251,27 @@ impl<'a> Session<'a> {
             has_uncertain_changes,
             purpose,
         } = params;
-        let (dialect, dir, settings) = (run.language.dialect, &self.workdir.path, &self.workdir.settings);
-        if let Some(reason) = options.conflict(destroy) {
-            anyhow::bail!("{reason}");
-        }
-        if generate.is_some() && (destroy || options.refresh_only) {
-            anyhow::bail!(
-                "--generate-config-out cannot be combined with destroy mode or --refresh-only, because \
-                 those plans do not import resources."
-            );
-        }
-        // As in Terraform, the path is relative to the working directory, not to `--dir`.
-        if let Some(file) = generate.filter(|file| file.exists()) {
-            anyhow::bail!(
-                "The file {} already exists, and --generate-config-out does not overwrite files. Move the \
-                 file or choose another name.",
-                file.display()
-            );
-        }
+        let dialect = run.language.dialect;
+        let dir = &self.workdir.path;
+
         let mut sources = Sources::new();
         let (mut variables, variable_diags) = inputs::collect_variables(dir, &run.values, &mut sources)?;
         if variable_diags.has_errors() {
             return Err(self.printer.report(&variable_diags, &sources));
         }
-        let mode = if destroy {
-            Mode::Destroy
-        } else if options.refresh_only || options.invoke.is_some() {
-            Mode::RefreshOnly
-        } else {
-            Mode::Normal
-        };
+
         let mut files = inputs::read_config(dir, dialect)?;
-        if files.is_empty() && mode != Mode::Destroy && !options.is_refresh {
+        if files.is_empty() && !destroy && !options.is_refresh {
             return Err(self.printer.report(&no_configuration_error(dir).into(), &sources));
         }
+
         if !self.printer.is_json() && run.prompt.is_allowed() {
             prompt::ask_for_variables(&files, dialect, &mut variables);
         }
+
         let downloads = ModuleDownloads::open(dir, &run.download, self.printer)?;
-        let (apply_inputs, apply_sources) = (variables.clone(), sources.clone());
+        let apply_inputs = variables.clone();
+        let apply_sources = sources.clone();
         files.extend(extra_files);
         let request = PlanRequest {
             modules: Modules::Fetched(downloads.packages.clone()),
@@ -235,20 +279,7 @@ impl<'a> Session<'a> {
             inputs: variables,
             sources,
             env: Vec::new(),
-            options: Options {
-                mode,
-                refresh: options.refresh,
-                replace: options.replace.clone(),
-                parallelism: run.parallelism,
-                workspace: self.workspace.name.clone(),
-                dialect,
-                allow_deferral: options.allow_deferral,
-                invoke: options.invoke.iter().cloned().collect(),
-                selection: Selection {
-                    targets: options.targeting.targets.clone(),
-                    excludes: options.targeting.excludes.clone(),
-                },
-            },
+            options: engine_options,
             state,
             folder: dir.clone(),
             confines: None,
@@ -256,6 +287,7 @@ impl<'a> Session<'a> {
             upgrade: run.download.upgrade,
             generate: generate.map(generated_name),
         };
+
         let mut extensions = Extensions::default().with_version_check(run.version.check());
         // Approving the plan acknowledges the uncertain changes, which requires a full refresh.
         let is_minimal = options.minimal_refresh && !has_uncertain_changes;
@@ -266,6 +298,7 @@ impl<'a> Session<'a> {
                 "Reading every object despite --minimal-refresh, because an earlier run was interrupted.",
             );
         }
+
         let progress = progress::reporter(self.printer);
         let (usage, extensions) = match purpose {
             Purpose::Show => (PlanUsage::Show, extensions),
@@ -279,8 +312,9 @@ impl<'a> Session<'a> {
             sources,
             diags,
             redact,
-        } = plan_for(settings, request, &*progress, extensions, usage).await;
+        } = plan_for(&self.workdir.settings, request, &*progress, extensions, usage).await;
         drop(progress);
+
         downloads.save(plan.is_some())?;
         let diags = redact_diags(
             backend::without_unused_warning(diags, dir, run.root.backend_args),
@@ -290,6 +324,7 @@ impl<'a> Session<'a> {
         if let Some((file, text)) = generate.zip(generated) {
             std::fs::write(file, text).with_context(|| format!("Failed to write {}", file.display()))?;
         }
+
         let digest = match (&plan, purpose) {
             (None, _) | (_, Purpose::Import) => None,
             (Some((plan, _)), _) => self.print_and_hash(plan, &schemas, last_begun),
@@ -297,6 +332,7 @@ impl<'a> Session<'a> {
         if is_minimal && plan.is_some() && !self.printer.is_json() {
             self.printer.note(MINIMAL_REFRESH_NOTICE);
         }
+
         let prepared = plan.map(|(plan, bytes)| PreparedPlan {
             digest,
             plan,
@@ -321,7 +357,7 @@ impl<'a> Session<'a> {
             if !self.printer.is_json() {
                 plan_text::print(plan, &self.workdir.path, schemas, self.printer);
             }
-            hashing.ok().and_then(|thread| thread.join().ok()?)
+            hashing.ok()?.join().ok()?
         })
     }
 

@@ -5,6 +5,9 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::ui::Printer;
 
+/// The exit status of a process that SIGINT has ended.
+pub(super) const INTERRUPTED_STATUS: i32 = 130;
+
 /// The first SIGINT or SIGTERM stops the run gracefully. The second terminates the providers.
 pub(crate) async fn stop_on_interrupt(stop: StopFlag, printer: Printer) {
     if next_signal().await {
@@ -14,6 +17,7 @@ pub(crate) async fn stop_on_interrupt(stop: StopFlag, printer: Printer) {
         );
         stop.set();
     }
+
     if next_signal().await {
         printer.note(
             "Interrupted again: terminating providers and saving the state. The next run will list the \
@@ -21,6 +25,7 @@ pub(crate) async fn stop_on_interrupt(stop: StopFlag, printer: Printer) {
         );
         stop.end();
     }
+
     // Further signals are ignored, so that they cannot interrupt saving the state.
     while next_signal().await {}
 }
@@ -51,7 +56,7 @@ pub(crate) fn defer_interrupt(printer: Printer) -> StopFlag {
              now and let the lock expire.",
         );
         if tokio::signal::ctrl_c().await.is_ok() {
-            std::process::exit(130);
+            std::process::exit(INTERRUPTED_STATUS);
         }
     });
     stop

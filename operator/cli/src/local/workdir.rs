@@ -27,7 +27,8 @@ pub(crate) struct Workdir {
 
 impl Workdir {
     pub(crate) fn open(root: &RootArgs, printer: &Printer) -> anyhow::Result<Self> {
-        let (path, scratch) = (absolute(&root.dir)?, create_temp_dir()?);
+        let path = absolute(&root.dir)?;
+        let scratch = create_temp_dir()?;
         Ok(Self {
             settings: settings(root, &path, scratch.path(), printer)?,
             path,

@@ -35,6 +35,7 @@ impl Document {
             .filter(|namespace| !namespace.is_empty())
     }
 
+    /// Validates and decodes the object. If that fails, it adds to `errors` and returns `None`.
     pub(crate) fn decode<T: DeserializeOwned>(&self, schema: &Json, errors: &mut Vec<String>) -> Option<T> {
         let mut validator = Validator {
             file: Some(&self.file),
@@ -45,10 +46,15 @@ impl Document {
             errors.extend(validator.errors);
             return None;
         }
+
         // Secret data has passed validation, so a remaining error cannot quote it.
-        serde_json::from_value(json)
-            .map_err(|error| errors.push(format!("{}:{}: {error}", self.file, self.node.line)))
-            .ok()
+        match serde_json::from_value(json) {
+            Ok(object) => Some(object),
+            Err(error) => {
+                errors.push(format!("{}:{}: {error}", self.file, self.node.line));
+                None
+            }
+        }
     }
 }
 
@@ -84,6 +90,7 @@ fn collect(file: &str, mut node: Node, wanted: Filter, documents: &mut Vec<Docum
     let (Some(version), Some(kind)) = (node.string(&["apiVersion"]), node.string(&["kind"])) else {
         bail!("{file}:{line}: expected a Kubernetes object with apiVersion and kind.");
     };
+
     let is_relevant = wanted(version, kind);
     let kind = kind.to_owned();
     if is_relevant {
@@ -127,6 +134,7 @@ pub(crate) fn violations(object: &Json, schema: &Json) -> Vec<String> {
         };
         Node { line: 0, content }
     }
+
     let mut validator = Validator {
         file: None,
         errors: Vec::new(),

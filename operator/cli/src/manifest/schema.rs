@@ -14,14 +14,27 @@ use serde_json::{Map, Value as Json, json};
 
 use super::yaml::{Content, Node};
 
-/// Groups of mutually exclusive fields, and whether one field of the group is required.
-const ALTERNATIVES: [(&[&str], bool); 5] = [
-    (&["inline", "configMapRef", "sourceRef", "git", "oci"], true),
-    (&["value", "hcl", "valueFrom"], true),
-    (&["secretKeyRef", "configMapKeyRef", "outputRef"], true),
-    (&["branch", "tag", "semver", "commit", "digest"], false),
-    (&["targets", "exclude"], false),
+/// Groups of mutually exclusive fields.
+const ALTERNATIVES: [(&[&str], Choice); 5] = [
+    (
+        &["inline", "configMapRef", "sourceRef", "git", "oci"],
+        Choice::Required,
+    ),
+    (&["value", "hcl", "valueFrom"], Choice::Required),
+    (
+        &["secretKeyRef", "configMapKeyRef", "outputRef"],
+        Choice::Required,
+    ),
+    (&["branch", "tag", "semver", "commit", "digest"], Choice::Optional),
+    (&["targets", "exclude"], Choice::Optional),
 ];
+
+/// Whether one field of a group must be set.
+#[derive(Clone, Copy)]
+enum Choice {
+    Required,
+    Optional,
+}
 
 /// Returns the schema of a built-in Kubernetes type.
 pub(crate) fn builtin<T: JsonSchema>() -> Json {
@@ -114,9 +127,11 @@ impl Validator<'_> {
     fn array(&mut self, node: &Node, items: &[Node], schema: &Json, path: &str) -> Json {
         let bounds = [&schema["minItems"], &schema["maxItems"]];
         self.check_range(node, path, "length", items.len() as i64, bounds);
+
         let key = schema["x-kubernetes-list-map-keys"][0].as_str();
         let mut seen = std::collections::BTreeSet::new();
-        let convert = |(index, item): (usize, &Node)| {
+        let mut converted = Vec::new();
+        for (index, item) in items.iter().enumerate() {
             let path = format!("{path}[{index}]");
             if let Some(key) = key
                 && let Some(name) = item.string(&[key])
@@ -124,9 +139,9 @@ impl Validator<'_> {
             {
                 self.report(item, &path, &format!("an earlier entry has the same {key}"));
             }
-            self.convert(item, &schema["items"], &path)
-        };
-        items.iter().enumerate().map(convert).collect()
+            converted.push(self.convert(item, &schema["items"], &path));
+        }
+        converted.into()
     }
 
     fn check_presence(&mut self, node: &Node, schema: &Json, path: &str) {
@@ -135,16 +150,24 @@ impl Validator<'_> {
                 self.report(node, &format!("{path}.{name}"), "required field is missing");
             }
         }
-        for (group, required) in ALTERNATIVES {
+
+        for (group, choice) in ALTERNATIVES {
             let mut names = group.to_vec();
             names.retain(|name| schema["properties"].get(name).is_some());
+            if names.len() < 2 {
+                continue;
+            }
+
             let values = names.iter().filter_map(|name| node.get(&[name]));
             // An empty list is a value for a variable, but leaves an optional filter unset.
-            let count = values
-                .filter(|value| required || value.to_json() != json!([]))
-                .count();
-            if names.len() > 1 && (count > 1 || (required && count == 0)) {
-                let quantity = if required { "exactly" } else { "at most" };
+            let (is_valid, quantity) = match choice {
+                Choice::Required => (values.count() == 1, "exactly"),
+                Choice::Optional => (
+                    values.filter(|value| value.to_json() != json!([])).count() <= 1,
+                    "at most",
+                ),
+            };
+            if !is_valid {
                 self.report(node, path, &format!("set {quantity} one of {}", names.join(", ")));
             }
         }
@@ -173,6 +196,7 @@ fn string_problem(text: &str, schema: &Json) -> Option<String> {
     if !allowed.is_empty() && !allowed.contains(&text) {
         return Some(format!("expected one of {}", allowed.join(", ")));
     }
+
     let pattern = compile(schema["pattern"].as_str()?)?;
     (!pattern.is_match(text)).then(|| format!("the value must match {pattern}"))
 }

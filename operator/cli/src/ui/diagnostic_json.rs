@@ -21,21 +21,26 @@ pub(crate) fn diagnostic(diag: &Diag, sources: &Sources) -> Json {
 /// Returns an object with `range` and `snippet`, or `None` if the diagnostic has no subject in `sources`.
 fn source_fields(diag: &Diag, sources: &Sources) -> Option<Json> {
     let span = diag.subject?;
-    let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
+    let source = sources.get(span.file)?;
+    let range = sources.resolve(span)?;
+
     // An empty range is widened by one, so that it can be highlighted.
     let padding = usize::from(range.start == range.end);
     let position = |at: LineColumn, shift: usize| json!({ "byte": source.byte_in_file(at.byte) + shift, "column": at.column + shift, "line": at.line });
+
     let first_line = source.line_of(span.start as usize);
     let last_line = source.line_of(span.end.saturating_sub(1).max(span.start) as usize);
     let lines: Vec<&str> = (first_line..=last_line).map(|line| source.line(line)).collect();
     let snippet_start = *source.line_starts().get(first_line - 1)?;
     let offset = |byte: u32| byte.saturating_sub(snippet_start) as usize;
+
     let values: Vec<Json> = diag
         .values
         .iter()
         .flatten()
         .map(|value| json!({ "statement": value.is, "traversal": value.name }))
         .collect();
+
     Some(json!({
         "range": {
             "end": position(range.end, padding),

@@ -25,6 +25,7 @@ pub(super) fn consolidate(diags: &Diags) -> Vec<(&Diag, usize)> {
         } else {
             *positions.entry(&diag.summary).or_insert(groups.len())
         };
+
         match groups.get_mut(position) {
             Some((_, duplicates)) => *duplicates += 1,
             None => groups.push((diag, 0)),
@@ -43,6 +44,7 @@ pub(super) fn compact_warnings(warnings: &Diags, sources: &Sources) -> String {
             Some((file, line)) => format!("- {summary}\n  on {file} line {line} (and {count} more)\n"),
         }
     };
+
     let entries: String = consolidate(warnings).into_iter().map(entry).collect();
     format!("Warnings:\n\n{entries}\nRun without --compact-warnings to see the details.\n")
 }

@@ -24,6 +24,7 @@ fn dot(graph: &Graph<Node>) -> String {
             node.to_string().replace('\\', "\\\\").replace('"', "\\\"")
         )
     };
+
     let mut out = String::from("digraph {\n");
     for node in graph.nodes() {
         let _ = writeln!(out, "  {}", quote(node));
@@ -48,6 +49,7 @@ fn mermaid(graph: &Graph<Node>) -> String {
         let label = node.to_string().replace('#', "#35;").replace('"', "#quot;");
         let _ = writeln!(out, "  n{id}[\"{label}\"]");
     }
+
     for (id, node) in graph.nodes().enumerate() {
         for dependency in graph
             .dependencies(node)
@@ -68,6 +70,7 @@ fn json(graph: &Graph<Node>) -> String {
             .collect();
         dependencies.sort_unstable();
         dependencies.dedup();
+
         json!({
             "id": ids.get(node),
             "kind": kind(node),

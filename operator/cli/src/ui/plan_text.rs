@@ -13,6 +13,7 @@ pub(crate) fn print(plan: &Plan, dir: &Path, schemas: &Schemas, printer: &Printe
     } else {
         ashlar_runner::config_of_plan(dir, plan).ok()
     };
+
     text::render_streamed(
         plan,
         config.as_ref(),

@@ -88,6 +88,11 @@ impl Printer {
         }
     }
 
+    /// A printer without colors or frames.
+    pub(crate) fn plain() -> Self {
+        Self::new(true)
+    }
+
     pub(crate) fn compact(self) -> Self {
         Self {
             compact: true,
@@ -99,8 +104,9 @@ impl Printer {
     pub(crate) fn start_json() -> Self {
         let printer = Self {
             is_json: true,
-            ..Self::new(true)
+            ..Self::plain()
         };
+
         let terraform = Dialect::Terraform.version();
         let fields = json!({ "terraform": terraform, "ashlar": env!("CARGO_PKG_VERSION"), "ui": UI_VERSION });
         printer.message(Message::info(format!("Terraform {terraform}"), "version", fields));
@@ -162,6 +168,7 @@ impl Printer {
             let diag = Diag::error(summary.to_owned(), detail);
             return self.diags(&diag.into(), &Sources::new());
         }
+
         let prefix = match self.err {
             Style::Colour => "\u{1b}[1;31mError:\u{1b}[0m",
             Style::Plain => "Error:",
@@ -171,15 +178,18 @@ impl Printer {
 
     pub(crate) fn diags(&self, diags: &Diags, sources: &Sources) {
         if self.is_json() {
-            return diags
-                .iter()
-                .for_each(|diag| self.message(diagnostic_message(diag, sources)));
+            for diag in diags {
+                self.message(diagnostic_message(diag, sources));
+            }
+            return;
         }
+
         let mut err = std::io::stderr().lock();
         if self.compact && !diags.is_empty() && !diags.has_errors() {
             let _ = write!(err, "{}", compact_warnings(diags, sources));
             return;
         }
+
         for (diag, duplicates) in consolidate(diags) {
             let diag = &Diag {
                 address: terraform_address(diag).cloned(),
@@ -193,6 +203,7 @@ impl Printer {
             } else {
                 render_unframed(diag, sources, block.as_deref())
             };
+
             let _ = err.write_all(text.as_bytes());
             if duplicates > 0 {
                 let plural = if duplicates == 1 { "" } else { "s" };

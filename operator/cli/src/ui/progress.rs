@@ -33,9 +33,12 @@ pub(crate) fn reporter(printer: &Printer) -> Box<dyn Progress> {
         });
         return Box::new(JsonProgress { printer, running });
     }
-    let running = RunningTasks::new(move |name, (verb, id): &(String, Option<DisplayId>), seconds| {
-        let (minutes, seconds) = (seconds / 60, seconds % 60);
-        let id = id.as_ref().map_or_else(String::new, id_prefix);
+
+    let running = RunningTasks::new(move |name, task: &TextTask, seconds| {
+        let verb = &task.verb;
+        let id = task.id.as_ref().map_or_else(String::new, id_prefix);
+        let minutes = seconds / 60;
+        let seconds = seconds % 60;
         printer.note(&format!(
             "{name}: Still {verb}... [{id}{minutes:02}m{seconds:02}s elapsed]"
         ));
@@ -60,6 +63,7 @@ impl<K: Send + 'static, V: Send + 'static> RunningTasks<K, V> {
     fn new(remind: impl Fn(&K, &V, u64) + Send + 'static) -> Self {
         let tasks: Arc<Mutex<BTreeMap<K, (Instant, V)>>> = Arc::default();
         let shared = tasks.clone();
+
         let ticker = tokio::spawn(async move {
             let mut seconds = tokio::time::interval(Duration::from_secs(1));
             loop {
@@ -107,9 +111,15 @@ impl Progress for JsonProgress {
 
 struct TextProgress {
     printer: Printer,
-    /// The verb and object ID of each task, by display name.
-    running: RunningTasks<String, (String, Option<DisplayId>)>,
+    /// By display name.
+    running: RunningTasks<String, TextTask>,
     batch: Arc<Batch>,
+}
+
+/// The details that a periodic progress line shows.
+struct TextTask {
+    verb: String,
+    id: Option<DisplayId>,
 }
 
 /// Lines that are not written yet.
@@ -135,7 +145,8 @@ impl Batch {
 impl TextProgress {
     fn print_batched(&self, line: String) {
         if self.batch.add(line) {
-            let (batch, printer) = (self.batch.clone(), self.printer);
+            let batch = self.batch.clone();
+            let printer = self.printer;
             tokio::spawn(async move {
                 tokio::time::sleep(BATCH_PERIOD).await;
                 batch.write(&printer);
@@ -161,7 +172,13 @@ impl Progress for TextProgress {
                 if reports_only_start(task.activity) {
                     return self.print_batched(line);
                 }
-                started = Some((task.to_string(), verb.to_lowercase(), known_by));
+                started = Some((
+                    task.to_string(),
+                    TextTask {
+                        verb: verb.to_lowercase(),
+                        id: known_by,
+                    },
+                ));
                 line
             }
             Event::Completed { task, .. } | Event::Failed { task, .. }
@@ -175,7 +192,8 @@ impl Progress for TextProgress {
                 elapsed_ms,
             } => {
                 let id = id_suffix(known_by.as_ref());
-                let (completion, seconds) = (completion(task.activity), elapsed_ms / 1000);
+                let completion = completion(task.activity);
+                let seconds = elapsed_ms / 1000;
                 ended = Some(task.to_string());
                 match task.activity {
                     Activity::Import => format!("{task}: {completion}{id}"),
@@ -183,12 +201,21 @@ impl Progress for TextProgress {
                 }
             }
             Event::Failed { task, elapsed_ms } => {
-                let (verb, seconds) = (verb(task.activity), elapsed_ms / 1000);
                 ended = Some(task.to_string());
-                format!("{task}: {verb} failed after {seconds}s")
+                format!(
+                    "{task}: {} failed after {}s",
+                    verb(task.activity),
+                    elapsed_ms / 1000
+                )
             }
             Event::ActionStarted(invoked) => {
-                started = Some((invoked.to_string(), "invoking".to_owned(), None));
+                started = Some((
+                    invoked.to_string(),
+                    TextTask {
+                        verb: "invoking".to_owned(),
+                        id: None,
+                    },
+                ));
                 format!("{invoked}: Invoking...")
             }
             Event::ActionSays(invoked, text) => format!("{invoked}: {}", sanitize(&text)),
@@ -212,12 +239,13 @@ impl Progress for TextProgress {
             // The completion of the resource's change is reported instead.
             Event::Provisioned { .. } => return,
         };
+
         let mut running = self.running.tasks.lock();
         if let Some(name) = ended {
             running.remove(&name);
         }
-        if let Some((name, verb, id)) = started {
-            running.insert(name, (Instant::now(), (verb, id)));
+        if let Some((name, task)) = started {
+            running.insert(name, (Instant::now(), task));
         }
         self.batch.write(&self.printer);
         self.printer.note(&line);
@@ -241,6 +269,7 @@ fn id_prefix(id: &DisplayId) -> String {
     if count <= MAX_ID_LENGTH {
         return format!("{}={value}, ", id.key);
     }
+
     let half = MAX_ID_LENGTH / 2 - 1;
     let start: String = value.chars().take(half).collect();
     let end: String = value.chars().skip(count - half).collect();

@@ -22,8 +22,14 @@ pub(crate) fn require(args: &ApplyArgs, plan: &Plan, digest: &str, printer: &Pri
              {digest}\nReview the plan above, then approve it with --approve {digest}"
         );
     }
+
     let may_ask = !printer.is_json() && args.run.prompt.is_allowed();
-    match may_ask.then(|| confirm(&question(plan), printer)).flatten() {
+    let answer = if may_ask {
+        confirm(&question(plan), printer)
+    } else {
+        None
+    };
+    match answer {
         Some(true) => Ok(()),
         Some(false) => bail!("The plan was not approved. No changes were applied."),
         None => bail!(

@@ -1,4 +1,6 @@
 //! `ashlar apply`, `destroy` and `refresh`: create or load a plan, obtain approval, and apply it.
+//!
+//! An *uncertain change* is one that an interrupted run started, and whose outcome is unknown. Approving a later plan acknowledges it.
 
 mod approval;
 mod summary;
@@ -38,22 +40,23 @@ pub(crate) const UNCERTAIN_CHANGES_NOTE: &str = "\nThe plan has no changes, but 
 const ACKNOWLEDGED_NOTE: &str =
     "\nThe uncertain changes are acknowledged, and the refreshed state is saved.\n";
 
-pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &ApplyArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
     let scope = match args.plan {
         Some(_) => Scope::AllFiles,
         None => Scope::BackendFiles,
     };
     let session = Session::open(&args.run.root, scope, printer)?;
-    let operation = if destroy {
+    let operation = if args.destroy {
         "OperationTypeDestroy"
     } else {
         "OperationTypeApply"
     };
     encryption::check(&session.workdir.path, Writes::State, printer)?;
     let (store, mut recovered) = session.lock(operation, args.run.lock_timeout).await?;
+
     let prepared = match &args.plan {
-        None => create_plan(&session, args, destroy, &mut recovered).await?,
-        Some(_) if destroy => bail!(
+        None => create_plan(&session, args, &mut recovered).await?,
+        Some(_) if args.destroy => bail!(
             "A saved plan cannot be combined with destroy mode. Run `ashlar plan --destroy --out FILE`, \
              then `ashlar apply FILE`."
         ),
@@ -66,6 +69,7 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
     if prepared.plan.errored {
         return Ok(ExitCode::FAILURE);
     }
+
     let wants_apply = prepared.plan.wants_apply();
     let has_uncertain_changes = !recovered.uncertain.is_empty();
     if !wants_apply && has_uncertain_changes {
@@ -75,6 +79,7 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
             return Ok(ExitCode::SUCCESS);
         }
     }
+
     // An empty plan needs no approval. It is still applied, to save the refreshed state.
     let digest = (wants_apply || has_uncertain_changes).then(|| session.digest(&prepared, &recovered));
     if let Some(digest) = &digest {
@@ -83,6 +88,7 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
             approval::require(args, &prepared.plan, digest, printer)?;
         }
     }
+
     // Nothing is recorded yet, so the plan remains usable if the files are restored.
     check_files(&session.workdir.settings, &prepared.plan, &session.workdir.path)
         .map_err(printer.reporter())?;
@@ -100,11 +106,25 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
             return Ok(ExitCode::SUCCESS);
         }
     }
-    let deferred = prepared.plan.deferred.len();
+
     drop(recovered);
+    Ok(execute(&session, args, prepared, &store).await)
+}
+
+/// Applies an approved plan, and prints the result.
+async fn execute(
+    session: &Session<'_>,
+    args: &ApplyArgs,
+    prepared: PreparedPlan,
+    store: &FileStore,
+) -> ExitCode {
+    let printer = session.printer;
+    let deferred = prepared.plan.deferred.len();
+
     let stop = StopFlag::new();
     prompt::delegate_interrupts();
     let watcher = tokio::spawn(stop_on_interrupt(stop.clone(), *printer));
+
     let request = ApplyRequest {
         plan: &[],
         inputs: prepared.inputs,
@@ -113,18 +133,20 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
         folder: session.workdir.path.clone(),
         confines: None,
         held: Vec::new(),
-        store: &store,
+        store,
         stop: &stop,
         // There is no deadline: the user can interrupt again to stop waiting.
         patience: GracePeriods::default(),
     };
-    let (settings, reporter) = (&session.workdir.settings, progress::reporter(printer));
+    let settings = &session.workdir.settings;
+    let reporter = progress::reporter(printer);
     let extensions = Extensions::default();
     let outcome = apply_decoded(settings, &prepared.plan, request, &*reporter, extensions).await;
     drop(reporter);
     // The process is about to end, and freeing a large plan takes time.
     std::mem::forget(prepared.plan);
     watcher.abort();
+
     let is_complete = !outcome.diags.has_errors() && !outcome.interrupted;
     printer.diags(&redact_diags(outcome.diags, &outcome.redact), &outcome.sources);
     if outcome.interrupted && outcome.state.is_none() {
@@ -134,31 +156,36 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
         if let Some(note) = summary::recovery_note(outcome.interrupted, outcome.kept) {
             printer.note(note);
         }
-        summary::print(printer, outcome.counts, destroy, is_complete, state);
+        let run = summary::FinishedRun {
+            counts: outcome.counts,
+            is_destroy: args.destroy,
+            is_complete,
+        };
+        summary::print(printer, run, state);
         if deferred > 0 {
             printer.note(&format!(
                 "\nThe plan was partial ({deferred} deferred). Apply again with --allow-deferral to continue."
             ));
         }
     }
-    Ok(if is_complete {
+
+    if is_complete {
         ExitCode::SUCCESS
     } else {
         ExitCode::FAILURE
-    })
+    }
 }
 
 /// Creates and prints the plan to apply.
 async fn create_plan(
     session: &Session<'_>,
     args: &ApplyArgs,
-    destroy: bool,
     recovered: &mut Recovered,
 ) -> anyhow::Result<PreparedPlan> {
     let params = PlanParams {
         run: &args.run,
         options: &args.options,
-        destroy,
+        destroy: args.destroy,
         generate: None,
         extra_files: Files::new(),
         last_begun: recovered.begun.as_deref(),
@@ -166,23 +193,28 @@ async fn create_plan(
         purpose: Purpose::Apply,
     };
     // The state is needed again only to acknowledge uncertain changes.
-    let state = match recovered.uncertain.is_empty() {
-        true => std::mem::take(&mut recovered.state),
-        false => recovered.state.clone(),
+    let state = if recovered.uncertain.is_empty() {
+        std::mem::take(&mut recovered.state)
+    } else {
+        recovered.state.clone()
     };
     let mut result = session.plan(state, params).await?;
+
     if let Some(prepared) = &result.prepared {
         let is_own_digest = |digest: &String| *digest == session.digest(prepared, recovered);
         let is_approved = args.auto_approve || args.approve.as_ref().is_some_and(is_own_digest);
-        let applies_without_prompt = match prepared.plan.wants_apply() {
-            true => is_approved,
-            false => recovered.uncertain.is_empty(),
+        let applies_without_prompt = if prepared.plan.wants_apply() {
+            is_approved
+        } else {
+            recovered.uncertain.is_empty()
         };
         if applies_without_prompt && !prepared.plan.errored {
             result.diags = without_check_warnings(result.diags, &prepared.plan);
         }
     }
     let mut prepared = result.print(session.printer)?;
+
+    // The apply uses the plan as it would be stored, so that it behaves like the apply of a saved plan.
     let version = prepared.plan.options.dialect.version();
     prepared.plan = wire::round_trip(prepared.plan, version).map_err(session.printer.reporter())?;
     Ok(prepared)
@@ -205,6 +237,7 @@ fn without_check_warnings(diags: Diags, plan: &Plan) -> Diags {
                 .as_ref()
                 .is_some_and(|address| repeated_reads.contains(address))
     };
+
     diags
         .into_iter()
         .filter(|diag| diag.is_error() || !is_repeated(diag))
@@ -234,6 +267,7 @@ async fn acknowledge_uncertain(
             of --auto-approve.";
         return Err(Diag::error("Uncertain changes require manual approval", detail).into());
     }
+
     // The journal is replayed over the stored state, so outcomes must describe that state. Refreshed values and moves
     // are part of the next save.
     let outcomes = recovered.uncertain.iter().map(|intent| {

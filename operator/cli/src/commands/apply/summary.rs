@@ -24,34 +24,54 @@ pub(super) fn recovery_note(interrupted: bool, persistence: Persistence) -> Opti
     }
 }
 
+#[derive(Clone, Copy)]
+pub(super) struct FinishedRun {
+    pub(super) counts: Counts,
+    pub(super) is_destroy: bool,
+    /// Whether it ended without an error or an interrupt.
+    pub(super) is_complete: bool,
+}
+
 /// Prints the number of changes and the outputs.
-pub(super) fn print(printer: &Printer, counts: Counts, destroy: bool, is_complete: bool, state: &State) {
-    let text = summary(counts, destroy, is_complete);
-    let outputs = text::outputs(state, printer.style());
+pub(super) fn print(printer: &Printer, run: FinishedRun, state: &State) {
+    let text = summary(run);
     if printer.is_json() {
-        printer.message(messages::summary(counts, destroy, &text));
+        printer.message(messages::summary(run.counts, run.is_destroy, &text));
         printer.message(messages::outputs(state));
         return;
     }
     printer.result(&text);
+
     // Outputs would push the errors off the screen.
-    if is_complete && !destroy && !outputs.is_empty() {
+    let outputs = text::outputs(state, printer.style());
+    if run.is_complete && !run.is_destroy && !outputs.is_empty() {
         printer.result(&format!("\n{outputs}"));
     }
 }
 
 /// Behavior reference: Terraform `internal/command/views/apply.go`.
-fn summary(counts: Counts, destroy: bool, is_complete: bool) -> String {
-    let operation = if destroy { "Destroy" } else { "Apply" };
+fn summary(
+    FinishedRun {
+        counts,
+        is_destroy,
+        is_complete,
+    }: FinishedRun,
+) -> String {
+    let operation = if is_destroy { "Destroy" } else { "Apply" };
     let outcome = if is_complete { "complete" } else { "incomplete" };
-    let parts = [
-        (!destroy && counts.imported > 0).then(|| format!(" {} imported,", counts.imported)),
-        (!destroy).then(|| format!(" {} added, {} changed,", counts.created, counts.updated)),
-        Some(format!(" {} destroyed.", counts.destroyed)),
-        (counts.invoked > 0).then(|| format!(" Actions: {} invoked.", counts.invoked)),
-    ];
-    let totals = String::from_iter(parts.into_iter().flatten());
-    format!("\n{operation} {outcome}! Resources:{totals}\n")
+
+    let mut text = format!("\n{operation} {outcome}! Resources:");
+    if !is_destroy {
+        if counts.imported > 0 {
+            text += &format!(" {} imported,", counts.imported);
+        }
+        text += &format!(" {} added, {} changed,", counts.created, counts.updated);
+    }
+    text += &format!(" {} destroyed.", counts.destroyed);
+    if counts.invoked > 0 {
+        text += &format!(" Actions: {} invoked.", counts.invoked);
+    }
+    text + "\n"
 }
 
 #[cfg(test)]

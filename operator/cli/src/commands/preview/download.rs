@@ -45,6 +45,7 @@ impl<'a> Downloader<'a> {
             (_, Some(oci)) => ("oci", &oci.url, self.oci(oci).await),
             (None, None) => bail!("spec.source cannot be downloaded. Pass --source-dir."),
         };
+
         let content = content.with_context(|| {
             format!("Failed to download spec.source.{field} (use --source-dir to preview a local checkout)")
         })?;
@@ -64,6 +65,7 @@ impl<'a> Downloader<'a> {
             .unwrap_or(Reference::Head);
         let mut location = ashlar_sources::GitSource::new(git.url.clone(), reference);
         location.submodules = git.recurse_submodules == Some(true);
+
         let credentials = self.credentials("spec.source.git", git.secret_ref.as_ref())?;
         let fetcher = self.fetcher(credentials.is_some());
         Ok(fetcher.git(&location, &credentials.unwrap_or_default()).await?)
@@ -77,6 +79,7 @@ impl<'a> Downloader<'a> {
             .map(OciReference::Digest)
             .or(wanted.semver.map(OciReference::Semver))
             .unwrap_or(tag);
+
         let host = oci.url.split('/').nth(2).unwrap_or_default();
         let credentials = self
             .credentials("spec.source.oci", oci.secret_ref.as_ref())?
@@ -100,6 +103,7 @@ impl<'a> Downloader<'a> {
                 has_secret = true;
             }
         }
+
         let fetcher = self.fetcher(has_secret);
         let open = move || Ok((fetcher.clone(), keyring.clone()));
         let announce = announce_downloads(self.printer);
@@ -125,6 +129,7 @@ impl<'a> Downloader<'a> {
         let Some(SecretRef { name }) = reference else {
             return Ok(None);
         };
+
         let mut secrets = self.manifests.secrets.iter();
         let Some(secret) = secrets.find(|secret| secret.metadata.name.as_ref() == Some(name)) else {
             self.printer.note(&format!(
@@ -133,6 +138,7 @@ impl<'a> Downloader<'a> {
             ));
             return Ok(None);
         };
+
         let mut data = BTreeMap::new();
         for (key, value) in secret.data.iter().flatten() {
             data.insert(key.clone(), value.0.clone());

@@ -25,9 +25,11 @@ pub(super) fn load(args: &PreviewArgs) -> anyhow::Result<Manifests> {
         "ConfigMap" | "Secret" => version == "v1",
         _ => false,
     })?;
+
     let default_namespace = args.namespace.as_deref().unwrap_or("default");
     let selected = select(&documents, args.name.as_deref(), default_namespace)?;
     let namespace = selected.namespace().unwrap_or(default_namespace);
+
     // Unrelated objects, such as another application's encrypted Secret, do not have to be valid.
     let spec = selected.node.get(&["spec"]);
     let related: BTreeMap<_, _> = documents
@@ -37,7 +39,9 @@ pub(super) fn load(args: &PreviewArgs) -> anyhow::Result<Manifests> {
         .map(|document| ((document.kind.as_str(), &document.name), document))
         .collect();
 
-    let (mut config_maps, mut secrets, mut errors) = (Vec::new(), Vec::new(), Vec::new());
+    let mut config_maps = Vec::new();
+    let mut secrets = Vec::new();
+    let mut errors = Vec::new();
     let workspace = selected.decode::<Workspace>(&schema::custom::<Workspace>(), &mut errors);
     for ((kind, _), document) in related {
         match kind {
@@ -48,6 +52,7 @@ pub(super) fn load(args: &PreviewArgs) -> anyhow::Result<Manifests> {
             _ => {}
         }
     }
+
     let Some(mut workspace) = workspace.filter(|_| errors.is_empty()) else {
         bail!("Invalid manifest:{}", bullets(&errors));
     };
@@ -73,6 +78,7 @@ fn select<'a>(
         !workspaces.is_empty(),
         "The input contains no Workspace with apiVersion ashlar.dev/v1alpha1."
     );
+
     let mut matches = workspaces.iter().filter(|(qualified, document)| {
         selector.is_none_or(|name| name == *qualified || name == document.name)
     });

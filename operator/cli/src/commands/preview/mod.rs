@@ -10,6 +10,7 @@ mod workdir;
 use std::{path::Path, process::ExitCode, sync::Arc};
 
 use anyhow::{bail, ensure};
+use ashlar_api::WorkspaceSpec;
 use ashlar_controller::{Preview, PreviewError};
 use ashlar_diag::Sources;
 use ashlar_provider::Redactor;
@@ -19,6 +20,7 @@ use kube::ResourceExt;
 use tokio::signal::unix::{SignalKind, signal};
 
 use self::{download::Downloader, manifests::Manifests};
+use super::status;
 use crate::{
     args::{PlanArgs, PreviewArgs, StateArgs},
     local::{
@@ -37,6 +39,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         "--name, --source-dir, --state, --namespace and --suffix apply only to a Workspace preview. Pass \
          the manifest with -f."
     );
+
     let manifests = manifests::load(&args.preview)?;
     let preview = resolve(&manifests, &args.preview)?;
     let spec = &manifests.workspace.spec;
@@ -46,30 +49,29 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         spec.mode
     ));
     let state = read_state(args, &spec.terraform_workspace, printer).await?;
-    if spec
-        .providers
-        .as_ref()
-        .is_some_and(|providers| providers.sidecars.iter().flatten().next().is_some())
-    {
-        printer.note("Warning: spec.providers.sidecars is not previewed. These providers run locally.");
-    }
-    if spec.suspend {
-        printer.note("Warning: spec.suspend is true, so the operator would not plan this Workspace.");
-    }
+    warn_about_differences(spec, printer);
 
-    let (scratch, temporary) = (create_temp_dir()?, create_temp_dir()?);
+    let scratch = create_temp_dir()?;
+    let temporary = create_temp_dir()?;
     remove_on_signal([scratch.path().to_owned(), temporary.path().to_owned()])?;
     let workdir = temporary.path().canonicalize()?;
     let downloader = Downloader::new(&manifests, scratch.path(), printer)?;
     let modules = Modules::Fetched(downloader.modules()?);
     let source_view = match (preview.files(), &args.preview.source_dir) {
-        (Some(files), _) => workdir::write(files, &workdir).map(|()| Default::default())?,
+        (Some(files), _) => {
+            workdir::write(files, &workdir)?;
+            Default::default()
+        }
         (None, Some(checkout)) => {
             printer.note(&format!("Source: local directory {}", checkout.display()));
             workdir::copy(checkout, &workdir, printer)?.encode()
         }
-        (None, None) => workdir::copy(&downloader.source().await?.folder, &workdir, printer)?.encode(),
+        (None, None) => {
+            let content = downloader.source().await?;
+            workdir::copy(&content.folder, &workdir, printer)?.encode()
+        }
     };
+
     let root = workdir::root_module(&workdir, spec.source.path.as_deref())?;
     ashlar_sources::check_unpacked(&root)?;
     let read_config = || inputs::read_config(&root, preview.options().dialect);
@@ -79,6 +81,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     );
     workdir::add_extra_files(&spec.source.extra_files, &root)?;
     let files = read_config()?;
+
     let unresolved_root = workdir.join(spec.source.path.as_deref().unwrap_or_default());
     let has_state = !state.lineage.is_empty();
     let request = PlanRequest {
@@ -95,12 +98,14 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         upgrade: args.run.download.upgrade,
         generate: None,
     };
+
     let settings = settings(&args.run.root, scratch.path(), scratch.path(), printer)?;
     let public_env = preview.public_env();
     let extensions = Extensions::default()
         .with_public_env(&public_env)
         .with_version_check(preview.version_check());
     let mut outcome = plan_with(&settings, request, &*progress::reporter(printer), extensions).await;
+
     preview.suggest_variable_files(&unresolved_root, &mut outcome.diags);
     if has_state {
         outcome.diags = outcome
@@ -112,15 +117,30 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     Ok(report(outcome, preview, &root, args, printer))
 }
 
+fn warn_about_differences(spec: &WorkspaceSpec, printer: &Printer) {
+    let sidecars = spec
+        .providers
+        .as_ref()
+        .and_then(|providers| providers.sidecars.as_ref());
+    if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) {
+        printer.note("Warning: spec.providers.sidecars is not previewed. These providers run locally.");
+    }
+    if spec.suspend {
+        printer.note("Warning: spec.suspend is true, so the operator would not plan this Workspace.");
+    }
+}
+
 /// Removes the copy of the source if the command is interrupted. A preview holds no lock, so it can exit immediately.
 fn remove_on_signal(directories: [std::path::PathBuf; 2]) -> std::io::Result<()> {
     for kind in [SignalKind::interrupt(), SignalKind::terminate()] {
-        let (mut signal, directories) = (signal(kind)?, directories.clone());
+        let mut signal = signal(kind)?;
+        let directories = directories.clone();
         tokio::spawn(async move {
             signal.recv().await;
             for directory in directories {
                 let _ = std::fs::remove_dir_all(directory);
             }
+            // This is how a shell reports a process that a signal has ended.
             std::process::exit(128 + kind.as_raw_value());
         });
     }
@@ -134,6 +154,7 @@ fn resolve(manifests: &Manifests, args: &PreviewArgs) -> anyhow::Result<Preview>
         source.is_fetched() || (source.path.is_none() && args.source_dir.is_none()),
         "spec.source.path and --source-dir apply only to git, OCI and Flux sources."
     );
+
     let mut problems = String::new();
     if let (Some(flux), None) = (&source.source_ref, &args.source_dir) {
         problems += &bullets([format!(
@@ -143,6 +164,7 @@ fn resolve(manifests: &Manifests, args: &PreviewArgs) -> anyhow::Result<Preview>
             flux.name
         )]);
     }
+
     match Preview::new(&manifests.workspace, &manifests.config_maps, &manifests.secrets) {
         Ok(preview) if problems.is_empty() => return Ok(preview),
         Ok(_) => {}
@@ -214,6 +236,7 @@ fn report(
         diags,
         redact,
     } = outcome;
+
     let wants_apply = plan.as_ref().is_some_and(|(plan, _)| plan.wants_apply());
     if let Some((plan, _)) = &mut plan {
         preview.mask(plan, redact.clone());
@@ -228,16 +251,18 @@ fn report(
             printer.result(&plan_text::steps(plan));
         }
     }
+
     let redact: Redactor = Arc::new(move |text| preview.redact(&redact(text)));
     let diags = redact_diags(diags, &redact);
     printer.diags(&diags, &sources);
     if plan.is_none() || diags.has_errors() {
         return ExitCode::FAILURE;
     }
+
     printer.note("\nThis is a local preview. The operator creates its own plan and digest for approval.");
     printer.note("PlanPolicies were not evaluated, and their checks were not run.");
     if args.detailed_exitcode && wants_apply {
-        ExitCode::from(2)
+        status::has_differences()
     } else {
         ExitCode::SUCCESS
     }

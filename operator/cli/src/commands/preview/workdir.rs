@@ -39,6 +39,7 @@ pub(super) fn add_extra_files(files: &BTreeMap<String, FileText>, root: &Path) -
             !Path::new(name).starts_with(".terraform"),
             "spec.source.extraFiles has {name:?}, but .terraform is reserved for downloaded modules. Use another path."
         );
+
         let path = root.join(name);
         if path.is_file() {
             fs::remove_file(path).with_context(|| format!("Failed to replace source file {name:?}"))?;
@@ -56,6 +57,7 @@ pub(super) fn copy(source: &Path, workdir: &Path, printer: &Printer) -> anyhow::
     view.add_path(".");
     let context = |path: &Path| format!("Failed to copy the source from {}", path.display());
     let source = source.canonicalize().with_context(|| context(source))?;
+
     let mut pending = vec![source.clone()];
     while let Some(directory) = pending.pop() {
         for entry in fs::read_dir(&directory).with_context(|| context(&directory))? {
@@ -64,6 +66,7 @@ pub(super) fn copy(source: &Path, workdir: &Path, printer: &Printer) -> anyhow::
             if path == workdir || EXCLUDED.iter().any(|name| entry.file_name() == *name) {
                 continue;
             }
+
             let destination = workdir.join(path.strip_prefix(&source)?);
             let kind = entry.file_type().with_context(|| context(&path))?;
             if kind.is_dir() {
@@ -88,6 +91,7 @@ pub(super) fn copy(source: &Path, workdir: &Path, printer: &Printer) -> anyhow::
             }
         }
     }
+
     for path in ashlar_sources::omitted_entries(workdir).with_context(|| context(&source))? {
         view.omit(&path, Omission::Entry);
     }
@@ -109,6 +113,7 @@ pub(super) fn root_module(workdir: &Path, path: Option<&str>) -> anyhow::Result<
         is_inside,
         "spec.source.path {path:?} must be a relative path without \"..\"."
     );
+
     let root = workdir.join(path).canonicalize().ok();
     root.filter(|root| root.is_dir()).with_context(|| {
         format!(

@@ -15,16 +15,16 @@ pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::
     let dir = workdir::absolute(&args.dir)?;
     let mut sources = Sources::new();
     let download = DownloadArgs { upgrade: false };
-    let (values, language, version_check) = (&args.values, &args.language, args.version.check());
     let tree = super::load(
         &dir,
-        values,
+        &args.values,
         &download,
-        language,
-        version_check,
+        &args.language,
+        args.version.check(),
         &mut sources,
         printer,
     )?;
+
     let installer = installer::for_location(package_location(args)?, &dir, printer)?;
     let mut platforms = args.platforms.clone();
     if platforms.is_empty() {
@@ -59,6 +59,7 @@ fn print_changes(packages: &[LockedPackage], printer: &Printer) {
         let provider = package.provider.for_display();
         printer.note(&format!("{provider} for {}: {change}.", package.platform));
     }
+
     let status = if packages.iter().all(|package| package.news == LockChange::Nothing) {
         "The lock file needed no changes."
     } else {

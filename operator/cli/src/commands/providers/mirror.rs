@@ -14,16 +14,16 @@ pub(crate) async fn run(args: &ProvidersMirrorArgs, printer: &Printer) -> anyhow
     let dir = workdir::absolute(&args.dir)?;
     let mut sources = Sources::new();
     let download = DownloadArgs { upgrade: false };
-    let (values, language, version_check) = (&args.values, &args.language, args.version.check());
     let tree = super::load(
         &dir,
-        values,
+        &args.values,
         &download,
-        language,
-        version_check,
+        &args.language,
+        args.version.check(),
         &mut sources,
         printer,
     )?;
+
     // Bypass the configured mirrors, because one of them may be the mirror to update.
     let installer = installer::for_location(Location::Direct, &dir, printer)?;
     let to_diags = |error: InstallError| Diags::from(Diag::from(error));
@@ -34,6 +34,7 @@ pub(crate) async fn run(args: &ProvidersMirrorArgs, printer: &Printer) -> anyhow
         [] => vec![Platform::current()],
         platforms => platforms.to_vec(),
     };
+
     let mut count = 0;
     for (provider, version, locked) in required {
         for platform in &platforms {
@@ -47,6 +48,7 @@ pub(crate) async fn run(args: &ProvidersMirrorArgs, printer: &Printer) -> anyhow
         write_index(&args.target, &provider)
             .map_err(|error| printer.report(&to_diags(error.into()), &sources))?;
     }
+
     printer.result(&format!(
         "\nSuccess! Mirrored {count} package(s) to {}.\n",
         args.target.display()

@@ -37,6 +37,7 @@ fn load(
         confines: None,
         packages: Some(downloads.packages.clone()),
     };
+
     let files = inputs::require_config(dir, dialect)?;
     let (tree, _, diags) =
         load_module_with(&files, dialect, version_check, &variables, &mut resolver, sources);
@@ -44,12 +45,13 @@ fn load(
     if diags.has_errors() {
         return Err(printer.report(&diags, sources));
     }
+
     // Other warnings are left to the plan.
     let unmet = tree
         .members
         .values()
         .flat_map(|member| unmet_version_constraints(&member.module));
-    let spans = Vec::from_iter(unmet.map(|(_, span)| Some(*span)));
+    let spans: Vec<_> = unmet.map(|(_, span)| Some(*span)).collect();
     let warnings = diags.into_iter().filter(|diag| spans.contains(&diag.subject));
     printer.diags(&warnings.collect(), sources);
     Ok(tree)
@@ -61,23 +63,26 @@ pub(crate) async fn run(args: &ProvidersArgs, printer: &Printer) -> anyhow::Resu
         Some(ProvidersCommand::Mirror(args)) => return mirror::run(args, printer).await,
         None => {}
     }
+
     let dir = workdir::absolute(&args.root.dir)?;
     let mut sources = Sources::new();
-    let (values, language, version_check) = (&args.values, &args.language, args.version.check());
     let tree = load(
         &dir,
-        values,
+        &args.values,
         &args.download,
-        language,
-        version_check,
+        &args.language,
+        args.version.check(),
         &mut sources,
         printer,
     )?;
     let mut out = "\nProviders required by configuration:\n.\n".to_owned();
     write_module(&tree, &Module::root(), "", &mut out);
+
     let (_, recovered) = workspace::read_state(&dir, args.root.backend_args, printer).await?;
     let resources = recovered.state.resources.values();
-    let used = BTreeSet::from_iter(resources.map(|resource| resource.provider.provider.to_string()));
+    let used: BTreeSet<_> = resources
+        .map(|resource| resource.provider.provider.to_string())
+        .collect();
     if !used.is_empty() {
         out.push_str("\nProviders required by state:\n\n");
         for provider in used {
@@ -103,8 +108,10 @@ fn write_module(tree: &Tree, path: &Module, indent: &str, out: &mut String) {
             format!("provider[{provider}]{gap}{constraints}")
         })
         .collect();
+
     let calls: Vec<_> = member.module.calls.keys().collect();
     let count = providers.len() + calls.len();
+    // The prefix of an entry, and the indentation of its children.
     let prefixes = |index: usize| {
         if index + 1 == count {
             ("└── ", "    ")
@@ -112,8 +119,10 @@ fn write_module(tree: &Tree, path: &Module, indent: &str, out: &mut String) {
             ("├── ", "│   ")
         }
     };
+
     for (index, provider) in providers.iter().enumerate() {
-        out.push_str(&format!("{indent}{}{provider}\n", prefixes(index).0));
+        let (tee, _) = prefixes(index);
+        out.push_str(&format!("{indent}{tee}{provider}\n"));
     }
     for (index, name) in calls.into_iter().enumerate() {
         let (tee, inner) = prefixes(providers.len() + index);

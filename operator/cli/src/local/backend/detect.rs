@@ -38,11 +38,13 @@ fn detect_in_dialect(dir: &Path, dialect: Dialect, scope: Scope) -> anyhow::Resu
         Scope::AllFiles => files,
         Scope::BackendFiles => inputs::filter_by_block_type(&files, &["backend", "cloud"]),
     };
+
     let (root, diags) = read_root(&files, dialect, &mut sources);
     if diags.has_errors() && scope == Scope::BackendFiles {
         // An override may refer to a file that was left out.
         return detect_in_dialect(dir, dialect, Scope::AllFiles);
     }
+
     let sources = Box::new(sources);
     Ok(match (root.local_backend, root.cloud.or(root.backend)) {
         (_, Some(span)) if root.cloud.is_some() => Backend::Remote(span, sources),
@@ -56,10 +58,9 @@ fn detect_in_dialect(dir: &Path, dialect: Dialect, scope: Scope) -> anyhow::Resu
 /// Not every command knows the dialect, so both dialects must find the same backend. If the configuration is valid in
 /// only one of them, that result is used.
 pub(super) fn detect(dir: &Path, scope: Scope) -> anyhow::Result<Backend> {
-    let (backend, other) = (
-        detect_in_dialect(dir, Dialect::Terraform, scope)?,
-        detect_in_dialect(dir, Dialect::OpenTofu, scope)?,
-    );
+    let backend = detect_in_dialect(dir, Dialect::Terraform, scope)?;
+    let other = detect_in_dialect(dir, Dialect::OpenTofu, scope)?;
+
     let is_same = match (&backend, &other) {
         (Backend::Invalid(..), _) | (_, Backend::Invalid(..)) => true,
         (Backend::Absent, Backend::Absent) | (Backend::Remote(..), Backend::Remote(..)) => true,
@@ -76,6 +77,7 @@ pub(super) fn detect(dir: &Path, scope: Scope) -> anyhow::Result<Backend> {
              file."
         );
     }
+
     let backend = match (backend, other) {
         // The dialect with fewer errors is probably the intended one.
         (Backend::Invalid(diags, _), Backend::Invalid(fewer, sources)) if fewer.len() < diags.len() => {
@@ -84,6 +86,7 @@ pub(super) fn detect(dir: &Path, scope: Scope) -> anyhow::Result<Backend> {
         (backend @ Backend::Invalid(..), Backend::Invalid(..)) => backend,
         (Backend::Invalid(..), backend) | (backend, _) => backend,
     };
+
     if matches!(&backend, Backend::Local(local) if !local.is_clear) {
         bail!("The path and workspace_dir arguments of the local backend must be literal strings.");
     }

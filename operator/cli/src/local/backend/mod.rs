@@ -49,6 +49,7 @@ pub(crate) fn without_unused_warning(diags: Diags, dir: &Path, backend_args: Bac
     if !diags.iter().any(is_unused_warning) || !is_handled() {
         return diags;
     }
+
     diags
         .into_iter()
         .filter(|diag| !is_unused_warning(diag))
@@ -95,29 +96,51 @@ pub(crate) fn workspaces(
         Backend::Absent | Backend::Remote(..) => None,
     };
     let configured = layout(dir, backend.as_ref());
-    let report = printer.reporter();
+
     let initialized = if backend_args.ignore_backend {
         None
     } else {
-        record::initialized(dir)?
+        initialized_backend(dir, &configured, printer)?
     };
-    let initialized_local = match initialized {
-        None => None,
+    let last_used = record::last_used(dir)?.or(initialized);
+    check_nothing_is_abandoned(&layout(dir, last_used.as_ref()), &configured, printer)?;
+
+    Ok((configured, BackendRecord::new(dir, backend)))
+}
+
+/// The backend that `terraform init` recorded, if any. Fails if it stores the states elsewhere than the configured one.
+fn initialized_backend(
+    dir: &Path,
+    configured: &Workspaces,
+    printer: &Printer,
+) -> anyhow::Result<Option<LocalBackend>> {
+    match record::initialized(dir)? {
+        None => Ok(None),
         Some(TerraformBackend::Local(local))
-            if sample_paths(&layout(dir, Some(&local))) == sample_paths(&configured) =>
+            if sample_paths(&layout(dir, Some(&local))) == sample_paths(configured) =>
         {
-            Some(local)
+            Ok(Some(local))
         }
-        Some(other) => return Err(report(backend_mismatch_error(dir, &other, &configured).into())),
-    };
-    let before = layout(dir, record::last_used(dir)?.or(initialized_local).as_ref());
-    for name in before.all().map_err(report)? {
-        let (old, new) = (before.state(&name).path(), configured.state(&name).path());
-        if let Some(reason) = abandoned_state_error(&name, &old, &new).map_err(report)? {
+        Some(other) => {
+            let diag = backend_mismatch_error(dir, &other, configured);
+            Err(printer.reporter()(diag.into()))
+        }
+    }
+}
+
+fn check_nothing_is_abandoned(
+    previous: &Workspaces,
+    configured: &Workspaces,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    for name in previous.all().map_err(printer.reporter())? {
+        let old = previous.state(&name).path();
+        let new = configured.state(&name).path();
+        if let Some(reason) = abandoned_state_error(&name, &old, &new).map_err(printer.reporter())? {
             bail!(reason);
         }
     }
-    Ok((configured, BackendRecord::new(dir, backend)))
+    Ok(())
 }
 
 /// The state paths of the default workspace and of a sample named workspace, for comparing backends.
@@ -135,6 +158,7 @@ fn backend_mismatch_error(dir: &Path, initialized: &TerraformBackend, configured
         let others = workspaces.directory("NAME");
         format!("{} (other workspaces: {})", state.display(), others.display())
     };
+
     let (location, advice) = match initialized {
         TerraformBackend::Local(local) => {
             let argument = |(name, value): (&str, &Option<Arc<str>>)| {
@@ -157,6 +181,7 @@ fn backend_mismatch_error(dir: &Path, initialized: &TerraformBackend, configured
             "To move the state to the configured location, run `terraform init -migrate-state`".to_owned(),
         ),
     };
+
     let detail = format!(
         "According to {}, Terraform stores the state {location}. The configuration specifies {}. Using the \
          wrong state would create every resource again.\n\n{advice}. If the state is already there, pass \
@@ -174,7 +199,9 @@ fn abandoned_state_error(name: &str, old: &Path, new: &Path) -> Result<Option<St
     if old == new || !old.exists() || is_same_file() {
         return Ok(None);
     }
-    let (old_path, new_path) = (old.display(), new.display());
+
+    let old_path = old.display();
+    let new_path = new.display();
     if !new.exists() {
         return Ok(Some(format!(
             "The state path of workspace {name:?} changed to {new_path}, but the state is still in \
@@ -182,6 +209,7 @@ fn abandoned_state_error(name: &str, old: &Path, new: &Path) -> Result<Option<St
              resource would be created again."
         )));
     }
+
     let read_error = |error| {
         Diag::error(
             "Failed to read state file",
@@ -194,6 +222,7 @@ fn abandoned_state_error(name: &str, old: &Path, new: &Path) -> Result<Option<St
             diag
         })
     })?;
+
     Ok((state.objects().count() > 0).then(|| {
         format!(
             "The state path of workspace {name:?} changed to {new_path}, but the previous state \
@@ -218,7 +247,7 @@ mod tests {
             },
             Scope::AllFiles,
             |_| None,
-            &Printer::new(true),
+            &Printer::plain(),
         );
         let (workspaces, record) = found.map_err(|error| error.to_string())?;
         let path = workspaces.state(DEFAULT).path();

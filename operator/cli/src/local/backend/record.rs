@@ -108,6 +108,7 @@ pub(super) fn initialized(dir: &Path) -> anyhow::Result<Option<TerraformBackend>
     let Some(record): Option<TerraformRecord> = read(&terraform_record(dir), ADVICE)? else {
         return Ok(None);
     };
+
     Ok(match (record.backend, record.state_store) {
         (Some(backend), _) if backend.kind == "local" => {
             let config = backend.config.unwrap_or_default();

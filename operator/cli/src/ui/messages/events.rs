@@ -68,7 +68,9 @@ fn add_id(known_by: Option<&DisplayId>, hook: &mut Json) -> String {
 
 /// Formats whole seconds in Go's duration syntax.
 fn format_duration(seconds: u64) -> String {
-    let (hours, minutes, rest) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
+    let hours = seconds / 3600;
+    let minutes = seconds / 60 % 60;
+    let rest = seconds % 60;
     match (hours, minutes) {
         (0, 0) => format!("{rest}s"),
         (0, _) => format!("{minutes}m{rest}s"),
@@ -79,102 +81,124 @@ fn format_duration(seconds: u64) -> String {
 /// The periodic message about a task that is still running.
 pub(crate) fn reminder(task: &Task, seconds: u64) -> Option<Message> {
     let wording = wording(task.activity)?;
-    let (verb, duration) = (wording.verb.to_lowercase(), format_duration(seconds));
+    let verb = wording.verb.to_lowercase();
+    let duration = format_duration(seconds);
     let text = format!("{}: Still {verb}... [{duration} elapsed]", task.address);
     let fields = json!({ "hook": timed_hook(task, &wording, seconds) });
     Some(Message::info(text, wording.kinds.progress, fields))
 }
 
+/// Returns `None` for an event that has no message.
 pub(crate) fn from_event(event: &Event) -> Option<Message> {
-    let provisioner = |instance: &ResourceInstance, name: &str| json!({ "resource": address(instance), "provisioner": name });
-    let (text, kind, hook) = match event {
-        Event::Started { task, known_by } => {
-            let mut hook = json!({ "resource": address(&task.address) });
-            let id = add_id(known_by.as_ref(), &mut hook);
-            let (verb, kind) = if task.activity == Activity::Refresh {
-                ("Refreshing state", "refresh_start")
-            } else {
-                let wording = wording(task.activity)?;
-                hook["action"] = wording.action.into();
-                (wording.verb, wording.kinds.start)
-            };
-            (format!("{}: {verb}...{id}", task.address), kind, hook)
-        }
+    let message = match event {
+        Event::Started { task, known_by } => started(task, known_by.as_ref())?,
         Event::Completed {
             task,
             known_by,
             elapsed_ms,
-        } => {
-            let mut hook = json!({ "resource": address(&task.address) });
-            let id = add_id(known_by.as_ref(), &mut hook);
-            if task.activity == Activity::Refresh {
-                let text = format!("{}: Refresh complete{id}", task.address);
-                (text, "refresh_complete", hook)
-            } else {
-                let (wording, seconds) = (wording(task.activity)?, elapsed_ms / 1000);
-                hook["action"] = wording.action.into();
-                hook["elapsed_seconds"] = seconds.into();
-                let duration = format_duration(seconds);
-                let text = format!("{}: {} complete after {duration}{id}", task.address, wording.noun);
-                (text, wording.kinds.complete, hook)
-            }
-        }
-        Event::Failed { task, elapsed_ms } => {
-            let (wording, seconds) = (wording(task.activity)?, elapsed_ms / 1000);
-            let duration = format_duration(seconds);
-            let text = format!("{}: {} errored after {duration}", task.address, wording.noun);
-            (text, wording.kinds.errored, timed_hook(task, &wording, seconds))
-        }
-        Event::Provisioning {
-            address,
-            provisioner: name,
-        } => {
-            let text = format!("{address}: Provisioning with '{name}'...");
-            (text, "provision_start", provisioner(address, name))
+        } => completed(task, known_by.as_ref(), elapsed_ms / 1000)?,
+        Event::Failed { task, elapsed_ms } => failed(task, elapsed_ms / 1000)?,
+        Event::Provisioning { address, provisioner } => {
+            let text = format!("{address}: Provisioning with '{provisioner}'...");
+            hook_message(text, "provision_start", provisioner_hook(address, provisioner))
         }
         Event::ProvisionerSays {
             address,
-            provisioner: name,
+            provisioner,
             line,
         } => {
-            let mut hook = provisioner(address, name);
+            let mut hook = provisioner_hook(address, provisioner);
             hook["output"] = line.trim_end().into();
-            let text = format!("{address}: ({name}): {}", line.trim_end());
-            (text, "provision_progress", hook)
+            let text = format!("{address}: ({provisioner}): {}", line.trim_end());
+            hook_message(text, "provision_progress", hook)
         }
         Event::Provisioned {
             address,
-            provisioner: name,
+            provisioner,
             failed,
         } => {
-            let (word, kind) = match failed {
-                true => ("errored", "provision_errored"),
-                false => ("complete", "provision_complete"),
+            let (word, kind) = if *failed {
+                ("errored", "provision_errored")
+            } else {
+                ("complete", "provision_complete")
             };
-            let text = format!("{address}: ({name}) Provisioning {word}");
-            (text, kind, provisioner(address, name))
+            let text = format!("{address}: ({provisioner}) Provisioning {word}");
+            hook_message(text, kind, provisioner_hook(address, provisioner))
         }
         Event::ActionStarted(invoked) => {
             let text = format!("Action started: {}", invoked.action);
-            (text, "action_start", action_hook(invoked))
+            hook_message(text, "action_start", action_hook(invoked))
         }
         Event::ActionSays(invoked, text) => {
             let mut hook = action_hook(invoked);
             hook["message"] = text.as_str().into();
-            (format!("{} - {text}", invoked.action), "action_progress", hook)
+            hook_message(format!("{} - {text}", invoked.action), "action_progress", hook)
         }
         Event::ActionEnded { invoked, failed, .. } if *failed => {
             let mut hook = action_hook(invoked);
             hook["error"] = "The action failed. See the diagnostics for details.".into();
-            let text = format!("Action errored: {}", invoked.action);
-            (text, "action_errored", hook)
+            hook_message(
+                format!("Action errored: {}", invoked.action),
+                "action_errored",
+                hook,
+            )
         }
         Event::ActionEnded { invoked, .. } => {
             let text = format!("Action complete: {}", invoked.action);
-            (text, "action_complete", action_hook(invoked))
+            hook_message(text, "action_complete", action_hook(invoked))
         }
     };
-    Some(Message::info(text, kind, json!({ "hook": hook })))
+    Some(message)
+}
+
+fn started(task: &Task, known_by: Option<&DisplayId>) -> Option<Message> {
+    let mut hook = json!({ "resource": address(&task.address) });
+    let id = add_id(known_by, &mut hook);
+    if task.activity == Activity::Refresh {
+        let text = format!("{}: Refreshing state...{id}", task.address);
+        return Some(hook_message(text, "refresh_start", hook));
+    }
+
+    let wording = wording(task.activity)?;
+    hook["action"] = wording.action.into();
+    let text = format!("{}: {}...{id}", task.address, wording.verb);
+    Some(hook_message(text, wording.kinds.start, hook))
+}
+
+fn completed(task: &Task, known_by: Option<&DisplayId>, seconds: u64) -> Option<Message> {
+    let mut hook = json!({ "resource": address(&task.address) });
+    let id = add_id(known_by, &mut hook);
+    if task.activity == Activity::Refresh {
+        let text = format!("{}: Refresh complete{id}", task.address);
+        return Some(hook_message(text, "refresh_complete", hook));
+    }
+
+    let wording = wording(task.activity)?;
+    hook["action"] = wording.action.into();
+    hook["elapsed_seconds"] = seconds.into();
+    let duration = format_duration(seconds);
+    let text = format!("{}: {} complete after {duration}{id}", task.address, wording.noun);
+    Some(hook_message(text, wording.kinds.complete, hook))
+}
+
+fn failed(task: &Task, seconds: u64) -> Option<Message> {
+    let wording = wording(task.activity)?;
+    let duration = format_duration(seconds);
+    let text = format!("{}: {} errored after {duration}", task.address, wording.noun);
+    Some(hook_message(
+        text,
+        wording.kinds.errored,
+        timed_hook(task, &wording, seconds),
+    ))
+}
+
+/// In Terraform's format, the field `hook` has the details of a progress message.
+fn hook_message(text: String, kind: &'static str, hook: Json) -> Message {
+    Message::info(text, kind, json!({ "hook": hook }))
+}
+
+fn provisioner_hook(instance: &ResourceInstance, name: &str) -> Json {
+    json!({ "resource": address(instance), "provisioner": name })
 }
 
 fn timed_hook(task: &Task, wording: &Wording, seconds: u64) -> Json {

@@ -1,7 +1,7 @@
 //! Converts a plan to JSON messages.
 
 use ashlar_plan::{
-    Action, Change, Mode, Plan, Reason,
+    Action, Change, Invocation, Mode, Plan, Reason,
     show::{Counts, is_visible},
 };
 use serde_json::{Map, Value as Json, json};
@@ -11,61 +11,42 @@ use crate::ui::Message;
 
 /// Returns messages for drift, changes, action invocations, deferrals, totals and outputs, in that order.
 pub(crate) fn from_plan(plan: &Plan) -> Vec<Message> {
+    let mut messages = Vec::new();
+
     let is_refresh_only = plan.options.mode == Mode::RefreshOnly;
-    let drift = plan
+    for drift in plan
         .drift
         .iter()
-        .filter(|change| change.action != Action::NoOp || is_refresh_only);
-    let mut messages: Vec<Message> = drift
-        .map(|drift| {
-            let change = change(drift, plan);
-            let action = change["action"].as_str().unwrap_or_default();
-            let text = format!("{}: Drift detected ({action})", drift.address);
-            Message::info(text, "resource_drift", json!({ "change": change }))
-        })
-        .collect();
-    let planned = plan
+        .filter(|change| change.action != Action::NoOp || is_refresh_only)
+    {
+        let text = format!("{}: Drift detected ({})", drift.address, change_action(drift));
+        let fields = json!({ "change": change(drift, plan) });
+        messages.push(Message::info(text, "resource_drift", fields));
+    }
+
+    for planned in plan
         .changes
         .iter()
-        .filter(|change| is_visible(change) && change.is_effective());
-    messages.extend(planned.map(|planned| {
-        let change = change(planned, plan);
-        let action = change["action"].as_str().unwrap_or_default();
-        let text = format!("{}: Plan to {action}", planned.address);
-        Message::info(text, "planned_change", json!({ "change": change }))
-    }));
-    messages.extend(plan.invocations.iter().map(|invocation| {
-        let mut fields = json!({ "action_addr": action_address(&invocation.action) });
-        match invocation.caller().map(|caller| (caller.event, caller)) {
-            None => fields["action_trigger"] = json!({}),
-            Some((None, caller)) => {
-                fields["action_trigger"] = json!({ "calling_resource": address(&caller.resource) })
-            }
-            Some((Some(event), caller)) => {
-                fields["lifecycle_trigger"] = json!({
-                    "triggering_resource": address(&caller.resource),
-                    "triggering_event": event.json_name(),
-                    "action_trigger_block_index": caller.block,
-                    "actions_list_index": caller.entry,
-                });
-                if let Some(setting) = caller.on_failure {
-                    fields["lifecycle_trigger"]["on_failure"] = setting.json_name().into();
-                }
-            }
-        }
-        let text = format!("planned action invocation: {}", invocation.action);
-        Message::info(text, "planned_action_invocation", json!({ "invocation": fields }))
-    }));
-    messages.extend(plan.deferred.iter().map(|deferred| {
+        .filter(|change| is_visible(change) && change.is_effective())
+    {
+        let text = format!("{}: Plan to {}", planned.address, change_action(planned));
+        let fields = json!({ "change": change(planned, plan) });
+        messages.push(Message::info(text, "planned_change", fields));
+    }
+
+    messages.extend(plan.invocations.iter().map(invocation_message));
+    for deferred in &plan.deferred {
         let fields = json!({ "change": change(&deferred.change, plan), "reason": deferred.reason.as_str() });
-        Message::info(deferred.to_string(), "deferred_change", fields)
-    }));
+        messages.push(Message::info(deferred.to_string(), "deferred_change", fields));
+    }
+
     let counts = Counts::of(plan);
     let fields = json!({
         "add": counts.add, "change": counts.change, "import": counts.import, "remove": counts.destroy,
         "action_invocation": counts.invoke, "operation": "plan",
     });
     messages.push(change_summary(format!("Plan: {counts}"), fields));
+
     let outputs: Map<String, Json> = plan
         .outputs
         .iter()
@@ -81,26 +62,56 @@ pub(crate) fn from_plan(plan: &Plan) -> Vec<Message> {
     messages
 }
 
+fn invocation_message(invocation: &Invocation) -> Message {
+    let mut fields = json!({ "action_addr": action_address(&invocation.action) });
+    match invocation.caller().map(|caller| (caller.event, caller)) {
+        None => fields["action_trigger"] = json!({}),
+        Some((None, caller)) => {
+            fields["action_trigger"] = json!({ "calling_resource": address(&caller.resource) })
+        }
+        Some((Some(event), caller)) => {
+            fields["lifecycle_trigger"] = json!({
+                "triggering_resource": address(&caller.resource),
+                "triggering_event": event.json_name(),
+                "action_trigger_block_index": caller.block,
+                "actions_list_index": caller.entry,
+            });
+            if let Some(setting) = caller.on_failure {
+                fields["lifecycle_trigger"]["on_failure"] = setting.json_name().into();
+            }
+        }
+    }
+
+    let text = format!("planned action invocation: {}", invocation.action);
+    Message::info(text, "planned_action_invocation", json!({ "invocation": fields }))
+}
+
+/// A change that only moves or imports an object has an action of its own.
+fn change_action(change: &Change) -> &'static str {
+    match change.action {
+        Action::NoOp if change.previous_address.is_some() => "move",
+        Action::NoOp if change.importing.is_some() => "import",
+        other => action(other),
+    }
+}
+
 fn change(change: &Change, plan: &Plan) -> Json {
-    let action = match (change.action, &change.previous_address, &change.importing) {
-        (Action::NoOp, Some(_), _) => "move",
-        (Action::NoOp, None, Some(_)) => "import",
-        (other, ..) => action(other),
-    };
     let importing = change.importing.as_ref().map(|source| match source.display_id() {
         Some(known) if known.key == "id" => json!({ "id": &*known.value }),
         _ => json!({}),
     });
     let generated = plan.generated.get(&change.address);
+
     let fields = [
-        ("action", Some(action.into())),
+        ("action", Some(change_action(change).into())),
         ("generated_config", generated.map(|text| json!(&**text))),
         ("importing", importing),
         ("previous_resource", change.previous_address.as_ref().map(address)),
         ("reason", change.reason.and_then(reason).map(Json::from)),
         ("resource", Some(address(&change.address))),
     ];
-    Json::from_iter(fields.into_iter().filter_map(|(key, value)| Some((key, value?))))
+    let present = fields.into_iter().filter_map(|(key, value)| Some((key, value?)));
+    present.collect()
 }
 
 /// Messages name some reasons differently from the JSON plan.
