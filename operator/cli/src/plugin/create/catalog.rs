@@ -11,9 +11,8 @@ use super::{
     backend,
     checkout::{Checkout, ancestors, file_name, parent},
     module::RootModule,
-    name::{is_listed, words},
-    outline::Outline,
     values::{assignments, backend_assignments, is_automatic},
+    words::{is_listed, words},
 };
 use crate::plugin::generated::relative_path;
 
@@ -27,15 +26,37 @@ pub(super) enum Relation {
     Inside,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum FileKind {
+    /// For `--var-file`.
+    Variables,
+    /// For `--backend-config`.
+    Backend,
+}
+
 /// A file that a module may use.
 #[derive(Debug)]
 pub(super) struct Candidate {
     /// The path, relative to the module.
     pub(super) file: String,
-    pub(super) is_backend: bool,
+    pub(super) kind: FileKind,
     pub(super) relation: Relation,
     /// The variables or backend arguments that the file sets.
     pub(super) names: BTreeSet<String>,
+}
+
+impl Candidate {
+    pub(super) fn is_backend(&self) -> bool {
+        self.kind == FileKind::Backend
+    }
+
+    /// The command-line option that selects the file.
+    pub(super) fn option(&self) -> String {
+        match self.kind {
+            FileKind::Variables => format!("--var-file {}", self.file),
+            FileKind::Backend => format!("--backend-config {}", self.file),
+        }
+    }
 }
 
 pub(super) struct Catalog {
@@ -47,6 +68,7 @@ struct Entry {
     path: String,
     /// The modules that the path names best.
     modules: Vec<String>,
+    /// The names that the file sets. It is read only if a module may use it.
     names: OnceCell<BTreeSet<String>>,
 }
 
@@ -57,13 +79,15 @@ impl Catalog {
             .files
             .iter()
             .filter(|file| file.ends_with(".tftest.hcl"));
-        let tests = BTreeSet::from_iter(tests.map(|file| parent(file)));
+        let tests: BTreeSet<_> = tests.map(|file| parent(file)).collect();
         let is_module =
             |path: &str| repository.modules.contains(path) && !only_declares_variables(&checkout.at(path));
+
         let mut by_name = BTreeMap::<_, Vec<&str>>::new();
         for module in &repository.modules {
             by_name.entry(words(file_name(module))).or_default().push(module);
         }
+
         let mut files = BTreeMap::<_, Vec<_>>::new();
         for path in repository.files.iter().filter(|path| has_settings(path)) {
             let owner = ancestors(parent(path)).find(|path| tests.contains(path) || is_module(path));
@@ -98,6 +122,7 @@ impl Entry {
             modules if modules.is_empty() || modules.contains(&checkout.path) => Relation::General,
             _ => return None,
         };
+
         let file = relative_path(&checkout.path, &self.path);
         let is_example = words(&file)
             .iter()
@@ -105,46 +130,67 @@ impl Entry {
         if is_example || is_automatic(&file) || !has_settings(&file) {
             return None;
         }
+
         // An invalid file is an error only for a stack that uses it.
         let names = self.names.get_or_init(|| {
             let values = assignments(checkout, [&file]).or_else(|_| backend_assignments(checkout, &file));
             values.unwrap_or_default().into_keys().collect()
         });
-        let declared = names.intersection(&module.variables).count();
-        let selects_state = backend::selects_state(module, names);
-        // `backend.tfvars` can be the variables of an application's backend, and `prod.hcl` can be anything.
-        let is_backend = match (is_variable_file(&file), file.contains("backend")) {
-            (true, true) => selects_state || (declared == 0 && !names.is_empty()),
-            (true, false) => selects_state && declared == 0 && backend::accepts_all(module, names),
-            // Other programs have such files too, as in `Dockerfile.backend`.
-            (false, true) if names.is_empty() && (file.ends_with(".backend") || file.ends_with(".cfg")) => {
-                return None;
-            }
-            (false, true) if !selects_state && (file.ends_with(".ini") || file.ends_with(".txt")) => {
-                return None;
-            }
-            (false, true) => true,
-            (false, false) if selects_state && backend::accepts_all(module, names) => true,
-            (false, false) => return None,
-        };
-        let is_relevant = match (is_backend, relation) {
-            (true, Relation::Inside) => backend::is_readable(module),
-            (true, _) => selects_state,
-            (false, Relation::Inside | Relation::Named) => true,
-            (false, Relation::General) => declared > 0,
+        let kind = classify(&file, names, module)?;
+
+        let is_relevant = match (kind, relation) {
+            (FileKind::Backend, Relation::Inside) => backend::is_readable(module),
+            (FileKind::Backend, _) => backend::selects_state(module, names),
+            (FileKind::Variables, Relation::Inside | Relation::Named) => true,
+            (FileKind::Variables, Relation::General) => !names.is_disjoint(&module.variables),
         };
         is_relevant.then(|| Candidate {
             file,
-            is_backend,
+            kind,
             relation,
             names: names.clone(),
         })
     }
 }
 
+/// Determines the kind of a file from its path and the `names` that it sets. Returns `None` if it belongs to another program.
+///
+/// The path alone is not enough: `backend.tfvars` can have the variables of an application's backend, and `prod.hcl` can be anything.
+fn classify(file: &str, names: &BTreeSet<String>, module: &RootModule) -> Option<FileKind> {
+    let is_named_backend = file.contains("backend");
+    let selects_state = backend::selects_state(module, names);
+    let has_only_backend_arguments = selects_state && backend::accepts_all(module, names);
+
+    if is_variable_file(file) {
+        let sets_variable = !names.is_disjoint(&module.variables);
+        let is_backend = if is_named_backend {
+            selects_state || (!sets_variable && !names.is_empty())
+        } else {
+            has_only_backend_arguments && !sets_variable
+        };
+        return Some(if is_backend {
+            FileKind::Backend
+        } else {
+            FileKind::Variables
+        });
+    }
+
+    let is_backend = if !is_named_backend {
+        has_only_backend_arguments
+    } else if file.ends_with(".backend") || file.ends_with(".cfg") {
+        // Other programs have such files too, as in `Dockerfile.backend`.
+        !names.is_empty()
+    } else if file.ends_with(".ini") || file.ends_with(".txt") {
+        selects_state
+    } else {
+        true
+    };
+    is_backend.then_some(FileKind::Backend)
+}
+
 /// Such a directory has the shared declarations and values of other modules.
 fn only_declares_variables(checkout: &Checkout) -> bool {
-    let outline = Outline::read(checkout, Dialect::OpenTofu);
+    let outline = checkout.outline(Dialect::OpenTofu);
     outline.has_variables && !outline.has_content && !outline.has_backend
 }
 
@@ -153,10 +199,14 @@ fn only_declares_variables(checkout: &Checkout) -> bool {
 fn named_modules(file: &str, owner: &str, by_name: &BTreeMap<Vec<String>, Vec<&str>>) -> Vec<String> {
     let name = file_name(file).trim_end_matches(".json");
     let stem = words(name.rsplit_once('.').map_or(name, |(stem, _)| stem));
-    let mut names = Vec::from_iter(parent(&relative_path(owner, file)).split('/').map(words));
+    let mut names: Vec<_> = parent(&relative_path(owner, file))
+        .split('/')
+        .map(words)
+        .collect();
     for length in 1..=stem.len() {
         names.extend([stem[..length].to_vec(), stem[stem.len() - length..].to_vec()]);
     }
+
     let file_words = words(file);
     let mut ranked = BTreeMap::<_, BTreeSet<String>>::new();
     for name in names
@@ -177,17 +227,18 @@ fn named_modules(file: &str, owner: &str, by_name: &BTreeMap<Vec<String>, Vec<&s
             }
         }
     }
+
     ranked
         .pop_last()
-        .into_iter()
-        .flat_map(|(_, modules)| modules)
-        .collect()
+        .map(|(_, modules)| modules.into_iter().collect())
+        .unwrap_or_default()
 }
 
 fn is_variable_file(file: &str) -> bool {
     file.trim_end_matches(".json").ends_with(".tfvars")
 }
 
+/// Whether the name of a file suggests that it has variables or backend settings.
 fn has_settings(file: &str) -> bool {
     let name = file_name(file);
     let extension = name.rsplit('.').next().unwrap_or_default();

@@ -26,7 +26,7 @@ pub(super) struct Repository {
     pub(super) modules: BTreeSet<String>,
     /// The default name of each of those directories.
     pub(super) names: OnceCell<BTreeMap<String, String>>,
-    pub(super) outlines: RefCell<BTreeMap<(String, Dialect), Rc<Outline>>>,
+    outlines: RefCell<BTreeMap<(String, Dialect), Rc<Outline>>>,
     /// The output of Git, by directory and arguments.
     outputs: RefCell<BTreeMap<(String, String), Option<String>>>,
 }
@@ -47,6 +47,7 @@ impl Checkout {
             directory.is_dir(),
             "{shown} is not a directory. Pass the directory of the root module."
         );
+
         let directory = directory.canonicalize()?;
         let root = git(&directory, &["rev-parse", "--show-toplevel"])?.with_context(|| {
             format!(
@@ -55,17 +56,20 @@ impl Checkout {
             )
         })?;
         let root = Path::new(&root).canonicalize()?;
+
         let path = directory.strip_prefix(&root).ok().and_then(Path::to_str);
         let path = path
             .with_context(|| format!("The directory {shown} has no UTF-8 path inside the checkout."))?
             .to_owned();
+
         let files = git(&root, &["ls-files", "-z"])?.unwrap_or_default();
-        let files = BTreeSet::from_iter(files.split_terminator('\0').map(str::to_owned));
+        let files: BTreeSet<_> = files.split_terminator('\0').map(str::to_owned).collect();
         let is_unit_file = |file: &str| file_name(file).trim_end_matches(".json") == "terragrunt.hcl";
         let configs = files
             .iter()
             .filter(|file| is_config(file, Dialect::OpenTofu) || is_unit_file(file));
         let modules = configs.map(|file| parent(file).to_owned()).collect();
+
         let repository = Rc::new(Repository {
             root,
             files,
@@ -91,13 +95,8 @@ impl Checkout {
     /// Follows links, and returns the path from the root of the repository, if it exists there.
     pub(super) fn resolve(&self, path: &str) -> Option<String> {
         let resolved = self.directory.join(path).canonicalize().ok()?;
-        Some(
-            resolved
-                .strip_prefix(&self.repository.root)
-                .ok()?
-                .to_str()?
-                .to_owned(),
-        )
+        let inside = resolved.strip_prefix(&self.repository.root).ok()?;
+        inside.to_str().map(str::to_owned)
     }
 
     pub(super) fn tracks(&self, file: &str) -> bool {
@@ -130,6 +129,40 @@ impl Checkout {
         let mut files = read_config(&self.directory, dialect)?;
         files.retain(|(name, _)| self.tracks(name));
         Ok(files)
+    }
+
+    /// Reads a directory only once, however many modules call it.
+    pub(super) fn outline(&self, dialect: Dialect) -> Rc<Outline> {
+        let read = || match self.config_files(dialect) {
+            Ok(files) => Rc::new(Outline::parse(&files, dialect)),
+            Err(_) => Rc::default(),
+        };
+
+        let mut outlines = self.repository.outlines.borrow_mut();
+        outlines
+            .entry((self.path.clone(), dialect))
+            .or_insert_with(read)
+            .clone()
+    }
+
+    /// The local modules that the module in this directory calls, directly or not, with their paths in the repository.
+    pub(super) fn descendants(&self, outline: &Outline, dialect: Dialect) -> Vec<(String, Rc<Outline>)> {
+        let mut pending: Vec<_> = outline
+            .calls
+            .iter()
+            .filter_map(|call| self.resolve(call))
+            .collect();
+        let mut seen = BTreeSet::from([self.path.clone()]);
+        let mut found = Vec::new();
+        while let Some(path) = pending.pop() {
+            if seen.insert(path.clone()) {
+                let child = self.at(&path);
+                let outline = child.outline(dialect);
+                pending.extend(outline.calls.iter().filter_map(|call| child.resolve(call)));
+                found.push((path, outline));
+            }
+        }
+        found
     }
 
     /// Returns the output, or `None` if the command fails or prints nothing.
@@ -165,6 +198,7 @@ impl Checkout {
                 self.directory.display()
             )
         })?;
+
         // The file itself may be a link, which the Workspace should follow at each revision.
         let resolved = found
             .with_file_name("")
@@ -210,5 +244,5 @@ fn git(directory: &Path, arguments: &[&str]) -> anyhow::Result<Option<String>> {
     let text = String::from_utf8_lossy(&output.stdout)
         .trim_end_matches('\n')
         .to_owned();
-    Ok(Some(text).filter(|text| output.status.success() && !text.is_empty()))
+    Ok((output.status.success() && !text.is_empty()).then_some(text))
 }

@@ -15,13 +15,35 @@ use crate::plugin::{
     names,
 };
 
-/// The provider, its backend if any, and the prefix of their environment variables.
-const CLOUDS: [(&str, &str, &str); 4] = [
-    ("aws", "s3", "AWS_"),
-    ("google", "gcs", "GOOGLE_"),
-    ("azurerm", "azurerm", "ARM_"),
-    ("tfe", "", "TFE_"),
+const CLOUDS: [Cloud; 4] = [
+    Cloud {
+        provider: "aws",
+        backend: Some("s3"),
+        variable_prefix: "AWS_",
+    },
+    Cloud {
+        provider: "google",
+        backend: Some("gcs"),
+        variable_prefix: "GOOGLE_",
+    },
+    Cloud {
+        provider: "azurerm",
+        backend: Some("azurerm"),
+        variable_prefix: "ARM_",
+    },
+    Cloud {
+        provider: "tfe",
+        backend: None,
+        variable_prefix: "TFE_",
+    },
 ];
+
+/// A provider and a backend that read their credentials from the same environment variables.
+struct Cloud {
+    provider: &'static str,
+    backend: Option<&'static str>,
+    variable_prefix: &'static str,
+}
 
 #[derive(clap::Args)]
 #[command(next_help_heading = "Credential options")]
@@ -55,10 +77,11 @@ impl CredentialArgs {
         client: impl Future<Output = anyhow::Result<Client>>,
     ) -> anyhow::Result<()> {
         let options = self.env_from.iter_mut();
-        let incomplete = Vec::from_iter(options.filter(|option| names::parse(option).is_ok()));
+        let incomplete: Vec<_> = options.filter(|option| names::parse(option).is_ok()).collect();
         if incomplete.is_empty() {
             return Ok(());
         }
+
         let client = client.await?;
         let api = Api::<Secret>::default_namespaced(client.clone());
         let namespace = client.default_namespace();
@@ -67,7 +90,7 @@ impl CredentialArgs {
                 format!("Failed to read the keys of Secret \"{namespace}/{name}\" (create it, or list them without reading it: \
              --env-from {name}:KEY,KEY)")
             })?;
-            let keys = Vec::from_iter(secret.data.unwrap_or_default().into_keys());
+            let keys: Vec<_> = secret.data.unwrap_or_default().into_keys().collect();
             *name = format!("{name}:{}", keys.join(","));
         }
         Ok(())
@@ -91,6 +114,7 @@ impl CredentialArgs {
                 env.insert(key.to_owned(), json!({"name": key, "valueFrom": reference}));
             }
         }
+
         let role = self.aws_role.as_ref().map(|role| format!("AWS_ROLE_ARN={role}"));
         for option in self.env.iter().chain(&role) {
             let parts = option.split_once('=').filter(|(name, _)| is_variable_name(name));
@@ -135,20 +159,25 @@ impl CredentialArgs {
                     name.starts_with(prefix) && (is_credential_variable(name) || name == "AWS_ROLE_ARN")
                 })
         };
-        let is_used = |provider: &str, backend: &str| {
-            module.providers.contains(provider) || module.backend.as_deref() == Some(backend)
-        };
-        CLOUDS
-            .into_iter()
-            .filter(|(provider, backend, prefix)| is_used(provider, backend) && !is_supplied(prefix))
-            .map(|(provider, _, prefix)| {
+
+        let mut notes = Vec::new();
+        for Cloud {
+            provider,
+            backend,
+            variable_prefix,
+        } in CLOUDS
+        {
+            let uses_backend = backend.is_some() && module.backend.as_deref() == backend;
+            let is_used = uses_backend || module.providers.contains(provider);
+            if is_used && !is_supplied(variable_prefix) {
                 let text = format!(
                     "The Workspace has no credentials for {provider}. Pass --env-from with a Secret of \
-                     {prefix}* variables, or --provider-config."
+                     {variable_prefix}* variables, or --provider-config."
                 );
-                Note::need(format!("credentials: {provider}"), text)
-            })
-            .collect()
+                notes.push(Note::need(format!("credentials: {provider}"), text));
+            }
+        }
+        notes
     }
 }
 

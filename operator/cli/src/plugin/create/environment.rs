@@ -6,7 +6,7 @@ use anyhow::{bail, ensure};
 
 use super::{
     backend::{self, Backend},
-    catalog::{Candidate, Catalog, Relation},
+    catalog::{Candidate, Catalog, FileKind, Relation},
     checkout::Checkout,
     label::Subject,
     module::RootModule,
@@ -62,6 +62,7 @@ impl Environment {
     ) -> anyhow::Result<Self> {
         let mut environment = Self::default();
         environment.add_options(checkout, module, args)?;
+
         // Terraform also records the only workspace of a `cloud` block as selected.
         if environment.terraform_workspace.is_none()
             && !module.backend_arguments.contains_key("workspaces.name")
@@ -72,6 +73,7 @@ impl Environment {
              Name one with --terraform-workspace."
             );
         }
+
         if !args.no_detect {
             let candidates = Catalog::new(checkout).candidates(checkout, module);
             environment.add_partner(&pairings(checkout, module, &candidates)?, notes);
@@ -91,10 +93,9 @@ impl Environment {
             self.variable_files.push(checkout.locate("--var-file", file)?);
         }
         self.backend.add_options(checkout, module, &args.backend_config)?;
-        self.terraform_workspace = args
-            .terraform_workspace
-            .clone()
-            .or(self.terraform_workspace.take());
+        if args.terraform_workspace.is_some() {
+            self.terraform_workspace.clone_from(&args.terraform_workspace);
+        }
         Ok(())
     }
 
@@ -108,17 +109,21 @@ impl Environment {
                 && (self.backend.files.is_empty() || pairing.backend_files == self.backend.files)
                 && (workspace.is_none() || pairing.spelling == *workspace)
         };
-        let [pairing] = Vec::from_iter(pairings.iter().filter(is_named))[..] else {
+
+        let named: Vec<_> = pairings.iter().filter(is_named).collect();
+        let [pairing] = named[..] else {
             return;
         };
         if !has_options || !self.backend.settings.is_empty() || !pairing.choices.is_empty() {
             return;
         }
+
         for (own, partner) in [
             (&mut self.variable_files, &pairing.variable_files),
             (&mut self.backend.files, &pairing.backend_files),
         ] {
-            if own.is_empty() && !partner.is_empty() && !partner.iter().any(|file| file.starts_with("../")) {
+            let is_outside_module = partner.iter().any(|file| file.starts_with("../"));
+            if own.is_empty() && !partner.is_empty() && !is_outside_module {
                 own.clone_from(partner);
                 notes.push(Note::info(format!(
                     "Using {}, of the same environment.",
@@ -130,12 +135,14 @@ impl Environment {
 
     /// Files outside the module's directory may belong to another module, so they are named but never selected.
     fn note_outside_files(&self, candidates: &[Candidate], notes: &mut Vec<Note>) {
-        let outside = |is_backend| {
+        let outside = |kind| {
             [Relation::Named, Relation::General]
-                .map(|relation| files(candidates, relation, is_backend))
+                .map(|relation| files(candidates, relation, kind))
                 .concat()
         };
-        let (variables, backends) = (outside(false), outside(true));
+        let variables = outside(FileKind::Variables);
+        let backends = outside(FileKind::Backend);
+
         if self.variable_files.is_empty() && !variables.is_empty() {
             notes.push(unused_files_note(&variables, "its variables", "--var-file"));
         }
@@ -148,6 +155,7 @@ impl Environment {
         }
     }
 
+    /// Selects the module's own variable file and backend file if there is no choice, and fails if there is one.
     fn detect_files(
         &mut self,
         checkout: &Checkout,
@@ -155,14 +163,16 @@ impl Environment {
         candidates: &[Candidate],
         notes: &mut Vec<Note>,
     ) -> anyhow::Result<()> {
-        let variables = files(candidates, Relation::Inside, false);
-        let backends = files(candidates, Relation::Inside, true);
-        let is_only =
-            |found: &[String], named: &[String]| BTreeSet::from_iter(found.iter().chain(named)).len() <= 1;
+        let variables = files(candidates, Relation::Inside, FileKind::Variables);
+        let backends = files(candidates, Relation::Inside, FileKind::Backend);
+        let is_only = |found: &[String], named: &[String]| {
+            found.iter().chain(named).collect::<BTreeSet<_>>().len() <= 1
+        };
         let has_one_environment = is_only(&variables, &self.variable_files)
             && is_only(&backends, &self.backend.files)
             && self.backend.settings.is_empty()
             && self.terraform_workspace.is_none();
+
         let mut choices = Vec::new();
         if self.variable_files.is_empty() && !variables.is_empty() {
             // If the module does not need the file, its defaults are another environment.
@@ -178,6 +188,7 @@ impl Environment {
                 choices.extend(variables.iter().map(|file| format!("--var-file {file}")));
             }
         }
+
         if self.backend.is_empty() && !backends.is_empty() {
             if has_one_environment && !backend::is_complete(module) {
                 notes.push(Note::info(format!(
@@ -189,12 +200,14 @@ impl Environment {
                 choices.extend(backends.iter().map(|file| format!("--backend-config {file}")));
             }
         }
+
         ensure!(
             choices.is_empty(),
             "The module may have several environments. Pass --recursive for all of them, select the files of \
              one, or pass --no-detect to use none of these:{}",
             bullets(&choices)
         );
+
         if variables.len() > self.variable_files.len()
             && backend::is_readable(module)
             && self.backend.is_empty()
@@ -225,10 +238,10 @@ pub(super) fn pairings(
     Ok(pair(&subject, candidates))
 }
 
-fn files(candidates: &[Candidate], relation: Relation, is_backend: bool) -> Vec<String> {
+fn files(candidates: &[Candidate], relation: Relation, kind: FileKind) -> Vec<String> {
     let matching = candidates
         .iter()
-        .filter(|candidate| candidate.relation == relation && candidate.is_backend == is_backend);
+        .filter(|candidate| candidate.relation == relation && candidate.kind == kind);
     matching.map(|candidate| candidate.file.clone()).collect()
 }
 

@@ -1,11 +1,15 @@
 //! Derives the environment that a variable file or backend file is for from its path.
+//!
+//! The *label* of a file is the words of its path that are neither generic nor part of the module's path: `vars/prod-eu.tfvars`
+//! has the label `prod eu`. A *layer* is a file that several environments share, such as `prod/common.tfvars`. Its label lacks
+//! the last word, and it applies to every environment whose label includes the rest.
 
 use std::collections::BTreeSet;
 
 use super::{
     catalog::{Candidate, Relation},
     checkout::{file_name, parent},
-    name::{is_listed, words},
+    words::{is_listed, words},
 };
 
 /// Words that describe a file or directory, and not an environment.
@@ -28,6 +32,7 @@ pub(super) struct Subject<'a> {
 pub(super) struct Labelled<'a> {
     pub(super) candidate: &'a Candidate,
     pub(super) label: Vec<String>,
+    /// The last part of the path that contributed to the label, as it is written.
     pub(super) spelling: Option<&'a str>,
     /// Whether the file applies to every environment whose label includes its own.
     pub(super) is_layer: bool,
@@ -41,18 +46,22 @@ impl Labelled<'_> {
             !subject.unset.is_empty() && subject.unset.iter().all(|name| file.names.contains(name))
         };
         let replaces = |other: &Candidate| {
-            other.file != own.file
-                && (other.relation, other.is_backend) == (own.relation, own.is_backend)
-                && parent(&other.file) == parent(&own.file)
-                && (own.names.is_subset(&other.names) || (is_sufficient(own) && is_sufficient(other)))
+            let is_sibling = other.file != own.file && parent(&other.file) == parent(&own.file);
+            let is_alike = other.relation == own.relation && other.kind == own.kind;
+            let sets_the_same =
+                own.names.is_subset(&other.names) || (is_sufficient(own) && is_sufficient(other));
+            is_sibling && is_alike && sets_the_same
         };
-        let is_common = self
+
+        if !self.has_shared_name() || self.has_own_state(subject, files) {
+            return false;
+        }
+        // Unlike `default` or `global`, these words are never the name of an environment.
+        let is_always_shared = self
             .label
             .last()
             .is_some_and(|word| is_listed("common defaults globals", word));
-        self.has_shared_name()
-            && !self.has_own_state(subject, files)
-            && (is_common || own.names.is_empty() || !files.iter().any(|other| replaces(other.candidate)))
+        is_always_shared || own.names.is_empty() || !files.iter().any(|other| replaces(other.candidate))
     }
 
     /// Whether the label is that of the default workspace, or of a backend file that selects a state among others.
@@ -60,14 +69,16 @@ impl Labelled<'_> {
         let backends = || {
             files
                 .iter()
-                .filter(|file| file.candidate.is_backend && !file.is_layer)
+                .filter(|file| file.candidate.is_backend() && !file.is_layer)
         };
         let selects_state = |own: &Self| {
             !own.has_shared_name()
                 || backends()
                     .any(|other| other.label != own.label && other.candidate.names == own.candidate.names)
         };
-        (subject.reads_workspace && self.label == ["default"])
+
+        let is_default_workspace = subject.reads_workspace && self.label == ["default"];
+        is_default_workspace
             || backends().any(|backend| backend.key() == self.key() && selects_state(backend))
     }
 
@@ -81,14 +92,20 @@ impl Labelled<'_> {
 
     /// Whether this variable file may also belong to the environment of `seed`, although its label differs.
     pub(super) fn may_complement(&self, seed: &Self, subject: &Subject, files: &[Self]) -> bool {
-        let (own, other) = (&self.candidate.names, &seed.candidate.names);
-        let is_related = || match self.is_nested(seed) {
-            true => own.is_disjoint(other) || seed.has_own_state(subject, files),
-            false => self.has_shared_name() && self.key() != seed.key() && !own.is_subset(other),
-        };
-        !self.is_layer && !self.candidate.is_backend && is_related() && !self.has_own_state(subject, files)
+        if self.is_layer || self.candidate.is_backend() || self.has_own_state(subject, files) {
+            return false;
+        }
+
+        let own = &self.candidate.names;
+        let other = &seed.candidate.names;
+        if self.is_nested(seed) {
+            own.is_disjoint(other) || seed.has_own_state(subject, files)
+        } else {
+            self.has_shared_name() && self.key() != seed.key() && !own.is_subset(other)
+        }
     }
 
+    /// Identifies the environment, whatever the order of the words.
     pub(super) fn key(&self) -> Vec<&String> {
         sorted(&self.label)
     }
@@ -98,63 +115,72 @@ impl Labelled<'_> {
     }
 
     pub(super) fn applies_to(&self, label: &[String]) -> bool {
-        match self.is_layer {
-            true => self.label.iter().all(|word| label.contains(word)),
-            false => self.key() == sorted(label),
+        if self.is_layer {
+            self.label.iter().all(|word| label.contains(word))
+        } else {
+            self.key() == sorted(label)
         }
     }
 }
 
 pub(super) fn sorted(label: &[String]) -> Vec<&String> {
-    let mut words = Vec::from_iter(label);
+    let mut words: Vec<_> = label.iter().collect();
     words.sort();
     words
 }
 
+/// Labels the candidates, marks the layers, and omits the files that are meant for a module in another directory.
 pub(super) fn label_files<'a>(subject: &Subject, candidates: &'a [Candidate]) -> Vec<Labelled<'a>> {
-    let mut files = Vec::from_iter(
-        candidates
-            .iter()
-            .map(|candidate| label_file(subject.path, candidate)),
-    );
+    let mut files: Vec<_> = candidates
+        .iter()
+        .map(|candidate| label_file(subject.path, candidate))
+        .collect();
     merge_directories(subject.path, &mut files);
-    let layers = Vec::from_iter(files.iter().map(|file| file.is_shared(subject, &files)));
-    for (file, _) in files.iter_mut().zip(layers).filter(|(_, is_layer)| *is_layer) {
-        file.is_layer = true;
-        file.label.pop();
+
+    let layers: Vec<_> = files.iter().map(|file| file.is_shared(subject, &files)).collect();
+    for (file, is_layer) in files.iter_mut().zip(layers) {
+        if is_layer {
+            file.is_layer = true;
+            file.label.pop();
+        }
     }
-    // For a module in `prod/`, `vars/prod.tfvars` rules out `vars/dev.tfvars`.
-    let paths = BTreeSet::from_iter(candidates.iter().map(|candidate| &candidate.file));
-    files.retain(|file| {
-        let is_alternative = |name: &str| {
-            let mut directories = parent(subject.path)
-                .split('/')
-                .filter(|name| !is_listed(GENERIC_WORDS, name));
-            directories.any(|directory| paths.contains(&file.candidate.file.replace(name, directory)))
-        };
-        file.candidate.relation == Relation::Inside
-            || file.label.is_empty()
-            || !file.spelling.is_some_and(is_alternative)
-    });
+
+    let paths = candidates.iter().map(|candidate| &candidate.file).collect();
+    files.retain(|file| !is_for_other_directory(subject.path, file, &paths));
     files
+}
+
+/// For a module in `prod/`, the existence of `vars/prod.tfvars` rules out `vars/dev.tfvars`.
+fn is_for_other_directory(module: &str, file: &Labelled, paths: &BTreeSet<&String>) -> bool {
+    if file.candidate.relation == Relation::Inside || file.label.is_empty() {
+        return false;
+    }
+    let Some(environment) = file.spelling else {
+        return false;
+    };
+
+    let mut directories = parent(module)
+        .split('/')
+        .filter(|name| !is_listed(GENERIC_WORDS, name));
+    directories.any(|directory| paths.contains(&file.candidate.file.replace(environment, directory)))
 }
 
 /// Removes the generic words and the module's path from the path of a file.
 pub(super) fn label_file<'a>(module: &str, candidate: &'a Candidate) -> Labelled<'a> {
-    let directories = Vec::from_iter(module.split('/').map(words));
+    let directories: Vec<_> = module.split('/').map(words).collect();
     let name = words(file_name(module));
-    let (mut label, mut spelling) = (Vec::new(), None);
+
+    let mut label = Vec::new();
+    let mut spelling = None;
     for part in candidate.file.split(['/', '.']) {
         let all = words(part);
-        let rest = all
+        let without_name = all
             .strip_prefix(&name[..])
             .or(all.strip_suffix(&name[..]))
             .unwrap_or(&all);
-        let rest = Vec::from_iter(
-            rest.iter()
-                .filter(|word| !is_listed(GENERIC_WORDS, word))
-                .cloned(),
-        );
+        let mut rest = without_name.to_vec();
+        rest.retain(|word| !is_listed(GENERIC_WORDS, word));
+
         if !rest.is_empty() && !directories.contains(&all) && !label.ends_with(&rest) {
             label.extend(rest);
             spelling = Some(part);
@@ -175,28 +201,34 @@ fn merge_directories(module: &str, files: &mut [Labelled]) {
             .iter()
             .all(|word| is_listed(GENERIC_WORDS, word))
     };
-    let backends = files
+    let backends: Vec<_> = files
         .iter()
-        .filter(|file| file.candidate.is_backend && !file.label.is_empty());
-    let backends = backends.map(|file| file.candidate);
-    let backends = backends.filter(|file| file.relation != Relation::General && is_generic(&file.file));
-    for backend in Vec::from_iter(backends) {
-        let is_member = |file: &Candidate| !file.is_backend && parent(&file.file) == parent(&backend.file);
-        let mut names = BTreeSet::new();
+        .filter(|file| file.candidate.is_backend() && !file.label.is_empty())
+        .map(|file| file.candidate)
+        .filter(|file| file.relation != Relation::General && is_generic(&file.file))
+        .collect();
+
+    for backend in backends {
+        let is_member = |file: &Candidate| !file.is_backend() && parent(&file.file) == parent(&backend.file);
         let members = files
             .iter()
             .map(|file| file.candidate)
             .filter(|file| is_member(file));
-        if members
-            .flat_map(|file| &file.names)
-            .all(|name| names.insert(name))
-        {
-            for file in files.iter_mut().filter(|file| is_member(file.candidate)) {
-                *file = Labelled {
-                    candidate: file.candidate,
-                    ..label_file(module, backend)
-                };
-            }
+        if !have_distinct_names(members) {
+            continue;
+        }
+
+        for file in files.iter_mut().filter(|file| is_member(file.candidate)) {
+            *file = Labelled {
+                candidate: file.candidate,
+                ..label_file(module, backend)
+            };
         }
     }
+}
+
+/// Whether no two of the files set the same name.
+pub(super) fn have_distinct_names<'a>(files: impl Iterator<Item = &'a Candidate>) -> bool {
+    let mut seen = BTreeSet::new();
+    files.flat_map(|file| &file.names).all(|name| seen.insert(name))
 }

@@ -55,6 +55,7 @@ impl RootModule {
         files.retain(|(name, _)| !extra_files.contains_key(&**name));
         files.extend(config_files(extra_files));
         files.sort();
+
         let dialect = dialect.or_else(|| uses_opentofu(checkout).then_some(Dialect::OpenTofu));
         let (mut module, outline) = Self::parse(files, extra_files, dialect)?;
         ensure!(
@@ -63,6 +64,7 @@ impl RootModule {
              files. To search the subdirectories, pass --recursive.",
             checkout.directory.display()
         );
+
         notes.extend(untracked_inputs(checkout, extra_files, module.dialect)?.map(Note::info));
         if module.dialect == Dialect::OpenTofu && Encryption::read(&module.files, "").state.is_encrypted() {
             notes.push(Note::need(
@@ -72,17 +74,24 @@ impl RootModule {
             ));
         }
         notes.extend(dangling_links(checkout));
+
+        module.add_descendants(checkout, &outline, notes);
+        Ok(module)
+    }
+
+    /// Adds the facts about local child modules, and notes what any of the modules needs.
+    fn add_descendants(&mut self, checkout: &Checkout, outline: &Outline, notes: &mut Vec<Note>) {
         let mut uses_local_exec = outline.uses_local_exec;
         let mut calls_private_modules = outline.calls_private_modules;
-        for (path, child) in outline.descendants(checkout, module.dialect) {
+        for (path, child) in checkout.descendants(outline, self.dialect) {
             let path = relative_path(&checkout.path, &path);
-            module
-                .pins
+            self.pins
                 .extend(child.pins.iter().map(|pin| format!("{path}/{pin}")));
-            module.reads_workspace |= child.reads_workspace;
+            self.reads_workspace |= child.reads_workspace;
             uses_local_exec |= child.uses_local_exec;
             calls_private_modules |= child.calls_private_modules;
         }
+
         if uses_local_exec {
             notes.push(Note::need(
                 "allowLocalExec",
@@ -95,7 +104,6 @@ impl RootModule {
                 "A child module comes from SSH or a private registry. Add its host to spec.moduleCredentials.",
             ));
         }
-        Ok(module)
     }
 
     /// Describes a module in another repository, of which only the generated files are known.
@@ -103,26 +111,39 @@ impl RootModule {
         extra_files: &BTreeMap<String, String>,
         dialect: Option<Dialect>,
     ) -> anyhow::Result<Self> {
-        Ok(Self::parse(config_files(extra_files), extra_files, dialect)?.0)
+        let (module, _) = Self::parse(config_files(extra_files), extra_files, dialect)?;
+        Ok(module)
     }
 
+    /// Without a dialect, prefers Terraform unless the files show OpenTofu or are valid only there.
     fn parse(
-        mut files: Files,
+        files: Files,
         extra_files: &BTreeMap<String, String>,
         dialect: Option<Dialect>,
     ) -> anyhow::Result<(Self, Outline)> {
-        let Some(dialect) = dialect else {
-            let as_opentofu = || Self::parse(files.clone(), extra_files, Some(Dialect::OpenTofu));
-            if extra_files
-                .get(LOCK_FILE)
-                .is_some_and(|text| text.contains(OPENTOFU_PROVIDER))
-                || files.iter().any(|(name, _)| !is_config(name, Dialect::Terraform))
-            {
-                return as_opentofu();
-            }
-            return Self::parse(files.clone(), extra_files, Some(Dialect::Terraform))
-                .or_else(|error| as_opentofu().or(Err(error)));
-        };
+        if let Some(dialect) = dialect {
+            return Self::parse_as(files, extra_files, dialect);
+        }
+
+        let has_opentofu_lock = extra_files
+            .get(LOCK_FILE)
+            .is_some_and(|text| text.contains(OPENTOFU_PROVIDER));
+        let has_opentofu_files = files.iter().any(|(name, _)| !is_config(name, Dialect::Terraform));
+        if has_opentofu_lock || has_opentofu_files {
+            return Self::parse_as(files, extra_files, Dialect::OpenTofu);
+        }
+
+        match Self::parse_as(files.clone(), extra_files, Dialect::Terraform) {
+            Ok(parsed) => Ok(parsed),
+            Err(error) => Self::parse_as(files, extra_files, Dialect::OpenTofu).map_err(|_| error),
+        }
+    }
+
+    fn parse_as(
+        mut files: Files,
+        extra_files: &BTreeMap<String, String>,
+        dialect: Dialect,
+    ) -> anyhow::Result<(Self, Outline)> {
         files.retain(|(name, _)| is_config(name, dialect));
         let mut sources = Sources::new();
         let (module, diags) = read_root(&files, dialect, &mut sources);
@@ -131,6 +152,7 @@ impl RootModule {
         let settings = filter_by_block_type(&files, &["backend", "cloud"]);
         let (backend, backend_arguments) =
             read_backend(&settings, &BTreeMap::new(), "default", &mut sources).unzip();
+
         let variables = || module.variables.values();
         let required = variables().filter(|variable| variable.default.is_none());
         let declared = module.required_providers.keys().map(ToString::to_string);
@@ -139,6 +161,7 @@ impl RootModule {
             .resources
             .keys()
             .filter_map(|resource| resource.kind.split('_').next());
+
         let root = Self {
             dialect,
             backend,
@@ -193,7 +216,7 @@ impl RootModule {
 
     /// Lists the automatic variable files and then `files`, in the order of their precedence, without the extra files.
     fn with_automatic<'a>(&self, checkout: &'a Checkout, files: &'a [String]) -> Vec<&'a str> {
-        let mut all = Vec::from_iter(checkout.own_files().filter(|file| is_automatic(file)));
+        let mut all: Vec<_> = checkout.own_files().filter(|file| is_automatic(file)).collect();
         all.retain(|file| !checkout.is_dangling(file));
         all.sort_by_key(|file| file.contains(".auto."));
         all.extend(files.iter().map(String::as_str));
@@ -234,7 +257,9 @@ fn read_backend(
     sources: &mut Sources,
 ) -> Option<(String, Assignments)> {
     // Only this dialect retains the arguments, whose names are needed even if one cannot be evaluated.
-    let block = BackendBlock::read(files, Dialect::OpenTofu, sources).0?;
+    let (block, _) = BackendBlock::read(files, Dialect::OpenTofu, sources);
+    let block = block?;
+
     let mut arguments = Assignments::new();
     for argument in &block.module().backend_arguments {
         let (value, diags) = evaluate_constant(&argument.expr);
@@ -243,6 +268,7 @@ fn read_backend(
             set_argument(&mut arguments, &argument.name.name, &value);
         }
     }
+
     for (name, value) in block
         .evaluate(variables, workspace, None, sources)
         .unwrap_or_default()
@@ -286,6 +312,7 @@ fn untracked_inputs(
         .filter(|name| !checkout.tracks(name) && !extra_files.contains_key(name))
         .collect();
     names.sort();
+
     Ok((!names.is_empty()).then(|| {
         format!(
             "Git does not track {}, so the operator's plan can differ from yours. Commit each file, or \

@@ -2,7 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{checkout::Checkout, environment::Environment};
+use super::{
+    checkout::Checkout,
+    environment::Environment,
+    words::{is_listed, words},
+};
 
 /// Directories that only group modules or variable files.
 const GROUP_DIRECTORIES: &str = "env environments envs stacks terraform tfvars vars";
@@ -10,7 +14,10 @@ const GROUP_DIRECTORIES: &str = "env environments envs stacks terraform tfvars v
 const BACKEND_WORDS: &str = "azurerm backend backends conf config env environments envs gcs hcl ini json stacks \
     terraform tfbackend tfstate tfvars txt vars";
 const MAX_LENGTH: usize = 63;
+const FNV_OFFSET_BASIS: u32 = 0x811c_9dc5;
+const FNV_PRIME: u32 = 0x0100_0193;
 
+/// Joins the words of the directory, the variable files, the Terraform workspace and the state's location.
 pub(super) fn derive(checkout: &Checkout, url: &str, environment: &Environment) -> String {
     let mut name = words(&of_directory(checkout, url));
     let files = environment.variable_files.iter().map(|file| {
@@ -26,6 +33,7 @@ pub(super) fn derive(checkout: &Checkout, url: &str, environment: &Environment) 
             name.extend(part);
         }
     }
+
     // The location of a state usually repeats the module and the environment.
     let backend = &environment.backend;
     for location in backend.files.iter().chain(backend.location_settings()) {
@@ -55,6 +63,7 @@ pub(super) fn of_environment(directory: &str, label: &[String], taken: &mut BTre
     if label.is_empty() {
         return directory.to_owned();
     }
+
     let mut name = fit(format!("{directory}-{}", label.join("-")));
     while !taken.insert(name.clone()) {
         name = with_hash(&name, &format!("{directory}/{name}"));
@@ -67,6 +76,7 @@ fn directory_names(paths: &BTreeSet<String>, url: &str) -> BTreeMap<String, Stri
     let ambiguous = duplicates(paths.iter().map(|path| path_words(path)));
     let name = |path: &str| module_words(path, url, &ambiguous).join("-");
     let repeated = duplicates(paths.iter().map(|path| name(path)));
+
     let unique = |path: &String| match name(path) {
         name if repeated.contains(&name) => (path.clone(), with_hash(&name, path)),
         name => (path.clone(), fit(name)),
@@ -79,6 +89,7 @@ fn duplicates<T: Ord>(items: impl Iterator<Item = T>) -> BTreeSet<T> {
     items.filter_map(|item| seen.replace(item)).collect()
 }
 
+/// Shortens a name that is too long, and replaces an empty one.
 fn fit(name: String) -> String {
     match name.len() {
         1..=MAX_LENGTH => name,
@@ -88,10 +99,11 @@ fn fit(name: String) -> String {
 
 /// Appends the FNV-1a hash of `identity`. A long name loses its beginning, which is the least specific part.
 fn with_hash(name: &str, identity: &str) -> String {
-    let hash = identity.bytes().fold(0x811c_9dc5_u32, |hash, byte| {
-        (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
+    let hash = identity.bytes().fold(FNV_OFFSET_BASIS, |hash, byte| {
+        (hash ^ u32::from(byte)).wrapping_mul(FNV_PRIME)
     });
     let name = format!("{name}-{hash:08x}");
+
     let mut rest = name.trim_start_matches('-');
     while rest.len() > MAX_LENGTH {
         rest = rest.split_once('-').unwrap_or_default().1;
@@ -99,6 +111,7 @@ fn with_hash(name: &str, identity: &str) -> String {
     rest.to_owned()
 }
 
+/// A module at the top of the repository is named after the repository.
 fn module_words(path: &str, url: &str, ambiguous: &BTreeSet<Vec<String>>) -> Vec<String> {
     if path.is_empty() || is_listed(GROUP_DIRECTORIES, path) {
         let repository = url
@@ -108,6 +121,7 @@ fn module_words(path: &str, url: &str, ambiguous: &BTreeSet<Vec<String>>) -> Vec
             .unwrap_or_default();
         return [words(repository.trim_end_matches(".git")), words(path)].concat();
     }
+
     let short = path_words(path);
     if ambiguous.contains(&short) {
         words(path)
@@ -123,16 +137,4 @@ fn path_words(path: &str) -> Vec<String> {
         .split('/')
         .filter(|parent| !is_listed(GROUP_DIRECTORIES, parent));
     parents.chain([last]).flat_map(words).collect()
-}
-
-pub(super) fn words(text: &str) -> Vec<String> {
-    text.split(|character: char| !character.is_ascii_alphanumeric())
-        .filter(|word| !word.is_empty())
-        .map(str::to_ascii_lowercase)
-        .collect()
-}
-
-/// Whether a word is in a list that is separated by spaces.
-pub(super) fn is_listed(list: &str, word: &str) -> bool {
-    list.split(' ').any(|listed| listed == word)
 }

@@ -29,7 +29,8 @@ impl Note {
 
 /// Lists the first few items, and counts the others.
 pub(super) fn abridge(items: &[impl AsRef<str>]) -> String {
-    let listed = Vec::from_iter(items.iter().take(MAX_LISTED).map(AsRef::as_ref)).join(", ");
+    let listed: Vec<_> = items.iter().take(MAX_LISTED).map(AsRef::as_ref).collect();
+    let listed = listed.join(", ");
     match items.len().saturating_sub(MAX_LISTED) {
         0 => listed,
         others => format!("{listed} and {others} more"),

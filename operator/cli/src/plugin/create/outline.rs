@@ -1,13 +1,11 @@
-//! Summarizes any directory with configuration files, even invalid ones, and follows its calls of local modules.
+//! Summarizes any directory with configuration files, even invalid ones.
 
-use std::{collections::BTreeSet, rc::Rc};
+use std::collections::BTreeSet;
 
 use ashlar_config::{Files, Module, read_root, unmet_version_constraints};
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
 use ashlar_value::Dialect;
-
-use super::checkout::Checkout;
 
 #[derive(Default)]
 pub(super) struct Outline {
@@ -30,23 +28,13 @@ pub(super) struct Outline {
 }
 
 impl Outline {
-    /// Reads a directory only once, however many modules call it.
-    pub(super) fn read(checkout: &Checkout, dialect: Dialect) -> Rc<Self> {
-        let mut outlines = checkout.repository.outlines.borrow_mut();
-        let outline = outlines
-            .entry((checkout.path.clone(), dialect))
-            .or_insert_with(|| {
-                let Ok(files) = checkout.config_files(dialect) else {
-                    return Rc::default();
-                };
-                let mut sources = Sources::new();
-                let (module, diags) = read_root(&files, dialect, &mut sources);
-                Rc::new(Self {
-                    is_valid: !diags.has_errors(),
-                    ..Self::new(&module, &files, &sources)
-                })
-            });
-        outline.clone()
+    pub(super) fn parse(files: &Files, dialect: Dialect) -> Self {
+        let mut sources = Sources::new();
+        let (module, diags) = read_root(files, dialect, &mut sources);
+        Self {
+            is_valid: !diags.has_errors(),
+            ..Self::new(&module, files, &sources)
+        }
     }
 
     pub(super) fn new(module: &Module, files: &Files, sources: &Sources) -> Self {
@@ -60,6 +48,7 @@ impl Outline {
             let range = sources.resolve(*span)?;
             Some(format!("{}:{} ({constraints})", range.file, range.start.line))
         });
+
         Self {
             is_valid: true,
             has_backend: module.backend.is_some() || module.cloud.is_some(),
@@ -80,21 +69,6 @@ impl Outline {
             calls,
             pins: pins.collect(),
         }
-    }
-
-    /// The local modules that this one calls, directly or not, with their paths in the repository.
-    pub(super) fn descendants(&self, checkout: &Checkout, dialect: Dialect) -> Vec<(String, Rc<Self>)> {
-        let mut pending = Vec::from_iter(self.calls.iter().filter_map(|call| checkout.resolve(call)));
-        let (mut seen, mut found) = (BTreeSet::from([checkout.path.clone()]), Vec::new());
-        while let Some(path) = pending.pop() {
-            if seen.insert(path.clone()) {
-                let child = checkout.at(&path);
-                let outline = Self::read(&child, dialect);
-                pending.extend(outline.calls.iter().filter_map(|call| child.resolve(call)));
-                found.push((path, outline));
-            }
-        }
-        found
     }
 }
 

@@ -32,17 +32,10 @@ pub(super) fn describe(
     let head = checkout.git(&["symbolic-ref", "--quiet", "HEAD"]);
     let local = head.as_deref().and_then(|name| name.strip_prefix("refs/heads/"));
     let setting = |name: &str| checkout.config(&format!("branch.{}.{name}", local?));
+    let upstream_remote = setting("remote");
+
     let remotes = checkout.git(&["remote"]).unwrap_or_default();
-    let (remotes, upstream_remote) = (Vec::from_iter(remotes.lines()), setting("remote"));
-    let known = |name: &str| remotes.iter().copied().find(|remote| *remote == name);
-    let remote = match (&args.remote, &remotes[..]) {
-        (Some(name), _) => known(name),
-        (None, [only]) => Some(*only),
-        (None, _) => upstream_remote
-            .as_deref()
-            .and_then(known)
-            .or_else(|| known("origin")),
-    };
+    let remote = select_remote(&remotes, args.remote.as_deref(), upstream_remote.as_deref());
     let url = repository_url(checkout, args, remote, notes)?;
 
     let upstream = setting("merge").filter(|_| upstream_remote.as_deref() == remote);
@@ -50,11 +43,9 @@ pub(super) fn describe(
         .as_deref()
         .and_then(|name| name.strip_prefix("refs/heads/"));
     let reference = if let Some(branch) = args.branch.as_deref().or(upstream).or(local) {
-        notes.extend(
-            remote
-                .and_then(|remote| unpushed(checkout, remote, branch))
-                .map(Note::info),
-        );
+        if let Some(text) = remote.and_then(|remote| unpushed(checkout, remote, branch)) {
+            notes.push(Note::info(text));
+        }
         json!({"branch": branch})
     } else {
         notes.push(Note::info(
@@ -66,6 +57,7 @@ pub(super) fn describe(
             .context("The checkout has no commit.")?;
         json!({"commit": commit})
     };
+
     if checkout.repository.root.join(".gitmodules").exists() {
         notes.push(Note::info(
             "The repository has submodules. If the module uses them, set \
@@ -77,6 +69,16 @@ pub(super) fn describe(
         ("ref", reference),
         ("secretRef", compact([("name", json!(args.git_secret))])),
     ]))
+}
+
+/// Chooses one of the lines in `remotes`: the requested one, the only one, that of the branch, or `origin`.
+fn select_remote<'a>(remotes: &'a str, requested: Option<&str>, of_branch: Option<&str>) -> Option<&'a str> {
+    let known = |name: &str| remotes.lines().find(|remote| *remote == name);
+    match requested {
+        Some(name) => known(name),
+        None if remotes.lines().count() == 1 => remotes.lines().next(),
+        None => of_branch.and_then(known).or_else(|| known("origin")),
+    }
 }
 
 fn repository_url(
@@ -103,22 +105,25 @@ fn repository_url(
         "The operator cannot fetch the repository's URL. Pass --url with an https://, http:// or \
              ssh:// URL that has no credentials.",
     )?;
+
     if args.git_secret.is_none() {
-        notes.push(match url.starts_with("ssh://") {
-            true => Note::need(
+        notes.push(if url.starts_with("ssh://") {
+            Note::need(
                 "credentials: Git",
                 "SSH needs credentials. Pass --git-secret with a Secret that has the keys identity and \
-             known_hosts.",
-            ),
-            false => Note::info(
+                 known_hosts.",
+            )
+        } else {
+            Note::info(
                 "The repository is fetched anonymously. If it is private, pass --git-secret with a Secret \
-             that has the keys username and password.",
-            ),
+                 that has the keys username and password.",
+            )
         });
     }
     Ok(url)
 }
 
+/// A warning if the checkout differs from the remote's branch.
 fn unpushed(checkout: &Checkout, remote: &str, branch: &str) -> Option<String> {
     let reference = format!("refs/remotes/{remote}/{branch}");
     if checkout
@@ -129,6 +134,7 @@ fn unpushed(checkout: &Checkout, remote: &str, branch: &str) -> Option<String> {
             "The checkout has no record of {remote}/{branch}. Make sure that the branch is pushed."
         ));
     }
+
     checkout.git(&["diff", "--name-only", &reference, "--"])?;
     Some(format!(
         "The checkout differs from {remote}/{branch}. The operator plans only pushed commits."
@@ -143,15 +149,18 @@ pub(super) fn public_url(text: &str) -> Option<String> {
             let (authority, path) = rest.split_once('/')?;
             (scheme.to_ascii_lowercase(), authority, path)
         }
+        // The form `user@host:path`.
         None => {
             let (authority, path) = text.split_once(':')?;
             ("ssh".to_owned(), authority, path.trim_start_matches('/'))
         }
     };
+
     let (user_info, host) = authority.rsplit_once('@').unwrap_or(("", authority));
     if host.is_empty() || authority.contains(['/', '?', '#']) || path.contains('@') || path.starts_with(':') {
         return None;
     }
+
     let path = path.split(['?', '#']).next()?;
     match (scheme.trim_start_matches("git+"), user_info.split(':').next()?) {
         ("ssh", user) if !user.is_empty() => Some(format!("ssh://{user}@{host}/{path}")),

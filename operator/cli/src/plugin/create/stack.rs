@@ -14,7 +14,7 @@ use super::{
     environment::{Environment, EnvironmentArgs},
     module::RootModule,
     note::{Note, abridge},
-    terraform_workspace::Sign,
+    terraform_workspace::WorkspaceHint,
     values::{Assignments, assignments, text},
 };
 use crate::{
@@ -54,6 +54,7 @@ impl Stack {
     pub(super) fn add_options(&mut self, args: &EnvironmentArgs) -> anyhow::Result<()> {
         let own_files = self.environment.variable_files.len();
         self.environment.add_options(&self.checkout, &self.module, args)?;
+
         let assigned = assignments(&self.checkout, &self.environment.variable_files[own_files..])?;
         self.variables
             .retain(|variable| !assigned.keys().any(|name| variable["name"] == *name));
@@ -82,12 +83,16 @@ impl Stack {
         credentials: &CredentialArgs,
         notes: &mut Vec<Note>,
     ) -> anyhow::Result<Json> {
-        let (module, environment) = (&self.module, &self.environment);
-        let (mut env, backend) = (credentials.env()?, self.backend_values()?);
+        let Self {
+            module, environment, ..
+        } = self;
+        let mut env = credentials.env()?;
+        let backend = self.backend_values()?;
         for entry in &self.env {
             let name = entry["name"].as_str().unwrap_or_default();
             env.entry(name.to_owned()).or_insert_with(|| entry.clone());
         }
+
         let terraform_workspace = self.terraform_workspace(&backend, notes)?;
         notes.extend(self.missing_variables(credentials, &env)?);
         let state = environment.backend.state(module, notes);
@@ -124,6 +129,7 @@ impl Stack {
         let workspace = json!({
             "apiVersion": Workspace::api_version(&()), "kind": "Workspace", "metadata": metadata, "spec": spec,
         });
+
         let violations = workspace_violations(&workspace);
         ensure!(
             violations.is_empty(),
@@ -140,15 +146,18 @@ impl Stack {
     ) -> anyhow::Result<Option<String>> {
         let chosen = self.environment.terraform_workspace.as_deref();
         let is_cloud = self.module.backend.as_deref() == Some("cloud");
-        if let Some(name) = text(backend, "workspaces.name").filter(|_| is_cloud) {
+        if is_cloud && let Some(name) = text(backend, "workspaces.name") {
             ensure!(
                 chosen.is_none_or(|chosen| chosen == name),
                 "The cloud block names the workspace {name:?}. Omit --terraform-workspace."
             );
             return Ok(Some(name.to_owned()));
         }
-        if chosen.is_none() {
-            notes.extend(Sign::find(&self.checkout, &self.module, backend).map(|sign| sign.note()));
+
+        if chosen.is_none()
+            && let Some(hint) = WorkspaceHint::find(&self.checkout, &self.module, backend)
+        {
+            notes.push(hint.note());
         }
         Ok(chosen.map(str::to_owned))
     }
@@ -165,18 +174,21 @@ impl Stack {
             !env.contains_key(&format!("TF_VAR_{name}"))
                 && !self.variables.iter().any(|set| set["name"] == *name)
         });
-        let advice = match credentials.vars_from.is_empty() {
-            true => "Pass --var-file or --vars-from, or add spec.variables.",
-            false => "The Secrets in --vars-from must have these keys.",
+        if unset.is_empty() {
+            return Ok(None);
+        }
+
+        let advice = if credentials.vars_from.is_empty() {
+            "Pass --var-file or --vars-from, or add spec.variables."
+        } else {
+            "The Secrets in --vars-from must have these keys."
         };
-        Ok((!unset.is_empty()).then(|| {
-            Note::need(
-                format!("variables: {}", abridge(&unset)),
-                format!(
-                    "No file sets these required variables: {}. {advice}",
-                    unset.join(", ")
-                ),
-            )
-        }))
+        Ok(Some(Note::need(
+            format!("variables: {}", abridge(&unset)),
+            format!(
+                "No file sets these required variables: {}. {advice}",
+                unset.join(", ")
+            ),
+        )))
     }
 }

@@ -3,8 +3,8 @@
 use std::{env, fs};
 
 use super::{
+    backend,
     checkout::{Checkout, file_name},
-    hcp,
     module::RootModule,
     note::Note,
     values::Assignments,
@@ -15,7 +15,8 @@ use crate::local::paths::data_dir;
 const SELECTION: &str = "(terraform|tofu).* workspace +(select|new)|TF_WORKSPACE|^[ -]*workspace: *[^ ]";
 const SCRIPTS: &str = "*.md *.mk *.ps1 *.sh *.yaml *.yml *.envrc *Jenkinsfile *Makefile *justfile";
 
-pub(super) enum Sign {
+/// A sign that a module uses Terraform workspaces.
+pub(super) enum WorkspaceHint {
     /// The module has no state in the default workspace.
     Required,
     /// The module or its directory shows the use of workspaces in this way.
@@ -24,12 +25,13 @@ pub(super) enum Sign {
     Script(String),
 }
 
-impl Sign {
+impl WorkspaceHint {
     /// `backend` has the values of the backend's arguments.
     pub(super) fn find(checkout: &Checkout, module: &RootModule, backend: &Assignments) -> Option<Self> {
-        if hcp::is_used(module) {
+        if backend::uses_hcp(module) {
             return (!backend.contains_key("workspaces.name")).then_some(Self::Required);
         }
+
         let argument = ["workspace_key_prefix", "workspace_dir"]
             .into_iter()
             .find(|name| backend.contains_key(*name));
@@ -74,7 +76,8 @@ pub(super) fn selected(checkout: &Checkout) -> Option<String> {
         .ok()
         .filter(|name| !name.is_empty())
         .or_else(recorded)?;
-    Some(name.trim().to_owned()).filter(|name| !name.is_empty() && name != "default")
+    let name = name.trim();
+    (!name.is_empty() && name != "default").then(|| name.to_owned())
 }
 
 /// The name of an environment's workspace in HCP Terraform, if the repository declares it with the `tfe` provider.
@@ -92,6 +95,7 @@ pub(super) fn declared(checkout: &Checkout, environment: &str) -> Option<String>
         "*.tf",
     ];
     let lines = checkout.at("").git(&search)?;
+
     let module = file_name(&checkout.path);
     [
         format!("{module}-{environment}"),

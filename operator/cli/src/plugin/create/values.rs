@@ -55,10 +55,12 @@ pub(super) fn assignments(
 
 /// The arguments in a backend file, which can have a `workspaces` block.
 pub(super) fn backend_assignments(checkout: &Checkout, file: &str) -> anyhow::Result<Assignments> {
-    let (mut assigned, mut sources) = (Assignments::new(), Sources::new());
+    let mut sources = Sources::new();
     let id = sources.add(file, checkout.read(file)?);
     let (body, diags) = parse_file(&sources, id);
     check(&diags, &sources)?;
+
+    let mut assigned = Assignments::new();
     let Some(block) = body.blocks_of("workspaces").next() else {
         for (name, input) in inputs(checkout, [file], &mut sources)? {
             if let InputValue::Value(value, _) = &input.value {
@@ -67,6 +69,7 @@ pub(super) fn backend_assignments(checkout: &Checkout, file: &str) -> anyhow::Re
         }
         return Ok(assigned);
     };
+
     assigned.insert("workspaces".to_owned(), None);
     for (prefix, body) in [("", &body), ("workspaces.", &block.body)] {
         for attribute in &body.attributes {
@@ -85,7 +88,8 @@ pub(super) fn setting_assignments(name: &str, value: &str) -> Assignments {
         let mut sources = Sources::new();
         let id = sources.add(name, value);
         let (expression, _) = parse_expression(&sources, id);
-        set_argument(&mut assigned, name, &evaluate_constant(&expression).0);
+        let (workspaces, _) = evaluate_constant(&expression);
+        set_argument(&mut assigned, name, &workspaces);
     }
     assigned
 }
@@ -112,6 +116,7 @@ pub(super) fn check(diags: &Diags, sources: &Sources) -> anyhow::Result<()> {
     let Some(error) = diags.into_iter().find(|diag| diag.severity == Severity::Error) else {
         return Ok(());
     };
+
     let range = error.subject.and_then(|span| sources.resolve(span));
     let location = range.map(|range| format!("{}:{}: ", range.file, range.start.line));
     bail!(

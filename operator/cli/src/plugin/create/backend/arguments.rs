@@ -4,7 +4,10 @@ use std::collections::BTreeSet;
 
 use anyhow::{bail, ensure};
 
-use crate::plugin::create::{credentials::embeds_credentials, module::RootModule, name::is_listed};
+use crate::plugin::create::{credentials::embeds_credentials, module::RootModule, words::is_listed};
+
+/// Replaces a setting whose value is withheld. Omitting the setting could select another state.
+pub(in crate::plugin::create) const MISSING: &str = "<missing>";
 
 /// The arguments of one type of backend.
 pub(super) struct Arguments {
@@ -146,6 +149,7 @@ impl Arguments {
         self.required.contains(&name) || is_listed(self.public, name)
     }
 
+    /// Fails unless a setting is known not to be a credential. An unknown name may itself be one, so an error gives its `position`.
     pub(super) fn check_public(&self, name: &str, value: &str, position: usize) -> anyhow::Result<()> {
         if let Some(variable) = credential_variable(self.backend, name) {
             bail!(

@@ -1,36 +1,57 @@
 //! Lists what the operator still needs to read a state from its backend.
 
-use std::collections::BTreeMap;
-
-use serde_json::Value as Json;
-
-use super::{MISSING, arguments::arguments};
+use super::{
+    arguments::{Arguments, MISSING, arguments},
+    hcp,
+    supplied::Supplied,
+};
 use crate::plugin::create::{
-    credentials::embeds_credentials, hcp, module::RootModule, note::Note, values::Assignments,
+    credentials::embeds_credentials, module::RootModule, note::Note, values::Assignments,
 };
 
 /// The operator rejects a `kubernetes` backend that selects a cluster with one of these.
 const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context", "config_context_cluster"];
 
-/// The parts of the Workspace, other than `spec.state`, that a backend depends on.
-pub(in crate::plugin::create) struct Supplied<'a> {
-    pub(in crate::plugin::create) namespace: Option<&'a str>,
-    /// The entries of `spec.env`, by name.
-    pub(in crate::plugin::create) env: &'a BTreeMap<String, Json>,
-    pub(in crate::plugin::create) has_provider_config: bool,
-}
-
 impl Supplied<'_> {
-    /// A provider configuration is not read, so it is assumed to set the variable.
-    pub(in crate::plugin::create) fn may_set(&self, variable: &str) -> bool {
-        self.has_provider_config || self.env.contains_key(variable)
-    }
-
     /// One line for each thing that the operator still needs to read the state.
     pub(in crate::plugin::create) fn missing(&self, module: &RootModule, values: &Assignments) -> Vec<Note> {
         let Some(arguments) = arguments(module) else {
             return Vec::new();
         };
+
+        let mut notes = Vec::new();
+        let settings = self.missing_settings(arguments, values).join(", ");
+        if !settings.is_empty() {
+            let text = format!(
+                "The {} backend lacks these settings: {settings}. Pass --backend-config, as for `terraform init`.",
+                arguments.backend
+            );
+            notes.push(Note::need(format!("backend settings: {settings}"), text));
+        }
+
+        match arguments.backend {
+            "s3" if values.contains_key("profile") => {
+                let text = "The backend names an AWS profile. Supply its file in spec.credentialFiles, or pass \
+                    `--backend-config profile=`.";
+                notes.push(Note::need("credentials: AWS profile", text));
+            }
+            "http" if !has_http_credentials(values, self) => {
+                let text = "The http backend has no credentials. If its server needs them, pass --env-from with a Secret \
+                    of TF_HTTP_USERNAME and TF_HTTP_PASSWORD.";
+                notes.push(Note::need("credentials: http backend", text));
+            }
+            "kubernetes" => {
+                notes.extend(namespace_note(values, self).map(|text| Note::need("--namespace", text)));
+                notes.extend(cluster_note(values).map(|text| Note::need("confirm the cluster", text)));
+            }
+            "cloud" | "remote" => notes.extend(hcp::missing(module, values, self)),
+            _ => {}
+        }
+        notes
+    }
+
+    /// The required settings that neither `values` nor the environment has, and those whose values are withheld.
+    fn missing_settings<'a>(&self, arguments: &Arguments, values: &'a Assignments) -> Vec<&'a str> {
         let mut missing = arguments.required.to_vec();
         if arguments.backend == "s3" && !self.may_set("AWS_REGION") && !self.may_set("AWS_DEFAULT_REGION") {
             missing.push("region");
@@ -42,33 +63,12 @@ impl Supplied<'_> {
             missing.retain(|name| *name != "organization");
         }
         missing.retain(|name| !values.contains_key(*name));
+
         let withheld = values
             .iter()
             .filter(|(_, value)| value.as_deref() == Some(MISSING));
         missing.extend(withheld.map(|(name, _)| name.as_str()));
-        let mut notes = Vec::new();
-        if !missing.is_empty() {
-            notes.push(Note::need(format!("backend settings: {}", missing.join(", ")), format!(
-                "The {} backend lacks these settings: {}. Pass --backend-config, as for `terraform init`.",
-                arguments.backend,
-                missing.join(", ")
-            )));
-        }
-        match arguments.backend {
-            "s3" if values.contains_key("profile") => notes.push(Note::need("credentials: AWS profile", "The backend names an AWS profile. Supply its file in spec.credentialFiles, or pass \
-                 `--backend-config profile=`.")
-            ),
-            "http" if !has_http_credentials(values, self) => notes.push(Note::need("credentials: http backend", "The http backend has no credentials. If its server needs them, pass --env-from with a Secret \
-                 of TF_HTTP_USERNAME and TF_HTTP_PASSWORD.")
-            ),
-            "kubernetes" => {
-                notes.extend(namespace_note(values, self).map(|text| Note::need("--namespace", text)));
-                notes.extend(cluster_note(values).map(|text| Note::need("confirm the cluster", text)));
-            }
-"cloud" | "remote" => notes.extend(hcp::missing(module, values, self)),
-_ => {}
-        }
-        notes
+        missing
     }
 }
 
@@ -86,6 +86,7 @@ fn namespace_note(values: &Assignments, supplied: &Supplied) -> Option<String> {
         (None, Some(variable)) => variable["value"].as_str(),
         (None, None) => Some("default"),
     };
+
     let problem = match namespace.zip(supplied.namespace) {
         Some((backend, workspace)) if backend == workspace => return None,
         Some(_) => "is",

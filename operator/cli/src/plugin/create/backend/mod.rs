@@ -1,7 +1,9 @@
 //! Derives `spec.state.backend`. A setting enters the manifest only if it is known not to be a credential.
 
 mod arguments;
+mod hcp;
 mod missing;
+mod supplied;
 
 use std::collections::BTreeMap;
 
@@ -11,8 +13,11 @@ use serde_json::{Value as Json, json};
 
 use self::arguments::{BACKENDS, arguments};
 pub(super) use self::{
-    arguments::{accepts_all, credential_variable, is_complete, is_public, is_readable, selects_state},
-    missing::Supplied,
+    arguments::{
+        MISSING, accepts_all, credential_variable, is_complete, is_public, is_readable, selects_state,
+    },
+    hcp::uses_hcp,
+    supplied::Supplied,
 };
 use super::{
     checkout::Checkout,
@@ -21,9 +26,6 @@ use super::{
     values::{Assignments, backend_assignments, setting_assignments, text},
 };
 use crate::plugin::generated::compact;
-
-/// Replaces a setting whose value is withheld. Omitting the setting could select another state.
-pub(super) const MISSING: &str = "<missing>";
 
 /// The partial configuration that completes the backend block.
 #[derive(Default)]
@@ -87,6 +89,7 @@ impl Backend {
             )));
             return Json::Null;
         }
+
         let backend = compact([
             ("type", json!(self.ty)),
             ("configFiles", json!(self.files)),
@@ -113,6 +116,7 @@ impl Backend {
             }
             values.extend(assigned);
         }
+
         // An empty value removes the argument.
         values.retain(|_, value| value.as_deref() != Some(""));
         Ok(values)
@@ -125,6 +129,7 @@ pub(super) fn location(module: &RootModule, values: &Assignments, workspace: Opt
     let get = |name| text(values, name).filter(|value| *value != MISSING);
     let workspace = workspace.filter(|name| *name != "default");
     let name = workspace.unwrap_or("default");
+
     Some(match module.backend.as_deref()? {
         "s3" => {
             let prefix = get("workspace_key_prefix").unwrap_or("env:");

@@ -7,9 +7,8 @@ use ashlar_value::Dialect;
 use crate::plugin::{
     create::{
         checkout::{Checkout, ancestors, file_name, parent},
-        name::is_listed,
-        outline::Outline,
         terragrunt,
+        words::is_listed,
     },
     generated::relative_path,
 };
@@ -36,10 +35,10 @@ struct Uses {
 
 /// Classifies each directory with a configuration at or below `top`. Its callers can be anywhere in the repository.
 pub(super) fn discover(top: &Checkout) -> Vec<(Checkout, Role)> {
-    let directories = Vec::from_iter(top.repository.modules.iter().map(|path| top.at(path)));
+    let directories: Vec<_> = top.repository.modules.iter().map(|path| top.at(path)).collect();
     let mut uses = Uses::default();
     for directory in &directories {
-        let outline = Outline::read(directory, Dialect::OpenTofu);
+        let outline = directory.outline(Dialect::OpenTofu);
         uses.called
             .extend(outline.calls.iter().filter_map(|call| directory.resolve(call)));
         let links = directory
@@ -48,6 +47,7 @@ pub(super) fn discover(top: &Checkout) -> Vec<(Checkout, Role)> {
         uses.linked
             .extend(links.filter_map(|link| Some(parent(&directory.resolve(link)?).to_owned())));
     }
+
     directories
         .into_iter()
         .filter(|directory| ancestors(&directory.path).any(|path| path == top.path))
@@ -71,7 +71,8 @@ fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
     if terragrunt::is_unit(directory) {
         return Role::Unit;
     }
-    let outline = Outline::read(directory, Dialect::OpenTofu);
+
+    let outline = directory.outline(Dialect::OpenTofu);
     let is_called = uses.called.contains(&directory.path);
     let is_library = path.split('/').any(|name| name.ends_with("modules"));
     let has_root_files = || {
@@ -80,12 +81,12 @@ fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
             .files()
             .any(|file| suffixes.iter().any(|suffix| file.ends_with(suffix)))
     };
+    let is_linked = uses.linked.contains(&directory.path);
+    let is_empty = outline.is_valid && !outline.has_content;
+
     if is_called && (is_library || !outline.has_backend) {
         Role::Skipped("child module")
-    } else if outline.is_valid
-        && !outline.has_content
-        && (!outline.has_backend || uses.linked.contains(&directory.path))
-    {
+    } else if is_empty && (!outline.has_backend || is_linked) {
         Role::Skipped("no resources, modules or outputs")
     } else if outline.has_backend {
         Role::Root

@@ -1,6 +1,7 @@
 //! `create --recursive`: prints a Workspace for each environment of each root module, and for each Terragrunt unit.
 
 mod discover;
+mod draft;
 mod report;
 mod states;
 #[cfg(test)]
@@ -15,32 +16,22 @@ use serde_json::Value as Json;
 
 use self::{
     discover::{Role, discover},
+    draft::Draft,
     report::{Report, Row},
 };
 use super::{
-    Args, backend,
+    args::Args,
+    backend,
     catalog::Catalog,
     checkout::{Checkout, ancestors},
     environment::{Environment, pairings},
     module::RootModule,
     name,
     note::{Note, abridge},
-    outline::Outline,
     source,
     stack::Stack,
 };
 use crate::{plugin::generated::render, ui::Printer};
-
-/// A stack whose name and state have not yet been compared with those of the others.
-struct Draft {
-    name: String,
-    /// The directory of the root module or unit.
-    directory: String,
-    /// The name of the environment, as its files spell it.
-    spelling: Option<String>,
-    stack: Stack,
-    notes: Vec<Note>,
-}
 
 pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> anyhow::Result<()> {
     let report = generate(args, namespace, &|line| printer.note(line))?;
@@ -48,6 +39,7 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
         printer.result(&render(&row.workspace));
     }
     printer.note(&report.text());
+
     ensure!(
         report.failures.is_empty(),
         "Failed to generate {} of {} Workspaces. The errors are listed above.",
@@ -68,9 +60,11 @@ fn generate(args: &Args, namespace: Option<&str>, progress: &dyn Fn(&str)) -> an
     let top = Checkout::open(&args.directory)?;
     let mut report = Report::default();
     let git = source::describe(&top, &args.source, &mut report.notes)?;
+
     let mut drafts = draft_all(&top, &git, args, &mut report, progress);
     states::assume_workspaces(&mut drafts);
     states::note_shared(&mut drafts);
+
     for Draft {
         name,
         directory,
@@ -99,21 +93,24 @@ fn draft_all(
     report: &mut Report,
     progress: &dyn Fn(&str),
 ) -> Vec<Draft> {
-    let (catalog, url) = (Catalog::new(top), git["url"].as_str().unwrap_or_default());
+    let catalog = Catalog::new(top);
+    let url = git["url"].as_str().unwrap_or_default();
     // Environments do not take the name of a directory, because dependencies refer to units by that name.
     let paths = top.repository.modules.iter();
-    let mut taken = BTreeSet::from_iter(paths.map(|path| name::of_directory(&top.at(path), url)));
+    let mut taken: BTreeSet<_> = paths.map(|path| name::of_directory(&top.at(path), url)).collect();
+
+    // Units come first, because only a converted unit shows which directory is its module.
     let mut directories = discover(top);
-    // Only a converted unit shows which directory is its module.
     directories.sort_by_key(|(_, role)| !matches!(role, Role::Unit));
-    let (mut drafts, mut unit_modules) = (Vec::new(), BTreeSet::<String>::new());
     let units = directories.partition_point(|(_, role)| matches!(role, Role::Unit));
+
+    let mut drafts = Vec::new();
+    let mut unit_modules = BTreeSet::new();
     for (number, (checkout, mut role)) in (1..).zip(directories) {
-        let is_part = ancestors(&checkout.path).any(|path| unit_modules.contains(path))
-            && !Outline::read(&checkout, Dialect::OpenTofu).has_backend;
-        if !matches!(role, Role::Unit) && (is_part || unit_modules.contains(&checkout.path)) {
+        if !matches!(role, Role::Unit) && belongs_to_unit(&checkout, &unit_modules) {
             role = Role::Skipped("module of a Terragrunt unit");
         }
+
         let name = name::of_directory(&checkout, url);
         let drafted = match role {
             Role::Skipped(reason) => {
@@ -132,13 +129,21 @@ fn draft_all(
                 })
             }
         };
+
         match drafted {
             Ok(drafted) => drafts.extend(drafted),
             Err(error) => report.failures.push((checkout.path, error)),
         }
     }
+
     drafts.sort_by(|a, b| (&a.directory, &a.name).cmp(&(&b.directory, &b.name)));
     drafts
+}
+
+/// Whether a directory is the module of a unit, or is below one and has no backend of its own.
+fn belongs_to_unit(checkout: &Checkout, unit_modules: &BTreeSet<String>) -> bool {
+    let is_below = ancestors(&checkout.path).any(|path| unit_modules.contains(path));
+    unit_modules.contains(&checkout.path) || (is_below && !checkout.outline(Dialect::OpenTofu).has_backend)
 }
 
 fn draft_unit(unit: &Checkout, name: String, git: &Json, args: &Args) -> anyhow::Result<Draft> {
@@ -164,6 +169,7 @@ fn draft_root(
     let mut notes = Vec::new();
     let module = RootModule::read(checkout, &BTreeMap::new(), args.dialect, &mut notes)?;
     let pairings = pairings(checkout, &module, &catalog.candidates(checkout, &module))?;
+
     if pairings.iter().all(|pairing| !pairing.label.is_empty())
         && backend::is_complete(&module)
         && module.unset_variables(checkout, &[])?.is_empty()
@@ -173,6 +179,7 @@ fn draft_root(
              Workspace with --no-detect.",
         ));
     }
+
     let drafts = pairings.into_iter().map(|pairing| {
         let mut notes = notes.clone();
         if !pairing.choices.is_empty() {

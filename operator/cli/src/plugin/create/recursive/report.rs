@@ -43,6 +43,7 @@ impl Report {
                 .map(|(path, reason)| vec![shown(path), (*reason).to_owned()]);
             sections.push(table(&["SKIPPED", "REASON"], rows));
         }
+
         if !self.rows.is_empty() {
             sections.push(format!(
                 "The Workspaces only plan.{}\n",
@@ -54,7 +55,7 @@ impl Report {
                     .iter()
                     .chain(&row.notes)
                     .filter_map(|note| note.summary.as_deref());
-                let needs = Vec::from_iter(needs).join("; ");
+                let needs = needs.collect::<Vec<_>>().join("; ");
                 let needs = escape_line(if needs.is_empty() { "<none>" } else { &needs });
                 vec![row.name.clone(), shown(&row.directory), needs]
             });
@@ -65,6 +66,7 @@ impl Report {
                     .to_owned(),
             );
         }
+
         if !self.failures.is_empty() {
             let rows = self.failures.iter().map(|(path, error)| {
                 vec![
@@ -85,11 +87,16 @@ impl Report {
                 groups.entry(&note.text).or_default().push(&row.name);
             }
         }
-        let line = |(text, names): (&str, Vec<&str>)| match names.len() == self.rows.len() {
-            true => escape_line(&format!("All: {text}")),
-            false => escape_line(&format!("{}: {text}", abridge(&names))),
-        };
-        let mut lines = Vec::from_iter(groups.into_iter().map(line));
+
+        let mut lines = Vec::new();
+        for (text, names) in groups {
+            let subject = if names.len() == self.rows.len() {
+                "All".to_owned()
+            } else {
+                abridge(&names)
+            };
+            lines.push(escape_line(&format!("{subject}: {text}")));
+        }
         lines.sort();
         lines
     }

@@ -2,37 +2,48 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::Draft;
+use super::draft::Draft;
 use crate::plugin::create::{
     backend,
     note::{Note, abridge},
-    terraform_workspace::{Sign, declared},
+    terraform_workspace::{WorkspaceHint, declared},
 };
 
 /// Where a repository uses Terraform workspaces, assumes that each is named after its environment. A wrong name selects
 /// no state, which the operator reports, whereas `default` can select the state of another environment.
 pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
-    let sharing = BTreeSet::from_iter(shared(drafts).concat());
-    let directories = BTreeSet::from_iter(sharing.iter().map(|index| drafts[*index].directory.clone()));
+    let sharing: BTreeSet<_> = shared(drafts).into_iter().flatten().collect();
+    let sharing_directories: BTreeSet<_> = sharing
+        .iter()
+        .map(|index| drafts[*index].directory.clone())
+        .collect();
+
     for (index, draft) in drafts.iter_mut().enumerate() {
         let stack = &mut draft.stack;
         let (Some(environment), Ok(values)) = (&draft.spelling, stack.backend_values()) else {
             continue;
         };
+
         let is_shared = sharing.contains(&index);
-        let name = match Sign::find(&stack.checkout, &stack.module, &values) {
-            Some(Sign::Required) if values.contains_key("workspaces.prefix") => Some(environment.clone()),
+        let name = match WorkspaceHint::find(&stack.checkout, &stack.module, &values) {
+            Some(WorkspaceHint::Required) if values.contains_key("workspaces.prefix") => {
+                Some(environment.clone())
+            }
             // The names of tagged workspaces are unique in the organization, so they rarely equal the environment's.
-            Some(Sign::Required) => declared(&stack.checkout, environment),
-            Some(Sign::Module(_)) if stack.environment.backend.is_empty() => Some(environment.clone()),
+            Some(WorkspaceHint::Required) => declared(&stack.checkout, environment),
+            Some(WorkspaceHint::Module(_)) if stack.environment.backend.is_empty() => {
+                Some(environment.clone())
+            }
             Some(_) if is_shared => Some(environment.clone()),
-            Some(Sign::Script(_)) if directories.contains(&draft.directory) => {
-                let sign = Sign::Module("Other environments of the module use workspaces".to_owned());
-                draft.notes.push(sign.note());
+            Some(WorkspaceHint::Script(_)) if sharing_directories.contains(&draft.directory) => {
+                let hint =
+                    WorkspaceHint::Module("Other environments of the module use workspaces".to_owned());
+                draft.notes.push(hint.note());
                 None
             }
             _ => None,
         };
+
         if let Some(name) = name {
             draft.notes.push(Note::need(
                 format!("confirm --terraform-workspace {name}"),
@@ -46,9 +57,11 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
 
 pub(super) fn note_shared(drafts: &mut [Draft]) {
     for group in shared(drafts) {
-        let names = abridge(&Vec::from_iter(group.iter().map(|index| &drafts[*index].name)));
+        let names: Vec<_> = group.iter().map(|index| &drafts[*index].name).collect();
+        let names = abridge(&names);
         for &index in &group {
-            let other = &drafts[group[usize::from(index == group[0])]].name;
+            let other_index = if index == group[0] { group[1] } else { group[0] };
+            let other = &drafts[other_index].name;
             let note = Note::need(
                 format!("its own state (same state as {other})"),
                 format!(

@@ -10,7 +10,8 @@ use crate::plugin::{create::note::Note, generated::is_empty};
 /// Describes what Terragrunt does and the Workspace does not.
 pub(super) fn advise(unit: &Unit, dependencies: &Dependencies, notes: &mut Vec<Note>) {
     let rendered = &unit.rendered;
-    let list = |names: Vec<&String>| Vec::from_iter(names.into_iter().cloned()).join(", ");
+    let list = |names: Vec<&String>| names.into_iter().cloned().collect::<Vec<_>>().join(", ");
+
     if !dependencies.workspaces.is_empty() {
         notes.push(Note::need(
             "cut-over of dependencies",
@@ -21,6 +22,7 @@ pub(super) fn advise(unit: &Unit, dependencies: &Dependencies, notes: &mut Vec<N
             ),
         ));
     }
+
     let hooks = ["before_hook", "after_hook", "error_hook"]
         .into_iter()
         .flat_map(|kind| entries(&rendered["terraform"][kind]));
@@ -30,6 +32,7 @@ pub(super) fn advise(unit: &Unit, dependencies: &Dependencies, notes: &mut Vec<N
             "The operator does not run these hooks: {hooks}. Check that the module works without them."
         )));
     }
+
     if !is_empty(&rendered["iam_role"]) {
         notes.push(Note::info(
             "The operator does not assume iam_role. Give the Workspace the credentials of that role.",
@@ -38,6 +41,7 @@ pub(super) fn advise(unit: &Unit, dependencies: &Dependencies, notes: &mut Vec<N
     if rendered["prevent_destroy"] == true || rendered["skip"] == true || rendered["exclude"]["if"] == true {
         notes.push(Note::info("prevent_destroy, skip and exclude do not apply to the Workspace. See spec.deletionPolicy and spec.suspend."));
     }
+
     if !unit.trace.environment.is_empty() {
         notes.push(Note::info(format!(
             "The configuration reads these environment variables: {}. If they select files or the source, check \
@@ -45,6 +49,7 @@ pub(super) fn advise(unit: &Unit, dependencies: &Dependencies, notes: &mut Vec<N
             list(unit.trace.environment.iter().collect())
         )));
     }
+
     notes.push(Note::info(
         "Later edits of terragrunt.hcl, and of the files that it includes, reads or copies, have no effect on the \
          Workspace. Edit the Workspace instead: applying a new manifest from this command resets it to PlanOnly.",
@@ -53,7 +58,9 @@ pub(super) fn advise(unit: &Unit, dependencies: &Dependencies, notes: &mut Vec<N
 
 /// Names what can affect a run of Terragrunt without appearing in the rendered configuration.
 pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
-    let (checkout, terraform) = (unit.checkout, &unit.rendered["terraform"]);
+    let checkout = unit.checkout;
+    let terraform = &unit.rendered["terraform"];
+
     let optional =
         entries(&terraform["extra_arguments"]).flat_map(|(_, block)| strings(&block["optional_var_files"]));
     let mut optional = optional.map(|file| paths::join(&checkout.directory, file));
@@ -66,6 +73,7 @@ pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
              were used. If the unit usually has that file, add it and run this command again.",
         ));
     }
+
     let inputs = unit.trace.config.get("inputs").as_object();
     if inputs
         .rest
@@ -79,6 +87,7 @@ pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
              here to spec.variables, or the module's defaults apply.",
         ));
     }
+
     let hooks = entries(&terraform["before_hook"]).chain(entries(&terraform["after_hook"]));
     let mut words = hooks
         .flat_map(|(_, hook)| strings(&hook["execute"]))
@@ -90,6 +99,7 @@ pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
             "A hook or TF_WORKSPACE may select a Terraform workspace. Name it with --terraform-workspace.",
         ));
     }
+
     if unit.ambient.contains("TG_SOURCE") || unit.ambient.contains("TG_SOURCE_MAP") {
         notes.push(Note::need(
             "source",

@@ -10,12 +10,12 @@ use ashlar_syntax::{Body, parse_file};
 use ashlar_value::Dialect;
 
 use super::{
-    provenance::{Origin, Origins, Provenance, describe},
+    provenance::{Origin, Origins, Part, Provenance, describe},
     redact::{self, Segment},
     unit::{Unit, entries},
     workdir::Workdir,
 };
-use crate::plugin::create::{name::words, note::Note};
+use crate::plugin::create::{note::Note, words::words};
 
 /// The values that were removed from generated files.
 #[derive(Clone, Default)]
@@ -33,7 +33,7 @@ pub(super) fn convert(
 ) -> anyhow::Result<Extracted> {
     let mut extracted = Extracted::default();
     for (label, block) in entries(&unit.rendered["generate"]) {
-        let provenance = unit.get(&["generate", label]).1;
+        let provenance = unit.provenance(&["generate", label]);
         let is_decided = ["disable", "if_exists"]
             .iter()
             .all(|name| provenance.get(name).may_select());
@@ -48,19 +48,19 @@ pub(super) fn convert(
             continue;
         };
         let path = path.trim_start_matches("./");
+
         if block["disable"] == true {
             let is_removed = block["if_disabled"]
                 .as_str()
                 .is_some_and(|action| action.starts_with("remove"));
+            // An entry of `extraFiles` cannot remove a file, so it empties the file.
             if is_removed && (workdir.contains(path) || workdir.module.is_none()) {
-                workdir.add(
-                    path,
-                    if path.ends_with(".json") { "{}" } else { "" }.to_owned(),
-                    notes,
-                );
+                let empty = if path.ends_with(".json") { "{}" } else { "" };
+                workdir.add(path, empty.to_owned(), notes);
             }
             continue;
         }
+
         match block["if_exists"].as_str() {
             Some("skip") if workdir.contains(path) => continue,
             Some("skip") if workdir.module.is_none() => notes.push(Note::info(format!(
@@ -71,16 +71,10 @@ pub(super) fn convert(
             }
             _ => {}
         }
-        let (contents, mut attempt) = (unit.get(&["generate", label, "contents"]).1, extracted.clone());
-        let text = redact::split(block["contents"].as_str().unwrap_or_default(), &contents)
-            .and_then(|segments| parameterize(path, &segments, &mut attempt))
-            .ok_or(contents.origins)
-            .and_then(|text| {
-                workdir
-                    .relocate(unit, &text)
-                    .ok_or(Origins::from([Origin::Machine]))
-            });
-        match text {
+
+        // The extracted values count only if the whole file can be converted.
+        let mut attempt = extracted.clone();
+        match contents(unit, label, path, workdir, &mut attempt) {
             Ok(text) => {
                 extracted = attempt;
                 workdir.add(path, text, notes);
@@ -91,24 +85,60 @@ pub(super) fn convert(
     Ok(extracted)
 }
 
+/// The text of a generated file without its withheld values, or the reasons to withhold the whole file.
+fn contents(
+    unit: &Unit,
+    label: &str,
+    path: &str,
+    workdir: &Workdir,
+    extracted: &mut Extracted,
+) -> Result<String, Origins> {
+    let (rendered, provenance) = unit.get(&["generate", label, "contents"]);
+    let segments = redact::split(rendered.as_str().unwrap_or_default(), &provenance);
+    let Some(text) = segments.and_then(|segments| parameterize(path, &segments, extracted)) else {
+        return Err(provenance.origins);
+    };
+    workdir
+        .relocate(unit, &text)
+        .ok_or(Origins::from([Origin::Machine]))
+}
+
 /// An identifier, so that it is valid both inside a string and as an expression.
 const MARKER: &str = "withheld";
 
-/// Returns `None` if a withheld value is in a place where a variable cannot be.
-fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> Option<String> {
-    let (mut text, mut holes) = (String::new(), Vec::new());
+/// A withheld value in a generated file.
+struct Hole<'a> {
+    /// The position of its [`MARKER`].
+    range: Range<usize>,
+    part: &'a Part,
+    /// The text that must not be printed.
+    value: &'a str,
+}
+
+/// Joins the segments, with a [`MARKER`] in place of each withheld one.
+fn mark_holes<'a>(segments: &'a [Segment]) -> (String, Vec<Hole<'a>>) {
+    let mut text = String::new();
+    let mut holes = Vec::new();
     for segment in segments {
         match segment {
             Segment::Public(public) => text.push_str(public),
             Segment::Withheld(part, value) => {
-                holes.push((text.len()..text.len() + MARKER.len(), part, *value));
+                let range = text.len()..text.len() + MARKER.len();
+                holes.push(Hole { range, part, value });
                 text.push_str(MARKER);
             }
         }
     }
+    (text, holes)
+}
+
+/// Replaces each withheld value with a new variable. Returns `None` if one is in a place where a variable cannot be.
+fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> Option<String> {
+    let (mut text, holes) = mark_holes(segments);
     if holes.is_empty() {
         return Some(text);
     }
+
     let stem = file.strip_suffix(".tf").or(file.strip_suffix(".tofu"))?;
     let mut sources = Sources::new();
     let id = sources.add(file, text.as_str());
@@ -116,8 +146,12 @@ fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> 
     if diags.has_errors() || stem.contains('/') || stem.ends_with("override") {
         return None;
     }
-    let (mut edits, mut names, mut declarations) = (BTreeMap::new(), BTreeMap::new(), String::new());
-    for (range, part, value) in holes {
+
+    // By the start of a range, its end and its replacement.
+    let mut edits = BTreeMap::new();
+    let mut names = BTreeMap::new();
+    let mut declarations = String::new();
+    for Hole { range, part, value } in holes {
         let is_expression = match place(&body, &range, "")? {
             Place::Backend(argument, whole) => {
                 extracted
@@ -133,6 +167,8 @@ fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> 
             Place::Expression => true,
             Place::String => false,
         };
+
+        // Holes with the same expression and value share a variable.
         let name = names
             .entry((&part.code, part.value.as_output(), value, is_expression))
             .or_insert_with(|| {
@@ -148,24 +184,32 @@ fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> 
         };
         edits.insert(range.start, (range.end, reference));
     }
+
     for (start, (end, replacement)) in edits.into_iter().rev() {
         text.get(start..end)?;
         text.replace_range(start..end, &replacement);
     }
     text += &declarations;
+
     let files = vec![("generated.tf".into(), text.as_str().into())];
-    let is_valid = |dialect| !read_root(&files, dialect, &mut Sources::new()).1.has_errors();
+    let is_valid = |dialect| {
+        let (_, diags) = read_root(&files, dialect, &mut Sources::new());
+        !diags.has_errors()
+    };
     (is_valid(Dialect::Terraform) || is_valid(Dialect::OpenTofu)).then_some(text)
 }
 
 impl Extracted {
+    /// Records a variable for a value, and returns its unique name.
     fn declare(&mut self, subject: &str, value: &Provenance) -> String {
         let subject = words(subject).join("_");
         let base = format!(
             "terragrunt_{}",
             if subject.is_empty() { "value" } else { &subject }
         );
-        let (mut name, mut number) = (base.clone(), 1);
+
+        let mut name = base.clone();
+        let mut number = 1;
         while self.variables.contains_key(&name) {
             number += 1;
             name = format!("{base}_{number}");
@@ -175,6 +219,7 @@ impl Extracted {
     }
 }
 
+/// The kind of syntax that surrounds a hole.
 enum Place {
     Expression,
     String,
@@ -195,6 +240,7 @@ fn place(body: &Body, hole: &Range<usize>, parents: &str) -> Option<Place> {
         let parents = format!("{parents}/{}", block.kind.name);
         return place(&block.body, hole, &parents).filter(|_| !contains(block.header()));
     }
+
     let Some(argument) = body.attributes.iter().find(|argument| contains(argument.span)) else {
         return Some(Place::Comment);
     };
@@ -208,6 +254,7 @@ fn place(body: &Body, hole: &Range<usize>, parents: &str) -> Option<Place> {
     if parents.starts_with("/terraform") || (parents == "/module" && matches!(name, "source" | "version")) {
         return None;
     }
+
     match traversals(&argument.expr)
         .into_iter()
         .find(|traversal| contains(traversal.root.span))

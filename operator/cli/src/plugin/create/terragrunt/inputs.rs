@@ -2,7 +2,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    path::Path,
+    path::{Path, PathBuf},
 };
 
 use ashlar_config::parse_values_file;
@@ -38,8 +38,21 @@ pub(super) struct Input {
     /// It can be a secret.
     pub(super) value: Json,
     pub(super) provenance: Provenance,
-    /// Whether it takes precedence over variable files.
-    pub(super) is_override: bool,
+    pub(super) precedence: Precedence,
+}
+
+/// Whether a value overrides variable files, as `-var` does, or yields to them, as a `TF_VAR_` variable does.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Precedence {
+    BelowFiles,
+    AboveFiles,
+}
+
+/// Whether the Workspace can have a variable file.
+#[derive(Clone, Copy)]
+enum Visibility {
+    Public,
+    Private,
 }
 
 #[derive(Default)]
@@ -58,78 +71,81 @@ pub(super) struct Inputs {
 impl Inputs {
     /// Applies the sources of values from the lowest precedence to the highest.
     pub(super) fn collect(unit: &Unit, workdir: &mut Workdir, notes: &mut Vec<Note>) -> Self {
-        let traced = unit.trace.config.get("inputs").as_object();
-        let is_open = traced
-            .rest
-            .as_ref()
-            .is_some_and(|rest| rest.contains(&Origin::Dependency));
-        let mut inputs = Self {
-            is_open,
-            ..Self::default()
-        };
-        // With real outputs or credentials, Terragrunt can set inputs that it did not render here.
-        for (name, provenance) in &traced.attributes {
-            if !provenance.is_public() && !provenance.is_optional {
-                inputs.set(name, Json::Null, provenance.clone(), false);
-            }
-        }
-        for (name, value) in entries(&unit.rendered["inputs"]) {
-            let provenance = unit.get(&["inputs", name]).1;
-            // Terragrunt does not pass a null input.
-            if value.is_null() && provenance.is_public() {
-                inputs.values.remove(name);
-            } else {
-                inputs.set(name, value.clone(), provenance, false);
-            }
-        }
-        for name in unit
-            .ambient
-            .iter()
-            .filter_map(|name| name.strip_prefix("TF_VAR_"))
-        {
-            inputs.set(name, Json::Null, Provenance::of([Origin::Environment]), false);
-            if !traced.attributes.contains_key(name) && unit.rendered["inputs"].get(name).is_none() {
-                inputs.only_ambient.insert(name.to_owned());
-            }
-        }
-        let mut blocks = Vec::from_iter(entries(&unit.rendered["terraform"]["extra_arguments"]));
-        blocks.retain(|(_, block)| {
-            strings(&block["commands"]).any(|command| matches!(command, "init" | "plan" | "apply"))
-        });
-        blocks.sort_by_key(|(label, _)| {
-            unit.trace
-                .argument_blocks
-                .iter()
-                .position(|known| known == *label)
-        });
-        for (label, _) in &blocks {
+        let mut inputs = Self::default();
+        inputs.attribute_and_shell(unit);
+
+        let blocks = argument_blocks(unit);
+        for label in &blocks {
             inputs.environment(unit, label, notes);
         }
         inputs.automatic_files(unit, workdir);
-        for (label, _) in &blocks {
+        for label in &blocks {
             inputs.arguments(unit, label, workdir, notes);
         }
         inputs
     }
 
-    pub(super) fn set(&mut self, name: &str, value: Json, provenance: Provenance, is_override: bool) {
+    pub(super) fn set(&mut self, name: &str, value: Json, provenance: Provenance, precedence: Precedence) {
         self.only_ambient.remove(name);
         self.values.insert(
             name.to_owned(),
             Input {
                 value,
                 provenance,
-                is_override,
+                precedence,
             },
         );
     }
 
+    /// Applies the unit's `inputs`, and then the `TF_VAR_` variables of the caller's shell.
+    fn attribute_and_shell(&mut self, unit: &Unit) {
+        let traced = unit.trace.config.get("inputs").as_object();
+        self.is_open = traced
+            .rest
+            .as_ref()
+            .is_some_and(|rest| rest.contains(&Origin::Dependency));
+
+        // With real outputs or credentials, Terragrunt can set inputs that it did not render here.
+        for (name, provenance) in &traced.attributes {
+            if !provenance.is_public() && !provenance.is_optional {
+                self.set(name, Json::Null, provenance.clone(), Precedence::BelowFiles);
+            }
+        }
+
+        for (name, value) in entries(&unit.rendered["inputs"]) {
+            let provenance = unit.provenance(&["inputs", name]);
+            // Terragrunt does not pass a null input.
+            if value.is_null() && provenance.is_public() {
+                self.values.remove(name);
+            } else {
+                self.set(name, value.clone(), provenance, Precedence::BelowFiles);
+            }
+        }
+
+        for name in unit
+            .ambient
+            .iter()
+            .filter_map(|name| name.strip_prefix("TF_VAR_"))
+        {
+            self.set(
+                name,
+                Json::Null,
+                Provenance::of([Origin::Environment]),
+                Precedence::BelowFiles,
+            );
+            if !traced.attributes.contains_key(name) && unit.rendered["inputs"].get(name).is_none() {
+                self.only_ambient.insert(name.to_owned());
+            }
+        }
+    }
+
+    /// Applies the `env_vars` of an `extra_arguments` block.
     fn environment(&mut self, unit: &Unit, label: &str, notes: &mut Vec<Note>) {
         let (variables, provenance) = unit.get(&["terraform", "extra_arguments", label, "env_vars"]);
         for (name, value) in entries(variables) {
             let provenance = provenance.of_rendered(&[name]);
             if let Some(variable) = name.strip_prefix("TF_VAR_") {
-                self.set(variable, value.clone(), provenance, false);
+                self.set(variable, value.clone(), provenance, Precedence::BelowFiles);
             } else if name == "TF_WORKSPACE" && provenance.is_public() {
                 self.terraform_workspace = value.as_str().filter(|name| !name.is_empty()).map(str::to_owned);
             } else if name == "TF_WORKSPACE" && !unit.has_workspace_option {
@@ -147,6 +163,7 @@ impl Inputs {
         }
     }
 
+    /// Applies the variable files that Terraform loads without an option. A later file of the same name replaces an earlier one.
     fn automatic_files(&mut self, unit: &Unit, workdir: &Workdir) {
         let mut files = BTreeMap::new();
         for checkout in workdir.module.iter().chain([unit.checkout]) {
@@ -155,83 +172,98 @@ impl Inputs {
                 .filter(|name| is_automatic(name))
             {
                 let path = checkout.directory.join(&name);
-                let is_public = paths::is_public(checkout, &path);
-                let text = if is_public {
-                    workdir.read(&name)
+                let (text, visibility) = if paths::is_public(checkout, &path) {
+                    (workdir.read(&name), Visibility::Public)
                 } else {
-                    paths::read(&path)
+                    (paths::read(&path), Visibility::Private)
                 };
-                files.insert(name, (text.unwrap_or_default(), is_public));
+                files.insert(name, (text.unwrap_or_default(), visibility));
             }
         }
-        let added = workdir.files.iter().filter(|(name, _)| is_automatic(name));
-        files.extend(added.map(|(name, text)| (name.clone(), (text.clone(), true))));
-        let mut files = Vec::from_iter(files);
+        for (name, text) in workdir.files.iter().filter(|(name, _)| is_automatic(name)) {
+            files.insert(name.clone(), (text.clone(), Visibility::Public));
+        }
+
+        let mut files: Vec<_> = files.into_iter().collect();
         files.sort_by_key(|(name, _)| name.contains(".auto."));
-        for (name, (text, is_public)) in files {
-            self.assign(&name, &text, is_public);
+        for (name, (text, visibility)) in files {
+            self.assign(&name, &text, visibility);
         }
     }
 
-    /// Applies a variable file. The Workspace has only the public ones.
-    fn assign(&mut self, file: &str, text: &str, is_public: bool) {
-        for name in parse_values_file(file, text, &mut Sources::new()).0.keys() {
-            if is_public {
-                self.values.remove(&**name);
-                self.in_files.insert(name.to_string());
-            } else {
-                self.set(
-                    name,
-                    Json::Null,
-                    Provenance::of([Origin::PrivateFile]),
-                    self.in_files.contains(&**name),
-                );
+    /// Applies a variable file. The variables of a private one are withheld.
+    fn assign(&mut self, file: &str, text: &str, visibility: Visibility) {
+        let (assigned, _) = parse_values_file(file, text, &mut Sources::new());
+        for name in assigned.keys() {
+            match visibility {
+                Visibility::Public => {
+                    self.values.remove(&**name);
+                    self.in_files.insert(name.to_string());
+                }
+                Visibility::Private => {
+                    let precedence = if self.in_files.contains(&**name) {
+                        Precedence::AboveFiles
+                    } else {
+                        Precedence::BelowFiles
+                    };
+                    self.set(
+                        name,
+                        Json::Null,
+                        Provenance::of([Origin::PrivateFile]),
+                        precedence,
+                    );
+                }
             }
         }
     }
 
+    /// Applies the options and variable files of an `extra_arguments` block.
     fn arguments(&mut self, unit: &Unit, label: &str, workdir: &mut Workdir, notes: &mut Vec<Note>) {
         let (block, provenance) = unit.get(&["terraform", "extra_arguments", label]);
-        let (mut arguments, mut has_files, mut has_others) = (strings(&block["arguments"]), true, false);
+        let mut has_all_files = true;
+        let mut has_other_options = false;
+
         let of_arguments = Provenance::derived([&provenance.of_rendered(&["arguments"])]);
+        let mut arguments = strings(&block["arguments"]);
         while let Some(argument) = arguments.next() {
             let argument = argument.trim_start_matches('-');
-            let (option, value) = argument
-                .split_once('=')
-                .map_or((argument, None), |(option, value)| (option, Some(value)));
-            let mut value = || value.or_else(|| arguments.next()).unwrap_or_default();
+            let (option, inline_value) = match argument.split_once('=') {
+                Some((option, value)) => (option, Some(value)),
+                None => (argument, None),
+            };
+            let mut value = || inline_value.or_else(|| arguments.next()).unwrap_or_default();
+
             match option {
                 "var" => match value().split_once('=') {
-                    Some((name, text)) => self.set(name, json!(text), of_arguments.clone(), true),
-                    None => has_others = true,
+                    Some((name, text)) => {
+                        self.set(name, json!(text), of_arguments.clone(), Precedence::AboveFiles)
+                    }
+                    None => has_other_options = true,
                 },
                 "var-file" => {
-                    has_files &= self.variable_file(unit, value(), of_arguments.is_public(), workdir, notes)
+                    has_all_files &= self.variable_file(unit, value(), &of_arguments, workdir, notes)
                 }
-                _ => has_others |= !IRRELEVANT_OPTIONS.contains(&option),
+                _ => has_other_options |= !IRRELEVANT_OPTIONS.contains(&option),
             }
         }
+
         for list in ["required_var_files", "optional_var_files"] {
-            let is_used =
-                |file: &&str| list == "required_var_files" || unit.checkout.directory.join(file).exists();
-            for file in strings(&block[list]).filter(is_used) {
-                has_files &= self.variable_file(
-                    unit,
-                    file,
-                    provenance.of_rendered(&[list]).is_public(),
-                    workdir,
-                    notes,
-                );
+            let of_list = provenance.of_rendered(&[list]);
+            for file in strings(&block[list]) {
+                if list == "required_var_files" || unit.checkout.directory.join(file).exists() {
+                    has_all_files &= self.variable_file(unit, file, &of_list, workdir, notes);
+                }
             }
         }
-        if !has_files {
+
+        if !has_all_files {
             workdir.withhold(
                 &format!("of extra_arguments {label}"),
                 "is a variable file that could not be read",
                 notes,
             );
         }
-        if has_others || entries(&block["env_vars"]).any(|(name, _)| name.starts_with("TF_CLI_ARGS")) {
+        if has_other_options || entries(&block["env_vars"]).any(|(name, _)| name.starts_with("TF_CLI_ARGS")) {
             notes.push(Note::need(
                 "extra_arguments",
                 format!(
@@ -247,30 +279,27 @@ impl Inputs {
         &mut self,
         unit: &Unit,
         file: &str,
-        has_public_name: bool,
+        name_provenance: &Provenance,
         workdir: &mut Workdir,
         notes: &mut Vec<Note>,
     ) -> bool {
         let mut name = file.trim_start_matches("./").to_owned();
         if !workdir.files.contains_key(&name) {
-            let is_copied = !Path::new(file).starts_with("..");
-            let directories = is_copied
-                .then_some(unit.checkout)
-                .into_iter()
-                .chain(&workdir.module);
-            let found = directories
-                .map(|checkout| checkout.directory.join(file))
-                .find_map(|path| Some((paths::read(&path)?, path)));
-            let Some((text, path)) = found else {
-                let may_be_in_module = workdir.module.is_none() && has_public_name && !file.starts_with('/');
-                self.variable_files.extend(may_be_in_module.then_some(name));
+            let Some((path, text)) = find_file(unit, workdir, file) else {
+                let may_be_in_module =
+                    workdir.module.is_none() && name_provenance.is_public() && !file.starts_with('/');
+                if may_be_in_module {
+                    self.variable_files.push(name);
+                }
                 return may_be_in_module;
             };
-            let Some(tracked) =
-                paths::from_root(unit.checkout, &path).filter(|_| paths::is_public(unit.checkout, &path))
-            else {
-                self.assign(file, &text, false);
-                return true;
+
+            let tracked = match paths::from_root(unit.checkout, &path) {
+                Some(tracked) if paths::is_public(unit.checkout, &path) => tracked,
+                _ => {
+                    self.assign(file, &text, Visibility::Private);
+                    return true;
+                }
             };
             if let Some(module) = &workdir.module {
                 name = relative_path(&module.path, &tracked);
@@ -279,9 +308,49 @@ impl Inputs {
                 workdir.add(&name, text, notes);
             }
         }
-        self.assign(&name, &workdir.read(&name).unwrap_or_default(), true);
+
+        self.assign(
+            &name,
+            &workdir.read(&name).unwrap_or_default(),
+            Visibility::Public,
+        );
         self.variable_files.retain(|earlier| *earlier != name);
         self.variable_files.push(name);
         true
     }
+}
+
+/// The labels of the `extra_arguments` blocks that affect a plan, from the lowest precedence to the highest.
+fn argument_blocks<'a>(unit: &'a Unit) -> Vec<&'a String> {
+    let affects_plan = |block: &Json| {
+        strings(&block["commands"]).any(|command| matches!(command, "init" | "plan" | "apply"))
+    };
+    let blocks = entries(&unit.rendered["terraform"]["extra_arguments"]);
+
+    let mut labels: Vec<_> = blocks
+        .filter(|(_, block)| affects_plan(block))
+        .map(|(label, _)| label)
+        .collect();
+    labels.sort_by_key(|label| {
+        unit.trace
+            .argument_blocks
+            .iter()
+            .position(|known| known == *label)
+    });
+    labels
+}
+
+/// The path and text of a variable file. Terragrunt copies the unit's directory over the module, so the unit comes first.
+fn find_file(unit: &Unit, workdir: &Workdir, file: &str) -> Option<(PathBuf, String)> {
+    let mut directories = Vec::new();
+    if !Path::new(file).starts_with("..") {
+        directories.push(unit.checkout);
+    }
+    directories.extend(&workdir.module);
+
+    directories.into_iter().find_map(|checkout| {
+        let path = checkout.directory.join(file);
+        let text = paths::read(&path)?;
+        Some((path, text))
+    })
 }

@@ -1,7 +1,8 @@
 //! Converts a Terragrunt unit. Terragrunt evaluates it (`render`), and `trace` determines which values can be printed.
 //!
-//! A withheld value leaves something in the Workspace that prevents a plan: a reference to a Secret, a placeholder, or a
-//! required variable.
+//! A *unit* is a directory with a `terragrunt.hcl`. A value is *public*, and is printed, only if it can be traced to committed
+//! files. Any other value is *withheld*, and leaves something in the Workspace that prevents a plan: a reference to a Secret, a
+//! placeholder, or a required variable.
 
 mod advice;
 mod generate;
@@ -26,10 +27,16 @@ use std::{env, path::Path};
 use anyhow::ensure;
 use ashlar_config::is_config;
 use ashlar_diag::Sources;
+use ashlar_syntax::Body;
 use ashlar_value::Dialect;
 use serde_json::{Value as Json, json};
 
-use self::{inputs::Inputs, paths::CONFIG_FILE, unit::Unit, workdir::Workdir};
+use self::{
+    inputs::{Inputs, Precedence},
+    paths::CONFIG_FILE,
+    unit::Unit,
+    workdir::Workdir,
+};
 use super::{checkout::Checkout, environment::Environment, module::RootModule, note::Note, stack::Stack};
 
 /// Whether the directory has a configuration that Terragrunt runs, and not one that other units only include.
@@ -37,25 +44,31 @@ pub(super) fn is_unit(checkout: &Checkout) -> bool {
     if !checkout.tracks(CONFIG_FILE) {
         return checkout.tracks("terragrunt.hcl.json");
     }
+
     let body =
         |file: &str| trace::parse(&checkout.directory.join(file), &mut Sources::new()).unwrap_or_default();
-    let (own, suffix) = (body(CONFIG_FILE), format!("/{CONFIG_FILE}"));
+    let has_include = |body: &Body| body.blocks_of("include").next().is_some();
+    let own = body(CONFIG_FILE);
     // An included file cannot include another.
-    if own.blocks_of("include").next().is_some() {
+    if has_include(&own) {
         return true;
     }
-    let nested = Vec::from_iter(checkout.files().filter(|file| file.ends_with(&suffix)));
-    let has_module = own
+
+    let suffix = format!("/{CONFIG_FILE}");
+    let nested: Vec<_> = checkout.files().filter(|file| file.ends_with(&suffix)).collect();
+    if nested.is_empty() {
+        return true;
+    }
+
+    // A parent of other units is a unit itself only if it has a module and none of them can be including it.
+    let has_source = own
         .blocks_of("terraform")
-        .any(|block| block.body.attribute("source").is_some())
+        .any(|block| block.body.attribute("source").is_some());
+    let has_module = has_source
         || checkout
             .own_files()
             .any(|file| is_config(file, Dialect::OpenTofu));
-    nested.is_empty()
-        || (has_module
-            && nested
-                .iter()
-                .all(|file| body(file).blocks_of("include").next().is_none()))
+    has_module && !nested.iter().any(|file| has_include(&body(file)))
 }
 
 /// `git` is `spec.source.git` for the checkout, and `secret` names the Secret for withheld inputs.
@@ -71,6 +84,7 @@ pub(super) fn convert(
         checkout.tracks(CONFIG_FILE),
         "Secrets cannot be traced in terragrunt.hcl.json. Rewrite it as {CONFIG_FILE}."
     );
+
     let context = trace::Context {
         unit: checkout,
         environment: &|name| match name {
@@ -90,6 +104,7 @@ pub(super) fn convert(
             .filter_map(|(name, _)| name.into_string().ok())
             .collect(),
     };
+
     let program = env::var("TG_TF_PATH")
         .or_else(|_| env::var("TERRAGRUNT_TFPATH"))
         .unwrap_or_default();
@@ -109,7 +124,7 @@ fn to_stack(
     let backend_type = remote_state::select(unit, &mut workdir, notes);
     let mut inputs = Inputs::collect(unit, &mut workdir, notes);
     for (name, provenance) in extracted.variables {
-        inputs.set(&name, Json::Null, provenance, true);
+        inputs.set(&name, Json::Null, provenance, Precedence::AboveFiles);
     }
 
     let dialect = dialect.or_else(|| dialect_of(unit.rendered["terraform_binary"].as_str()?));
@@ -117,9 +132,11 @@ fn to_stack(
         Some(checkout) => RootModule::read(checkout, &workdir.files, dialect, notes)?,
         None => RootModule::from_extra_files(&workdir.files, dialect)?,
     };
+    // A withheld generated file may have had the backend block.
     if !workdir.guards.is_empty() && module.backend.is_none() {
         module.backend = remote_state::generated_type(unit).map(str::to_owned);
     }
+
     let backend = remote_state::convert(unit, backend_type, extracted.backend, &mut module, notes);
     let dependencies = unit.dependencies(notes);
     let secret = secret.map_or_else(
@@ -133,6 +150,7 @@ fn to_stack(
         dialect: module.dialect,
     };
     let (variables, env) = writer.write(&mut inputs, &mut workdir, notes);
+
     module.required_variables.retain(|name| {
         !inputs.values.contains_key(name) && !inputs.in_files.contains(name) && !workdir.guards.contains(name)
     });

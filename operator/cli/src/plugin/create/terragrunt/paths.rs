@@ -30,14 +30,16 @@ pub(super) fn from_root(checkout: &Checkout, path: &Path) -> Option<String> {
 
 /// Whether every reader of the repository can read this file. A filter such as git-crypt decrypts it only here.
 pub(super) fn is_public(checkout: &Checkout, file: &Path) -> bool {
-    from_root(checkout, file).is_some_and(|file| {
-        checkout.repository.files.contains(&file)
-            && is_committed(&checkout.at(""), &file)
-            && checkout
-                .at("")
-                .git(&["check-attr", "filter", "--", &file])
-                .is_some_and(|line| line.ends_with(": unspecified") || line.ends_with(": unset"))
-    })
+    let Some(file) = from_root(checkout, file) else {
+        return false;
+    };
+    let root = checkout.at("");
+    if !checkout.repository.files.contains(&file) || !is_committed(&root, &file) {
+        return false;
+    }
+
+    let filter = root.git(&["check-attr", "filter", "--", &file]);
+    filter.is_some_and(|line| line.ends_with(": unspecified") || line.ends_with(": unset"))
 }
 
 /// A local edit can be a secret, as after decrypting a file in place.
@@ -63,7 +65,10 @@ pub(super) fn is_ignored(checkout: &Checkout, file: &Path) -> bool {
 
 /// Reads a regular text file. Reading a pipe or a device could block.
 pub(super) fn read(file: &Path) -> Option<String> {
-    file.is_file().then(|| fs::read_to_string(file).ok())?
+    if !file.is_file() {
+        return None;
+    }
+    fs::read_to_string(file).ok()
 }
 
 /// The names in a directory, whether or not Git tracks them.

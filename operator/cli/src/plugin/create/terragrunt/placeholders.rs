@@ -6,18 +6,22 @@ use super::provenance::{Provenance, Shape};
 
 const TEXT: &str = "placeholder";
 const MAX_INDEX: usize = 64;
+/// The steps `LABEL.outputs`, which precede the name of an output in a reference to a dependency.
+const STEPS_BEFORE_OUTPUT: usize = 2;
 
 /// The outputs that the configuration uses, each with the structure that its uses suggest.
 #[derive(Default)]
 pub(super) struct Placeholders(Json);
 
 impl Placeholders {
+    /// If the value refers to an output, creates the lists and objects along that reference.
     pub(super) fn add(&mut self, value: &Provenance) {
         let Shape::Dependency { steps, .. } = &value.shape else {
             return;
         };
+
         let mut current = &mut self.0;
-        for step in steps.iter().skip(2) {
+        for step in steps.iter().skip(STEPS_BEFORE_OUTPUT) {
             current = match step.parse::<usize>() {
                 Ok(index) if index < MAX_INDEX => {
                     let mut items = current.as_array().cloned().unwrap_or_default();
@@ -40,19 +44,27 @@ impl Placeholders {
 
     /// Gives an argument the kind of collection that a function needs.
     pub(super) fn add_arguments(&mut self, function: &str, arguments: &[Provenance]) {
-        let (first, count, element) = match function {
-            "concat" | "setunion" | "zipmap" | "coalescelist" => (0, usize::MAX, "0"),
+        // Using an element creates its collection: an index creates a list of that length, and a name creates an object.
+        const FIRST_INDEX: &str = "0";
+        /// Makes the list long enough for the usual bounds of `slice`.
+        const LARGE_INDEX: &str = "15";
+
+        let (first, rest) = arguments.split_at(arguments.len().min(1));
+        let (collections, element) = match function {
+            "concat" | "setunion" | "zipmap" | "coalescelist" => (arguments, FIRST_INDEX),
             "compact" | "contains" | "distinct" | "element" | "flatten" | "one" | "sort" | "tolist"
-            | "toset" => (0, 1, "0"),
-            "slice" => (0, 1, "15"),
-            "join" => (1, usize::MAX, "0"),
-            "merge" => (0, usize::MAX, TEXT),
-            "keys" | "lookup" | "tomap" | "values" => (0, 1, TEXT),
+            | "toset" => (first, FIRST_INDEX),
+            "slice" => (first, LARGE_INDEX),
+            "join" => (rest, FIRST_INDEX),
+            "merge" => (arguments, TEXT),
+            "keys" | "lookup" | "tomap" | "values" => (first, TEXT),
             _ => return,
         };
-        for argument in arguments.iter().skip(first).take(count) {
+
+        for argument in collections {
             // The outputs as a whole are already an object.
-            if matches!(&argument.shape, Shape::Dependency { steps, .. } if steps.len() > 2) {
+            if matches!(&argument.shape, Shape::Dependency { steps, .. } if steps.len() > STEPS_BEFORE_OUTPUT)
+            {
                 self.add(&argument.get(element));
             }
         }
@@ -73,7 +85,7 @@ impl Placeholders {
 
 fn type_of(value: &Json) -> Json {
     match value {
-        Json::Array(items) => json!(["tuple", Json::from_iter(items.iter().map(type_of))]),
+        Json::Array(items) => json!(["tuple", items.iter().map(type_of).collect::<Json>()]),
         Json::Object(entries) => {
             let types: Json = entries
                 .iter()

@@ -1,4 +1,7 @@
 //! Where a value comes from. Only a value without origins comes from the repository alone, and can be printed.
+//!
+//! A [`Provenance`] describes a value without computing it. Its [`Shape`] retains enough structure to trace each attribute
+//! separately, so that one secret does not cause a whole object to be withheld.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -37,7 +40,7 @@ pub(super) fn describe(origins: &Origins) -> String {
         Origin::Rounded => "a number that `terragrunt render` rounds",
         Origin::Unknown => "an expression that could not be traced",
     });
-    Vec::from_iter(names).join(" and ")
+    names.collect::<Vec<_>>().join(" and ")
 }
 
 /// It has no `Debug` implementation, because `text` can be a secret.
@@ -174,9 +177,15 @@ impl Provenance {
     /// Returns `None` if the value cannot have this attribute.
     pub(super) fn find(&self, name: &str) -> Option<Self> {
         if let Shape::Dependency { is_of_unit, steps } = &self.shape {
-            let (is_of_unit, steps) = (*is_of_unit, [steps.clone(), vec![name.to_owned()]].concat());
-            return Some(Self::derived([self]).with_shape(Shape::Dependency { is_of_unit, steps }));
+            let mut steps = steps.clone();
+            steps.push(name.to_owned());
+            let shape = Shape::Dependency {
+                is_of_unit: *is_of_unit,
+                steps,
+            };
+            return Some(Self::derived([self]).with_shape(shape));
         }
+
         let found = self.as_object().find(name)?;
         Some(Self {
             is_optional: false,
@@ -200,6 +209,7 @@ impl Provenance {
         if origins.is_empty() {
             return self.clone();
         }
+
         let mut tainted = match &self.shape {
             Shape::Object(object) => {
                 let attributes = object.attributes.iter();
@@ -211,6 +221,7 @@ impl Provenance {
             }
             _ => self.clone().with_shape(Shape::Opaque),
         };
+
         tainted.origins.extend(origins);
         tainted.is_optional = false;
         tainted
@@ -221,18 +232,15 @@ impl Provenance {
         if !self.is_object() && !other.is_object() {
             return Self::derived([self, other]);
         }
+
         self.combine(other, |_, first, second| {
-            let is_optional = [&first, &second]
-                .iter()
-                .any(|value| value.as_ref().is_none_or(|value| value.is_optional));
-            let value = first
-                .into_iter()
-                .chain(second)
-                .reduce(|first, second| first.either(&second));
-            Self {
-                is_optional,
-                ..value.unwrap_or_default()
-            }
+            let is_certain = |value: &Option<Self>| value.as_ref().is_some_and(|value| !value.is_optional);
+            let is_optional = !is_certain(&first) || !is_certain(&second);
+            let value = match (first, second) {
+                (Some(first), Some(second)) => first.either(&second),
+                (first, second) => first.or(second).unwrap_or_default(),
+            };
+            Self { is_optional, ..value }
         })
     }
 
@@ -253,9 +261,12 @@ impl Provenance {
         })
     }
 
+    /// An object with the attributes of both values. `each` computes an attribute from what each value has under that name.
     fn combine(&self, other: &Self, each: impl Fn(&str, Option<Self>, Option<Self>) -> Self) -> Self {
-        let (first, second) = (self.as_object(), other.as_object());
-        let names = BTreeSet::from_iter(first.attributes.keys().chain(second.attributes.keys()));
+        let first = self.as_object();
+        let second = other.as_object();
+
+        let names: BTreeSet<_> = first.attributes.keys().chain(second.attributes.keys()).collect();
         let attributes = names
             .into_iter()
             .map(|name| (name.clone(), each(name, first.find(name), second.find(name))));

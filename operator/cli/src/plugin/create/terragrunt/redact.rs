@@ -1,10 +1,18 @@
 //! Finds the withheld parts of a rendered string by matching it against its template.
+//!
+//! The template becomes a regex with one group for each *piece*: a literal, a computed public value, or a withheld value. The
+//! match must be unambiguous, because otherwise a part of a secret could be taken for public text.
+
+use std::ops::Range;
 
 use regex::Regex;
 
 use super::provenance::{Part, Provenance, Shape};
 
 const MAX_PIECES: usize = 2000;
+/// The regex flag that lets a value contain line breaks.
+const MULTI_LINE_VALUES: &str = "(?s)";
+const SINGLE_LINE_VALUES: &str = "";
 
 pub(super) enum Segment<'a> {
     Public(&'a str),
@@ -22,8 +30,10 @@ pub(super) fn split<'a>(text: &'a str, provenance: &Provenance) -> Option<Vec<Se
         .find_map(|conditions| align(text, provenance, conditions))
 }
 
+/// How a conditional expression in the template is matched.
 #[derive(Clone, Copy, PartialEq)]
 enum Conditions {
+    /// Each result is matched piece by piece.
     Expand,
     /// A condition within one line counts as one withheld value, if a result has a withheld part.
     WithholdInline,
@@ -35,23 +45,24 @@ fn align<'a>(text: &'a str, provenance: &Provenance, conditions: Conditions) -> 
     if !pieces.iter().any(|piece| matches!(piece, Piece::Withheld(_))) {
         return Some(vec![Segment::Public(text)]);
     }
+
     // If only literals are printed, a wrong match reveals nothing, so values can be assumed to have one line.
     let has_computed = pieces.iter().any(|piece| matches!(piece, Piece::Computed));
-    let modes: &[&str] = if has_computed { &["(?s)"] } else { &["(?s)", ""] };
+    let modes: &[&str] = if has_computed {
+        &[MULTI_LINE_VALUES]
+    } else {
+        &[MULTI_LINE_VALUES, SINGLE_LINE_VALUES]
+    };
     let ranges = modes.iter().find_map(|mode| {
-        let [first, last] = patterns.each_ref().map(|pattern| {
-            let found = Regex::new(&format!("{mode}^{pattern}$")).ok()?.captures(text)?;
-            let ranges =
-                (0..pieces.len()).map(|index| found.name(&format!("p{index}")).map(|piece| piece.range()));
-            Some(Vec::from_iter(ranges))
-        });
-        let (first, last) = (first?, last?);
+        let first = piece_ranges(&format!("{mode}^{}$", patterns.first), text, pieces.len())?;
+        let last = piece_ranges(&format!("{mode}^{}$", patterns.last), text, pieces.len())?;
         let has_same_branches = first
             .iter()
             .map(Option::is_some)
             .eq(last.iter().map(Option::is_some));
         (first == last || (has_same_branches && !has_computed)).then_some(first)
     })?;
+
     let segments = pieces.into_iter().zip(ranges).filter_map(|(piece, range)| {
         Some(match piece {
             Piece::Withheld(part) => Segment::Withheld(part, &text[range?]),
@@ -61,6 +72,13 @@ fn align<'a>(text: &'a str, provenance: &Provenance, conditions: Conditions) -> 
     Some(segments.collect())
 }
 
+/// The range that each piece matches. A piece in a branch that was not taken has none.
+fn piece_ranges(pattern: &str, text: &str, count: usize) -> Option<Vec<Option<Range<usize>>>> {
+    let found = Regex::new(pattern).ok()?.captures(text)?;
+    let ranges = (0..count).map(|index| found.name(&format!("p{index}")).map(|piece| piece.range()));
+    Some(ranges.collect())
+}
+
 enum Piece {
     Literal,
     /// A public value that only Terragrunt knows.
@@ -68,33 +86,43 @@ enum Piece {
     Withheld(Part),
 }
 
-/// Returns two patterns that try all matches in opposite orders. If they find the same match, there is no other.
+/// Two regexes that try all matches in opposite orders. If they find the same match, there is no other.
+#[derive(Default)]
+struct Patterns {
+    first: String,
+    last: String,
+}
+
+/// Builds the patterns for a value, and appends its pieces. `part` is the interpolation that contains the value.
 fn patterns(
     part: &Part,
     value: &Provenance,
     conditions: Conditions,
     pieces: &mut Vec<Piece>,
-) -> Option<[String; 2]> {
-    let wildcards = || [".*?".to_owned(), ".*".to_owned()];
-    let (piece, contents) = match (value.public_text(), &value.shape) {
-        (Some(text), _) => (Piece::Literal, [text; 2].map(regex::escape)),
-        (None, Shape::Template(parts)) => {
-            return parts
-                .iter()
-                .try_fold([String::new(), String::new()], |[first, last], part| {
-                    let next = patterns(part, &part.value, conditions, pieces)?;
-                    Some([first + next[0].as_str(), last + next[1].as_str()])
-                });
+) -> Option<Patterns> {
+    if let Some(text) = value.public_text() {
+        let literal = regex::escape(text);
+        return add_piece(Piece::Literal, &literal, &literal, pieces);
+    }
+
+    match &value.shape {
+        Shape::Template(parts) => {
+            let mut joined = Patterns::default();
+            for part in parts.iter() {
+                let next = patterns(part, &part.value, conditions, pieces)?;
+                joined.first += &next.first;
+                joined.last += &next.last;
+            }
+            Some(joined)
         }
-        (None, Shape::Choice(results))
+        Shape::Choice(results)
             if !value.is_public() || results.iter().all(|result| result.text.is_some()) =>
         {
             let start = pieces.len();
-            let (yes, no) = (
-                patterns(part, &results[0], conditions, pieces)?,
-                patterns(part, &results[1], conditions, pieces)?,
-            );
-            let is_inline = !yes[0].contains('\n') && !no[0].contains('\n');
+            let yes = patterns(part, &results[0], conditions, pieces)?;
+            let no = patterns(part, &results[1], conditions, pieces)?;
+
+            let is_inline = !yes.first.contains('\n') && !no.first.contains('\n');
             let has_withheld = pieces[start..]
                 .iter()
                 .any(|piece| matches!(piece, Piece::Withheld(_)));
@@ -102,21 +130,31 @@ fn patterns(
                 pieces.truncate(start);
                 return patterns(part, &Provenance::derived([value]), conditions, pieces);
             }
-            return Some([
-                format!("(?:{}|{})", yes[0], no[0]),
-                format!("(?:{}|{})", no[1], yes[1]),
-            ]);
+            Some(Patterns {
+                first: format!("(?:{}|{})", yes.first, no.first),
+                last: format!("(?:{}|{})", no.last, yes.last),
+            })
         }
-        _ if value.is_public() => (Piece::Computed, wildcards()),
-        _ => (
-            Piece::Withheld(Part {
-                value: value.clone(),
-                ..part.clone()
-            }),
-            wildcards(),
-        ),
-    };
+        _ => {
+            let piece = if value.is_public() {
+                Piece::Computed
+            } else {
+                Piece::Withheld(Part {
+                    value: value.clone(),
+                    ..part.clone()
+                })
+            };
+            add_piece(piece, ".*?", ".*", pieces)
+        }
+    }
+}
+
+/// Appends a piece, and returns its group in both patterns. Returns `None` if there are too many pieces.
+fn add_piece(piece: Piece, first: &str, last: &str, pieces: &mut Vec<Piece>) -> Option<Patterns> {
     let index = pieces.len();
     pieces.push(piece);
-    (index < MAX_PIECES).then(|| contents.map(|content| format!("(?P<p{index}>{content})")))
+    (index < MAX_PIECES).then(|| Patterns {
+        first: format!("(?P<p{index}>{first})"),
+        last: format!("(?P<p{index}>{last})"),
+    })
 }

@@ -31,24 +31,26 @@ pub(super) fn select(unit: &Unit, workdir: &mut Workdir, notes: &mut Vec<Note>) 
         .into_iter()
         .chain(UNREADABLE)
         .find(|ty| block["backend"] == *ty)?;
+
     if let Some(path) = unit.public_text(&["remote_state", "generate", "path"]) {
-        let (path, is_skipped) = (
-            path.trim_start_matches("./"),
-            block["generate"]["if_exists"] == "skip",
-        );
+        let path = path.trim_start_matches("./");
+        let is_skipped = block["generate"]["if_exists"] == "skip";
         if is_skipped && workdir.contains(path) {
             return None;
         }
+
         let may_replace = workdir.contains(path) || workdir.module.is_none() || path.contains("override.");
         // The block of an unreadable backend stops the operator from managing the unit with an empty state.
         if (may_replace && !is_skipped) || UNREADABLE.contains(&ty) {
-            let text = match path.ends_with(".json") {
-                true => serde_json::json!({"terraform": {"backend": {ty: {}}}}).to_string(),
-                false => format!("terraform {{\n  backend \"{ty}\" {{}}\n}}\n"),
+            let text = if path.ends_with(".json") {
+                serde_json::json!({"terraform": {"backend": {ty: {}}}}).to_string()
+            } else {
+                format!("terraform {{\n  backend \"{ty}\" {{}}\n}}\n")
             };
             workdir.add(path, text, notes);
         }
     }
+
     if !is_empty(&block["encryption"]) {
         notes.push(Note::need(
             "unencrypted state",
@@ -78,23 +80,36 @@ pub(super) fn convert(
     module: &mut RootModule,
     notes: &mut Vec<Note>,
 ) -> Backend {
-    module.backend = selected.map(str::to_owned).or(module.backend.take());
+    if let Some(selected) = selected {
+        module.backend = Some(selected.to_owned());
+    }
     let Some(ty) = module.backend.as_deref().filter(|ty| READABLE.contains(ty)) else {
         return Backend::default();
     };
+
     let mut backend = Backend {
         ty: selected.map(str::to_owned),
         ..Backend::default()
     };
-    for (name, value) in entries(&unit.rendered["remote_state"]["config"]).filter(|_| selected.is_some()) {
-        if value.is_null()
-            || BOOTSTRAP_OPTIONS
-                .split(' ')
-                .any(|option| name.starts_with(option))
-        {
+    if selected.is_some() {
+        copy_settings(unit, ty, &mut backend, &mut withheld);
+    }
+    explain_withheld(ty, withheld, &mut backend, notes);
+    backend
+}
+
+/// Adds each setting of `remote_state.config` to the backend if it is public, and otherwise to `withheld`.
+fn copy_settings(unit: &Unit, ty: &str, backend: &mut Backend, withheld: &mut BTreeMap<String, Origins>) {
+    for (name, value) in entries(&unit.rendered["remote_state"]["config"]) {
+        let is_bootstrap_option = BOOTSTRAP_OPTIONS
+            .split(' ')
+            .any(|option| name.starts_with(option));
+        if value.is_null() || is_bootstrap_option {
             continue;
         }
-        let (provenance, text) = (unit.get(&["remote_state", "config", name]).1, to_argument(value));
+
+        let provenance = unit.provenance(&["remote_state", "config", name]);
+        let text = to_argument(value);
         let name = if name == "lock_table" {
             "dynamodb_table"
         } else {
@@ -106,7 +121,17 @@ pub(super) fn convert(
             withheld.insert(name.to_owned(), provenance.origins);
         }
     }
-    let (mut names, mut causes) = (Vec::new(), Origins::new());
+}
+
+/// Adds a note for each withheld setting, and a placeholder for those that the backend must not do without.
+fn explain_withheld(
+    ty: &str,
+    withheld: BTreeMap<String, Origins>,
+    backend: &mut Backend,
+    notes: &mut Vec<Note>,
+) {
+    let mut names = Vec::new();
+    let mut causes = Origins::new();
     for (name, origins) in withheld {
         if let Some(variable) = credential_variable(ty, &name) {
             notes.push(Note::info(format!(
@@ -127,6 +152,7 @@ pub(super) fn convert(
             causes.extend(origins);
         }
     }
+
     if !names.is_empty() {
         notes.push(Note::info(format!(
             "These backend settings were not converted, because they depend on {}: {}.",
@@ -134,5 +160,4 @@ pub(super) fn convert(
             names.join(", ")
         )));
     }
-    backend
 }

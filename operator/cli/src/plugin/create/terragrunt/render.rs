@@ -39,19 +39,19 @@ const IGNORED_SETTINGS: &str = "ALL BACKEND_BOOTSTRAP BACKEND_REQUIRE_BOOTSTRAP 
 
 pub(super) fn render(unit: &Checkout, trace: &Trace) -> anyhow::Result<Json> {
     let scratch = tempfile::tempdir().context("Failed to create a temporary directory")?;
-    let (program, outputs) = (
-        scratch.path().join("terraform"),
-        scratch.path().join("terraform.json"),
-    );
+    let program = scratch.path().join("terraform");
+    let outputs = scratch.path().join("terraform.json");
     fs::write(&program, STAND_IN)?;
     fs::set_permissions(&program, fs::Permissions::from_mode(0o700))?;
     fs::write(&outputs, trace.placeholders.to_outputs().to_string())?;
+
     let mut output = run(unit, &program)?;
     if !output.status.success() && !trace.placeholders.is_empty() {
         // A placeholder may have the wrong type. Without outputs, Terragrunt uses `mock_outputs`.
         fs::remove_file(&outputs)?;
         output = run(unit, &program)?;
     }
+
     match configuration(&String::from_utf8_lossy(&output.stdout)) {
         Some(rendered) if output.status.success() => Ok(rendered),
         _ => bail!(explain(unit, trace, &String::from_utf8_lossy(&output.stderr))),
@@ -65,6 +65,7 @@ fn run(unit: &Checkout, terraform: &Path) -> anyhow::Result<Output> {
             .env_remove(format!("TG_{setting}"))
             .env_remove(format!("TERRAGRUNT_{setting}"));
     }
+
     command
         .args([
             "render",
@@ -90,12 +91,14 @@ pub(super) fn output_within(terragrunt: &mut Command, limit: Duration) -> anyhow
         .stderr(Stdio::piped())
         .spawn()
         .context("Failed to run terragrunt, which must be on your PATH to convert a Terragrunt unit")?;
+
     let pid = Pid::from_child(&child);
     let (sender, receiver) = mpsc::channel();
     thread::spawn(move || sender.send(child.wait_with_output()));
     if let Ok(output) = receiver.recv_timeout(limit) {
         return output.context("Failed to read the output of `terragrunt render`");
     }
+
     for signal in [Signal::TERM, Signal::KILL] {
         if kill_process(pid, signal).is_err() || receiver.recv_timeout(GRACE_PERIOD).is_ok() {
             break;
@@ -117,23 +120,23 @@ pub(super) fn configuration(stdout: &str) -> Option<Json> {
     rendered["terraform_binary"].is_string().then_some(rendered)
 }
 
+/// The first location in Terragrunt's messages that is in a tracked file, as ` at FILE:LINE`.
+fn error_location(unit: &Checkout, stderr: &str) -> Option<String> {
+    let pattern = Regex::new(r"(?m) on (.+) line ([0-9]{1,5})[,:]").ok()?;
+    pattern.captures_iter(stderr).find_map(|found| {
+        let file = paths::from_root(unit, &unit.directory.join(&found[1]))?;
+        let is_tracked = unit.repository.files.contains(&file);
+        is_tracked.then(|| format!(" at {file}:{}", &found[2]))
+    })
+}
+
 pub(super) fn explain(unit: &Checkout, trace: &Trace, stderr: &str) -> String {
-    let location = Regex::new(r"(?m) on (.+) line ([0-9]{1,5})[,:]")
-        .ok()
-        .and_then(|pattern| {
-            pattern.captures_iter(stderr).find_map(|found| {
-                let file = paths::from_root(unit, &unit.directory.join(&found[1]))?;
-                unit.repository
-                    .files
-                    .contains(&file)
-                    .then(|| format!(" at {file}:{}", &found[2]))
-            })
-        });
+    let location = error_location(unit, stderr);
     let has_failed = |function: &str| stderr.contains(&format!("Call to function \"{function}"));
     let advice = if has_failed("get_env") && !trace.unset.is_empty() {
         format!(
             "Set these environment variables: {}",
-            Vec::from_iter(trace.unset.iter().cloned()).join(", ")
+            trace.unset.iter().cloned().collect::<Vec<_>>().join(", ")
         )
     } else if has_failed("run_cmd") {
         "A command in run_cmd failed. Supply the programs and credentials that it needs".to_owned()
@@ -146,6 +149,7 @@ pub(super) fn explain(unit: &Checkout, trace: &Trace, stderr: &str) -> String {
     } else {
         "Check the configuration, its dependencies and the version of Terragrunt".to_owned()
     };
+
     format!(
         "`terragrunt render` failed{}. {advice}. Terragrunt's messages can contain secrets; to see them, run \
          `terragrunt render --json` in the unit's directory.",

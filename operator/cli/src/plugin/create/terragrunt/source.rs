@@ -14,11 +14,14 @@ use crate::plugin::{
 
 const PUBLIC_REGISTRIES: [&str; 3] = ["", "registry.terraform.io", "registry.opentofu.org"];
 const GIT_HOSTS: [&str; 3] = ["github.com/", "gitlab.com/", "bitbucket.org/"];
+const MIN_COMMIT_LENGTH: usize = 7;
+const FULL_COMMIT_LENGTH: usize = 40;
 
 /// Returns `spec.source`, and the module's directory if the checkout has the module.
 pub(super) fn convert(unit: &Unit, notes: &mut Vec<Note>) -> (Json, Option<Checkout>) {
     let (address, provenance) = unit.get(&["terraform", "source"]);
     let address = address.as_str().unwrap_or_default();
+
     // A directory of the repository is not a secret, whatever selected it.
     let directory = paths::from_root(unit.checkout, &paths::join(&unit.checkout.directory, address));
     if let Some(module) = directory.map(|path| unit.checkout.at(&path))
@@ -30,11 +33,13 @@ pub(super) fn convert(unit: &Unit, notes: &mut Vec<Note>) -> (Json, Option<Check
             Some(module),
         );
     }
-    let redacted = redact::split(address, &provenance).map(|segments| {
-        String::from_iter(segments.iter().map(|segment| match segment {
+
+    let redacted: Option<String> = redact::split(address, &provenance).map(|segments| {
+        let texts = segments.iter().map(|segment| match segment {
             Segment::Public(text) => *text,
             Segment::Withheld(..) => MISSING,
-        }))
+        });
+        texts.collect()
     });
     let source = redacted.and_then(|address| remote(unit, &address, notes)).unwrap_or_else(|| {
         notes.push(Note::need(
@@ -63,9 +68,13 @@ impl<'a> Address<'a> {
     fn parse(text: &'a str) -> Self {
         let (rest, query) = text.split_once('?').unwrap_or((text, ""));
         let rest = rest.trim_start_matches("git::");
-        let start = rest.find("://").map_or(0, |index| index + 3);
-        let (package, path) =
-            rest.split_at(rest[start..].find("//").map_or(rest.len(), |index| start + index));
+
+        // The `//` of the scheme does not begin the path.
+        let after_scheme = rest.find("://").map_or(0, |index| index + "://".len());
+        let path_start = rest[after_scheme..]
+            .find("//")
+            .map_or(rest.len(), |index| after_scheme + index);
+        let (package, path) = rest.split_at(path_start);
         Self {
             is_git: text.starts_with("git::") || text.starts_with("git@"),
             package,
@@ -81,31 +90,29 @@ impl<'a> Address<'a> {
     }
 }
 
+/// Returns `spec.source` for an address outside the checkout, in which [`MISSING`] replaces the withheld parts.
 fn remote(unit: &Unit, text: &str, notes: &mut Vec<Note>) -> Option<Json> {
     let address = Address::parse(text);
     let mut path = address.path.to_owned();
     let mut advice = Vec::new();
+
     let (kind, location) = if let Some(module) = address.package.strip_prefix("tfr://") {
         let constraint = || unit.public_text(&["terraform", "version"]).map(|_| MISSING);
-        (
-            "git",
-            registry(
-                module,
-                address.parameter("version").or_else(constraint),
-                &mut advice,
-            )?,
-        )
+        let version = address.parameter("version").or_else(constraint);
+        ("git", registry(module, version, &mut advice)?)
     } else if address.package.starts_with("oci://") && !address.package.contains('@') {
+        if text.contains(MISSING) {
+            return None;
+        }
         let reference = compact(["tag", "digest"].map(|name| (name, json!(address.parameter(name)))));
-        (!text.contains(MISSING)).then(|| {
-            (
-                "oci",
-                compact([("url", json!(address.package)), ("ref", reference)]),
-            )
-        })?
+        (
+            "oci",
+            compact([("url", json!(address.package)), ("ref", reference)]),
+        )
     } else {
         ("git", git(unit, &address, &mut path, &mut advice)?)
     };
+
     if location["url"].as_str()?.contains(MISSING) || path.contains(MISSING) {
         return None;
     }
@@ -124,7 +131,8 @@ fn remote(unit: &Unit, text: &str, notes: &mut Vec<Note>) -> Option<Json> {
 
 /// The public registries publish the tags of GitHub repositories that follow a naming rule.
 fn registry(module: &str, version: Option<&str>, notes: &mut Vec<Note>) -> Option<Json> {
-    let [host, namespace, name, provider] = Vec::from_iter(module.split('/'))[..] else {
+    let segments: Vec<_> = module.split('/').collect();
+    let [host, namespace, name, provider] = segments[..] else {
         return None;
     };
     notes.push(Note::info(
@@ -139,14 +147,14 @@ fn registry(module: &str, version: Option<&str>, notes: &mut Vec<Note>) -> Optio
         .then(|| json!({"url": url, "ref": {"semver": range}}))
 }
 
+/// Returns `spec.source.git`. A short address such as `github.com/org/repo/dir` adds its directory to `path`.
 fn git(unit: &Unit, address: &Address, path: &mut String, notes: &mut Vec<Note>) -> Option<Json> {
-    let (package, own_url) = (
-        address.package.trim_start_matches("file://"),
-        unit.git["url"].as_str()?,
-    );
+    let package = address.package.trim_start_matches("file://");
+    let own_url = unit.git["url"].as_str()?;
+
     let url = if GIT_HOSTS.iter().any(|host| package.starts_with(host)) {
         let mut segments = package.splitn(4, '/');
-        let repository = Vec::from_iter(segments.by_ref().take(3)).join("/");
+        let repository = segments.by_ref().take(3).collect::<Vec<_>>().join("/");
         *path = format!("{}/{path}", segments.next().unwrap_or_default());
         public_url(&format!("https://{repository}"))?
     } else if !address.is_git {
@@ -157,10 +165,12 @@ fn git(unit: &Unit, address: &Address, path: &mut String, notes: &mut Vec<Note>)
     } else {
         public_url(package)?
     };
+
     let is_own = url.trim_end_matches(".git") == own_url.trim_end_matches(".git");
     let reference = address
         .parameter("ref")
         .map(|name| reference(name, is_own.then_some(unit.checkout), notes));
+
     // The credentials of the unit's repository are not for other servers.
     let has_same_server = url.split('/').take(3).eq(own_url.split('/').take(3));
     if !has_same_server {
@@ -181,26 +191,30 @@ fn git(unit: &Unit, address: &Address, path: &mut String, notes: &mut Vec<Note>)
 fn reference(name: &str, checkout: Option<&Checkout>, notes: &mut Vec<Note>) -> Json {
     let name = name.replace("%2F", "/").replace("%2B", "+");
     let resolve = |revision: String| checkout?.git(&["rev-parse", "--verify", "--quiet", &revision]);
+
     if let Some(branch) = name
         .strip_prefix("refs/heads/")
         .or_else(|| ["main", "master"].into_iter().find(|usual| *usual == name))
     {
         return json!({"branch": branch});
     }
+
     if name.starts_with("refs/tags/")
         || name.contains(MISSING)
         || resolve(format!("refs/tags/{name}")).is_some()
     {
         return json!({"tag": name.trim_start_matches("refs/tags/")});
     }
-    if name.len() >= 7 && name.bytes().all(|byte| byte.is_ascii_hexdigit()) {
-        let commit = if name.len() == 40 {
+
+    if name.len() >= MIN_COMMIT_LENGTH && name.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        let commit = if name.len() == FULL_COMMIT_LENGTH {
             Some(name.to_lowercase())
         } else {
             resolve(format!("{name}^{{commit}}"))
         };
         return commit.map_or(json!({"tag": MISSING}), |commit| json!({"commit": commit}));
     }
+
     let is_version = name
         .as_bytes()
         .windows(2)

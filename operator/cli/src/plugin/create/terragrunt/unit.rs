@@ -33,19 +33,22 @@ pub(super) struct Dependencies {
 }
 
 impl Unit<'_> {
+    /// The rendered value at a path, and its provenance.
     pub(super) fn get(&self, path: &[&str]) -> (&Json, Provenance) {
         let value = path.iter().fold(&self.rendered, |value, name| &value[name]);
         let provenance = self.trace.config.of_rendered(path);
-        let is_in_repository =
-            provenance.origins.iter().eq([&Origin::Script]) && self.trace.vocabulary.covers(value);
-        (
-            value,
-            if is_in_repository {
-                Provenance::default()
-            } else {
-                provenance
-            },
-        )
+
+        // The output of a tracked script is public if the repository already shows all its words.
+        let is_from_script = provenance.origins.iter().eq([&Origin::Script]);
+        if is_from_script && self.trace.vocabulary.covers(value) {
+            return (value, Provenance::default());
+        }
+        (value, provenance)
+    }
+
+    pub(super) fn provenance(&self, path: &[&str]) -> Provenance {
+        let (_, provenance) = self.get(path);
+        provenance
     }
 
     pub(super) fn public_text(&self, path: &[&str]) -> Option<&str> {
@@ -63,21 +66,29 @@ impl Unit<'_> {
             let other = self.checkout.at(&paths::from_root(self.checkout, &directory)?);
             other.tracks(CONFIG_FILE).then(|| self.workspace_name(&other))
         };
-        let blocks = entries(&self.rendered["dependency"]).filter(|(_, block)| block["enabled"] != false);
-        let blocks = blocks.map(|(label, block)| {
-            (
-                (block["skip"] != true).then_some(label),
-                block["config_path"].as_str().unwrap_or_default(),
-            )
-        });
-        let ordered = strings(&self.rendered["dependencies"]["paths"]).map(|path| (None, path));
-        let (mut dependencies, mut is_complete) = (Dependencies::default(), true);
-        for (label, path) in blocks.chain(ordered) {
+
+        let mut dependencies = Dependencies::default();
+        let mut is_complete = true;
+        for (label, block) in
+            entries(&self.rendered["dependency"]).filter(|(_, block)| block["enabled"] != false)
+        {
+            let Some(name) = workspace(block["config_path"].as_str().unwrap_or_default()) else {
+                is_complete = false;
+                continue;
+            };
+            if block["skip"] != true {
+                dependencies.by_label.insert(label.clone(), name.clone());
+            }
+            dependencies.workspaces.insert(name);
+        }
+
+        // The `dependencies` block only orders the units.
+        for path in strings(&self.rendered["dependencies"]["paths"]) {
             let name = workspace(path);
             is_complete &= name.is_some();
-            dependencies.by_label.extend(label.cloned().zip(name.clone()));
             dependencies.workspaces.extend(name);
         }
+
         if !is_complete {
             notes.push(Note::need(
                 "dependsOn",

@@ -9,7 +9,7 @@ use ashlar_value::{Dialect, Type};
 use serde_json::{Value as Json, json};
 
 use super::{
-    inputs::{Input, Inputs},
+    inputs::{Input, Inputs, Precedence},
     provenance::{Origin, Origins, Provenance, describe},
     unit::{Dependencies, Unit, to_argument},
     workdir::Workdir,
@@ -41,38 +41,35 @@ impl Writer<'_> {
         workdir: &mut Workdir,
         notes: &mut Vec<Note>,
     ) -> (Vec<Json>, Vec<Json>) {
-        let declared = read_root(
-            &workdir.config_files(self.dialect),
-            self.dialect,
-            &mut Sources::new(),
-        )
-        .0
-        .variables;
+        let files = workdir.config_files(self.dialect);
+        let (module, _) = read_root(&files, self.dialect, &mut Sources::new());
+        let declared = module.variables;
         if inputs.is_open {
             withhold_unset(declared.keys().map(|name| &**name), inputs, workdir, notes);
         }
-        let (mut variables, mut env) = (Vec::new(), Vec::new());
-        let (traced, mut has_withheld_names) = (self.unit.trace.config.get("inputs").as_object(), false);
+
+        let mut variables = Vec::new();
+        let mut env = Vec::new();
         let mut missing: BTreeMap<Origins, Vec<&str>> = BTreeMap::new();
         let mut omitted = Vec::new();
+        let mut has_withheld_names = false;
         for (name, input) in &inputs.values {
             let declaration = declared.get(name.as_str());
-            if declaration.is_none() && (workdir.is_complete || !ashlar_syntax::is_identifier(name)) {
-                continue;
+            if declaration.is_none() {
+                if workdir.is_complete || !ashlar_syntax::is_identifier(name) {
+                    continue;
+                }
+                if inputs.only_ambient.contains(name) {
+                    omitted.push(format!("TF_VAR_{name}"));
+                    continue;
+                }
+                // A computed name can itself be a secret.
+                if !input.provenance.is_public() && self.has_computed_name(name) {
+                    has_withheld_names = true;
+                    continue;
+                }
             }
-            if declaration.is_none() && inputs.only_ambient.contains(name) {
-                omitted.push(format!("TF_VAR_{name}"));
-                continue;
-            }
-            // A computed name can itself be a secret.
-            if declaration.is_none()
-                && !input.provenance.is_public()
-                && self.unit.rendered["inputs"].get(name).is_some()
-                && !traced.attributes.contains_key(name)
-            {
-                has_withheld_names = true;
-                continue;
-            }
+
             if let Some((label, output)) = input.provenance.as_output()
                 && let Some(workspace) = self.dependencies.by_label.get(label)
             {
@@ -81,8 +78,10 @@ impl Writer<'_> {
                 );
                 continue;
             }
-            // Like Terragrunt's inputs, these entries need neither a declaration nor a type.
-            let is_env = declaration.is_none() && !input.is_override && is_variable_name(name);
+
+            // Like Terragrunt's inputs, entries of `spec.env` need neither a declaration nor a type.
+            let is_env =
+                declaration.is_none() && input.precedence == Precedence::BelowFiles && is_variable_name(name);
             let (field, content) = match self.value(name, input, workdir, notes) {
                 Ok(value) if is_env => ("value", json!(to_argument(&value))),
                 Ok(value) => literal(value, declaration),
@@ -94,11 +93,13 @@ impl Writer<'_> {
                     )
                 }
             };
-            match is_env {
-                true => env.push(json!({"name": format!("TF_VAR_{name}"), field: content})),
-                false => variables.push(json!({"name": name, field: content})),
+            if is_env {
+                env.push(json!({"name": format!("TF_VAR_{name}"), field: content}));
+            } else {
+                variables.push(json!({"name": name, field: content}));
             }
         }
+
         if has_withheld_names {
             workdir.withhold(
                 "inputs.auto.tfvars",
@@ -108,20 +109,29 @@ impl Writer<'_> {
         }
         notes.extend(omitted_note(&omitted));
         for (origins, names) in missing {
-            let summary = format!("inputs: {}", abridge(&names));
-            let (names, cause, secret) = (names.join(", "), describe(&origins), self.secret);
-            notes.push(Note::need(
-                summary,
-                format!(
-                    "These inputs are missing, because they depend on {cause}: {names}. The Workspace waits until \
-                     the Secret {secret} has these keys."
-                ),
-            ));
+            notes.push(self.missing_note(&origins, &names));
         }
         if variables.len() > MAX_VARIABLES {
             move_to_file(&mut variables, inputs, workdir, notes);
         }
         (variables, env)
+    }
+
+    /// Whether Terragrunt rendered an input whose name does not appear in the configuration.
+    fn has_computed_name(&self, name: &str) -> bool {
+        let traced = self.unit.trace.config.get("inputs").as_object();
+        self.unit.rendered["inputs"].get(name).is_some() && !traced.attributes.contains_key(name)
+    }
+
+    fn missing_note(&self, origins: &Origins, names: &[&str]) -> Note {
+        let text = format!(
+            "These inputs are missing, because they depend on {}: {}. The Workspace waits until \
+             the Secret {} has these keys.",
+            describe(origins),
+            names.join(", "),
+            self.secret
+        );
+        Note::need(format!("inputs: {}", abridge(names)), text)
     }
 
     /// The value to print, or the reasons to withhold it.
@@ -135,6 +145,7 @@ impl Writer<'_> {
         if !input.provenance.is_public() {
             return Err(input.provenance.origins.clone());
         }
+
         let mut value = input.value.clone();
         self.make_portable(&mut value, workdir)
             .map_err(|origin| Origins::from([origin]))?;
@@ -189,9 +200,15 @@ fn withhold_unset<'a>(
             && !inputs.in_files.contains(name)
             && !workdir.guards.contains(name)
         {
-            inputs.set(name, Json::Null, Provenance::of([Origin::Dependency]), false);
+            inputs.set(
+                name,
+                Json::Null,
+                Provenance::of([Origin::Dependency]),
+                Precedence::BelowFiles,
+            );
         }
     }
+
     notes.push(Note::info(
         "The names of some inputs depend on a dependency. Give each variable that it sets an outputRef, and remove \
          the entries of those that keep their defaults.",
@@ -205,6 +222,8 @@ fn withhold_unset<'a>(
     }
 }
 
+/// Returns the field and content of an entry of `spec.variables`.
+///
 /// Terragrunt passes each input as text, which Terraform parses only for a collection or the type `any`.
 fn literal(value: Json, declaration: Option<&Variable>) -> (&'static str, Json) {
     let text = json!(to_argument(&value));
@@ -225,15 +244,22 @@ fn has_null(value: &Json) -> bool {
     }
 }
 
+/// Moves the plain values that need not override a variable file into one.
 fn move_to_file(variables: &mut Vec<Json>, inputs: &Inputs, workdir: &mut Workdir, notes: &mut Vec<Note>) {
     let mut values = serde_json::Map::new();
     variables.retain(|entry| {
         let name = entry["name"].as_str().unwrap_or_default();
-        let value = entry
-            .get("value")
-            .filter(|_| inputs.values.get(name).is_some_and(|input| !input.is_override));
-        values.extend(value.map(|value| (name.to_owned(), value.clone())));
-        value.is_none()
+        let may_move = inputs
+            .values
+            .get(name)
+            .is_some_and(|input| input.precedence == Precedence::BelowFiles);
+        match entry.get("value") {
+            Some(value) if may_move => {
+                values.insert(name.to_owned(), value.clone());
+                false
+            }
+            _ => true,
+        }
     });
     workdir.add(OVERFLOW_FILE, format!("{:#}\n", Json::Object(values)), notes);
 }

@@ -16,11 +16,13 @@ impl Vocabulary {
         if scripts.is_empty() {
             return Self::default();
         }
+
         let mut files = scripts.clone();
         for checkout in ancestors(&unit.path).map(|path| unit.at(path)) {
             files.extend(checkout.own_files().map(|file| checkout.directory.join(file)));
         }
         files.retain(|file| paths::is_public(unit, file));
+
         let mut known = BTreeSet::new();
         for text in files
             .iter()

@@ -10,7 +10,7 @@ use super::{
     unit::{Unit, strings},
 };
 use crate::plugin::{
-    create::{checkout::Checkout, name::words, note::Note, values::is_automatic},
+    create::{checkout::Checkout, note::Note, values::is_automatic, words::words},
     generated::relative_path,
 };
 
@@ -92,6 +92,7 @@ impl Workdir {
             format!("{variable}.tf"),
             format!("# Remove this entry of extraFiles once the Workspace has the missing file.\nvariable \"{variable}\" {{}}\n"),
         );
+
         notes.push(Note::need(
             format!("file: {file}"),
             format!(
@@ -105,16 +106,21 @@ impl Workdir {
     /// Makes paths into the checkout relative to the module. Returns `None` if the Workspace has another source.
     pub(super) fn relocate(&self, unit: &Unit, text: &str) -> Option<String> {
         let root = unit.checkout.repository.root.to_str()?;
+        if unit.trace.has_literal_root {
+            return Some(text.to_owned());
+        }
+
         let is_name = |character: char| character.is_alphanumeric() || "._-".contains(character);
-        let (mut relocated, mut end) = (String::new(), 0);
-        for (start, _) in text.match_indices(root).filter(|_| !unit.trace.has_literal_root) {
+        let mut relocated = String::new();
+        let mut end = 0;
+        for (start, _) in text.match_indices(root) {
             // A short root such as `/app` also occurs in other text.
-            if text[..start].ends_with(is_name)
-                || text[..start].ends_with(":/")
-                || text[start + root.len()..].starts_with(is_name)
-            {
+            let before = &text[..start];
+            let after = &text[start + root.len()..];
+            if before.ends_with(is_name) || before.ends_with(":/") || after.starts_with(is_name) {
                 continue;
             }
+
             let upward = relative_path(&self.module.as_ref()?.path, "");
             relocated.extend([
                 &text[end..start],
@@ -135,12 +141,13 @@ impl Workdir {
         {
             return;
         }
+
         let mut skipped = Vec::new();
-        for file in checkout
+        let copied: Vec<_> = checkout
             .files()
             .filter(|file| is_copied(unit, self.module.as_ref(), file))
-            .collect::<Vec<_>>()
-        {
+            .collect();
+        for file in copied {
             let path = checkout.directory.join(file);
             let is_unused = file != LOCK_FILE && UNUSED_SUFFIXES.iter().any(|suffix| file.ends_with(suffix));
             match paths::read(&path).filter(|_| paths::is_public(checkout, &path)) {
@@ -155,12 +162,14 @@ impl Workdir {
                 ),
             }
         }
+
         if !skipped.is_empty() {
             notes.push(Note::info(format!(
                 "If the module reads these files of the unit, add them to spec.source.extraFiles: {}.",
                 skipped.join(", ")
             )));
         }
+
         for file in paths::names(&checkout.directory) {
             if is_config(&file, Dialect::OpenTofu) && !checkout.tracks(&file) && is_copied(unit, None, &file)
             {
@@ -174,6 +183,7 @@ impl Workdir {
     }
 }
 
+/// Whether Terragrunt copies this file of the unit to the working directory.
 fn is_copied(unit: &Unit, module: Option<&Checkout>, file: &str) -> bool {
     let is_listed =
         |list: &str| strings(&unit.rendered["terraform"][list]).any(|pattern| matches(pattern, file));
@@ -185,6 +195,7 @@ fn is_copied(unit: &Unit, module: Option<&Checkout>, file: &str) -> bool {
         module.directory.starts_with(&unit.checkout.directory)
             && unit.checkout.directory.join(file).starts_with(&module.directory)
     });
+
     file != CONFIG_FILE
         && !is_of_other_unit
         && !is_of_module

@@ -10,7 +10,7 @@ use ashlar_diag::Sources;
 use ashlar_syntax::{is_identifier, parse_template};
 use serde_json::Value as Json;
 
-use super::{Scope, Tracer, function::attempt};
+use super::{Scope, Tracer, function::attempt, locate};
 use crate::plugin::create::terragrunt::{
     paths::{self, CONFIG_FILE},
     provenance::{Origin, Origins, Provenance, Shape},
@@ -18,6 +18,13 @@ use crate::plugin::create::terragrunt::{
 
 /// YAML parsers disagree on whether these keys are strings.
 const AMBIGUOUS_KEYS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
+
+/// Whether the strings in a file are the values that Terragrunt reads.
+#[derive(Clone, Copy, PartialEq)]
+enum Strings {
+    Plain,
+    Encrypted,
+}
 
 impl Tracer<'_> {
     /// Returns `None` if the function reads no file, or if the file cannot be determined.
@@ -35,25 +42,31 @@ impl Tracer<'_> {
             | "filesha1" | "filesha256" | "filesha512" => locate(scope.own_directory, path)?,
             _ => return None,
         };
+
         if !file.exists() && file.starts_with(&self.context.unit.repository.root) {
             self.trace.lacks_ignored_file |= paths::is_ignored(self.context.unit, &file);
             return Some(attempt(&Provenance::empty(), others));
         }
+
         let origins = self.file_origins(&file);
         Some(match name {
             "read_terragrunt_config" if file.is_dir() => self.read_config(&file.join(CONFIG_FILE)),
             "read_terragrunt_config" => self.read_config(&file),
             "read_tfvars_file" => encoded(variable_file(&file), &origins),
-            "file" => encoded(decode(&file).map(|data| structure(&data, true)), &origins),
+            "file" => encoded(
+                decode(&file).map(|data| structure(&data, Strings::Plain)),
+                &origins,
+            ),
             "templatefile" => self.template_file(&file, others.first()?, scope)?.taint(&origins),
             _ => Provenance::of(origins),
         })
     }
 
     pub(super) fn file_origins(&self, file: &Path) -> Origins {
-        match paths::is_public(self.context.unit, file) {
-            true => Origins::new(),
-            false => [Origin::PrivateFile].into(),
+        if paths::is_public(self.context.unit, file) {
+            Origins::new()
+        } else {
+            [Origin::PrivateFile].into()
         }
     }
 
@@ -76,6 +89,7 @@ impl Tracer<'_> {
     ) -> Option<Provenance> {
         let id = self.sources.add("template", paths::read(file)?);
         let (template, diags) = parse_template(&self.sources, id);
+
         scope.variables.push(variables.clone());
         let result = self.enter(file, |tracer| tracer.expression(&template, scope));
         scope.variables.pop();
@@ -83,14 +97,7 @@ impl Tracer<'_> {
     }
 }
 
-/// Returns `None` if the path is not known, or if a link makes it ambiguous.
-pub(super) fn locate(directory: &Path, path: &Provenance) -> Option<PathBuf> {
-    let path = path.text.as_deref().filter(|path| !path.starts_with('~'))?;
-    let file = paths::join(directory, path);
-    let followed = directory.join(path).canonicalize().ok();
-    (followed.is_none() || followed == file.canonicalize().ok()).then_some(file)
-}
-
+/// A text that decodes to `content`.
 fn encoded(content: Option<Provenance>, origins: &Origins) -> Provenance {
     let content = content.unwrap_or_default().taint(origins);
     Provenance::of(origins.clone()).with_shape(Shape::Encoded(Rc::new(content)))
@@ -104,7 +111,7 @@ fn sops(file: Option<PathBuf>) -> Provenance {
         .filter(|document| !document["data"].is_string());
     let content = document.and_then(|mut document| {
         document.as_object_mut()?.remove("sops")?;
-        Some(structure(&document, false))
+        Some(structure(&document, Strings::Encrypted))
     });
     encoded(content, &[Origin::Sops].into())
 }
@@ -116,14 +123,21 @@ fn decode(file: &Path) -> Option<Json> {
         .or_else(|| serde_saphyr::from_str(&text).ok())
 }
 
-fn structure(data: &Json, is_plaintext: bool) -> Provenance {
+/// The keys of a decoded document, without origins.
+fn structure(data: &Json, strings: Strings) -> Provenance {
     let Json::Object(entries) = data else {
-        return Provenance::default().with_text(data.as_str().filter(|_| is_plaintext));
+        let text = if strings == Strings::Plain {
+            data.as_str()
+        } else {
+            None
+        };
+        return Provenance::default().with_text(text);
     };
+
     let is_certain =
         |key: &String| is_identifier(key) && !AMBIGUOUS_KEYS.contains(&key.to_lowercase().as_str());
     let certain = entries.iter().filter(|(key, _)| is_certain(key));
-    let attributes = certain.map(|(key, value)| (key.clone(), structure(value, is_plaintext)));
+    let attributes = certain.map(|(key, value)| (key.clone(), structure(value, strings)));
     Provenance::object(
         attributes.collect(),
         (!entries.keys().all(is_certain)).then(Origins::new),

@@ -28,7 +28,8 @@ impl Tracer<'_> {
             ExprKind::Traversal(traversal) => self.reference(traversal, scope),
             ExprKind::Relative { source, steps } => follow(self.expression(source, scope), steps),
             ExprKind::Index { collection, key, .. } => {
-                let (collection, key) = (self.expression(collection, scope), self.expression(key, scope));
+                let collection = self.expression(collection, scope);
+                let key = self.expression(key, scope);
                 match key.public_text() {
                     Some(name) => collection.get(name),
                     None => Provenance::derived([&collection, &key]),
@@ -38,9 +39,10 @@ impl Tracer<'_> {
             ExprKind::Conditional { condition, yes, no } => {
                 let [condition, yes, no] = [condition, yes, no].map(|expr| self.expression(expr, scope));
                 let result = yes.either(&no).taint(&condition.origins);
-                match condition.may_select() && !result.is_object() {
-                    true => result.with_shape(Shape::Choice(Rc::new([yes, no]))),
-                    false => result,
+                if condition.may_select() && !result.is_object() {
+                    result.with_shape(Shape::Choice(Rc::new([yes, no])))
+                } else {
+                    result
                 }
             }
             ExprKind::Parens(inner) | ExprKind::Wrap(inner) => self.expression(inner, scope),
@@ -78,7 +80,8 @@ impl Tracer<'_> {
     }
 
     fn reference(&mut self, traversal: &Traversal, scope: &mut Scope) -> Provenance {
-        let (root, steps) = (&*traversal.root.name, &traversal.steps[..]);
+        let root = &*traversal.root.name;
+        let steps = &traversal.steps[..];
         if let Some(variable) = scope
             .variables
             .iter()
@@ -87,6 +90,7 @@ impl Tracer<'_> {
         {
             return follow(variable, steps);
         }
+
         let value = match (root, steps.first().and_then(step_name)) {
             ("local", Some(name)) => self.local(name, scope).under(name),
             ("local", None) => {
@@ -124,6 +128,7 @@ impl Tracer<'_> {
         else {
             return Provenance::unknown();
         };
+
         // A cycle finds this entry.
         scope.locals.insert(name.to_owned(), Provenance::unknown());
         let variables = std::mem::take(&mut scope.variables);
@@ -158,6 +163,7 @@ impl Tracer<'_> {
         self.trace
             .placeholders
             .add_arguments("tolist", std::slice::from_ref(&collection));
+
         let names = expr.key_name.iter().chain([&expr.value_name]);
         let variables = names.map(|name| (name.name.to_string(), Provenance::derived([&collection])));
         scope
@@ -173,6 +179,7 @@ impl Tracer<'_> {
         let text: Option<String> = values.iter().map(|value| value.text.as_deref()).collect();
         let whole =
             Provenance::derived(&values).with_text(text.as_deref().filter(|text| text.len() <= MAX_TEXT));
+
         let parts = exprs.iter().zip(values).map(|(expr, value)| Part {
             name: subject(expr).unwrap_or_default().to_owned(),
             code: self.sources.text(expr.span).unwrap_or_default().to_owned(),

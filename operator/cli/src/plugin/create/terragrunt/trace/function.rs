@@ -29,8 +29,10 @@ const TRANSPARENT: &str = "abs abspath alltrue anytrue base64decode base64encode
 
 impl Tracer<'_> {
     pub(super) fn call(&mut self, call: &Call, scope: &mut Scope) -> Provenance {
-        let (name, arguments) = (&*call.name.name, self.each(&call.args, scope));
+        let name = &*call.name.name;
+        let arguments = self.each(&call.args, scope);
         self.trace.placeholders.add_arguments(name, &arguments);
+
         let derived = Provenance::derived(&arguments);
         let from = |origin| derived.taint(&[origin].into());
         let is_transparent = TRANSPARENT.split(' ').any(|listed| listed == name);
@@ -41,6 +43,7 @@ impl Tracer<'_> {
                 from(Origin::Unknown)
             };
         }
+
         match (name, &arguments[..]) {
             ("merge", _) => arguments
                 .iter()
@@ -98,11 +101,15 @@ impl Tracer<'_> {
             .iter()
             .map(|argument| argument.text.as_deref().unwrap_or_default());
         let mut words = words.filter(|word| !word.starts_with("--terragrunt-"));
+
         let script = match words.next()? {
             "sh" | "bash" | "python" | "python3" | "node" | "ruby" => words.next()?,
-            program => program.contains('/').then_some(program)?,
+            program if program.contains('/') => program,
+            _ => return None,
         };
-        Some(scope.directory.join(script)).filter(|script| paths::is_public(self.context.unit, script))
+
+        let script = scope.directory.join(script);
+        paths::is_public(self.context.unit, &script).then_some(script)
     }
 
     /// The result of a function that builds a path.
@@ -111,8 +118,11 @@ impl Tracer<'_> {
             .iter()
             .map(|argument| argument.text.as_deref())
             .collect::<Option<_>>()?;
-        let (unit, directory) = (self.context.unit, scope.directory);
+
+        let unit = self.context.unit;
+        let directory = scope.directory;
         let root = &unit.repository.root;
+        // The directory of the included file that the call refers to.
         let parent = || match (&scope.includes[..], &texts[..]) {
             ([], _) => Some(scope.own_directory),
             ([only], _) => only.directory.as_deref(),
@@ -123,6 +133,7 @@ impl Tracer<'_> {
                 .as_deref(),
             _ => None,
         };
+
         let path = match (function, &texts[..]) {
             ("get_terragrunt_dir", _) => directory.to_owned(),
             ("get_original_terragrunt_dir", _) => unit.directory.clone(),
@@ -148,15 +159,16 @@ impl Tracer<'_> {
             ("dirname", [path]) if !path.ends_with(['/', '.']) => Path::new(path).parent()?.to_owned(),
             ("basename", [path]) if !path.ends_with('.') => Path::new(path).file_name()?.into(),
             ("format", [format, values @ ..]) if format.matches('%').count() == values.len() => {
-                let pieces = Vec::from_iter(format.split("%s"));
+                let pieces: Vec<_> = format.split("%s").collect();
                 let filled = pieces
                     .iter()
                     .zip(values.iter().chain([&""]))
                     .flat_map(|(piece, value)| [*piece, *value]);
-                return (pieces.len() == texts.len()).then(|| String::from_iter(filled).into());
+                return (pieces.len() == texts.len()).then(|| filled.collect::<String>().into());
             }
             _ => return None,
         };
+
         Some(if path.as_os_str().is_empty() {
             ".".into()
         } else {
@@ -178,6 +190,7 @@ pub(super) fn attempt(first: &Provenance, others: &[Provenance]) -> Provenance {
     let Shape::Object(object) = &result.shape else {
         return result;
     };
+
     let mut attributes = object.attributes.clone();
     for value in attributes.values_mut() {
         value.is_optional &= value.is_public();

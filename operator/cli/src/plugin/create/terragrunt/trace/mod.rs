@@ -58,6 +58,7 @@ pub(super) fn trace(context: Context) -> Trace {
         depth: 0,
         trace: Trace::default(),
     };
+
     let directory = &context.unit.directory;
     let config = tracer.config(&directory.join(CONFIG_FILE), directory, true);
     Trace {
@@ -130,6 +131,7 @@ impl Tracer<'_> {
         let Some(body) = parse(file, &mut self.sources) else {
             return Provenance::unknown();
         };
+
         let mut scope = Scope {
             body: &body,
             own_directory: file.parent().unwrap_or(directory),
@@ -143,10 +145,13 @@ impl Tracer<'_> {
             .blocks_of("include")
             .map(|block| self.include(block, &mut scope))
             .collect();
+
         let own = self
             .body(&body, &mut scope)
             .merge(&dependency(is_of_unit).under("dependency"));
         let own = own.taint(&self.file_origins(file));
+
+        // The file overrides its includes, and a later include overrides an earlier one.
         scope
             .includes
             .iter()
@@ -160,11 +165,12 @@ impl Tracer<'_> {
             None => Some("shallow".to_owned()),
         };
         let is_of_unit = scope.is_of_unit && strategy.as_deref() != Some("no_merge");
-        let file = data::locate(scope.directory, &arguments.get("path"));
+        let file = locate(scope.directory, &arguments.get("path"));
         let config = match &file {
             Some(file) => self.enter(file, |tracer| tracer.config(file, scope.directory, is_of_unit)),
             None => Provenance::unknown(),
         };
+
         Include {
             label: block
                 .labels
@@ -186,11 +192,13 @@ impl Tracer<'_> {
                 self.expression(&argument.expr, scope),
             );
         }
+
         for block in &body.blocks {
             let mut content = self.body(&block.body, scope);
             if let Some(label) = block.labels.first() {
                 content = content.under(&label.name);
-                let (order, label) = (&mut self.trace.argument_blocks, label.name.to_string());
+                let order = &mut self.trace.argument_blocks;
+                let label = label.name.to_string();
                 if scope.is_of_unit && &*block.kind.name == "extra_arguments" && !order.contains(&label) {
                     order.push(label);
                 }
@@ -205,25 +213,30 @@ impl Tracer<'_> {
 }
 
 impl Include {
+    /// Merges this included file with the file that includes it, as Terragrunt does for each top-level name.
     fn merge_into(&self, child: Provenance) -> Provenance {
         let is_shallow = match self.strategy.as_deref() {
             Some("no_merge") => return child,
             strategy => strategy == Some("shallow"),
         };
+
         // An opaque value can be null, which leaves the parent's value in place.
         let replace = |parent: &Provenance, child: &Provenance| match (&child.shape, &child.text) {
             (Shape::Opaque, None) => parent.either(child),
             _ => child.clone(),
         };
+
         self.config.merge_with(&child, |name, parent, child| match name {
             "inputs" if is_shallow => parent.merge(child),
             "generate" => parent.merge(child),
             "remote_state" | "locals" | "dependency" => replace(parent, child),
             "terraform" | "inputs" => parent.merge_with(child, |argument, parent, child| {
                 let overrides_string = parent.public_text().is_some() && child.as_output().is_some();
-                match overrides_string || (name, argument) == ("terraform", "source") {
-                    true => replace(parent, child),
-                    false => parent.either(child),
+                let is_source = name == "terraform" && argument == "source";
+                if overrides_string || is_source {
+                    replace(parent, child)
+                } else {
+                    parent.either(child)
                 }
             }),
             _ => parent.either(child),
@@ -236,6 +249,14 @@ fn dependency(is_of_unit: bool) -> Provenance {
         is_of_unit,
         steps: Vec::new(),
     })
+}
+
+/// Returns `None` if the path is not known, or if a link makes it ambiguous.
+fn locate(directory: &Path, path: &Provenance) -> Option<PathBuf> {
+    let path = path.text.as_deref().filter(|path| !path.starts_with('~'))?;
+    let file = paths::join(directory, path);
+    let followed = directory.join(path).canonicalize().ok();
+    (followed.is_none() || followed == file.canonicalize().ok()).then_some(file)
 }
 
 /// Returns `None` unless the file is valid native syntax.

@@ -2,25 +2,34 @@
 
 use ashlar_port::{HCP_HOSTNAME, token_host, token_variable};
 
-use super::{
-    backend::Supplied,
+use super::supplied::Supplied;
+use crate::plugin::create::{
     module::RootModule,
     note::Note,
     values::{Assignments, text},
 };
 
-pub(super) fn is_used(module: &RootModule) -> bool {
+pub(in crate::plugin::create) fn uses_hcp(module: &RootModule) -> bool {
     matches!(module.backend.as_deref(), Some("cloud" | "remote"))
 }
 
+/// A `cloud` block can also get its host from the environment.
+fn host<'a>(module: &RootModule, values: &'a Assignments, supplied: &Supplied<'a>) -> &'a str {
+    if let Some(host) = text(values, "hostname") {
+        return host;
+    }
+    if module.backend.as_deref() == Some("cloud")
+        && let Some(variable) = supplied.env.get("TF_CLOUD_HOSTNAME")
+        && let Some(host) = variable["value"].as_str()
+    {
+        return host;
+    }
+    HCP_HOSTNAME
+}
+
 pub(super) fn missing(module: &RootModule, values: &Assignments, supplied: &Supplied) -> Vec<Note> {
-    let variable = supplied
-        .env
-        .get("TF_CLOUD_HOSTNAME")
-        .filter(|_| module.backend.as_deref() == Some("cloud"));
-    let host = text(values, "hostname")
-        .or_else(|| variable?["value"].as_str())
-        .unwrap_or(HCP_HOSTNAME);
+    let host = host(module, values, supplied);
+
     // An invalid host can be a URL with a credential.
     let is_host = host
         .chars()
@@ -32,6 +41,7 @@ pub(super) fn missing(module: &RootModule, values: &Assignments, supplied: &Supp
             .env
             .keys()
             .any(|name| token_host(name).is_some_and(|other| other.eq_ignore_ascii_case(host)));
+
     let mut notes = vec![Note::info(
         "Ashlar does not read the variables and credentials that HCP Terraform stores in a workspace or a variable \
          set, including those that override a default. Pass them with --vars-from and --env-from.",

@@ -1,0 +1,20 @@
+//! The settings that a backend can get from the rest of the Workspace.
+
+use std::collections::BTreeMap;
+
+use serde_json::Value as Json;
+
+/// The parts of the Workspace, other than `spec.state`, that a backend depends on.
+pub(in crate::plugin::create) struct Supplied<'a> {
+    pub(in crate::plugin::create) namespace: Option<&'a str>,
+    /// The entries of `spec.env`, by name.
+    pub(in crate::plugin::create) env: &'a BTreeMap<String, Json>,
+    pub(in crate::plugin::create) has_provider_config: bool,
+}
+
+impl Supplied<'_> {
+    /// A provider configuration is not read, so it is assumed to set the variable.
+    pub(in crate::plugin::create) fn may_set(&self, variable: &str) -> bool {
+        self.has_provider_config || self.env.contains_key(variable)
+    }
+}
