@@ -62,6 +62,7 @@ fn a_rule_that_can_fail_may_match() {
         "plan.changes.filter(c, c.before.port == 22).exists(c, 'create' in c.actions)",
         "plan.changes.map(c, c.after.port).exists(port, false)",
         "plan.deletes / plan.creates > 1 ? false : false",
+        "plan.changes.filter(c, c.type.matches(c.name)).exists(c, false)",
         "plan.creates",
     ];
     check(Json::Null, &of_plan, true);
