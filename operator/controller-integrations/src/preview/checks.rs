@@ -76,30 +76,37 @@ impl CheckedPlans {
     }
 
     /// Updates the checks and the phase of a current entry. `progress` is the answer to [`Self::due_request`].
+    ///
+    /// Returns whether it has new results.
     pub(super) fn update(
         &mut self,
         entry: &mut WorkspacePreview,
         rules: &CheckRules,
         progress: Option<&CheckProgress>,
-    ) {
+    ) -> bool {
         let Some(plan) = self.0.get_mut(&entry.name).filter(|plan| plan.belongs_to(entry)) else {
-            return;
+            return false;
         };
 
+        let mut has_new_results = false;
         if !plan.is_finished(rules) {
             // Without one of its rules or without its export, only a new plan can be checked.
             let Some(progress) = progress.filter(|progress| !progress.is_export_missing) else {
-                return PreviewBasis::invalidate(entry);
+                PreviewBasis::invalidate(entry);
+                return false;
             };
+            has_new_results = progress.results != plan.results;
 
             // The checker deletes the Jobs and the export only when it receives their results back.
             let is_final =
                 |result: &CheckResult| matches!(result.phase, CheckPhase::Passed | CheckPhase::Matched);
-            let is_finished = progress.results == plan.results && progress.results.iter().all(is_final);
+            let is_finished = !has_new_results && progress.results.iter().all(is_final);
             plan.finished_version = is_finished.then(|| rules.version.clone());
             plan.results.clone_from(&progress.results);
         }
+
         record_checks(entry, plan.results.clone());
+        has_new_results
     }
 
     /// Removes the plans that none of the `entries` has any more. Their checks must be stopped, and their exports deleted.

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{PreviewPhase, WorkspacePreview};
+use ashlar_api::{PreviewPhase, RunCheck, WorkspacePreview};
 use ashlar_controller_model::{
     check::{CheckProgress, CheckRequest, CheckScope},
     planned_outputs::PlannedOutputs,
@@ -47,6 +47,15 @@ pub(crate) struct DuePreview {
     pub(crate) upstream_outputs: BTreeMap<String, PlannedOutputs>,
     /// The outputs whose planned values dependents read.
     pub(crate) read_outputs: Vec<String>,
+}
+
+/// New results of a preview's checks.
+pub(crate) struct CheckUpdate {
+    /// The name of the preview's Run, which records them too.
+    pub(crate) run: Option<String>,
+    pub(crate) checks: Vec<RunCheck>,
+    /// The phase of the preview, if they have just made it final.
+    pub(crate) decided_phase: Option<PreviewPhase>,
 }
 
 /// The work for outdated entries that must end.
@@ -125,26 +134,29 @@ impl PreviewTracker {
             .collect()
     }
 
-    /// Records the answers to [`Self::due_checks`], which are by Workspace. Returns the phases that have become final.
+    /// Records the answers to [`Self::due_checks`], which are by Workspace.
     pub(crate) fn record_checks(
         &mut self,
         listing: &Listing<'_>,
         entries: &mut [WorkspacePreview],
         rules: &CheckRules,
         answers: &BTreeMap<String, CheckProgress>,
-    ) -> Vec<PreviewPhase> {
+    ) -> Vec<CheckUpdate> {
         let current = listing.current(entries).into_iter().flatten();
         let current: BTreeSet<String> = current.map(|entry| entry.name.clone()).collect();
 
-        let mut decided = Vec::new();
+        let mut updates = Vec::new();
         for entry in entries.iter_mut().filter(|entry| current.contains(&entry.name)) {
             let was_decided = final_phase(entry).is_some();
-            self.checks.update(entry, rules, answers.get(&entry.name));
-            if !was_decided {
-                decided.extend(final_phase(entry));
+            if self.checks.update(entry, rules, answers.get(&entry.name)) {
+                updates.push(CheckUpdate {
+                    run: entry.run.clone(),
+                    checks: entry.checks.iter().map(RunCheck::from).collect(),
+                    decided_phase: final_phase(entry).filter(|_| !was_decided),
+                });
             }
         }
-        decided
+        updates
     }
 
     /// Resets the entries that do not describe `listing`, and the upstream entries whose planned outputs are needed but lost.

@@ -8,7 +8,10 @@ use ashlar_testkit::git_hosts::{GitHost, Gitea, MergeMethod, NewPullRequest, Sta
 use serde_json::json;
 
 use super::{Fixture, create_automatic, digest, merge, patch_repository, pots, push, root, wait_current};
-use crate::console::{app_path, open_local, start_browser};
+use crate::{
+    console::{app_path, open_local, start_browser},
+    pull_requests::fixture::entry,
+};
 
 const FINDING: &str = "found a forbidden glaze";
 
@@ -57,6 +60,18 @@ fn a_check_blocks_the_merge_and_runs_again_before_the_apply() -> Result<()> {
     fixture.wait_comment(number, &[&format!("```text\n{FINDING}\n```")])?;
     assert!(!host.merge(number, MergeMethod::Squash)?);
     review_output(&fixture, number)?;
+    let status = fixture.wait_result(number, &denied, "Failed")?;
+    let run = entry(&status, "app")["run"]
+        .as_str()
+        .unwrap_or_default()
+        .to_owned();
+    let phases = namespace.kubectl(&[
+        "get",
+        "runs.ashlar.dev",
+        &run,
+        "--output=jsonpath={.status.checks[*].phase}",
+    ])?;
+    assert_eq!(phases, "Matched");
 
     let fixed = push(host, "change", &[(root("app"), pots("white", 1))])?;
     fixture.wait_status(&fixed, StatusState::Success)?;

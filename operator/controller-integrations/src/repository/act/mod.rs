@@ -6,10 +6,12 @@ pub(super) mod status;
 
 use std::time::Duration;
 
-use ashlar_controller_model::preview::ChangeKind;
+use ashlar_api::Run;
+use ashlar_controller_model::{field_manager::patch_params, message::api_error, preview::ChangeKind};
 use ashlar_controller_reconciler::cluster::output_states::OutputStates;
 use ashlar_githost::{Host, HostError, HostErrorKind};
-use kube::ResourceExt;
+use kube::{ResourceExt, api::Patch};
+use serde_json::json;
 
 use self::{
     extracts::ExtractCache,
@@ -31,7 +33,7 @@ use crate::{
     preview::{
         planner::{Planner, ProposedChange},
         tasks::PreviewTasks,
-        tracker::DuePreview,
+        tracker::{CheckUpdate, DuePreview},
     },
     task::Task,
 };
@@ -78,8 +80,8 @@ impl<'a> Actor<'a> {
         if let Some(host) = connection.host() {
             self.start_previews(decision.started, observed, host, memory);
         }
-        for phase in decision.checked {
-            context.metrics().integrations.record_preview(phase);
+        for update in decision.checked {
+            self.record_checks(update).await;
         }
 
         store::save_all(self.task, memory).await?;
@@ -144,6 +146,27 @@ impl<'a> Actor<'a> {
                 };
                 self.previews.start(key, |cancellation| preview.run(cancellation));
             }
+        }
+    }
+
+    /// A Run is only a record, so a failure to update it stops nothing.
+    async fn record_checks(&self, update: CheckUpdate) {
+        if let Some(phase) = update.decided_phase {
+            self.task.context().metrics().integrations.record_preview(phase);
+        }
+
+        let Some(run) = update.run else { return };
+        let patch = Patch::Merge(json!({"status": {"checks": update.checks}}));
+        if let Err(error) = self
+            .task
+            .api::<Run>()
+            .patch_metadata(&run, &patch_params(), &patch)
+            .await
+        {
+            tracing::warn!(
+                error = api_error(&error),
+                "failed to record checks in a Run object"
+            );
         }
     }
 

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::PreviewPhase;
 use ashlar_clock::Instant;
 use ashlar_githost::{CommitStatus, StatusState};
 
 use super::memory::PreviewKey;
-use crate::preview::{checks::Export, tracker::DuePreview};
+use crate::preview::{
+    checks::Export,
+    tracker::{CheckUpdate, DuePreview},
+};
 
 /// The fields are carried out in this order. The statuses are stored after the previews have started, and before any is reported.
 #[derive(Default)]
@@ -17,8 +19,7 @@ pub(crate) struct Decision {
     pub(crate) released: Vec<Export>,
     /// By pull request, each with its number.
     pub(crate) started: Vec<(i64, Vec<DuePreview>)>,
-    /// The phases of the previews that their checks have now decided, for the metrics.
-    pub(crate) checked: Vec<PreviewPhase>,
+    pub(crate) checked: Vec<CheckUpdate>,
     pub(crate) queue_statuses: Vec<QueueStatus>,
     pub(crate) reporting: Reporting,
     /// The numbers of the PullRequests to delete.
