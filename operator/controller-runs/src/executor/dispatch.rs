@@ -29,6 +29,7 @@ impl Executor for Dispatcher {
         let Some(execution) = request.inputs().and_then(|inputs| inputs.job.as_ref()) else {
             return self.local.start(request, keys).await;
         };
+
         match self.jobs.start(&request, execution, &keys).await {
             Ok(()) => Ok(()),
             Err(LaunchError::Busy) => Err(ExecutorError::Busy),

@@ -52,6 +52,7 @@ struct Runs {
     finished: Notify,
 }
 
+/// The run of one Workspace, or its result until the status records it.
 struct Entry {
     info: RunInfo,
     handle: Arc<RunHandle>,
@@ -73,10 +74,10 @@ impl Runs {
 
     fn remove_finished_if(&self, workspace_uid: &str, condition: impl FnOnce(&Entry) -> bool) {
         let mut runs = self.lock();
-        if runs
+        let is_removable = runs
             .get(workspace_uid)
-            .is_some_and(|entry| entry.handle.is_finished() && condition(entry))
-        {
+            .is_some_and(|entry| entry.handle.is_finished() && condition(entry));
+        if is_removable {
             runs.remove(workspace_uid);
         }
     }
@@ -99,16 +100,21 @@ impl InProcessExecutor {
         }
     }
 
-    /// Stops all runs and waits until they have finished. `grace` is the time until the process is killed, if it is known.
+    /// Stops all runs and waits until they have finished.
+    ///
+    /// `grace` is the time until the process is killed, if it is known.
     pub async fn drain(&self, grace: Option<Duration>) {
         loop {
+            // Subscribe first, so that a run that finishes after the check below is not missed.
             let finished = self.runs.finished.notified();
             {
                 let runs = self.runs.lock();
                 if runs.values().all(|entry| entry.handle.is_finished()) {
                     return;
                 }
-                runs.values().for_each(|entry| entry.handle.shut_down(grace));
+                for entry in runs.values() {
+                    entry.handle.shut_down(grace);
+                }
             }
             finished.await;
         }
@@ -131,8 +137,10 @@ impl InProcessExecutor {
 
     /// Holds the result of a run that another executor could not start.
     pub(super) fn record_failure(&self, info: RunInfo, error: RunError) {
-        let (handle, workspace) = (Arc::new(RunHandle::new(info.kind, || {})), info.workspace.clone());
+        let handle = Arc::new(RunHandle::new(info.kind, || {}));
         handle.finish(Err(error).into());
+
+        let workspace = info.workspace.clone();
         self.runs.lock().entry(workspace.uid.clone()).or_insert(Entry {
             info,
             handle,
@@ -170,7 +178,9 @@ impl Executor for InProcessExecutor {
                 Err(ExecutorError::Busy)
             };
         }
-        let (on_change, workspace) = (self.on_change.clone(), info.workspace.clone());
+
+        let on_change = self.on_change.clone();
+        let workspace = info.workspace.clone();
         let trace = self
             .exporter
             .clone()
@@ -182,6 +192,7 @@ impl Executor for InProcessExecutor {
             keys,
             queue: self.queue(info.kind),
         };
+
         let crash = crash_error(&request);
         let mut task = tokio::spawn(execute(env, request, handle.clone()).instrument(span.clone()));
         entries.insert(
@@ -202,6 +213,7 @@ impl Executor for InProcessExecutor {
                     Err(_) => handle.report(),
                 }
             };
+
             handle.finish(result.unwrap_or_else(|error| {
                 tracing::error!(%error, "a run ended unexpectedly");
                 Err(crash).into()
@@ -244,10 +256,9 @@ impl Executor for InProcessExecutor {
     async fn reject_orphans(&self, namespace: &str, name: &str, current_uid: Option<&str>) {
         for entry in self.runs.lock().values_mut() {
             let workspace = &entry.info.workspace;
-            if (&*workspace.namespace, &*workspace.name) == (namespace, name)
-                && Some(&*workspace.uid) != current_uid
-                && matches!(entry.handle.state(), RunState::AwaitingConfirmation { .. })
-            {
+            let has_name = workspace.namespace == namespace && workspace.name == name;
+            let is_orphan = has_name && Some(&*workspace.uid) != current_uid;
+            if is_orphan && matches!(entry.handle.state(), RunState::AwaitingConfirmation { .. }) {
                 entry.orphaned = true;
                 entry.handle.stop.set();
             }

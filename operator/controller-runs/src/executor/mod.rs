@@ -1,4 +1,14 @@
 //! Where runs execute. The reconciler controls runs only through [`Executor`].
+//!
+//! An executor retains the result of a run until the Workspace's status has recorded it, so that a failed status update
+//! loses nothing.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | [`in_process`] | Executes runs as tasks of the operator |
+//! | [`job`] | Executes runs as Kubernetes Jobs, which any replica can continue |
+//! | [`dispatch`] | Selects one of those two for each run |
+//! | [`preview`] | Executes the previews of pull requests, separately from the Workspace's own runs |
 
 pub mod dispatch;
 pub mod in_process;

@@ -49,6 +49,7 @@ impl PreviewExecutor {
         let Some((jobs, execution)) = self.jobs.as_ref().zip(execution) else {
             return self.run_here(request, keys, cancelled).await;
         };
+
         let result = tokio::select! {
             result = run_job(jobs, &request, execution, &keys) => result,
             () = cancelled => Err(RunError::Abandoned),
@@ -72,6 +73,7 @@ impl PreviewExecutor {
             keys,
             queue: FairQueue::new(1),
         };
+
         let run = execute(env, request, handle.clone()).instrument(spans::run(&info, None));
         let mut task = pin!(tokio::spawn(run));
         let result = tokio::select! {
@@ -81,6 +83,7 @@ impl PreviewExecutor {
                 task.await
             }
         };
+
         handle.finish(result.unwrap_or_else(|error| {
             tracing::error!(%error, "a preview ended unexpectedly");
             let message = "The preview failed because of an internal error. See the operator's log.";
@@ -96,11 +99,13 @@ async fn run_job(
     execution: &Execution,
     keys: &WorkspaceKeys,
 ) -> Result<Run, RunError> {
-    let (workspace, lane) = (&request.info.workspace, request.info.lane());
+    let workspace = &request.info.workspace;
+    let lane = request.info.lane();
     let unreadable = |error| {
         let message = format!("Failed to access the Job: {}.", api_error(&error));
         RunError::failed(Reason::JobFailed, message)
     };
+
     // A replica that was killed may have left a Job.
     jobs.remove_preview(&request.info).await.map_err(unreadable)?;
     match jobs.start(request, execution, keys).await {
@@ -108,13 +113,14 @@ async fn run_job(
         Err(LaunchError::Failed(error)) => return Err(error),
         Ok(()) => {}
     }
+
     loop {
         tokio::time::sleep(JOB_POLL).await;
-        let run = jobs.current(&workspace.namespace, &lane, &workspace.uid).await;
-        let run = run
-            .map_err(unreadable)?
-            .filter(|run| run.info.id == request.info.id);
-        let run = run.ok_or(RunError::Abandoned)?;
+        let current = jobs.current(&workspace.namespace, &lane, &workspace.uid).await;
+        let run = match current.map_err(unreadable)? {
+            Some(run) if run.info.id == request.info.id => run,
+            _ => return Err(RunError::Abandoned),
+        };
         if run.result().is_some() {
             return Ok(run);
         }

@@ -28,6 +28,7 @@ pub(super) const TOKEN_MARGIN: Duration = Duration::from_secs(2 * 3600);
 pub(super) async fn ensure_account(client: &Client, namespace: &str) -> kube::Result<String> {
     let account =
         apply::<ServiceAccount>(client, namespace, json!({"automountServiceAccountToken": false})).await?;
+
     let rules = json!([
         {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "list", "watch", "create", "update", "patch", "delete"]},
         {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": ["get", "create", "update"]},
@@ -35,11 +36,13 @@ pub(super) async fn ensure_account(client: &Client, namespace: &str) -> kube::Re
         {"apiGroups": ["ashlar.dev"], "resources": ["runs"], "verbs": ["list"]},
     ]);
     apply::<Role>(client, namespace, json!({"rules": rules})).await?;
+
     let binding = json!({
         "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": STORAGE_ACCOUNT},
         "subjects": [{"kind": "ServiceAccount", "name": STORAGE_ACCOUNT, "namespace": namespace}],
     });
     apply::<RoleBinding>(client, namespace, binding).await?;
+
     Ok(account.metadata.uid.unwrap_or_default())
 }
 
@@ -52,6 +55,7 @@ where
     object["kind"] = json!(K::kind(&()));
     object["metadata"] =
         json!({"name": STORAGE_ACCOUNT, "labels": {"app.kubernetes.io/managed-by": "ashlar"}});
+
     let api = Api::<K>::namespaced(client.clone(), namespace);
     api.patch(STORAGE_ACCOUNT, &patch_params().force(), &Patch::Apply(object))
         .await
@@ -77,6 +81,7 @@ pub(super) async fn token(
         }),
         ..TokenRequest::default()
     };
+
     let api = Api::<ServiceAccount>::namespaced(client.clone(), namespace);
     let issued = api
         .create_token_request(STORAGE_ACCOUNT, &post_params(), &request)

@@ -8,7 +8,11 @@ use k8s_openapi::api::{
     events::v1::Event,
 };
 
+/// How long a Job can be without a Pod before it counts as failed.
 const POD_CREATION_TIMEOUT: SignedDuration = SignedDuration::from_secs(60);
+/// The size limit of a reason and message that are quoted from Kubernetes.
+const MAX_QUOTE_BYTES: usize = 500;
+/// The reasons of a waiting container that count as a failure to start.
 const START_ERRORS: [&str; 5] = [
     "ImagePullBackOff",
     "ErrImageNeverPull",
@@ -42,13 +46,17 @@ impl PodCreation {
 
     /// The problem of a Job of this age that has no Pod. Returns `None` while the Pod can still be created.
     pub fn problem(&self, age: SignedDuration) -> Option<String> {
-        Some(match self {
-            Self::Succeeded => "its Pod was deleted".to_owned(),
-            // Keep waiting: another Pod may end and free some quota.
-            _ if age < POD_CREATION_TIMEOUT => return None,
-            Self::Rejected(cause) => format!("it has no Pod ({cause})"),
-            Self::Unknown => "it has no Pod. The Job was deleted, or its Pod was rejected; see the FailedCreate events in the namespace".to_owned(),
-        })
+        match self {
+Self::Succeeded => Some("its Pod was deleted".to_owned()),
+// Keep waiting: another Pod may end and free some quota.
+_ if age < POD_CREATION_TIMEOUT => None,
+Self::Rejected(cause) => Some(format!("it has no Pod ({cause})")),
+Self::Unknown => Some(
+"it has no Pod. The Job was deleted, or its Pod was rejected; see the FailedCreate events in \
+                 the namespace"
+.to_owned(),
+),
+}
     }
 }
 
@@ -81,10 +89,12 @@ pub fn has_ended(status: &PodStatus) -> bool {
 
 /// A failure of the Pod as a whole, such as an eviction.
 pub fn pod_failure(status: &PodStatus) -> Option<String> {
-    (status.phase.as_deref() == Some("Failed") && status.reason.is_some()).then(|| {
-        let cause = quote(status.reason.clone(), status.message.clone());
-        format!("its Pod failed ({cause})")
-    })
+    if status.phase.as_deref() != Some("Failed") || status.reason.is_none() {
+        return None;
+    }
+
+    let cause = quote(status.reason.clone(), status.message.clone());
+    Some(format!("its Pod failed ({cause})"))
 }
 
 /// Describes a Pod that has been pending for too long.
@@ -93,6 +103,7 @@ pub fn pending_for(status: &PodStatus, duration: SignedDuration) -> String {
     let Some(unmet) = conditions.find(|condition| condition.status == "False") else {
         return format!("its Pod was pending for {duration:#}");
     };
+
     let cause = quote(unmet.reason.clone(), unmet.message.clone());
     format!("its Pod was pending for {duration:#} ({cause})")
 }
@@ -100,5 +111,6 @@ pub fn pending_for(status: &PodStatus, duration: SignedDuration) -> String {
 /// Formats a reason and a message from Kubernetes as one bounded line.
 pub fn quote(reason: Option<String>, message: Option<String>) -> String {
     let parts: Vec<_> = reason.into_iter().chain(message).collect();
-    truncate_to(escape_line(parts.join(": ").trim()).trim_end_matches('.'), 500)
+    let line = escape_line(parts.join(": ").trim());
+    truncate_to(line.trim_end_matches('.'), MAX_QUOTE_BYTES)
 }

@@ -48,6 +48,7 @@ impl From<Diags> for LaunchError {
 }
 
 impl JobExecutor {
+    /// Creates the run's Secret and then its Job. The Secret has a fixed name, so only one replica can create it.
     pub(in crate::executor) async fn start(
         &self,
         request: &RunRequest,
@@ -59,6 +60,7 @@ impl JobExecutor {
         if let Some(holder) = lock_holder(&self.client, &workspace.slot()?).await? {
             return Err(LaunchError::Failed(RunError::lock_held(holder, workspace)));
         }
+
         let account_uid = access::ensure_account(&self.client, &workspace.namespace).await?;
         let api = self.api::<Secret>(&workspace.namespace);
         let mut secret = match api.create(&post_params(), &self.new_secret(&request.info)).await {
@@ -72,6 +74,7 @@ impl JobExecutor {
             let data = secret.data.get_or_insert_default();
             data.insert(key::PROVIDER_CACHE.to_owned(), job::encode(&ticket));
         }
+
         let result = self.create_job(secret.clone(), request, execution, keys).await;
         if result.is_err() {
             // If this fails too, the Job's missing Pod is noticed later.
@@ -80,17 +83,21 @@ impl JobExecutor {
         result
     }
 
+    /// Determines why the run's Secret already exists: another replica has started the run, or it is a leftover.
     async fn explain_conflict(&self, run: &RunInfo) -> LaunchError {
-        let (workspace, name) = (&run.workspace, job::secret_name(&run.lane()));
+        let workspace = &run.workspace;
+        let name = job::secret_name(&run.lane());
         let secret = match self.api::<Secret>(&workspace.namespace).get_opt(&name).await {
             Err(error) => return error.into(),
             Ok(None) => return LaunchError::Busy,
             Ok(Some(secret)) => secret,
         };
+
         let is_own = |(_, run): (Secret, RunInfo)| run.workspace.uid == workspace.uid;
         if secret.metadata.deletion_timestamp.is_none() && self.verify(secret).is_some_and(is_own) {
             return LaunchError::Busy;
         }
+
         let message = format!(
             "Secret {name} already exists. Wait until an earlier Job has ended. If no Job is running, delete the Secret."
         );
@@ -105,6 +112,7 @@ impl JobExecutor {
         }
     }
 
+    /// A Secret with only the run's description and its MAC. [`Self::create_job`] adds the other entries.
     fn new_secret(&self, run: &RunInfo) -> Secret {
         let info = job::encode(run);
         let mac = ByteString((self.sign)(&info.0).into_bytes());
@@ -114,6 +122,7 @@ impl JobExecutor {
         };
         let labels = [("app.kubernetes.io/managed-by", "ashlar"), owner];
         let labels = labels.map(|(key, value)| (key.to_owned(), value.to_owned()));
+
         let preview = run.preview.as_ref();
         Secret {
             metadata: ObjectMeta {
@@ -130,6 +139,7 @@ impl JobExecutor {
         }
     }
 
+    /// Stores the request, completes the Secret with everything that the Job reads, and creates the Job.
     async fn create_job(
         &self,
         mut secret: Secret,
@@ -137,11 +147,13 @@ impl JobExecutor {
         execution: &Execution,
         keys: &WorkspaceKeys,
     ) -> Result<(), LaunchError> {
-        let (namespace, settings) = (&request.info.workspace.namespace, (self.settings)());
+        let namespace = &request.info.workspace.namespace;
+        let settings = (self.settings)();
         let owner = secret.owner_ref(&()).unwrap_or_default();
         let payload = Payload::write(&self.client, namespace, owner.clone(), &job::encode(request).0).await?;
         let token = access::token(&self.client, namespace, &secret, request.timeout).await?;
         let access = kubeconfig(&settings.cluster, namespace, &serde_json::json!({"token": token}));
+
         let data = secret.data.get_or_insert_default();
         data.extend(settings.secret_entries());
         data.insert(key::REQUEST.to_owned(), job::encode(&payload));
@@ -149,6 +161,7 @@ impl JobExecutor {
         data.insert(key::KUBECONFIG.to_owned(), ByteString(access.into_bytes()));
         let (api, name) = self.locate(&secret);
         api.replace(name, &post_params(), &secret).await?;
+
         let ranges = self.limit_ranges(namespace).await?;
         let job =
             manifest::job(&settings, request, execution, &owner, &ranges).map_err(kube::Error::SerdeError)?;
@@ -157,6 +170,7 @@ impl JobExecutor {
     }
 }
 
+/// What the Job's ticket for the provider cache permits.
 fn claims(request: &RunRequest, secret: &Secret, account_uid: String) -> Claims {
     let lifetime = request.timeout + access::TOKEN_MARGIN;
     Claims {

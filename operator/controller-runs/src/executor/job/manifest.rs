@@ -43,6 +43,7 @@ pub struct Setting {
 }
 
 impl JobSettings {
+    /// The entries of the Job's Secret that hold the secret variables and the files.
     pub(super) fn secret_entries(&self) -> impl Iterator<Item = (String, ByteString)> {
         let variables = self.env.iter().filter(|setting| setting.is_secret);
         let variables =
@@ -62,6 +63,7 @@ fn file_key(directory: usize, name: &str) -> String {
     format!("file-{directory}-{name}")
 }
 
+/// The Job of a run. `secret` refers to the run's Secret, which owns the Job.
 pub(super) fn job(
     settings: &JobSettings,
     request: &RunRequest,
@@ -73,6 +75,7 @@ pub(super) fn job(
     let labels = json!({"app.kubernetes.io/managed-by": "ashlar", WORKSPACE_LABEL: workspace.uid});
     let mut template = json!(settings.template);
     template["metadata"]["labels"][WORKSPACE_LABEL] = json!(workspace.uid);
+
     let pod = &mut template["spec"];
     pod["restartPolicy"] = json!("Never");
     let account = request.settings.service_account.as_deref();
@@ -80,15 +83,28 @@ pub(super) fn job(
     pod["automountServiceAccountToken"] = json!(false);
     // A Service named after a flag would otherwise set that flag.
     pod["enableServiceLinks"] = json!(false);
+
     let container = &mut pod["containers"][0];
     let requested = execution.resources.as_ref();
     container["resources"] = resources::select(&container["resources"], requested, limit_ranges);
     configure_container(container, settings, execution, secret);
+
     schedule(pod, execution);
     if account.is_some() {
         let volume = json!({"name": "ashlar-tokens", "projected": {"sources": token_sources(request)}});
         mount(pod, TOKEN_DIRECTORY, volume);
     }
+    mount_files(pod, settings, secret);
+
+    serde_json::from_value(json!({
+        "metadata": {"name": request.info.job_name(), "labels": labels, "ownerReferences": [secret]},
+        // Only the operator repeats a run, after it has evaluated the gate again.
+        "spec": {"backoffLimit": 0, "template": template},
+    }))
+}
+
+/// Mounts each directory of `settings.files` from the Job's Secret.
+fn mount_files(pod: &mut Value, settings: &JobSettings, secret: &OwnerReference) {
     for (index, (path, files)) in settings.files.iter().enumerate() {
         let items: Vec<_> = files
             .keys()
@@ -98,13 +114,9 @@ pub(super) fn job(
         let volume = json!({"name": name, "secret": {"secretName": secret.name, "items": items}});
         mount(pod, path, volume);
     }
-    serde_json::from_value(json!({
-        "metadata": {"name": request.info.job_name(), "labels": labels, "ownerReferences": [secret]},
-        // Only the operator repeats a run, after it has evaluated the gate again.
-        "spec": {"backoffLimit": 0, "template": template},
-    }))
 }
 
+/// Sets the container's command, image and environment. The template's variables take precedence over the operator's.
 fn configure_container(
     container: &mut Value,
     settings: &JobSettings,
@@ -116,8 +128,13 @@ fn configure_container(
     if let Some(image) = &execution.image {
         container["image"] = json!(image);
     }
+
     let literal = |name: &str, value: &str| json!({"name": name, "value": value});
-    let reference = |name: &str, key: &str| json!({"name": name, "valueFrom": {"secretKeyRef": {"name": secret.name, "key": key}}});
+    let reference = |name: &str, key: &str| {
+        let selector = json!({"name": secret.name, "key": key});
+        json!({"name": name, "valueFrom": {"secretKeyRef": selector}})
+    };
+
     let in_template = container["env"].as_array().cloned().unwrap_or_default();
     let is_overridden = |name: &str| in_template.iter().any(|variable| variable["name"] == name);
     let inherited = settings.env.iter().filter(|setting| !is_overridden(setting.name));
@@ -155,11 +172,21 @@ fn token_sources(request: &RunRequest) -> Vec<Value> {
         FileContent::Token { settings, .. } => Some(settings.clone()),
         _ => None,
     });
+
     let tokens: BTreeMap<_, _> = requested
         .chain([ServiceAccountToken::default()])
         .map(|token| (token_file(&token), token))
         .collect();
-    let source = |(path, token): (String, ServiceAccountToken)| json!({"serviceAccountToken": {"path": path, "audience": token.audience, "expirationSeconds": token.expiration_seconds}});
+
+    let source = |(path, token): (String, ServiceAccountToken)| {
+        json!({
+            "serviceAccountToken": {
+                "path": path,
+                "audience": token.audience,
+                "expirationSeconds": token.expiration_seconds,
+            }
+        })
+    };
     tokens.into_iter().map(source).collect()
 }
 

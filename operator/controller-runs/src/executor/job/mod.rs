@@ -1,7 +1,14 @@
 //! Executes plans and applies as Kubernetes Jobs.
 //!
-//! All state is in the cluster, in the Secret that `model::job` describes. Any replica can therefore continue a run that
-//! another one, or an earlier version, has started.
+//! Everything about a run is stored in the cluster, in the Secret that [`ashlar_controller_model::job`] describes. Any
+//! replica can therefore continue a run that another one, or an earlier version, has started. The Job and the operator
+//! communicate only through that Secret. It carries the Job's reports, the operator's commands, the Job's queries for
+//! shared outputs, and its ticket for the operator's provider cache.
+//!
+//! A *lane* determines the name of the Secret, so each lane has at most one Job. A Workspace's runs use its name as their
+//! lane, and previews have lanes of their own.
+//!
+//! A Job receives only the keys of its own Workspace and of its state's files.
 
 mod access;
 pub mod diagnosis;
@@ -49,6 +56,7 @@ pub struct JobExecutor {
 }
 
 impl JobExecutor {
+    /// The run in a lane, if it belongs to the Workspace `uid`. Also answers the Job's query for shared outputs.
     pub(super) async fn current(&self, namespace: &str, lane: &str, uid: &str) -> kube::Result<Option<Run>> {
         let secret = read_secret(&self.cached_client, namespace, lane).await?;
         let Some((secret, info)) = secret
@@ -57,23 +65,28 @@ impl JobExecutor {
         else {
             return Ok(None);
         };
+
         let mut run = reported_run(&secret, info.clone());
         if run.result().is_some() {
             return Ok(Some(run));
         }
+
         shared_outputs::respond(&self.client, &secret).await?;
         let has_started = job::entry(&secret, key::REPORT).is_some();
-        let (name, is_apply) = (info.job_name(), matches!(info.kind, RunKind::Apply(_)));
+        let name = info.job_name();
+        let is_apply = matches!(info.kind, RunKind::Apply(_));
         let (pods, creation) = objects::job_pods(&self.client, namespace, &name, None, has_started).await?;
         if info.preview.is_none() && matches!(creation, PodCreation::Rejected(_)) {
             self.remove_previews(namespace).await?;
         }
+
         let failure = progress::failure(&name, is_apply, &secret, &pods, &creation, ashlar_clock::now());
         let Some(error) = failure else {
             run.pending = (!has_started).then(|| progress::pending(&name, &pods, &creation));
             run.state = progress::with_termination(run.state, &pods);
             return Ok(Some(run));
         };
+
         // The Job may have reported its result just before its Pod ended.
         let latest = read_secret(&self.client, namespace, lane).await?;
         let Some(latest) = latest.filter(|latest| latest.metadata.uid == secret.metadata.uid) else {
@@ -143,12 +156,14 @@ impl JobExecutor {
                 return Ok(());
             }
         }
+
         // Deleting the Secret would prevent a running Job from saving the state.
         let selector = format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default());
         let pods = self.pods(namespace, &selector).await?;
-        match progress::may_be_running(&secret, &pods, ashlar_clock::now()) {
-            true => self.set_key(&secret, key::ORPHANED).await,
-            false => self.delete(&secret).await,
+        if progress::may_be_running(&secret, &pods, ashlar_clock::now()) {
+            self.set_key(&secret, key::ORPHANED).await
+        } else {
+            self.delete(&secret).await
         }
     }
 
@@ -158,9 +173,11 @@ impl JobExecutor {
             .is_some_and(|info| job::entry(secret, key::MAC) == Some((self.sign)(info).as_bytes()))
     }
 
+    /// Returns the Secret with its run, if this operator created that run for the Secret's namespace.
     fn verify(&self, secret: Secret) -> Option<(Secret, RunInfo)> {
-        let info: RunInfo = job::decode(&secret, key::INFO).filter(|_| self.is_signed(&secret))?;
-        (secret.metadata.namespace.as_ref() == Some(&info.workspace.namespace)).then_some((secret, info))
+        let info: RunInfo = job::decode(&secret, key::INFO)?;
+        let is_in_namespace = secret.metadata.namespace.as_ref() == Some(&info.workspace.namespace);
+        (self.is_signed(&secret) && is_in_namespace).then_some((secret, info))
     }
 
     async fn secret_of(&self, run: &RunInfo) -> kube::Result<Option<Secret>> {
@@ -186,7 +203,8 @@ impl JobExecutor {
     }
 
     async fn delete(&self, secret: &Secret) -> kube::Result<()> {
-        objects::delete(&self.locate(secret).0, &secret.metadata).await
+        let (api, _) = self.locate(secret);
+        objects::delete(&api, &secret.metadata).await
     }
 
     fn locate<'a>(&self, secret: &'a Secret) -> (Api<Secret>, &'a str) {
@@ -206,15 +224,17 @@ async fn read_secret(client: &Client, namespace: &str, lane: &str) -> kube::Resu
     Ok(secret.filter(|secret| secret.type_.as_deref() == Some(job::SECRET_TYPE)))
 }
 
+/// The run according to its Secret alone.
 fn reported_run(secret: &Secret, info: RunInfo) -> Run {
-    let (state, transcript) = job::decode(secret, key::REPORT)
-        .map(|JobReport { state, transcript }| (state, transcript))
-        .unzip();
+    let (state, transcript) = match job::decode(secret, key::REPORT) {
+        Some(JobReport { state, transcript }) => (Some(checked(state, &info)), transcript),
+        None => (None, Default::default()),
+    };
     Run {
         is_job: true,
         pending: None,
-        state: reported_state(state.map(|state| checked(state, &info)), secret),
-        transcript: transcript.unwrap_or_default(),
+        state: reported_state(state, secret),
+        transcript,
         info,
     }
 }

@@ -25,17 +25,21 @@ pub async fn job_pods(
     if has_started || !pods.is_empty() {
         return Ok((pods, PodCreation::Unknown));
     }
+
     let mut fields = format!("regarding.kind=Job,regarding.name={job}");
-    fields.extend(uid.map(|uid| format!(",regarding.uid={uid}")));
+    if let Some(uid) = uid {
+        fields += &format!(",regarding.uid={uid}");
+    }
     let api = Api::<Event>::namespaced(client.clone(), namespace);
     let events = api.list(&ListParams::default().fields(&fields)).await;
+
     // Without the Events, the failure is still reported after a timeout.
     match events.map_or(PodCreation::Unknown, |events| PodCreation::of(&events.items)) {
         // The Pod may have been created after the first list.
-        PodCreation::Succeeded => Ok((
-            list_pods(client, namespace, job, uid).await?,
-            PodCreation::Succeeded,
-        )),
+        PodCreation::Succeeded => {
+            let pods = list_pods(client, namespace, job, uid).await?;
+            Ok((pods, PodCreation::Succeeded))
+        }
         other => Ok((pods, other)),
     }
 }
@@ -64,10 +68,8 @@ pub async fn delete<K: Resource + Clone + DeserializeOwned + Debug>(
         uid: object.uid.clone(),
         resource_version: None,
     });
-    match api
-        .delete(object.name.as_deref().unwrap_or_default(), &params)
-        .await
-    {
+    let name = object.name.as_deref().unwrap_or_default();
+    match api.delete(name, &params).await {
         Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => Ok(()),
         result => result.map(drop),
     }

@@ -15,6 +15,7 @@ use super::diagnosis::{self, PodCreation, quote};
 /// Leaves time for a cluster autoscaler to add a node.
 const POD_START_TIMEOUT: SignedDuration = SignedDuration::from_mins(10);
 
+/// Whether a Job that executes `run` can have this outcome.
 fn can_report(outcome: &Outcome, run: &RunInfo) -> bool {
     match outcome {
         Outcome::Planned { .. } | Outcome::Rechecked { .. } => matches!(run.kind, RunKind::Plan(..)),
@@ -33,8 +34,10 @@ fn can_report(outcome: &Outcome, run: &RunInfo) -> bool {
     }
 }
 
-/// Replaces a result that this kind of run cannot have. A Job has the keys that sign `status.source`, and a false fetch result
-/// could make the operator read another tenant's package from its cache.
+/// Replaces a result that this kind of run cannot have with an error.
+///
+/// A Job has the keys that sign `status.source`, and a false fetch result could make the operator read another tenant's
+/// package from its cache.
 pub(super) fn checked(state: RunState, run: &RunInfo) -> RunState {
     let RunState::Finished(result) = &state else {
         return state;
@@ -46,10 +49,12 @@ pub(super) fn checked(state: RunState, run: &RunInfo) -> RunState {
     if is_possible {
         return state;
     }
+
     let message = format!("Job {} reported an invalid result.", run.job_name());
     RunState::failed(RunError::failed(Reason::RunLost, message))
 }
 
+/// Whether the Job has started and one of its Pods has not ended.
 pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> bool {
     entry(secret, key::REPORT).is_some()
         && pods
@@ -84,6 +89,7 @@ pub(super) fn pending(job: &str, pods: &[Pod], creation: &PodCreation) -> String
     if let PodCreation::Rejected(cause) = creation {
         return format!("Job {job} cannot create its Pod yet: {cause}.");
     }
+
     let conditions = pods
         .iter()
         .filter_map(|pod| pod.status.as_ref()?.conditions.as_ref());
@@ -109,12 +115,18 @@ pub(super) fn failure(
 ) -> Option<RunError> {
     let has_started = entry(secret, key::REPORT).is_some();
     let age = now.duration_since(secret.metadata.creation_timestamp.as_ref()?.0);
-    let problems: Option<Vec<_>> = pods.iter().map(|pod| pod_problem(pod, age, now)).collect();
-    let problem = match problems?.pop() {
+
+    // A Job has not failed while any of its Pods can still run.
+    let mut problems: Vec<_> = pods
+        .iter()
+        .map(|pod| pod_problem(pod, age, now))
+        .collect::<Option<_>>()?;
+    let problem = match problems.pop() {
         Some(problem) => problem,
         None if has_started => PodCreation::Succeeded.problem(age)?,
         None => creation.problem(age)?,
     };
+
     if !has_started {
         let message = format!("Job {job} did not start: {problem}.");
         return Some(RunError::failed(Reason::JobFailed, message));
@@ -139,14 +151,19 @@ fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String>
         return Some(failure);
     }
     if let Some(end) = state.terminated {
-        let (code, cause) = (end.exit_code, quote(end.reason, end.message));
-        return Some(format!("its container exited with code {code} ({cause})"));
+        let cause = quote(end.reason, end.message);
+        return Some(format!(
+            "its container exited with code {} ({cause})",
+            end.exit_code
+        ));
     }
+
     // The deletion time is the end of the grace period. A Pod on an unreachable node remains after it.
     let is_deleted = matches!(&pod.metadata.deletion_timestamp, Some(time) if time.0 < now);
     if is_deleted || diagnosis::has_ended(&status) {
         return Some("its Pod was terminated".to_owned());
     }
+
     let is_overdue = status.phase.as_deref() == Some("Pending") && age > POD_START_TIMEOUT;
     diagnosis::start_error(&state)
         .or_else(|| is_overdue.then(|| diagnosis::pending_for(&status, POD_START_TIMEOUT)))

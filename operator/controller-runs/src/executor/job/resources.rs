@@ -12,10 +12,15 @@ const KINDS: [&str; 2] = ["requests", "limits"];
 /// The Workspace's resources replace the template's, except for ephemeral storage that the Workspace does not mention.
 /// If a LimitRange would reject the template's storage, it is omitted, so that the LimitRange's defaults apply.
 pub(super) fn select(template: &Value, own: Option<&JobResources>, ranges: &[LimitRange]) -> Value {
-    let mut resources = own.map_or_else(|| with_fitting_memory(template, ranges), |own| json!(own));
-    if own.is_some() && KINDS.iter().any(|kind| !resources[kind][STORAGE].is_null()) {
+    let mut resources = match own {
+        Some(own) => json!(own),
+        None => with_fitting_memory(template, ranges),
+    };
+    let mentions_storage = KINDS.iter().any(|kind| !resources[kind][STORAGE].is_null());
+    if own.is_some() && mentions_storage {
         return resources;
     }
+
     let inherits = is_admitted(template, ranges);
     for kind in KINDS {
         let size = &template[kind][STORAGE];
@@ -33,9 +38,12 @@ pub(super) fn select(template: &Value, own: Option<&JobResources>, ranges: &[Lim
 fn with_fitting_memory(template: &Value, ranges: &[LimitRange]) -> Value {
     let mut resources = template.clone();
     let limits = match &template["limits"][MEMORY] {
-        Value::Null => Vec::from_iter(items(ranges).map(|item| item["default"][MEMORY].clone())),
+        Value::Null => items(ranges)
+            .map(|item| item["default"][MEMORY].clone())
+            .collect(),
         limit => vec![limit.clone()],
     };
+
     for limit in limits {
         let sizes = bytes(&limit).zip(bytes(&resources["requests"][MEMORY]));
         if sizes.is_some_and(|(limit, request)| limit < request) {
@@ -57,20 +65,28 @@ fn items(ranges: &[LimitRange]) -> impl Iterator<Item = Value> {
 /// Whether the LimitRanges accept the ephemeral storage of a container, after they have added their default limit.
 fn is_admitted(resources: &Value, ranges: &[LimitRange]) -> bool {
     let size = |quantities: &Value| bytes(&quantities[STORAGE]);
-    let all = |field: &str| Vec::from_iter(items(ranges).filter_map(|item| size(&item[field])));
+    let in_ranges =
+        |field: &str| -> Vec<f64> { items(ranges).filter_map(|item| size(&item[field])).collect() };
+
     let [request, limit] = KINDS.map(|kind| size(&resources[kind]));
     let Some(request) = request.or(limit) else {
         return true;
     };
-    // It is undefined which of several defaults applies.
-    let limits = limit.map_or_else(|| all("default"), |limit| vec![limit]);
-    all("min").into_iter().all(|min| min <= request)
-        && limits.into_iter().all(|limit| {
-            let ratios = all("maxLimitRequestRatio");
-            request <= limit
-                && all("max").into_iter().all(|max| limit <= max)
-                && ratios.into_iter().all(|ratio| limit <= request * ratio)
-        })
+
+    // It is undefined which of several defaults applies, so each of them must be valid.
+    let limits = match limit {
+        Some(limit) => vec![limit],
+        None => in_ranges("default"),
+    };
+    let is_valid_limit = |limit: f64| {
+        request <= limit
+            && in_ranges("max").into_iter().all(|max| limit <= max)
+            && in_ranges("maxLimitRequestRatio")
+                .into_iter()
+                .all(|ratio| limit <= request * ratio)
+    };
+    let is_valid_request = in_ranges("min").into_iter().all(|min| min <= request);
+    is_valid_request && limits.into_iter().all(is_valid_limit)
 }
 
 #[cfg(test)]
