@@ -1,7 +1,12 @@
 //! Identifies the `prevent_destroy` arguments, `destroy = false` arguments and destroy events of a configuration. Pure.
 //!
-//! Adding one changes no object, so the last applied plan may lack it. Fetches and plans record the identifiers, and a destroy from
-//! that plan compares them with its own. They are a stored format, and short because the baseline must fit in an annotation.
+//! A destroy can use the configuration of the last applied plan. Adding one of these settings changes no object, so that
+//! plan may lack it. Plans therefore record an *identifier* for each setting in the baseline. Fetches record them in
+//! `status.source`, because a plan may never follow. A destroy compares the identifiers with its own, and stops instead of
+//! ignoring a setting.
+//!
+//! An identifier is a hash of the setting and its address. It is a stored format, and short because the baseline must fit
+//! in an annotation.
 
 pub(super) mod text;
 
@@ -42,6 +47,7 @@ pub(super) fn of_source(bundle: &Bundle, tree: &Tree, diags: &Diags) -> DestroyS
         };
         settings.extend(text::mentions(bundle, files, dialect));
     }
+
     if settings.len() > MAX_SETTINGS {
         return SETTINGS.map(|setting| format!("{setting}:{ANY_ADDRESS}")).into();
     }
@@ -56,6 +62,7 @@ pub(super) fn ignored(
 ) -> Option<String> {
     let known = identify(earlier, declared(earlier));
     let added = later - &known;
+
     for resource in resources {
         let modules = iter::successors(Some(resource.module.clone()), Module::parent)
             .filter(|module| !module.is_root());
@@ -70,16 +77,18 @@ pub(super) fn ignored(
     None
 }
 
+/// Whether `prevent_destroy` is set on one of `resources`, or is mentioned in a configuration that does not load.
 pub(super) fn may_prevent_destroy(
     settings: &DestroySettings,
     mut resources: impl Iterator<Item = ConfigResource>,
 ) -> bool {
-    settings
+    let is_mentioned = settings
         .iter()
-        .any(|id| text::setting(id) == Some(PREVENTS_DESTROY))
-        || resources.any(|resource| has(settings, &resource.to_string(), PREVENTS_DESTROY))
+        .any(|id| text::setting(id) == Some(PREVENTS_DESTROY));
+    is_mentioned || resources.any(|resource| has(settings, &resource.to_string(), PREVENTS_DESTROY))
 }
 
+/// Whether `setting` applies to `address`, which can be its current address or a former one.
 fn has(settings: &DestroySettings, address: &str, setting: &str) -> bool {
     let ids = [
         hash(address, setting),
@@ -97,6 +106,7 @@ fn declared(tree: &Tree) -> Vec<(String, &'static str)> {
             let module = Module(path.0.iter().chain(&*removed.module.0).cloned().collect());
             found.push((address(module, removed.resource.as_ref()), SKIPS_DESTROY));
         }
+
         for (resource, config) in &member.module.resources {
             let lifecycle = &config.lifecycle;
             let prevents =
@@ -115,15 +125,21 @@ fn declared(tree: &Tree) -> Vec<(String, &'static str)> {
     found
 }
 
-/// Until a `moved` block is applied, the state has the former address, so a setting is also identified by that address.
+/// The identifiers of settings. Until a `moved` block is applied, the state has the former address, so a setting is also
+/// identified by that address.
 fn identify(tree: &Tree, mut pending: Vec<(String, &'static str)>) -> DestroySettings {
-    let mut ids = BTreeSet::from_iter(pending.iter().map(|(address, setting)| hash(address, setting)));
-    let (moves, limit) = (moves(tree), ids.len() + MAX_FORMER_ADDRESSES);
+    let mut ids: DestroySettings = pending
+        .iter()
+        .map(|(address, setting)| hash(address, setting))
+        .collect();
+    let moves = moves(tree);
+    let limit = ids.len() + MAX_FORMER_ADDRESSES;
+
     while let Some((address, setting)) = pending.pop() {
-        for former in moves
+        let former_addresses = moves
             .iter()
-            .filter_map(|[from, to]| before_move(&address, from, to))
-        {
+            .filter_map(|[from, to]| before_move(&address, from, to));
+        for former in former_addresses {
             if ids.len() >= limit {
                 ids.insert(former_hash(ANY_ADDRESS, setting));
             } else if ids.insert(former_hash(&former, setting)) {
@@ -143,13 +159,9 @@ fn moves(tree: &Tree) -> BTreeSet<[String; 2]> {
             let module = Module(path.0.iter().chain(calls).cloned().collect());
             address(module, endpoint.resource.as_ref().map(|(resource, _)| resource))
         };
-        moves.extend(
-            member
-                .module
-                .moved
-                .iter()
-                .map(|moved| [resolve(&moved.from), resolve(&moved.to)]),
-        );
+        for moved in &member.module.moved {
+            moves.insert([resolve(&moved.from), resolve(&moved.to)]);
+        }
     }
     moves
 }
@@ -160,10 +172,15 @@ fn before_move(address: &str, from: &str, to: &str) -> Option<String> {
     if below(from, to).is_some() && below(address, from).is_some() {
         return None;
     }
-    let rest = below(address, to).or(below(to, address).map(|_| ""))?;
-    Some(format!("{from}{rest}"))
+
+    if let Some(rest) = below(address, to) {
+        return Some(format!("{from}{rest}"));
+    }
+    // `address` is a module that contains the destination.
+    below(to, address).map(|_| from.to_owned())
 }
 
+/// The rest of `address` after `outer`, if it is `outer` or is within it.
 fn below<'a>(address: &'a str, outer: &str) -> Option<&'a str> {
     address
         .strip_prefix(outer)

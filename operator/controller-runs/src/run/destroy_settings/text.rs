@@ -17,45 +17,43 @@ pub(super) const SETTINGS: [&str; 4] = [PREVENTS_DESTROY, SKIPS_DESTROY, "before
 /// The lines of a JSON file do not show that address, so its whole text takes that place.
 pub(in crate::run) fn mentions(bundle: &Bundle, mut files: Files, dialect: Dialect) -> BTreeSet<String> {
     let directory_of = |name: &str| clean(name.rsplit_once('/').map_or(".", |(directory, _)| directory));
-    let mut directories = BTreeSet::from_iter(files.iter().map(|(name, _)| directory_of(name)));
-    let (mut ids, mut counts) = (BTreeSet::new(), BTreeMap::<_, usize>::new());
+    let mut directories: BTreeSet<_> = files.iter().map(|(name, _)| directory_of(name)).collect();
+    let mut ids = BTreeSet::new();
+    // Distinguishes repeated mentions of a setting in one block.
+    let mut counts = BTreeMap::<_, usize>::new();
+
     while let Some((name, text)) = files.pop() {
-        let (directory, mut header) = (directory_of(&name), String::new());
+        let directory = directory_of(&name);
         let is_json = text.trim_start().starts_with('{');
-        if is_json {
-            header = hex::encode(Sha256::digest(text.as_bytes()));
-        }
+        let mut block = if is_json {
+            hex::encode(Sha256::digest(text.as_bytes()))
+        } else {
+            String::new()
+        };
+
         for line in text.lines().map(without_comment) {
-            let words =
-                line.split(|character: char| !character.is_alphanumeric() && !"_-".contains(character));
-            let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
-            match words[..] {
-                _ if is_json => {}
-                ["from", ref address @ ..] if header.is_empty() => header = address.join("."),
-                ["resource", kind, label, ..] => header = format!("{kind}.{label}"),
-                ["removed", ..] => header.clear(),
-                _ => {}
+            let words = words(line);
+            if !is_json {
+                track_block(&mut block, &words);
             }
+
             for setting in (0..words.len()).filter_map(|index| leading_setting(&words[index..])) {
                 let count = counts
-                    .entry((directory.clone(), header.clone(), setting))
+                    .entry((directory.clone(), block.clone(), setting))
                     .or_default();
                 *count += 1;
-                let hash = Sha256::digest(format!("{directory} {header} {count}"));
+                let hash = Sha256::digest(format!("{directory} {block} {count}"));
                 ids.insert(format!("{setting}:{}", hex::encode(&hash[..5])));
             }
-            let has_source = words.contains(&"source");
-            for path in line
-                .split('"')
-                .filter(|part| has_source && (part.starts_with("./") || part.starts_with("../")))
-            {
+
+            if !words.contains(&"source") {
+                continue;
+            }
+            for path in quoted_local_paths(line) {
                 let child = clean(&format!("{directory}/{path}"));
                 if directories.insert(child.clone()) {
-                    files.extend(bundle.module_files(
-                        &clean(&format!("{}/{child}", bundle.root)),
-                        &child,
-                        dialect,
-                    ));
+                    let in_source = clean(&format!("{}/{child}", bundle.root));
+                    files.extend(bundle.module_files(&in_source, &child, dialect));
                 }
             }
         }
@@ -68,6 +66,27 @@ pub(in crate::run) fn setting(id: &str) -> Option<&'static str> {
     SETTINGS.into_iter().find(|setting| id.starts_with(setting))
 }
 
+fn words(line: &str) -> Vec<&str> {
+    let is_separator = |character: char| !character.is_alphanumeric() && !"_-".contains(character);
+    line.split(is_separator).filter(|word| !word.is_empty()).collect()
+}
+
+/// Updates the address of the current block for a line with these words. A `removed` block takes it from its `from`.
+fn track_block(block: &mut String, words: &[&str]) {
+    match words {
+        ["from", address @ ..] if block.is_empty() => *block = address.join("."),
+        ["resource", kind, label, ..] => *block = format!("{kind}.{label}"),
+        ["removed", ..] => block.clear(),
+        _ => {}
+    }
+}
+
+fn quoted_local_paths(line: &str) -> impl Iterator<Item = &str> {
+    line.split('"')
+        .filter(|part| part.starts_with("./") || part.starts_with("../"))
+}
+
+/// The setting that the first of `words` enables, if any.
 fn leading_setting(words: &[&str]) -> Option<&'static str> {
     match words {
         ["destroy", "false", ..] => Some(SKIPS_DESTROY),
@@ -77,10 +96,13 @@ fn leading_setting(words: &[&str]) -> Option<&'static str> {
 }
 
 fn without_comment(line: &str) -> &str {
-    let (mut is_quoted, mut characters) = (false, line.char_indices());
+    let mut is_quoted = false;
+    let mut characters = line.char_indices();
     while let Some((index, character)) = characters.next() {
         match character {
-            '\\' => _ = characters.next(),
+            '\\' => {
+                characters.next();
+            }
             '"' => is_quoted = !is_quoted,
             _ if !is_quoted && (character == '#' || line[index..].starts_with("//")) => {
                 return &line[..index];

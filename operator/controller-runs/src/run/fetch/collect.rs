@@ -1,12 +1,12 @@
 //! Collects the files of a bundle from the source cache.
 //!
-//! Downloaded packages are mounted below the root module, so a bundle always holds them completely.
+//! A *bundle* is the set of files that a run receives. Downloaded packages are mounted below the root module, so a bundle
+//! always holds them completely.
 
 use std::{
     collections::{BTreeSet, HashSet},
     fs,
     io::{self, ErrorKind},
-    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -21,7 +21,7 @@ use ashlar_runner::SourceView;
 use super::{
     error::{FetchError, MAX_BUNDLE_BYTES, MAX_EXPANDED_BYTES},
     footprint::Reads,
-    listing::Depth,
+    listing::{Depth, is_executable},
 };
 
 /// The errors for a path that the source does not have.
@@ -42,17 +42,20 @@ pub(super) struct Mount {
     pub(super) reads: Reads,
 }
 
-/// The innermost package that contains `path`, and the path inside it. The caller must read no more of it than `depth`.
+/// The innermost package that contains `path`, and the path inside it.
+///
+/// This records a read of that path, so the caller must read no more of it than `depth`.
 pub(super) fn find_mount<'m, 'p>(
     mounts: &'m [Mount],
     path: &'p str,
     depth: Depth,
 ) -> Option<(&'m Mount, &'p str)> {
-    mounts
+    let (mount, inner) = mounts
         .iter()
         .filter_map(|mount| Some((mount, relative_to(path, &mount.path)?)))
-        .max_by_key(|(mount, _)| mount.path.len())
-        .inspect(|(mount, inner)| mount.reads.add(inner, depth))
+        .max_by_key(|(mount, _)| mount.path.len())?;
+    mount.reads.add(inner, depth);
+    Some((mount, inner))
 }
 
 /// Reads the automatically loaded variable files. Symbolic links are skipped, as they are in a bundle.
@@ -75,6 +78,7 @@ pub fn read_auto_tfvars(directory: &Path) -> io::Result<Files> {
         }
         files.push((order, text_file(&name, &fs::read(entry.path())?)));
     }
+
     files.sort();
     Ok(files.into_iter().map(|(_, file)| file).collect())
 }
@@ -95,6 +99,7 @@ pub(super) fn collect(
         mounts,
         ..Collector::default()
     };
+
     let starts: BTreeSet<&str> = view.paths().map(known_prefix).collect();
     for start in &starts {
         // A path below another one is read with it.
@@ -102,6 +107,7 @@ pub(super) fn collect(
         if ancestors.any(|ancestor| starts.contains(ancestor)) {
             continue;
         }
+
         let is_complete = view.contains(start);
         let is_wanted = |path: &str| is_complete || view.contains(path);
         let below = mounts
@@ -112,6 +118,7 @@ pub(super) fn collect(
             collector.add(path, &is_wanted)?;
         }
     }
+
     for path in matches {
         collector.add(path, &|_| true)?;
     }
@@ -159,38 +166,57 @@ impl Collector<'_> {
     ) -> Result<(), FetchError> {
         let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
         if metadata.is_dir() {
-            for entry in fs::read_dir(content).map_err(unreadable)? {
-                let entry = entry.map_err(unreadable)?;
-                let name = entry.file_name().into_string().map_err(|name| {
-                    unreadable(io::Error::other(format!(
-                        "the file name {name:?} is not valid UTF-8"
-                    )))
-                })?;
-                let inner = format!("{}{name}", prefix(path));
-                let metadata = entry.metadata().map_err(unreadable)?;
-                // Files that a source has at the mount point of a module must not become part of that module.
-                if !metadata.is_dir() || !self.mounts.iter().any(|mount| mount.path == inner) {
-                    self.add_entry(&entry.path(), &inner, &metadata, is_wanted)?;
-                }
+            return self.add_directory(content, path, is_wanted);
+        }
+        if !metadata.is_file() || self.bundle.files.contains_key(path) || !is_wanted(path) {
+            return Ok(());
+        }
+
+        self.expanded_bytes += metadata.len();
+        if metadata.len() > MAX_BUNDLE_BYTES || self.expanded_bytes > MAX_EXPANDED_BYTES {
+            return Err(FetchError::TooLarge(path.to_owned()));
+        }
+
+        let bytes = self.intern(path, fs::read(content).map_err(unreadable)?.into())?;
+        if is_executable(metadata) {
+            self.bundle.executables.insert(path.to_owned());
+        }
+        self.bundle.files.insert(path.to_owned(), bytes);
+        Ok(())
+    }
+
+    fn add_directory(
+        &mut self,
+        content: &Path,
+        path: &str,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<(), FetchError> {
+        let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
+        for entry in fs::read_dir(content).map_err(unreadable)? {
+            let entry = entry.map_err(unreadable)?;
+            let name = entry.file_name().into_string().map_err(|name| {
+                unreadable(io::Error::other(format!(
+                    "the file name {name:?} is not valid UTF-8"
+                )))
+            })?;
+            let inner = format!("{}{name}", prefix(path));
+            let metadata = entry.metadata().map_err(unreadable)?;
+
+            // Files that a source has at the mount point of a module must not become part of that module.
+            let is_mount_point = metadata.is_dir() && self.mounts.iter().any(|mount| mount.path == inner);
+            if !is_mount_point {
+                self.add_entry(&entry.path(), &inner, &metadata, is_wanted)?;
             }
-        } else if metadata.is_file() && !self.bundle.files.contains_key(path) && is_wanted(path) {
-            self.expanded_bytes += metadata.len();
-            if metadata.len() > MAX_BUNDLE_BYTES || self.expanded_bytes > MAX_EXPANDED_BYTES {
-                return Err(FetchError::TooLarge(path.to_owned()));
-            }
-            let bytes = self.intern(path, fs::read(content).map_err(unreadable)?.into())?;
-            if metadata.permissions().mode() & 0o100 != 0 {
-                self.bundle.executables.insert(path.to_owned());
-            }
-            self.bundle.files.insert(path.to_owned(), bytes);
         }
         Ok(())
     }
 
+    /// Returns the shared allocation for this content. Only new content counts toward the bundle's size limit.
     fn intern(&mut self, path: &str, bytes: Arc<[u8]>) -> Result<Arc<[u8]>, FetchError> {
         if let Some(known) = self.contents.get(&bytes) {
             return Ok(known.clone());
         }
+
         self.distinct_bytes += bytes.len() as u64;
         if self.distinct_bytes > MAX_BUNDLE_BYTES {
             return Err(FetchError::TooLarge(path.to_owned()));

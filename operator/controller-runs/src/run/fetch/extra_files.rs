@@ -22,6 +22,7 @@ pub(super) fn locate(request: &FetchRequest, top: &Path) -> Result<Bundle, Input
                 "spec.source.extraFiles has {name:?}, {problem}. Use another path."
             ))
         };
+
         let path = format!("{}{name}", prefix(&request.path));
         if source_path(&request.path, name).as_ref() != Some(&path) {
             return Err(invalid("which is not a path below the root module"));

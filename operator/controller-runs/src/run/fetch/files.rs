@@ -17,6 +17,7 @@ use super::{
     listing::Depth,
 };
 
+/// The files that functions can read before a working directory exists.
 pub(crate) struct EarlyFiles {
     /// The directory of the root module, where relative paths start.
     root: String,
@@ -24,6 +25,7 @@ pub(crate) struct EarlyFiles {
     mounts: Vec<Mount>,
 }
 
+/// Where a path is stored, and its name there.
 enum Location<'a> {
     Memory(&'a Bundle, String),
     Cache(Box<RunFiles>, String),
@@ -58,6 +60,7 @@ impl EarlyFiles {
                 "{path:?} is outside the Workspace's source. Use a relative path inside the source"
             )));
         }
+
         match (find_mount(&self.mounts, &full, depth), &self.in_memory) {
             (_, Some(bundle)) if bundle.files.contains_key(&full) => Ok(Location::Memory(bundle, full)),
             (Some((mount, inner)), _) => {
@@ -79,6 +82,7 @@ fn list(bundle: &Bundle, directory: &str) -> Result<Vec<(String, FileKind)>, Fil
             None => (path.to_owned(), FileKind::Regular),
         })
         .collect();
+
     if entries.is_empty() && directory != "." {
         return Err(FileError::Absent);
     }
@@ -108,9 +112,10 @@ impl FunctionContext for EarlyFiles {
                 let extra = self.list_in_memory(path);
                 match files.list_dir(&inner) {
                     Err(FileError::Absent) if !extra.is_empty() => Ok(extra),
-                    cached => Ok(Vec::from_iter(BTreeMap::from_iter(
-                        cached?.into_iter().chain(extra),
-                    ))),
+                    cached => {
+                        let entries: BTreeMap<_, _> = cached?.into_iter().chain(extra).collect();
+                        Ok(entries.into_iter().collect())
+                    }
                 }
             }
             Location::Memory(bundle, path) => list(bundle, &path),

@@ -1,4 +1,6 @@
-//! Records which paths of a source a load reads. Another revision that is equal at those paths loads with the same result.
+//! Records the *footprint* of a load: the paths of a source that it reads or looks for.
+//!
+//! Another revision that is equal at those paths loads with the same result, so a load is repeated only if they change.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -13,31 +15,47 @@ const MAX_BYTES: usize = 16 << 10;
 
 /// The paths that a load has read or looked for so far.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Reads(Arc<Mutex<(BTreeMap<String, Depth>, usize)>>);
+pub(super) struct Reads(Arc<Mutex<ReadPaths>>);
+
+#[derive(Debug, Default)]
+struct ReadPaths {
+    paths: BTreeMap<String, Depth>,
+    /// The approximate memory that `paths` uses.
+    bytes: usize,
+}
+
+impl ReadPaths {
+    /// Whether an earlier read includes reading `path` to this depth.
+    fn covers(&self, path: &str, depth: Depth) -> bool {
+        let is_read_whole = |directory: &str| self.paths.get(directory) == Some(&Depth::Tree);
+        self.paths.get(path).is_some_and(|read| *read >= depth)
+            || parents(path).chain(["."]).any(is_read_whole)
+    }
+}
 
 impl Reads {
     pub(super) fn add(&self, path: &str, depth: Depth) {
-        let (paths, bytes) = &mut *self.0.lock();
+        let mut reads = self.0.lock();
         let path = clean(path);
-        let mut above = parents(&path).chain(["."]);
-        if paths.get(&path) >= Some(&depth) || above.any(|parent| paths.get(parent) == Some(&Depth::Tree)) {
+        if reads.covers(&path, depth) {
             return;
         }
-        drop(above);
-        *bytes += path.len() + size_of::<(String, Depth)>();
-        match *bytes > MAX_BYTES || path.starts_with('/') || escapes(&path) {
-            true => paths.insert(".".to_owned(), Depth::Tree),
-            false => paths.insert(path, depth),
-        };
+
+        reads.bytes += path.len() + size_of::<(String, Depth)>();
+        if reads.bytes > MAX_BYTES || path.starts_with('/') || escapes(&path) {
+            reads.paths.insert(".".to_owned(), Depth::Tree);
+        } else {
+            reads.paths.insert(path, depth);
+        }
     }
 
     pub(super) fn is_whole_source(&self) -> bool {
-        self.0.lock().0.get(".") == Some(&Depth::Tree)
+        self.0.lock().paths.get(".") == Some(&Depth::Tree)
     }
 
     /// `listing` describes the source that was read.
     pub(super) fn footprint(&self, listing: &Listing) -> Footprint {
-        let reads = Vec::from_iter(self.0.lock().0.clone());
+        let reads: Vec<_> = self.0.lock().paths.clone().into_iter().collect();
         Footprint {
             fingerprint: listing.fingerprint(&reads),
             reads,

@@ -1,4 +1,4 @@
-//! Remembers the last load of each Workspace, so that a commit that leaves its files alone needs no other.
+//! Remembers the last load of each Workspace, so that a commit that does not change its files is not loaded again.
 
 use std::{os::unix::fs::MetadataExt, sync::Arc};
 
@@ -37,14 +37,21 @@ pub(super) enum Purpose {
     Preview,
 }
 
+/// An earlier load. Its summary holds for any source that matches its footprint, if the inputs are the same.
 struct Load {
     inputs: Key,
     footprint: Footprint,
     summary: Summary,
 }
 
-/// The digest and the change time of a cache entry. The digest does not cover empty directories, which can differ after an eviction.
-type TreeId = (String, i64, i64);
+/// Identifies a cache entry. The digest does not cover empty directories, which can differ after an eviction, so the
+/// change time is included.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct TreeId {
+    digest: String,
+    changed_seconds: i64,
+    changed_nanoseconds: i64,
+}
 
 #[derive(Default)]
 pub(super) struct KnownLoads {
@@ -65,6 +72,7 @@ impl KnownLoads {
         if request.reloads || (request.has_untrusted_pins && !request.pins.is_empty()) {
             return None;
         }
+
         let inputs = inputs(workspace, request, &request.pins);
         for purpose in [Purpose::Fetch, Purpose::Preview] {
             let load = self.loads.get(&(workspace.uid.clone(), purpose));
@@ -77,6 +85,7 @@ impl KnownLoads {
         None
     }
 
+    /// Remembers a load of `content`, unless it read the whole source, which no other revision matches.
     pub(super) async fn record(
         &self,
         (workspace, purpose): (&WorkspaceRef, Purpose),
@@ -121,10 +130,16 @@ impl KnownLoads {
 
 fn tree_id(content: &Content) -> Option<TreeId> {
     let metadata = content.folder.metadata().ok()?;
-    Some((content.digest.clone(), metadata.ctime(), metadata.ctime_nsec()))
+    Some(TreeId {
+        digest: content.digest.clone(),
+        changed_seconds: metadata.ctime(),
+        changed_nanoseconds: metadata.ctime_nsec(),
+    })
 }
 
-/// Everything that a successful load depends on, apart from the source. The selector covers the path, the dialect, and the listed and extra files.
+/// Everything that a successful load depends on, apart from the source.
+///
+/// The selector covers the path, the dialect, and the listed and extra files.
 fn inputs(workspace: &WorkspaceRef, request: &FetchRequest, pins: &[ModulePin]) -> Key {
     let hash = |bytes: &[u8]| blake3::hash(bytes).to_string();
     let variables = request.variables.as_ref().ok();

@@ -12,12 +12,20 @@ use super::flights::{Key, key_of};
 /// How much of a directory is read. A file always counts with its content and mode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Depth {
+    /// Only whether it exists.
     Entry,
     /// The names and types of its entries.
     Names,
+    /// Everything below it.
     Tree,
 }
 
+/// Whether the owner of a file may execute it, which is the only permission that Git records.
+pub(super) fn is_executable(metadata: &fs::Metadata) -> bool {
+    metadata.permissions().mode() & 0o100 != 0
+}
+
+/// The hashes of an entry, for each [`Depth`] at which it can be read.
 enum Node {
     File(Hash),
     Directory { names: Hash, tree: Hash },
@@ -43,17 +51,21 @@ impl Listing {
     fn add_directory(&mut self, location: &Path, path: &str) -> io::Result<Hash> {
         let mut entries = fs::read_dir(location)?.collect::<io::Result<Vec<_>>>()?;
         entries.sort_by_cached_key(fs::DirEntry::file_name);
-        let (mut names, mut tree) = (Hasher::new(), Hasher::new());
+
+        let mut names = Hasher::new();
+        let mut tree = Hasher::new();
         for entry in entries {
             let inner = format!("{}{}", prefix(path), entry.file_name().to_string_lossy());
             let is_directory = entry.file_type()?.is_dir();
             names.update(inner.as_bytes()).update(&[0, is_directory.into()]);
-            let content = match is_directory {
-                true => self.add_directory(&entry.path(), &inner)?,
-                false => self.add_file(&entry.path(), &inner)?,
+            let content = if is_directory {
+                self.add_directory(&entry.path(), &inner)?
+            } else {
+                self.add_file(&entry.path(), &inner)?
             };
             tree.update(content.as_bytes());
         }
+
         let names = names.finalize();
         let tree = tree.update(names.as_bytes()).finalize();
         self.nodes
@@ -62,10 +74,12 @@ impl Listing {
     }
 
     fn add_file(&mut self, location: &Path, path: &str) -> io::Result<Hash> {
-        let (mut file, mut content) = (fs::File::open(location)?, Hasher::new());
-        content.update(&[u8::from(file.metadata()?.permissions().mode() & 0o100 != 0)]);
+        let mut file = fs::File::open(location)?;
+        let mut content = Hasher::new();
+        content.update(&[u8::from(is_executable(&file.metadata()?))]);
         io::copy(&mut file, &mut content)?;
         let content = content.finalize();
+
         self.nodes
             .insert(hash(path.as_bytes()).into(), Node::File(content));
         Ok(content)
@@ -76,6 +90,7 @@ impl Listing {
         let node = |path: &str| self.nodes.get(hash(path.as_bytes()).as_bytes());
         let mut all = Hasher::new();
         all.update(&self.omissions);
+        // Each case starts with a different letter, so that no two cases can have the same hash.
         for (path, depth) in reads {
             match (node(path), depth) {
                 (Some(Node::File(content)), _) => all.update(b"f").update(content.as_bytes()),

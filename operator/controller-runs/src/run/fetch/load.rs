@@ -44,10 +44,12 @@ use crate::run::{
 /// Which files of a downloaded source a bundle holds.
 #[derive(Clone, Copy)]
 pub(super) enum Scope {
+    /// The files that the configuration can use.
     Readable,
     WholeSource,
 }
 
+/// The result of loading a source.
 pub(super) struct Loaded {
     pub(super) bundle: Bundle,
     /// The files in the module directories, if the bundle is more than that.
@@ -68,18 +70,19 @@ impl Loaded {
             config_digest: self.config_digest(hash),
             depends_on_variables: self.depends_on_variables,
             pins: self.pins.clone(),
-            destroy_settings: Vec::from_iter(self.destroy_settings.iter().cloned()),
+            destroy_settings: self.destroy_settings.iter().cloned().collect(),
         }
     }
 
     /// The value of `status.source.configDigest`.
     ///
-    /// Its first part covers the module directories and the listed files. If the configuration uses other paths, a second part after a dot
-    /// covers those paths and their files.
+    /// Its first part covers the module directories and the listed files. If the configuration uses other paths, a second
+    /// part after a dot covers those paths and their files.
     pub(super) fn config_digest(&self, hash: impl Fn(&[u8]) -> String) -> String {
         let Some(module_files) = &self.module_files else {
             return hash(&canonical(self.bundle.parts()));
         };
+
         let paths = self
             .selected_paths
             .iter()
@@ -106,20 +109,24 @@ pub(super) async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>
         hash(&canonical(bundle.parts())) == expected
             || hash(&canonical(bundle.parts_without_modes())) == expected
     };
+
     let loaded = load(Scope::Readable).await?;
     if is_expected(loaded.module_files.as_ref().unwrap_or(&loaded.bundle)) {
         return Ok(Some(loaded.bundle));
     }
+
     // Earlier releases selected the whole source for any `..`. Their digests remain valid until the next revision.
     match load(Scope::WholeSource).await {
         // They also selected it after an error, and then left the modules with errors out of the first part.
         Ok(loaded) if hash(&canonical(loaded.bundle.parts())) == of_all_files => Ok(Some(loaded.bundle)),
-        Ok(loaded) => Ok(Some(loaded.bundle).filter(is_expected)),
+        Ok(loaded) if is_expected(&loaded.bundle) => Ok(Some(loaded.bundle)),
+        Ok(_) => Ok(None),
         Err(FetchError::TooLarge(_)) => Ok(None),
         Err(error) => Err(error),
     }
 }
 
+/// Loads the module tree, downloading remote modules as it finds them, and collects the files of `scope`. Blocks.
 pub(super) fn load_blocking(
     package: &RootPackage,
     request: &FetchRequest,
@@ -136,6 +143,7 @@ pub(super) fn load_blocking(
         Ok(values) => parse(values).map_err(|diags| format_errors(&diags)),
         Err(error) => Err(error.to_string()),
     };
+
     let mut loader = ModuleLoader::new(package, in_memory.clone(), request, fetcher, deadline)?;
     let mut sources = Sources::new();
     let no_values = ParsedValues::new();
@@ -144,7 +152,9 @@ pub(super) fn load_blocking(
     // do not depend on `spec.requiredVersion`.
     let options = LoadOptions::new(dialect, VersionCheck::Warn);
     let outcome = load_with(files.clone(), options, values, &mut loader, &mut sources);
-    let (tree, diags) = (outcome.tree, outcome.diags);
+    let tree = outcome.tree;
+    let diags = outcome.diags;
+
     let depends_on_variables = depends_on_variables(&tree);
     if depends_on_variables && let Err(error) = variables {
         return Err(FetchError::Variables(error));
@@ -152,14 +162,17 @@ pub(super) fn load_blocking(
     if let Some(error) = loader.error {
         return Err(error);
     }
-    let (root, mounts) = (&*request.path, &*loader.mounts);
+
+    let root = &*request.path;
+    let mounts = &*loader.mounts;
     let directories = module_paths(loader.directories.values(), root);
-    for (mount, inner) in directories
-        .iter()
-        .filter_map(|directory| find_mount(mounts, directory, Depth::Tree))
-    {
-        check_unpacked(&mount.content.join(inner))?;
+    for directory in &directories {
+        if let Some((mount, inner)) = find_mount(mounts, directory, Depth::Tree) {
+            check_unpacked(&mount.content.join(inner))?;
+        }
     }
+
+    // Select and read the files. The analysis of paths runs only if a case below needs it.
     let modules = required_selection(&directories, request);
     let uses = LazyCell::new(|| {
         let values = variables.clone().or_else(|_| parse(&RawValues::new()));
@@ -186,6 +199,7 @@ pub(super) fn load_blocking(
             gather_first(preferred, || with(Guesses::None), mounts)?
         }
     };
+
     match package {
         RootPackage::Inline(_) => {
             bundle.files = in_memory.files.clone().into_iter().chain(bundle.files).collect()
@@ -194,14 +208,20 @@ pub(super) fn load_blocking(
     }
     bundle.root.clone_from(&request.path);
     bundle.variable_files.clone_from(&request.listed.variables);
+
+    // Omit the variable and backend files of other environments.
     let selected_paths = bundle.directories.clone();
     let is_excluded = |path: &str| request.listed.excludes(root, path);
-    if !diags.has_errors() && bundle.files.keys().any(|path| is_excluded(path)) {
+    let has_excluded = |bundle: &Bundle| bundle.files.keys().any(|path| is_excluded(path));
+    if !diags.has_errors() && has_excluded(&bundle) {
         let unused = unlisted::unused(&bundle, &request.listed, &uses);
         unlisted::omit(&mut bundle, selection.view.clone(), &unused);
     }
-    let module_files = (selection != modules || bundle.files.keys().any(|path| is_excluded(path)))
-        .then(|| bundle.filter(|path| modules.view.contains(path) && !is_excluded(path)));
+    let exceeds_modules = selection != modules || has_excluded(&bundle);
+    let module_files =
+        exceeds_modules.then(|| bundle.filter(|path| modules.view.contains(path) && !is_excluded(path)));
+
+    // The plan will report a missing variable, and can suggest the variable files that the source has.
     if let (RootPackage::Cached(content), Ok(values)) = (package, &variables)
         && lacks_variable(&tree, values)
     {
@@ -210,6 +230,7 @@ pub(super) fn load_blocking(
             .other_files
             .extend(variable_files::find(&content.folder, root));
     }
+
     bundle.modules = Some(ModuleLocations {
         folders: loader.directories,
         packages: loader.remote.plan_pins(),
@@ -231,10 +252,11 @@ fn required_selection(directories: &BTreeSet<String>, request: &FetchRequest) ->
     if request.path == "." {
         return Selection::whole_source();
     }
-    let listed = Vec::from_iter(request.listed.paths(&request.path));
+    let listed: Vec<_> = request.listed.paths(&request.path).collect();
     Selection::of_directories(directories.iter().chain(&listed).map(String::as_str))
 }
 
+/// Whether a required variable of the root module has no value.
 fn lacks_variable(tree: &Tree, values: &ParsedValues) -> bool {
     let mut declared = tree.root().variables.iter();
     declared.any(|(name, variable)| variable.default.is_none() && !values.contains_key(name))
@@ -247,15 +269,15 @@ fn gather_first(
     mounts: &[Mount],
 ) -> Result<(Selection, Bundle), FetchError> {
     let mut is_reduced = false;
-    let (selection, bundle) = preferred
-        .into_iter()
-        .map(|selection| gather(selection, mounts))
-        .find(|result| {
-            let is_too_large = matches!(result, Err(FetchError::TooLarge(_)));
-            is_reduced |= is_too_large;
-            !is_too_large
-        })
-        .unwrap_or_else(|| gather(required(), mounts))?;
+    for selection in preferred {
+        match gather(selection, mounts) {
+            Ok((selection, bundle)) => return Ok((selection, Bundle { is_reduced, ..bundle })),
+            Err(FetchError::TooLarge(_)) => is_reduced = true,
+            Err(error) => return Err(error),
+        }
+    }
+
+    let (selection, bundle) = gather(required(), mounts)?;
     Ok((selection, Bundle { is_reduced, ..bundle }))
 }
 

@@ -108,6 +108,7 @@ impl<'a> ModuleLoader<'a> {
                 .at(call.span)
                 .into());
         }
+
         let in_memory = self
             .in_memory
             .module_files(&directory, &module_path, self.dialect);
@@ -120,9 +121,10 @@ impl<'a> ModuleLoader<'a> {
                     cached => cached.map(|files| overlay(files, in_memory)),
                 }
             }
-            RootPackage::Inline(_) => Some(in_memory)
-                .filter(|files| !files.is_empty())
-                .ok_or_else(|| io::Error::other("it has no configuration files")),
+            RootPackage::Inline(_) if in_memory.is_empty() => {
+                Err(io::Error::other("it has no configuration files"))
+            }
+            RootPackage::Inline(_) => Ok(in_memory),
         };
         let files = files.map_err(|error| {
             let detail = format!(
@@ -137,6 +139,7 @@ impl<'a> ModuleLoader<'a> {
         })
     }
 
+    /// Downloads a remote module, mounts its package and records its pin.
     fn find_remote(&mut self, call: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         let (content, pin) = self.download(call).map_err(|error| self.fail(error))?;
         self.mounts.push(Mount {
@@ -145,6 +148,7 @@ impl<'a> ModuleLoader<'a> {
             is_complete: self.fetcher.known().is_complete(&content),
             reads: Reads::default(),
         });
+
         let for_status = to_status(pin.clone());
         if !self.pins.contains(&for_status) {
             self.pins.push(for_status);
@@ -152,6 +156,7 @@ impl<'a> ModuleLoader<'a> {
         if self.pins.len() > MAX_PACKAGES {
             self.error = Some(FetchError::TooManyPackages);
         }
+
         // The plan has no directory for this module, so it could not report the cause.
         self.remote
             .add(call, content, pin, self.dialect)
@@ -166,18 +171,24 @@ impl<'a> ModuleLoader<'a> {
 
     /// Blocks until the package is in the cache.
     fn download(&self, call: &ModuleRequest<'_>) -> Result<(Content, Pin), FetchError> {
-        let (request, package) = (self.request, ashlar_sources::package_name(call.source));
+        let request = self.request;
+        let package = ashlar_sources::package_name(call.source);
         if request.allows_only_pins && request.pins.iter().all(|pin| pin.source != package) {
             return Err(FetchError::NotPinned(call.path.to_string()));
         }
+
         let download = self
             .remote
             .download(call, &self.fetcher, &self.keyring, &|_, _| {});
-        let pins = [&self.pins, &request.pins]
-            .map(|pins| Vec::from_iter(pins.iter().filter(|pin| pin.source == package)));
+        let pins = [&self.pins, &request.pins].map(|pins| {
+            pins.iter()
+                .filter(|pin| pin.source == package)
+                .collect::<Vec<_>>()
+        });
         let download = self
             .fetcher
             .share_module(request, (call, json!(pins)), Box::pin(download));
+
         Handle::current()
             .block_on(async { timeout_at(self.deadline, download).await })
             .map_err(|_| FetchError::Timeout(call.path.to_string()))?
@@ -195,7 +206,7 @@ impl<'a> ModuleLoader<'a> {
         diag.into()
     }
 
-    /// Converts a path that is relative to the root module.
+    /// Converts a path that is relative to the root module into one that is relative to the source.
     fn bundle_path(&self, module_path: &str) -> String {
         clean(&format!("{}/{module_path}", self.request.path))
     }
@@ -215,8 +226,12 @@ impl<'a> ModuleLoader<'a> {
 
 impl ModuleResolver for ModuleLoader<'_> {
     fn files(&self) -> Option<Arc<dyn FunctionContext>> {
-        let (root, in_memory) = (&self.request.path, Some(self.in_memory.clone()));
-        Some(Arc::new(EarlyFiles::new(root, in_memory, self.mounts.clone())))
+        let in_memory = Some(self.in_memory.clone());
+        Some(Arc::new(EarlyFiles::new(
+            &self.request.path,
+            in_memory,
+            self.mounts.clone(),
+        )))
     }
 
     fn find(&mut self, call: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
@@ -246,7 +261,7 @@ fn to_status(pin: Pin) -> ModulePin {
         version: pin.version,
         revision: pin.revision,
         digest: pin.digest,
-        package_folder: Some(pin.package_folder).filter(|directory| !directory.is_empty()),
+        package_folder: (!pin.package_folder.is_empty()).then_some(pin.package_folder),
     }
 }
 

@@ -24,12 +24,14 @@ use crate::run::variables::ParsedValues;
 pub(super) struct Inputs<'a> {
     /// The values of the root module's variables.
     pub(super) values: &'a ParsedValues,
-    /// If not, each variable can also have any other value.
+    /// Whether `values` is complete. If not, each variable can also have any other value.
     pub(super) are_complete: bool,
     /// The value of `terraform.workspace`.
     pub(super) workspace: &'a str,
 }
 
+/// Finds the paths that a module tree can use.
+///
 /// `root` is the directory of the root module, in which the relative paths of `files` start.
 pub(super) fn find(
     tree: &Tree,
@@ -45,6 +47,7 @@ pub(super) fn find(
         used_locals: RefCell::default(),
     };
     let mut analysis = Analysis::new(&names, files, root);
+
     for member in &tree.members {
         named_values(&mut analysis, &names, member);
         provider_blocks(&mut analysis, member);
@@ -52,6 +55,7 @@ pub(super) fn find(
     for (address, expr) in provider_expressions {
         analysis.expr(expr, &Scope::new(address, tree.root().dialect));
     }
+
     // A local value that nothing refers to declares paths that this analysis cannot find.
     for member @ (address, loaded) in &tree.members {
         for name in loaded.module.locals.keys() {
@@ -64,6 +68,7 @@ pub(super) fn find(
     analysis.finish()
 }
 
+/// A module of the tree, with its address.
 type Member<'a> = (&'a Module, &'a LoadedModule);
 
 fn scope_of((address, loaded): Member<'_>) -> Scope<'_> {
@@ -72,7 +77,10 @@ fn scope_of((address, loaded): Member<'_>) -> Scope<'_> {
 
 /// Visits the expressions whose values no provider receives directly.
 fn named_values<'a>(analysis: &mut Analysis<'_>, names: &Names<'a>, member: Member<'a>) {
-    let (module, scope) = (&member.1.module, &scope_of(member));
+    let (_, loaded) = member;
+    let module = &loaded.module;
+    let scope = &scope_of(member);
+
     for name in module.locals.keys() {
         names.get(analysis, member, Named::Local, name);
     }
@@ -84,9 +92,11 @@ fn named_values<'a>(analysis: &mut Analysis<'_>, names: &Names<'a>, member: Memb
         names.get(analysis, member, Named::Variable, name);
         analysis.all(rules(&variable.validations), scope);
     }
+
     let asserts = module.checks.values().flat_map(|check| rules(&check.asserts));
     let backend = module.backend_arguments.iter().map(|argument| &argument.expr);
     analysis.all(asserts.chain(backend), scope);
+
     for call in module.calls.values() {
         let scope = analysis.instance_scope(call.for_each.as_ref(), scope);
         let enabled = call.enabled.iter().map(|argument| &argument.expr);
@@ -95,8 +105,12 @@ fn named_values<'a>(analysis: &mut Analysis<'_>, names: &Names<'a>, member: Memb
     }
 }
 
+/// Visits the blocks whose arguments a provider or provisioner receives.
 fn provider_blocks(analysis: &mut Analysis<'_>, member: Member<'_>) {
-    let (module, scope) = (&member.1.module, &scope_of(member));
+    let (_, loaded) = member;
+    let module = &loaded.module;
+    let scope = &scope_of(member);
+
     for resource in module.resources.values() {
         let scope = analysis.instance_scope(resource.for_each.as_ref(), scope);
         let triggers = resource.lifecycle.action_triggers.iter();
@@ -110,6 +124,7 @@ fn provider_blocks(analysis: &mut Analysis<'_>, member: Member<'_>) {
             &scope,
         );
     }
+
     for removed in &module.removed {
         provisioners(
             analysis,
@@ -118,6 +133,7 @@ fn provider_blocks(analysis: &mut Analysis<'_>, member: Member<'_>) {
             scope,
         );
     }
+
     for provider in module.providers.values() {
         let scope = analysis.instance_scope(provider.for_each.as_ref(), scope);
         visit_body(analysis, &provider.body, &scope, false);
@@ -125,11 +141,13 @@ fn provider_blocks(analysis: &mut Analysis<'_>, member: Member<'_>) {
     for meta in module.provider_metas.values() {
         visit_body(analysis, &meta.body, scope, false);
     }
+
     for action in module.actions.values() {
         let scope = analysis.instance_scope(action.for_each.as_ref(), scope);
         analysis.all(&action.count, &scope);
         visit_body(analysis, &action.body, &scope, false);
     }
+
     for import in &module.imports {
         let scope = analysis.instance_scope(import.for_each.as_ref(), scope);
         analysis.expr(&import.to, &scope);
@@ -213,15 +231,18 @@ impl<'a> Names<'a> {
         steps: &[Step],
     ) -> Values {
         let child = self.tree.members.get_key_value(&address.child(name));
-        let (Some(child), Some(call)) = (child, loaded.module.calls.get(name)) else {
+        let (Some(child @ (_, child_module)), Some(call)) = (child, loaded.module.calls.get(name)) else {
             return Values::unknown();
         };
+
         let is_repeated = call.count.is_some() || call.for_each.is_some();
+        // With `count` or `for_each`, the first step is the instance key.
         let selected = match steps.get(usize::from(is_repeated)) {
             Some(Step::Attr { name, .. }) => Some(name),
             _ => None,
         };
-        let names = child.1.module.outputs.keys();
+
+        let names = child_module.module.outputs.keys();
         let names = names.filter(|name| selected.is_none_or(|selected| selected == *name));
         let outputs =
             Values::object(names.map(|name| (&**name, self.get(analysis, child, Named::Output, name))));
@@ -232,6 +253,7 @@ impl<'a> Names<'a> {
         }
     }
 
+    /// The possible values of a variable, local value or output, which are computed on the first call.
     fn get(
         &self,
         analysis: &mut Analysis<'_>,
@@ -243,9 +265,12 @@ impl<'a> Names<'a> {
         if let Some(values) = self.values.borrow().get(&key) {
             return values.clone();
         }
-        // A cycle finds this value.
+
+        // A reference cycle ends at this placeholder.
         self.values.borrow_mut().insert(key.clone(), Values::unknown());
-        let (scope, module) = (scope_of(member), &loaded.module);
+
+        let scope = scope_of(member);
+        let module = &loaded.module;
         let mut visit = |expr| analysis.expr(expr, &scope);
         let values = match kind {
             Named::Local => module.locals.get(name).map(|local| visit(&local.expr)),
@@ -257,6 +282,7 @@ impl<'a> Names<'a> {
         values
     }
 
+    /// The possible values of a variable: the supplied one, its default, and the defaults of its optional attributes.
     fn variable(
         &self,
         analysis: &mut Analysis<'_>,
@@ -270,8 +296,8 @@ impl<'a> Names<'a> {
                 InputValue::Text(text) => Values::text(text),
             }),
             Some((call, parent)) => {
-                let parent = self.tree.members.get_key_value(&Module(parent.into()))?;
-                let call = parent.1.module.calls.get(call)?;
+                let parent @ (_, parent_module) = self.tree.members.get_key_value(&Module(parent.into()))?;
+                let call = parent_module.module.calls.get(call)?;
                 let exprs = arguments(&call.body)
                     .into_iter()
                     .filter(|(argument, _)| *argument == name);
@@ -281,6 +307,7 @@ impl<'a> Names<'a> {
                 })
             }
         };
+
         let may_use_default = supplied.is_none() || !variable.nullable;
         let default = variable.default.as_ref().filter(|_| may_use_default);
         let default = default.map(|value| Values::of_value(value, false));

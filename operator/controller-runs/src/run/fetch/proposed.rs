@@ -39,19 +39,26 @@ pub async fn load(
     timeout: Duration,
 ) -> Result<LoadedFiles, FetchError> {
     let work = {
-        let (fetcher, request, keys) = (fetcher.clone(), request.clone(), keys.clone());
+        let fetcher = fetcher.clone();
+        let request = request.clone();
+        let keys = keys.clone();
         let package = RootPackage::Cached(content.clone());
         let name = workspace.terraform_workspace.clone();
         let deadline = Instant::now() + timeout;
         move || {
             let load = || load_blocking(&package, &request, &name, Scope::Readable, fetcher, deadline);
-            with_evaluation_limits(load)
-                .map(|loaded| (loaded.summary(|bytes| keys.keyed_hash(bytes)), loaded))
+            let loaded = with_evaluation_limits(load)?;
+            let summary = loaded.summary(|bytes| keys.keyed_hash(bytes));
+            Ok::<_, FetchError>((summary, loaded))
         }
     };
     let (summary, loaded) = tokio::task::spawn_blocking(work).await??;
-    let (owner, source) = ((workspace, Purpose::Preview), (content, &loaded.reads));
-    fetcher.known().record(owner, request, source, &summary).await;
+
+    let owner = (workspace, Purpose::Preview);
+    fetcher
+        .known()
+        .record(owner, request, (content, &loaded.reads), &summary)
+        .await;
     Ok(LoadedFiles {
         config_digest: summary.config_digest,
         has_errors: loaded.has_errors,

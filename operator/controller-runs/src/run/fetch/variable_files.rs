@@ -21,7 +21,8 @@ const MAX_SUGGESTIONS: usize = 8;
 
 /// Reads the files `names` for the root module `root` of the source in `top`.
 pub fn read(top: &Path, root: &str, names: &[String]) -> Result<Files, FetchError> {
-    let (mut files, mut bytes) = (Files::new(), 0);
+    let mut files = Files::new();
+    let mut total_bytes = 0;
     for name in names {
         let path = variable_file_path(root, name)?;
         let unreadable = |error| FetchError::Unreadable(path.clone(), error);
@@ -30,8 +31,9 @@ pub fn read(top: &Path, root: &str, names: &[String]) -> Result<Files, FetchErro
         let location = location
             .filter(|location| location.starts_with(&top) && location.is_file())
             .ok_or_else(|| missing_variable_file(name, &path))?;
-        bytes += location.metadata().map_err(unreadable)?.len();
-        if bytes > MAX_BUNDLE_BYTES {
+
+        total_bytes += location.metadata().map_err(unreadable)?.len();
+        if total_bytes > MAX_BUNDLE_BYTES {
             return Err(FetchError::TooLarge(path));
         }
         files.push(text_file(name, &fs::read(location).map_err(unreadable)?));
@@ -41,7 +43,8 @@ pub fn read(top: &Path, root: &str, names: &[String]) -> Result<Files, FetchErro
 
 /// Searches the source in `top` for variable files. The result is only advice, so unreadable directories are skipped.
 pub fn find(top: &Path, root: &str) -> BTreeSet<String> {
-    let (mut found, mut visited) = (BTreeSet::new(), BTreeSet::new());
+    let mut found = BTreeSet::new();
+    let mut visited = BTreeSet::new();
     let mut pending = VecDeque::from([root.to_owned(), ".".to_owned()]);
     while let Some(directory) = pending.pop_front() {
         if visited.len() >= MAX_SEARCHED_DIRECTORIES || !visited.insert(directory.clone()) {
@@ -67,15 +70,19 @@ pub fn suggest(diags: &mut Diags, root: &str, listed: &[String], paths: impl FnO
     else {
         return;
     };
-    let listed = BTreeSet::from_iter(listed.iter().filter_map(|name| source_path(root, name)));
+
+    let listed: BTreeSet<_> = listed.iter().filter_map(|name| source_path(root, name)).collect();
     let paths = paths();
     let unused = paths
         .difference(&listed)
         .filter(|path| is_optional_variable_file(path));
-    let mut unused = Vec::from_iter(unused.map(|path| format!("{:?}", from_root(root, path))));
+    let mut unused: Vec<_> = unused
+        .map(|path| format!("{:?}", from_root(root, path)))
+        .collect();
     if unused.is_empty() {
         return;
     }
+
     unused.sort_by_key(|name| name.matches("../").count());
     if unused.len() > MAX_SUGGESTIONS {
         let omitted = unused.split_off(MAX_SUGGESTIONS).len();
@@ -90,8 +97,8 @@ pub fn suggest(diags: &mut Diags, root: &str, listed: &[String], paths: impl FnO
 
 /// Makes a path of the source relative to the root module.
 fn from_root(root: &str, path: &str) -> String {
-    let root = Vec::from_iter(root.split('/').filter(|name| *name != "."));
-    let names = Vec::from_iter(path.split('/'));
+    let root: Vec<_> = root.split('/').filter(|name| *name != ".").collect();
+    let names: Vec<_> = path.split('/').collect();
     let common = root
         .iter()
         .zip(&names)

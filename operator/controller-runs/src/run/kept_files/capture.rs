@@ -1,4 +1,7 @@
 //! Selects the files to keep from the working directory of a finished apply.
+//!
+//! A path is *named* if it is the value of a top-level attribute in the state. Named files are kept, and so are the files
+//! that were generated in named directories.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +20,8 @@ pub(in crate::run) struct AppliedDirectory<'a> {
     pub(in crate::run) bundle: &'a Bundle,
     /// Its contents before the apply.
     pub(in crate::run) initial: &'a Snapshot,
-    /// The entries of `initial` that earlier applies wrote. The files of a plan are not kept, because each plan writes them again.
+    /// The entries of `initial` that earlier applies wrote. The files of a plan are not kept, because each plan writes
+    /// them again.
     pub(in crate::run) restored: &'a BTreeSet<String>,
     /// Whether the plan covered every resource, and so wrote each missing file again.
     pub(in crate::run) is_complete: bool,
@@ -28,42 +32,54 @@ impl AppliedDirectory<'_> {
     ///
     /// Other files and Git clones are discarded, because commands such as `git clone` fail if they find their earlier output.
     pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> KeptFiles {
-        let (top, source) = (self.workdir.path(), SourcePaths::of(self.bundle));
+        let top = self.workdir.path();
+        let source = SourcePaths::of(self.bundle);
+        let is_restored = |path: &String| self.restored.contains(path);
+        let is_from_apply = |path: &String| is_restored(path) || !self.initial.contains(path);
+
         let directories = named.iter().filter(|path| source.is_kept_whole(path));
         let mut contents = list_below(top, directories, MAX_LISTED);
-        let is_listed = contents.len() < MAX_LISTED;
+        let is_fully_listed = contents.len() < MAX_LISTED;
         let clones = contents.iter().filter_map(|path| path.strip_suffix("/.git"));
-        let clones = BTreeSet::from_iter(clones.map(str::to_owned));
+        let clones: BTreeSet<_> = clones.map(str::to_owned).collect();
         contents.retain(|path| !named.contains(path) && !parents(path).any(|parent| clones.contains(parent)));
-        let (generated, existing): (Vec<&String>, Vec<&String>) = contents
-            .iter()
-            .partition(|path| self.restored.contains(*path) || !self.initial.contains(path));
-        let (mut allowed, mut taken): (Vec<&String>, Vec<&String>) =
-            named.iter().chain(generated).partition(|path| {
-                !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(*path))
-            });
-        allowed.retain(|path| self.restored.contains(*path) || !self.initial.contains(path));
-        // A large directory must not displace a named file, and a new file must not displace an earlier one.
-        allowed.sort_by_key(|path| (!named.contains(*path), !self.restored.contains(*path)));
-        let (files, all_fit) = read_files(top, allowed.iter().copied(), limit, MAX_FILES);
-        taken.retain(|path| is_written(top, path, self.initial));
-        let rejected = taken.first().map(|path| rejection(path));
-        let exceeded = (!all_fit || !is_listed).then(|| excess(limit));
+        let (generated, existing): (Vec<&String>, Vec<&String>) =
+            contents.iter().partition(|path| is_from_apply(path));
 
+        // A kept file must not replace a file of the source.
+        let may_keep =
+            |path: &&String| !source.is_lock_file(path) && (source.is_free(path) || is_restored(path));
+        let (mut allowed, mut conflicting): (Vec<&String>, Vec<&String>) =
+            named.iter().chain(generated).partition(may_keep);
+        allowed.retain(|path| is_from_apply(path));
+        // A large directory must not displace a named file, and a new file must not displace an earlier one.
+        allowed.sort_by_key(|path| (!named.contains(*path), !is_restored(path)));
+        let (files, all_fit) = read_files(top, allowed.iter().copied(), limit, MAX_FILES);
+
+        conflicting.retain(|path| is_written(top, path, self.initial));
+        let rejected = conflicting.first().map(|path| rejection(path));
+        let exceeded = (!all_fit || !is_fully_listed).then(|| excess(limit));
+
+        // Find the names of everything that the apply wrote and that is not kept.
         let empty = Snapshot::default();
-        allowed.retain(|path| !all_fit && !files.contains(path) && is_written(top, path, &empty));
+        let too_large = allowed
+            .into_iter()
+            .filter(|path| !all_fit && !files.contains(path) && is_written(top, path, &empty));
         // These cause no warning, because tools such as `npm install` routinely rewrite a committed file.
         let rewritten = existing
             .into_iter()
             .filter(|path| is_written(top, path, self.initial));
-        let dropped = allowed.into_iter().chain(taken).chain(rewritten);
+        let dropped = too_large.chain(conflicting).chain(rewritten);
         let unkept = dropped
             .flat_map(|path| source.names(path))
-            .filter(|name| named.contains(*name));
+            .filter(|name| named.contains(*name))
+            .map(str::to_owned)
+            .collect();
+
         KeptFiles {
             files,
             warnings: rejected.into_iter().chain(exceeded).collect(),
-            unkept: unkept.map(str::to_owned).collect(),
+            unkept,
         }
     }
 }

@@ -1,13 +1,14 @@
 //! Keeps the files that an apply writes, so that a resource such as `local_file` finds them in later runs.
 //!
-//! They are one encrypted entry, which belongs to the state. A plan restores them, and stores them with the files that it writes itself,
-//! so its digest covers them and its apply receives exactly those. Configuration and variables come only from the bundle.
+//! They are stored as one encrypted entry, which belongs to the state and whose keys are derived from the state's name. A
+//! plan restores them, and stores them with the files that it writes itself. Its digest therefore covers them, and its
+//! apply receives exactly those files. Configuration and variables come only from the bundle.
 
 mod capture;
 mod paths;
 mod storage;
 
-use std::collections::BTreeSet;
+use std::{cell::OnceCell, collections::BTreeSet};
 
 use ashlar_addr::Mode;
 use ashlar_api::Reason;
@@ -22,9 +23,7 @@ use ashlar_runner::{ApplyOutcome, Persistence};
 use ashlar_state::State;
 use ashlar_store::{Recovered, kube::KubeStore};
 
-pub(super) use self::capture::AppliedDirectory;
-pub(super) use self::paths::users_of;
-pub(super) use self::storage::release;
+pub(super) use self::{capture::AppliedDirectory, paths::users_of, storage::release};
 use self::{
     paths::{SourcePaths, named_in},
     storage::KeptFiles,
@@ -51,6 +50,7 @@ pub(super) enum Completeness {
     Lost,
 }
 
+/// The files of earlier applies that a plan receives.
 #[derive(Default)]
 pub(super) struct Restored {
     pub(super) files: Changes,
@@ -69,11 +69,10 @@ fn warnings(kept: &KeptFiles) -> Vec<Diag> {
 
 /// The value of `Baseline::files`.
 fn fingerprint(session: &RunSession, files: &Changes) -> Option<String> {
-    let keys = session
-        .settings
-        .file_keys
-        .as_ref()
-        .filter(|_| !files.is_empty())?;
+    let keys = session.settings.file_keys.as_ref()?;
+    if files.is_empty() {
+        return None;
+    }
     Some(format!("{:.16}", keys.keyed_hash(&files.fingerprint())))
 }
 
@@ -88,6 +87,7 @@ pub(super) async fn restore(
     if !has_resources(state) {
         return Ok(Restored::default());
     }
+
     if session.preview.is_none() {
         storage::migrate(session).await;
     }
@@ -98,6 +98,7 @@ pub(super) async fn restore(
         );
         RunError::failed(Reason::PlanFailed, message)
     })?;
+
     let expected = StateRecord::read(stored).baseline.files;
     let completeness = match expected.as_deref() {
         Some(UNFINISHED) => Completeness::Partial,
@@ -109,14 +110,18 @@ pub(super) async fn restore(
         kept.warnings
             .push("Their stored copy is missing or outdated. The next apply replaces it.".to_owned());
     }
-    let (paths, mut named) = (SourcePaths::of(bundle), None::<BTreeSet<String>>);
+
     // A resource that was removed from the configuration no longer selects its path, but still has to delete its file.
-    kept.files.retain(|path| {
-        let list = || named_in(state, &bundle.root, None);
-        let mut names = paths.names(path);
-        !paths.is_lock_file(path)
-            && (paths.is_free(path) || names.any(|name| named.get_or_insert_with(list).contains(name)))
-    });
+    let paths = SourcePaths::of(bundle);
+    let named = OnceCell::new();
+    let is_named = |name: &str| {
+        named
+            .get_or_init(|| named_in(state, &bundle.root, None))
+            .contains(name)
+    };
+    kept.files
+        .retain(|path| !paths.is_lock_file(path) && (paths.is_free(path) || paths.names(path).any(is_named)));
+
     // A commit can add a file after an apply has kept it.
     let shadowed = kept
         .files
@@ -124,6 +129,7 @@ pub(super) async fn restore(
         .filter(|path| source.contains(path));
     kept.unkept
         .extend(shadowed.flat_map(|path| paths.names(path)).map(str::to_owned));
+
     Ok(Restored {
         warnings: warnings(&kept),
         files: source.additions(kept.files),
@@ -141,10 +147,13 @@ pub(super) async fn keep(
     outcome: &mut ApplyOutcome,
 ) {
     // A run that could store no results may have lost its lock.
-    let is_stored = outcome.kept != Persistence::Nowhere;
-    let Some(state) = outcome.state.as_ref().filter(|_| is_stored) else {
+    if outcome.kept == Persistence::Nowhere {
+        return;
+    }
+    let Some(state) = &outcome.state else {
         return;
     };
+
     let mut kept = KeptFiles::default();
     if has_resources(state) {
         let limit = session.env.shared.plan_files_limit / LIMIT_DIVISOR;
@@ -152,6 +161,8 @@ pub(super) async fn keep(
         kept = tokio::task::block_in_place(|| directory.capture(&named, limit));
         let redactor = redactor.with_engine(outcome.redact.clone());
         kept.warnings = kept.warnings.iter().map(|text| redactor.redact(text)).collect();
+
+        // A partial plan has not written every missing file again, so files that were not kept earlier are still missing.
         if !directory.is_complete
             && let Ok(mut earlier) = storage::load(session).await
         {
@@ -161,6 +172,7 @@ pub(super) async fn keep(
             kept.unkept.append(&mut earlier.unkept);
         }
     }
+
     outcome.diags.extend(warnings(&kept));
     // Each is attempted even if the other fails, so that the next plan notices either failure.
     let recorded = record(store, fingerprint(session, &kept.files)).await;
@@ -171,6 +183,7 @@ pub(super) async fn keep(
     }
 }
 
+/// Stores the fingerprint of the kept files in the state's record.
 async fn record(store: &KubeStore, fingerprint: Option<String>) -> Result<(), Diags> {
     let mut record = StateRecord::parse(store.stored_record().await.as_deref());
     if record.baseline.files == fingerprint {

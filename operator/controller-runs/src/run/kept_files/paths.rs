@@ -14,6 +14,7 @@ use serde_json::{Map, Value};
 /// A longer attribute value is not a path.
 const MAX_PATH_BYTES: usize = 1024;
 
+/// Answers where a written file could conflict with the source of a bundle.
 pub(super) struct SourcePaths<'a> {
     bundle: &'a Bundle,
     view: Option<SourceView>,
@@ -56,7 +57,9 @@ impl<'a> SourcePaths<'a> {
     }
 }
 
-/// The top-level attribute values in a state that could be paths, relative to the source. An absolute path must be below `top`.
+/// The top-level attribute values in a state that could be paths, relative to the source.
+///
+/// An absolute path counts only if it is below the working directory `top`.
 pub(super) fn named_in(state: &State, root: &str, top: Option<&Path>) -> BTreeSet<String> {
     let objects = state.objects();
     objects

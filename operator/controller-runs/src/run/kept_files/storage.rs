@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::run::{session::RunSession, workdir::Changes};
 
-/// A stored format.
+/// The files that applies have written. A stored format.
 #[derive(Default, PartialEq, Serialize, Deserialize)]
 pub(super) struct KeptFiles {
     pub(super) files: Changes,
@@ -47,30 +47,7 @@ pub(super) async fn save(session: &RunSession, kept: &KeptFiles) -> Result<(), D
 
 /// Copies the files that an earlier release has kept to the state. The original remains for a rollback, until they change.
 pub(super) async fn migrate(session: &RunSession) {
-    let Some((keys, slot)) = of_state(session).filter(|_| session.workspace.relocation.is_none()) else {
-        return;
-    };
-    let store = |client| PlanStore::of_state(client, keys.clone(), &slot);
-    let copied = async {
-        let Some(kept) = load_own(session).await? else {
-            return Ok(());
-        };
-        let stored = read(
-            [session.cached_client(), session.client()].map(store),
-            STATE_ENTRY,
-        )
-        .await?;
-        if stored.as_ref() == Some(&kept) {
-            return Ok(());
-        }
-        write(
-            &store(session.client()).owned_by_state(&slot).await?,
-            STATE_ENTRY,
-            &kept,
-        )
-        .await
-    };
-    if let Err(diags) = copied.await {
+    if let Err(diags) = copy_to_state(session).await {
         tracing::warn!(
             error = format_errors(&diags),
             "failed to copy the kept files to the state"
@@ -78,10 +55,29 @@ pub(super) async fn migrate(session: &RunSession) {
     }
 }
 
+async fn copy_to_state(session: &RunSession) -> Result<(), Diags> {
+    let Some((keys, slot)) = of_writable_state(session) else {
+        return Ok(());
+    };
+    let Some(kept) = load_own(session).await? else {
+        return Ok(());
+    };
+
+    let store = |client| PlanStore::of_state(client, keys.clone(), &slot);
+    let stores = [session.cached_client(), session.client()].map(store);
+    if read(stores, STATE_ENTRY).await?.as_ref() == Some(&kept) {
+        return Ok(());
+    }
+
+    let owned = store(session.client()).owned_by_state(&slot).await?;
+    write(&owned, STATE_ENTRY, &kept).await
+}
+
 /// Makes the files follow a state that its Workspace leaves behind, and end with it.
 pub(in crate::run) async fn release(session: &RunSession) {
     migrate(session).await;
-    let Some((keys, slot)) = of_state(session).filter(|_| session.workspace.relocation.is_none()) else {
+
+    let Some((keys, slot)) = of_writable_state(session) else {
         return;
     };
     let store = PlanStore::of_state(session.client(), keys.clone(), &slot);
@@ -93,6 +89,7 @@ pub(in crate::run) async fn release(session: &RunSession) {
     }
 }
 
+/// The keys and the location of the entry that belongs to the state.
 fn of_state(session: &RunSession) -> Option<(&WorkspaceKeys, Slot)> {
     Some((
         session.settings.file_keys.as_ref()?,
@@ -100,18 +97,30 @@ fn of_state(session: &RunSession) -> Option<(&WorkspaceKeys, Slot)> {
     ))
 }
 
+/// Like [`of_state`], unless the state has left a terminating namespace, in which nothing can be created.
+fn of_writable_state(session: &RunSession) -> Option<(&WorkspaceKeys, Slot)> {
+    if session.workspace.relocation.is_some() {
+        return None;
+    }
+    of_state(session)
+}
+
+/// Loads the entry in the Workspace's own plan store.
 async fn load_own(session: &RunSession) -> Result<Option<KeptFiles>, Diags> {
-    let (name, workspace) = (entry_name(&session.env.keys), &session.workspace);
+    let name = entry_name(&session.env.keys);
+    let workspace = &session.workspace;
     let clients = [session.cached_client(), session.client()];
     let stores = clients.map(|client| session.plans(client));
     let kept = read(stores, &name).await?;
     if kept.is_some() || workspace.relocation.is_none() {
         return Ok(kept);
     }
+
     let stores = clients.map(|client| session.plans_in(client, &workspace.namespace));
     read(stores, &name).await
 }
 
+/// Reads an entry through the cache, and directly if that fails. A damaged entry has a warning and no files.
 async fn read([cached, uncached]: [PlanStore; 2], name: &str) -> Result<Option<KeptFiles>, Diags> {
     let bytes = match cached.load(name).await {
         Ok(None) => return Ok(None),
@@ -126,11 +135,12 @@ async fn read([cached, uncached]: [PlanStore; 2], name: &str) -> Result<Option<K
 }
 
 async fn replace(session: &RunSession, kept: &KeptFiles) -> Result<(), Diags> {
-    let (own, name) = (session.plans(session.client()), entry_name(&session.env.keys));
-    let place = of_state(session).filter(|_| session.workspace.relocation.is_none());
-    let Some((keys, slot)) = place else {
+    let own = session.plans(session.client());
+    let name = entry_name(&session.env.keys);
+    let Some((keys, slot)) = of_writable_state(session) else {
         return write(&own, &name, kept).await;
     };
+
     let store = PlanStore::of_state(session.client(), keys.clone(), &slot);
     write(&store.owned_by_state(&slot).await?, STATE_ENTRY, kept).await?;
     own.remove(&name).await

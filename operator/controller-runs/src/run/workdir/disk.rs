@@ -18,6 +18,9 @@ use super::snapshot::{Changes, Entry, Snapshot};
 const MAX_NEW_ENTRIES: usize = 50_000;
 /// Maximum length in bytes of a new entry's relative path. It also bounds the depth.
 const MAX_PATH: usize = 1024;
+const DIRECTORY_MODE: u32 = 0o755;
+/// The bits of a mode that a snapshot records.
+const PERMISSION_BITS: u32 = 0o777;
 
 /// Why the changes to a directory cannot be stored.
 #[derive(Debug, thiserror::Error)]
@@ -59,7 +62,7 @@ fn create(path: &Path, entry: &Entry, owner: Option<NonZeroU32>) -> io::Result<(
     match entry {
         Entry::Directory => {
             fs::create_dir(path)?;
-            fs::set_permissions(path, Permissions::from_mode(0o755))?;
+            fs::set_permissions(path, Permissions::from_mode(DIRECTORY_MODE))?;
         }
         Entry::File { mode, content } => {
             let mut file = File::create_new(path)?;
@@ -68,7 +71,11 @@ fn create(path: &Path, entry: &Entry, owner: Option<NonZeroU32>) -> io::Result<(
         }
         Entry::Link(target) => symlink(target, path)?,
     }
-    owner.map_or(Ok(()), |id| lchown(path, Some(id.get()), Some(id.get())))
+
+    if let Some(id) = owner {
+        lchown(path, Some(id.get()), Some(id.get()))?;
+    }
+    Ok(())
 }
 
 /// How a directory differs from a snapshot.
@@ -84,14 +91,17 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
     let top = File::open(top).map_err(|error| unreadable("", error))?;
     let mut missing: BTreeSet<&String> = initial.0.keys().collect();
     let mut changes = BTreeMap::new();
-    let (mut remaining, mut visited) = (limit, 0);
+    let mut remaining = limit;
+    let mut visited = 0;
     let mut has_other_changes = false;
+
     let mut prefixes = vec![String::new()];
     while let Some(prefix) = prefixes.pop() {
         let directory = open_beneath(&top, Path::new(&prefix)).map_err(|error| unreadable(&prefix, error))?;
         has_other_changes |= !directory
             .metadata()
-            .is_ok_and(|metadata| metadata.permissions().mode() & 0o777 == 0o755);
+            .is_ok_and(|metadata| metadata.permissions().mode() & PERMISSION_BITS == DIRECTORY_MODE);
+
         for name in entry_names(&directory).map_err(|error| unreadable(&prefix, error))? {
             let invalid = || ScanError::InvalidPath(format!("./{prefix}"));
             let name = name.map_err(|error| unreadable(&prefix, error))?;
@@ -105,6 +115,7 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
             if visited > initial.0.len() + MAX_NEW_ENTRIES {
                 return Err(ScanError::TooMany);
             }
+
             // Read one extra byte to detect a file that is both modified and too large.
             let longest = remaining.max(before.map_or(0, Entry::size)) + 1;
             let Some(entry) = read(&directory, name, longest).map_err(|error| unreadable(&path, error))?
@@ -116,6 +127,7 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
             if entry == Entry::Directory {
                 prefixes.push(format!("{path}/"));
             }
+
             if before != Some(&entry) {
                 if entry.size() > remaining {
                     return Err(ScanError::TooLarge { path, limit });
@@ -125,6 +137,7 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
             }
         }
     }
+
     changes.extend(missing.into_iter().map(|path| (path.clone(), None)));
     Ok(Scan {
         changes: Changes(changes),
@@ -140,7 +153,8 @@ pub(crate) fn list_below<'a>(
 ) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     let Ok(top) = File::open(top) else { return found };
-    let mut pending = Vec::from_iter(paths.cloned());
+
+    let mut pending: Vec<_> = paths.cloned().collect();
     while let Some(parent) = pending.pop() {
         let Ok(directory) = open_beneath(&top, Path::new(&parent)) else {
             continue;
@@ -172,15 +186,22 @@ pub(crate) fn read_files<'a>(
     let Ok(top) = File::open(top) else {
         return (Changes::default(), true);
     };
-    let (mut remaining, mut all_fit) = (limit, true);
+
+    let mut remaining = limit;
+    let mut all_fit = true;
     let mut files = paths.filter_map(|path| {
         let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
         let directory = open_beneath(&top, Path::new(parent)).ok()?;
+        // Read one extra byte to detect a file that is too large.
         let entry = read(&directory, name, remaining + 1).ok()??;
-        all_fit &= entry.size() <= remaining;
-        remaining = remaining.checked_sub(entry.size())?;
+        if entry.size() > remaining {
+            all_fit = false;
+            return None;
+        }
+        remaining -= entry.size();
         (entry != Entry::Directory).then(|| (path.clone(), Some(entry)))
     });
+
     let kept = Changes(files.by_ref().take(count).collect());
     let has_more = files.next().is_some();
     (kept, all_fit && !has_more)
@@ -204,7 +225,8 @@ fn read(directory: &File, name: &str, longest: u64) -> io::Result<Option<Entry>>
         }
         FileType::RegularFile => {
             let file = open_beneath(directory, Path::new(name))?;
-            let mode = file.metadata()?.permissions().mode() & 0o777;
+            let mode = file.metadata()?.permissions().mode() & PERMISSION_BITS;
+
             let mut content = Vec::new();
             file.take(longest).read_to_end(&mut content)?;
             Some(Entry::File {

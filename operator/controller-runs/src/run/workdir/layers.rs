@@ -18,6 +18,7 @@ impl Snapshot {
             if matches!(entry, None | Some(Entry::Directory)) {
                 continue;
             }
+
             let is_blocked = parents(&path).any(|parent| {
                 let existing = self.0.get(parent).or_else(|| added.get(parent)?.as_ref());
                 existing.is_some_and(|entry| *entry != Entry::Directory)
@@ -59,14 +60,14 @@ impl Changes {
 
     /// The files and links that differ from `initial` in more than their mode.
     pub(crate) fn new_contents<'a>(&'a self, initial: &'a Snapshot) -> impl Iterator<Item = &'a str> {
-        let changed = self
-            .0
-            .iter()
-            .filter(|(path, entry)| match (entry, initial.0.get(*path)) {
+        let changed = self.0.iter().filter(|(path, entry)| {
+            let before = initial.0.get(*path);
+            match (entry, before) {
                 (None | Some(Entry::Directory), _) => false,
                 (Some(Entry::File { content, .. }), Some(Entry::File { content: old, .. })) => content != old,
-                (Some(link), old) => Some(link) != old,
-            });
+                (Some(entry), _) => Some(entry) != before,
+            }
+        });
         changed.map(|(path, _)| path.as_str())
     }
 

@@ -36,6 +36,7 @@ pub struct Workdirs {
     /// The user that providers run as, if it is not the operator's.
     owner: Option<NonZeroU32>,
     live: Mutex<BTreeMap<PathBuf, Weak<Workdir>>>,
+    /// The number in the next temporary name.
     next: AtomicU64,
 }
 
@@ -89,6 +90,8 @@ impl Workdirs {
         {
             return Ok(existing);
         }
+
+        // Write the files under a temporary name, where no provider can reach them, and then swap the directories.
         let draft = self.base.join(self.unused_name());
         let replaced = path.with_file_name(self.unused_name());
         let prepared = disk::write(&draft, files, self.owner).and_then(|()| {
@@ -96,11 +99,13 @@ impl Workdirs {
             if stop.is_set() {
                 return Err(io::ErrorKind::Interrupted.into());
             }
+
             fs::create_dir_all(path.parent().unwrap_or(&self.base))?;
             if path.exists() {
                 fs::rename(&path, &replaced)?;
             }
             fs::rename(&draft, &path)?;
+
             let workdir = Arc::new(Workdir {
                 path: path.clone(),
                 user: user.to_owned(),
@@ -109,6 +114,7 @@ impl Workdirs {
             live.insert(path, Arc::downgrade(&workdir));
             Ok(workdir)
         });
+
         remove(&draft);
         remove(&replaced);
         prepared
@@ -151,6 +157,7 @@ impl Drop for Workdir {
             }
         }
         remove(&retired);
+
         if let Some(namespace) = self.path.parent().filter(|parent| *parent != self.all.base) {
             let _live = self.all.live.lock();
             // Fails while other Workspaces of the namespace have a directory.
@@ -165,6 +172,7 @@ pub(crate) fn format_1_name(workspace_uid: &str, bundle: &Bundle) -> PathBuf {
         .files
         .iter()
         .flat_map(|(name, bytes)| [name.as_bytes(), &**bytes]);
+
     let mut hash = Sha256::new();
     for part in std::iter::once(bundle.root.as_bytes()).chain(files) {
         hash.update((part.len() as u64).to_be_bytes());

@@ -61,6 +61,7 @@ impl Snapshot {
             let ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
             entries.extend(ends.map(|end| (path[..end].to_owned(), Entry::Directory)));
         }
+
         for (path, content) in &bundle.files {
             for (end, _) in path.match_indices('/') {
                 entries.entry(path[..end].to_owned()).or_insert(Entry::Directory);

@@ -4,7 +4,8 @@
 //! providers and provisioners. A function reads only what it names, but a program can read more. A script therefore brings
 //! its directory, and the paths that a provider's files mention are selected too.
 //!
-//! The analysis takes both branches of each condition. A part of a path that comes from a resource or data source matches any text.
+//! The analysis takes both branches of each condition. A part of a path that comes from a resource or data source matches
+//! any text.
 
 mod follow;
 pub(super) mod unlisted;
@@ -12,7 +13,6 @@ mod words;
 
 use std::{
     collections::BTreeSet,
-    os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
 };
 
@@ -28,7 +28,7 @@ use super::{
     collect::{Mount, find_mount},
     error::FetchError,
     files::EarlyFiles,
-    listing::Depth,
+    listing::{Depth, is_executable},
 };
 
 /// If more paths are selected, or more words are tested, the whole source is selected.
@@ -47,9 +47,9 @@ pub(super) struct Selection {
 impl Selection {
     pub(super) fn of_directories<'a>(directories: impl IntoIterator<Item = &'a str>) -> Self {
         let mut selection = Self::default();
-        directories
-            .into_iter()
-            .for_each(|directory| selection.view.add_path(directory));
+        for directory in directories {
+            selection.view.add_path(directory);
+        }
         selection
     }
 
@@ -61,16 +61,17 @@ impl Selection {
     pub(super) fn with_omissions(mut self, mounts: &[Mount]) -> Result<Self, FetchError> {
         for mount in mounts {
             let unreadable = |error| FetchError::Unreadable(mount.path.clone(), error);
-            let entries = match mount.is_complete {
-                true => Vec::new(),
-                false => omitted_entries(&mount.content).map_err(unreadable)?,
-            };
-            let mut omitted = Vec::from_iter(entries.into_iter().map(|path| (path, Omission::Entry)));
+            let mut omitted = Vec::new();
+            if !mount.is_complete {
+                let entries = omitted_entries(&mount.content).map_err(unreadable)?;
+                omitted.extend(entries.into_iter().map(|path| (path, Omission::Entry)));
+            }
             // A module package has the same submodules as in Terraform.
             if mount.path == "." {
                 let submodules = missing_submodules(&mount.content).map_err(unreadable)?;
                 omitted.extend(submodules.into_iter().map(|path| (path, Omission::Submodule)));
             }
+
             for (path, cause) in omitted {
                 let path = clean_path(&format!("{}/{path}", mount.path));
                 if self.view.overlaps(&path, cause) {
@@ -98,7 +99,16 @@ struct Mention {
     is_command: bool,
     /// Whether it is in an argument, and not in a file.
     is_direct: bool,
+    /// Whether the text may not be a path at all; see [`Guesses`].
     is_guess: bool,
+}
+
+/// A file or directory to search for further paths.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Visit {
+    path: String,
+    /// Whether its scripts can be executed.
+    is_executed: bool,
 }
 
 /// Adds the paths that a configuration uses to the selection of its module directories.
@@ -122,11 +132,13 @@ pub(super) fn select(
         followed: BTreeSet::new(),
         followed_bytes: 0,
     };
+
     for path in uses.files.iter().filter_map(|path| resolve(root, path)) {
         // Only `fileset` reads the contents of a directory.
-        match selector.is_directory(&path) {
-            true => selector.add_directory(&path),
-            false => selector.add(&path),
+        if selector.is_directory(&path) {
+            selector.add_directory(&path);
+        } else {
+            selector.add(&path);
         }
     }
     for pattern in uses.searches.iter().filter_map(|pattern| resolve(root, pattern)) {
@@ -138,12 +150,15 @@ pub(super) fn select(
     for path in paths_in_comments(sources).filter_map(|path| resolve(root, &path)) {
         selector.add(&path);
     }
-    while let Some((path, is_executed)) = selector.pending.pop() {
-        selector.follow(&path, is_executed);
+
+    while let Some(visit) = selector.pending.pop() {
+        selector.follow(&visit);
     }
-    match selector.selection.view.contains(".") {
-        true => Selection::whole_source(),
-        false => selector.selection,
+
+    if selector.selection.view.contains(".") {
+        Selection::whole_source()
+    } else {
+        selector.selection
     }
 }
 
@@ -173,21 +188,24 @@ struct Selector<'a> {
     selection: Selection,
     path_count: usize,
     word_count: usize,
-    /// The files and directories that still have to be searched for paths, and whether their scripts can be executed.
-    pending: Vec<(String, bool)>,
-    followed: BTreeSet<(String, bool)>,
+    /// The files and directories that still have to be searched for paths.
+    pending: Vec<Visit>,
+    followed: BTreeSet<Visit>,
     followed_bytes: u64,
 }
 
 impl Selector<'_> {
+    /// Selects a path with everything below it.
     fn add(&mut self, path: &str) {
-        if !self.selection.view.contains(path) {
-            self.path_count += 1;
-            let is_everything = self.path_count > MAX_PATHS || path.chars().all(|c| c == UNKNOWN);
-            self.selection
-                .view
-                .add_path(if is_everything { "." } else { path });
+        if self.selection.view.contains(path) {
+            return;
         }
+
+        self.path_count += 1;
+        let is_everything = self.path_count > MAX_PATHS || path.chars().all(|c| c == UNKNOWN);
+        self.selection
+            .view
+            .add_path(if is_everything { "." } else { path });
     }
 
     /// Makes a directory of the source exist, without its contents.
@@ -197,6 +215,7 @@ impl Selector<'_> {
         }
     }
 
+    /// Selects the matches of a `fileset` pattern, or its whole directory if they cannot be determined.
     fn add_search(&mut self, pattern: &str) {
         let directory = SourceView::search_directory(pattern);
         if self.selection.view.contains(directory) {
@@ -212,8 +231,10 @@ impl Selector<'_> {
         }
     }
 
+    /// Selects the paths that an argument of a provider or provisioner can name: its whole text, and each of its words.
     fn add_argument(&mut self, argument: &Argument) {
-        let (text, is_command) = (&*argument.text.text, argument.is_command);
+        let text = &*argument.text.text;
+        let is_command = argument.is_command;
         let directories = argument
             .directories
             .iter()
@@ -222,6 +243,7 @@ impl Selector<'_> {
         if bases.is_empty() || !is_command {
             bases.push(self.root.to_owned());
         }
+
         let whole = text.trim();
         let mention = |is_guess| Mention {
             is_command,
@@ -236,6 +258,7 @@ impl Selector<'_> {
                 self.add_for_provider(base, whole, mention(is_pattern));
             }
         }
+
         if argument.text.is_from_file && !is_command {
             return;
         }
@@ -261,21 +284,30 @@ impl Selector<'_> {
         if mention.is_guess && self.guesses == Guesses::None {
             return;
         }
+
         self.word_count += 1;
         if self.word_count > MAX_WORDS {
             return self.add(".");
         }
-        cancelled_directories(base, written).for_each(|directory| self.add_directory(&directory));
+        for directory in cancelled_directories(base, written) {
+            self.add_directory(&directory);
+        }
+
         let location = self
             .on_disk(path, Depth::Entry)
             .filter(|location| location.exists());
         let is_script = location.as_ref().is_some_and(|location| is_script(location));
         let directory = parent(path);
         if self.modules.contains(path) {
-            self.pending
-                .extend((mention.is_command && is_script).then(|| (path.clone(), true)));
+            if mention.is_command && is_script {
+                self.pending.push(Visit {
+                    path: path.clone(),
+                    is_executed: true,
+                });
+            }
             return;
         }
+
         // A provider can create a file only if its directory exists. Those above the root module always do.
         let needs_directory = location.is_none()
             && !path.contains(UNKNOWN)
@@ -292,11 +324,20 @@ impl Selector<'_> {
             }
             selected = path;
         }
+
         self.add(selected);
+
         let followed = if is_script { selected } else { path };
-        self.pending.push((followed.to_owned(), mention.is_command));
-        self.pending
-            .extend((is_script && mention.is_direct).then(|| (path.clone(), true)));
+        self.pending.push(Visit {
+            path: followed.to_owned(),
+            is_executed: mention.is_command,
+        });
+        if is_script && mention.is_direct {
+            self.pending.push(Visit {
+                path: path.clone(),
+                is_executed: true,
+            });
+        }
     }
 
     fn includes_root(&self, path: &str) -> bool {
@@ -321,7 +362,11 @@ impl Selector<'_> {
 
 /// The files that match a `fileset` pattern, if it is known and valid.
 fn search(files: &dyn FunctionContext, pattern: &str) -> Option<Vec<String>> {
-    let fileset = ashlar_funcs::find("fileset", Dialect::Terraform).filter(|_| !pattern.contains(UNKNOWN))?;
+    if pattern.contains(UNKNOWN) {
+        return None;
+    }
+
+    let fileset = ashlar_funcs::find("fileset", Dialect::Terraform)?;
     let matches = ashlar_funcs::call(fileset, &[Value::string("."), Value::string(pattern)], files).ok()?;
     let paths = matches.as_items()?.iter().filter_map(Value::as_str);
     Some(paths.map(ToString::to_string).collect())
@@ -333,5 +378,5 @@ fn is_script(location: &Path) -> bool {
         .is_some_and(|suffix| SCRIPT_EXTENSIONS.iter().any(|known| suffix == *known));
     location
         .metadata()
-        .is_ok_and(|entry| entry.is_file() && (has_extension || entry.permissions().mode() & 0o100 != 0))
+        .is_ok_and(|entry| entry.is_file() && (has_extension || is_executable(&entry)))
 }

@@ -21,6 +21,7 @@ pub(in crate::run::fetch) fn unused(bundle: &Bundle, listed: &ListedFiles, uses:
     if excluded.peek().is_none() || uses.is_incomplete || has_reading_command(bundle, uses) {
         return BTreeSet::new();
     }
+
     let used = used_paths(root, uses);
     excluded
         .filter(|path| !used.overlaps(path, Omission::Entry))
@@ -39,10 +40,12 @@ fn used_paths(root: &str, uses: &Uses) -> SourceView {
     for path in texts.filter_map(|text| resolve(root, text)) {
         view.add_path(&path);
     }
+
     for pattern in uses.searches.iter().filter_map(|pattern| resolve(root, pattern)) {
-        match pattern.contains(UNKNOWN) {
-            true => view.add_path(SourceView::search_directory(&pattern)),
-            false => view.add_search(&pattern),
+        if pattern.contains(UNKNOWN) {
+            view.add_path(SourceView::search_directory(&pattern));
+        } else {
+            view.add_search(&pattern);
         }
     }
     view
@@ -58,6 +61,7 @@ fn has_reading_command(bundle: &Bundle, uses: &Uses) -> bool {
         }
         names.extend(words(&command.text.text).iter().map(|word| file_name(&word.path)));
     }
+
     let mut scripts = bundle
         .files
         .iter()

@@ -12,12 +12,15 @@ const MAX_SUBSTITUTION_WORDS: usize = 6;
 ///
 /// Returns `None` for a path outside the source. Unknown text is assumed to contain no `..`.
 pub(super) fn resolve(base: &str, path: &str) -> Option<String> {
+    if path.len() > MAX_PATH_BYTES || path.contains(['\0', '\n']) {
+        return None;
+    }
     let full = match path.strip_prefix(TOP) {
-        _ if path.len() > MAX_PATH_BYTES || path.contains(['\0', '\n']) => return None,
         Some(rest) => format!(".{rest}"),
         None if path.starts_with(['/', '~']) => return None,
         None => format!("{base}/{path}"),
     };
+
     // The depth of unknown text is not known, so a later `..` can lead anywhere below the highest possible directory.
     if let Some((known, rest)) = full.split_once(UNKNOWN)
         && let parents @ 1.. = rest.split('/').filter(|name| *name == "..").count()
@@ -30,16 +33,18 @@ pub(super) fn resolve(base: &str, path: &str) -> Option<String> {
             highest
         });
     }
-    Some(clean_path(&full)).filter(|path| !escapes(path))
+
+    let resolved = clean_path(&full);
+    (!escapes(&resolved)).then_some(resolved)
 }
 
 /// The directories that a `..` in `path` leaves. The operating system resolves `path` only if they exist.
 pub(super) fn cancelled_directories(base: &str, path: &str) -> impl Iterator<Item = String> {
-    let known = path
-        .split(UNKNOWN)
-        .next()
-        .filter(|_| path.len() <= MAX_PATH_BYTES);
-    let known = known.unwrap_or_default();
+    let known = if path.len() <= MAX_PATH_BYTES {
+        path.split(UNKNOWN).next().unwrap_or_default()
+    } else {
+        ""
+    };
     known
         .match_indices("/..")
         .filter_map(move |(end, _)| resolve(base, &known[..end]))
@@ -78,6 +83,7 @@ pub(super) fn words(text: &str) -> Vec<Word> {
     let mut previous = "";
     // The number of words since `cd $(`. The rest of the path follows the substitution.
     let mut substituted = None;
+
     for word in text.split(is_separator).filter(|word| !word.is_empty()) {
         let follows_cd = matches!(previous, "cd" | "pushd");
         let starts_substitution = follows_cd && matches!(word, "$" | "dirname");
@@ -89,6 +95,14 @@ pub(super) fn words(text: &str) -> Vec<Word> {
             _ => None,
         };
         previous = word;
+        words.push(Word::parse(word, is_entered));
+    }
+    words
+}
+
+impl Word {
+    /// Extracts the path from one word of a command.
+    fn parse(word: &str, is_entered: bool) -> Self {
         let word = word.trim_start_matches(['[', '{']).trim_end_matches([']', '}']);
         // This removes the rest of `file://`, and the name of an option such as `-I../include`.
         let word = word.strip_prefix("//").unwrap_or(word);
@@ -96,6 +110,7 @@ pub(super) fn words(text: &str) -> Vec<Word> {
             Some(2) if word.starts_with('-') => &word[2..],
             _ => word,
         };
+
         let follows_variable = word.starts_with("/..") || (word.starts_with('$') && word.contains('/'));
         let path = match word.split_once('/') {
             Some((_, rest)) if follows_variable => rest,
@@ -105,13 +120,12 @@ pub(super) fn words(text: &str) -> Vec<Word> {
             Some((known, _)) => format!("{known}{UNKNOWN}"),
             None => path.to_owned(),
         };
-        words.push(Word {
+        Self {
             path,
             is_entered,
             follows_variable,
-        });
+        }
     }
-    words
 }
 
 /// Joins consecutive `..` words, as in `join(directory, "..", "..")` or `directory / ".." / ".."`.
