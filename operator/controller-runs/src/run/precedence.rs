@@ -10,6 +10,7 @@ use std::{
 use ashlar_port::StopFlag;
 use parking_lot::Mutex;
 
+/// The claims of this process's runs on working directories.
 #[derive(Default)]
 pub struct Precedence(Mutex<Vec<Weak<Claim>>>);
 
@@ -46,7 +47,11 @@ fn active(claims: &[Weak<Claim>]) -> impl Iterator<Item = Arc<Claim>> {
 
 /// Stops the previews among `claims`.
 fn stop_all(claims: impl Iterator<Item = Arc<Claim>>) {
-    claims.for_each(|claim| claim.stop.iter().for_each(StopFlag::set));
+    for claim in claims {
+        if let Some(stop) = &claim.stop {
+            stop.set();
+        }
+    }
 }
 
 fn insert(claims: &mut Vec<Weak<Claim>>, directory: &Path, stop: Option<StopFlag>) -> Arc<Claim> {

@@ -1,4 +1,7 @@
 //! Decides which runs need new provider processes. Some providers cache what they read, which would hide later drift.
+//!
+//! A user's request, an infrequent periodic check and an apply that has waited all start new processes. A full refresh that
+//! takes the place of a check does so too, as the check would.
 
 use std::{sync::atomic::Ordering, time::Duration};
 
@@ -23,14 +26,16 @@ pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_i
     if is_requested || check_interval.is_some() {
         session.restarts_sidecars.store(true, Ordering::Relaxed);
     }
-    let (shared, workspace) = (&session.env.shared, &session.workspace);
+
+    let shared = &session.env.shared;
+    let workspace = &session.workspace;
     let (Some(pool), None) = (&shared.pool, &session.preview) else {
         return;
     };
     if is_requested || check_interval.is_some_and(|interval| !is_frequent(interval)) {
         pool.retire(&pool_tenant(&workspace.namespace, &workspace.uid));
     }
-    if let Some(sharing) = shared.sharing.as_ref().filter(|_| is_requested) {
+    if is_requested && let Some(sharing) = &shared.sharing {
         sharing
             .eligibility
             .record_request(&workspace.uid, ashlar_clock::now());
@@ -41,7 +46,7 @@ pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_i
 pub(super) fn retire_before_apply(session: &RunSession, params: &ApplyParams) {
     let is_old = |time| ashlar_clock::now().duration_since(time) > IMMEDIATELY;
     let has_waited = params.reviewed || params.planned_at.is_none_or(is_old);
-    if let Some(pool) = session.env.shared.pool.as_ref().filter(|_| has_waited) {
+    if has_waited && let Some(pool) = &session.env.shared.pool {
         pool.retire(&pool_tenant(&session.workspace.namespace, &session.workspace.uid));
     }
 }

@@ -7,7 +7,8 @@ use ashlar_controller_model::{
     result::{Outcome, RunError},
 };
 
-/// An apply that needs no approval, or another edit, often follows within this time. A check is worth waiting for if it is due no later.
+/// An apply that needs no approval, or another edit, often follows within this time. Processes also stay for a check that
+/// is due no later.
 const SOON: Duration = Duration::from_secs(120);
 /// Covers the delay of a check, and the gaps between checks that became due together.
 const MARGIN: Duration = Duration::from_secs(10);
@@ -20,14 +21,16 @@ pub(super) struct FinishedRun<'a> {
     pub(super) shares_next: bool,
 }
 
-/// Returns `None` if the Workspace's processes stay for as long as the pool allows, or the run did not use them.
+/// How long the Workspace's own processes stay after `run`. Returns `None` for a kind of run that does not use them.
 pub(super) fn of_private(run: &FinishedRun<'_>) -> Option<Duration> {
-    let is_repeated = matches!(run.outcome, Err(RunError::Abandoned));
     if !matches!(run.kind, RunKind::Plan(..) | RunKind::Apply(_)) {
         return None;
     }
-    Some(match run.check.filter(|_| !is_repeated) {
+
+    let is_repeated = matches!(run.outcome, Err(RunError::Abandoned));
+    Some(match run.check {
         None => SOON,
+        Some(_) if is_repeated => SOON,
         Some(check) if is_frequent(check.interval) && !run.shares_next => check.interval + MARGIN,
         Some(_) => Duration::ZERO,
     })
@@ -38,10 +41,12 @@ pub(super) fn is_frequent(interval: Duration) -> bool {
     interval <= SOON
 }
 
+/// How long shared processes stay after a check with this interval.
 pub(super) fn of_shared(interval: Duration) -> Duration {
-    match is_frequent(interval) {
-        true => interval + MARGIN,
-        false => MARGIN,
+    if is_frequent(interval) {
+        interval + MARGIN
+    } else {
+        MARGIN
     }
 }
 

@@ -31,7 +31,8 @@ impl CpuSample {
             .split_whitespace()
             .skip(1)
             .take(8);
-        let times = Vec::from_iter(fields.filter_map(|field| field.parse::<u64>().ok()));
+        let times: Vec<u64> = fields.filter_map(|field| field.parse().ok()).collect();
+
         let throttled = cgroup.lines().find_map(|line| line.strip_prefix("nr_throttled "));
         Self {
             cores: lines.count() as u64,

@@ -1,4 +1,10 @@
 //! Limits concurrent runs, admits periodic checks last, and shares the slots fairly between namespaces.
+//!
+//! A *slot* is the permission to execute one run. Runs wait in *lanes*, one for each priority and namespace, and a free
+//! slot goes to the lane with the fewest active runs. A periodic check is a plan with low priority.
+//!
+//! Two rules admit runs beyond the limit. Checks get additional slots while CPU and memory are free (`slots`). A namespace
+//! that is below its share of a full queue borrows a slot from a bounded reserve (`reserve`).
 
 mod cpu;
 #[cfg(test)]
@@ -43,8 +49,19 @@ pub struct CheckPolicy {
     pub shares_providers: bool,
 }
 
-/// A priority and a namespace.
-type Lane = (Priority, String);
+/// Identifies the runs that wait in one line.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Lane {
+    priority: Priority,
+    namespace: String,
+}
+
+/// The checks of one lane that are admitted one after another, because they share provider processes.
+struct Batch {
+    lane: Lane,
+    /// How many more checks may follow.
+    remaining: usize,
+}
 
 #[derive(Default)]
 struct State {
@@ -52,14 +69,15 @@ struct State {
     checks: CheckPolicy,
     /// The number of admissions so far.
     turn: u64,
-    /// The lane whose checks are being admitted together, and how many more may follow.
-    batch: Option<(Lane, usize)>,
+    batch: Option<Batch>,
     lanes: BTreeMap<Lane, Share>,
 }
 
+/// The active and waiting runs of a lane.
 #[derive(Default)]
 struct Share {
     running: usize,
+    /// The value of [`State::turn`] at the lane's latest admission.
     last_turn: u64,
     /// Ordered by when each run was due.
     waiting: VecDeque<(Timestamp, oneshot::Sender<Permit>)>,
@@ -109,10 +127,15 @@ impl FairQueue {
                 last_turn: state.turn.saturating_sub(1),
                 ..Share::default()
             };
-            let share = state.lanes.entry((priority, namespace.to_owned())).or_insert(new);
+            let lane = Lane {
+                priority,
+                namespace: namespace.to_owned(),
+            };
+            let share = state.lanes.entry(lane).or_insert(new);
             let index = share.waiting.partition_point(|(other, _)| *other <= due);
             share.waiting.insert(index, (due, sender));
         });
+
         match receiver.await {
             Ok(permit) => permit,
             // The queue drops a sender only if its receiver is gone.
@@ -129,11 +152,14 @@ impl FairQueue {
                 self.state.lock().slots.close_unused();
                 continue;
             }
+
             let sample = CpuSample::read();
+            let idle_memory = pool.as_ref().map_or(0, |pool| pool.metrics().idle_memory());
             let headroom = Headroom {
-                cpu: sample.has_spare_time(std::mem::replace(&mut earlier, sample)),
-                memory: has_spare_memory(pool.as_ref().map_or(0, |pool| pool.metrics().idle_memory())),
+                cpu: sample.has_spare_time(earlier),
+                memory: has_spare_memory(idle_memory),
             };
+            earlier = sample;
             self.update(|state| state.slots.adapt(headroom));
         }
     }
@@ -142,7 +168,8 @@ impl FairQueue {
     fn update(self: &Arc<Self>, change: impl FnOnce(&mut State)) {
         let state = &mut *self.state.lock();
         change(state);
-        while let Some(lane) = state.next_lane() {
+
+        while let Some(lane) = state.next_lane().cloned() {
             let share = state.lanes.entry(lane.clone()).or_default();
             let permit = Permit {
                 queue: Some(self.clone()),
@@ -151,7 +178,8 @@ impl FairQueue {
             match share.waiting.pop_front().map(|(_, waiter)| waiter.send(permit)) {
                 Some(Ok(())) => {
                     state.turn += 1;
-                    (share.running, share.last_turn) = (share.running + 1, state.turn);
+                    share.running += 1;
+                    share.last_turn = state.turn;
                     state.record_admission(lane);
                 }
                 // The waiter was cancelled. Its permit was never counted, so dropping it must not release a slot.
@@ -159,6 +187,7 @@ impl FairQueue {
                 None => {}
             }
         }
+
         state
             .lanes
             .retain(|_, share| share.running > 0 || !share.waiting.is_empty());
@@ -168,47 +197,66 @@ impl FairQueue {
 impl State {
     fn waiting(&self, priority: Priority) -> impl Iterator<Item = (&Lane, &Share)> {
         let lanes = self.lanes.iter();
-        lanes.filter(move |(lane, share)| lane.0 == priority && !share.waiting.is_empty())
+        lanes.filter(move |(lane, share)| lane.priority == priority && !share.waiting.is_empty())
     }
 
-    /// Within a priority, a batch comes first, and then the namespace with the fewest runs and the oldest turn.
-    fn next_lane(&self) -> Option<Lane> {
-        let batch = self.batch.as_ref().filter(|(_, left)| *left > 0);
-        let rank = |(lane, share): &(&Lane, &Share)| {
-            let is_batch = batch.is_some_and(|(current, _)| current == *lane);
-            (!is_batch, share.running, share.last_turn)
-        };
+    /// The lane whose first run is admitted next. A lane borrows from the reserve only if no lane can use a free slot.
+    fn next_lane(&self) -> Option<&Lane> {
         let mut priorities = [Priority::Normal, Priority::Check];
         if (self.turn + 1).is_multiple_of(CHECK_TURN_PERIOD) {
             priorities.reverse();
         }
-        let borrower = |priority| {
-            let runs = self
-                .lanes
-                .iter()
-                .map(|(lane, share)| (lane.0, lane.1.as_str(), share.running));
-            let reserve = self.slots.reserve(priority, runs)?;
-            self.waiting(priority)
-                .filter(|(lane, _)| reserve.admits(&lane.1))
-                .min_by_key(rank)
-        };
+
         priorities
             .into_iter()
             .filter(|priority| self.slots.has_room(*priority))
-            .find_map(|priority| self.waiting(priority).min_by_key(rank))
-            .or_else(|| priorities.into_iter().find_map(borrower))
-            .map(|(lane, _)| lane.clone())
+            .find_map(|priority| self.first_of(self.waiting(priority)))
+            .or_else(|| {
+                priorities
+                    .into_iter()
+                    .find_map(|priority| self.borrower(priority))
+            })
+    }
+
+    /// The first of the waiting lanes that may borrow a slot from the reserve.
+    fn borrower(&self, priority: Priority) -> Option<&Lane> {
+        let runs = self
+            .lanes
+            .iter()
+            .map(|(lane, share)| (lane.priority, lane.namespace.as_str(), share.running));
+        let reserve = self.slots.reserve(priority, runs)?;
+        self.first_of(
+            self.waiting(priority)
+                .filter(|(lane, _)| reserve.admits(&lane.namespace)),
+        )
+    }
+
+    /// An unfinished batch comes first, and then the lane with the fewest runs and the oldest turn.
+    fn first_of<'a>(&self, lanes: impl Iterator<Item = (&'a Lane, &'a Share)>) -> Option<&'a Lane> {
+        let (lane, _) = lanes.min_by_key(|(lane, share)| {
+            let is_batch = self.open_batch(lane).is_some();
+            (!is_batch, share.running, share.last_turn)
+        })?;
+        Some(lane)
+    }
+
+    /// The current batch, if it belongs to `lane` and admits more checks.
+    fn open_batch(&self, lane: &Lane) -> Option<&Batch> {
+        self.batch
+            .as_ref()
+            .filter(|batch| batch.lane == *lane && batch.remaining > 0)
     }
 
     fn record_admission(&mut self, lane: Lane) {
-        self.slots.occupy(lane.0);
-        if lane.0 == Priority::Check && self.checks.shares_providers {
-            let current = self
-                .batch
-                .take()
-                .filter(|(current, left)| *current == lane && *left > 0);
-            let left = current.map_or(SHARED_CHECKS_PER_TURN, |(_, left)| left);
-            self.batch = Some((lane, left - 1));
+        self.slots.occupy(lane.priority);
+        if lane.priority == Priority::Check && self.checks.shares_providers {
+            let allowed = self
+                .open_batch(&lane)
+                .map_or(SHARED_CHECKS_PER_TURN, |batch| batch.remaining);
+            self.batch = Some(Batch {
+                lane,
+                remaining: allowed - 1,
+            });
         }
     }
 }
@@ -217,7 +265,7 @@ impl Drop for Permit {
     fn drop(&mut self) {
         let Some(queue) = self.queue.take() else { return };
         queue.update(|state| {
-            state.slots.release(self.lane.0);
+            state.slots.release(self.lane.priority);
             if let Some(share) = state.lanes.get_mut(&self.lane) {
                 share.running -= 1;
             }
@@ -250,7 +298,7 @@ mod tests {
         }
         let mut order = String::new();
         while let Some(permit) = running.pop_front() {
-            order += &permit.lane.1;
+            order += &permit.lane.namespace;
             drop(permit);
             if !waiting.is_empty() {
                 let (permit, _, rest) = select_all(waiting).now_or_never().unwrap();
@@ -297,10 +345,10 @@ mod tests {
         for _ in 0..4 {
             let finished = ["a", "b", "c", "z"]
                 .into_iter()
-                .find(|name| *name == running.lane.1);
+                .find(|name| *name == running.lane.namespace);
             drop(running);
             (running, _, waiting) = select_all(waiting).now_or_never().unwrap();
-            order += &running.lane.1;
+            order += &running.lane.namespace;
             waiting.push(wait(finished.unwrap()));
         }
         assert_eq!(order, "bcza");

@@ -64,7 +64,7 @@ impl Simulation {
         while let Some(index) = self
             .running
             .iter()
-            .position(|run| namespaces.contains(&run.lane.1))
+            .position(|run| namespaces.contains(&run.lane.namespace))
         {
             self.running.remove(index);
             self.poll();
@@ -72,7 +72,10 @@ impl Simulation {
     }
 
     fn active(&self) -> String {
-        self.running.iter().map(|run| run.lane.1.as_str()).collect()
+        self.running
+            .iter()
+            .map(|run| run.lane.namespace.as_str())
+            .collect()
     }
 
     fn step(&mut self, random: &mut StdRng, namespaces: &[char]) {
@@ -163,7 +166,10 @@ fn runs_are_bounded_and_hanging_namespaces_do_not_stall_the_others() {
             };
             for _ in 0..random.random_range(0..60) {
                 simulation.step(random, &namespaces[..count]);
-                let normal = simulation.running.iter().filter(|run| run.lane.0 == Normal);
+                let normal = simulation
+                    .running
+                    .iter()
+                    .filter(|run| run.lane.priority == Normal);
                 assert!(normal.count() <= bound, "seed {seed}");
                 assert!(simulation.running.len() <= bound + extra_slots, "seed {seed}");
             }

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 /// Enough for a fourth namespace to start while three others hang.
 const MAX_RESERVE: usize = 4;
 
+/// The occupancy of a full queue, from which the reserve's decisions follow.
 pub(super) struct Reserve<'a> {
     pub(super) limit: usize,
     /// The number of runs that count against the limit.
@@ -17,11 +18,14 @@ pub(super) struct Reserve<'a> {
 }
 
 impl Reserve<'_> {
+    /// Whether one more run of this namespace may exceed the limit.
     pub(super) fn admits(&self, namespace: &str) -> bool {
         let own = self.held.get(namespace).copied().unwrap_or(0);
+
         // The reserve never doubles a limit, so a limit of one still serializes all runs.
         let size = self.limit.saturating_sub(1).min(MAX_RESERVE);
         let free = size.saturating_sub(self.used.saturating_sub(self.limit));
+
         // A slot would be free if no namespace had more runs than this one is about to have.
         let used_if_fair: usize = self.held.values().map(|held| (own + 1).min(*held)).sum();
         // A borrower can hang too, so the last slots are left to namespaces without a run.

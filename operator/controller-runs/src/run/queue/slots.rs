@@ -58,6 +58,7 @@ impl Slots {
         }
     }
 
+    /// Whether checks must leave a busy CPU to other runs.
     fn is_throttled(&self) -> bool {
         self.is_cpu_busy && self.normal_runs > 0
     }
@@ -76,6 +77,7 @@ impl Slots {
         if priority == Priority::Check && self.stalled_for < STALL_MEASUREMENTS {
             return None;
         }
+
         let checks_compete = priority == Priority::Check || self.checks > self.max_extra;
         let mut held = BTreeMap::new();
         for (kind, namespace, count) in runs {
@@ -121,13 +123,15 @@ impl Slots {
         (self.normal_runs + self.checks).saturating_sub(self.regular)
     }
 
+    /// Takes a measurement into account: opens additional slots if there is headroom, and otherwise closes one.
     pub(super) fn adapt(&mut self, headroom: Headroom) {
         let used = self.used_extra();
         self.stalled_for += 1;
         self.is_cpu_busy = !headroom.cpu;
-        self.extra = match headroom.cpu && headroom.memory {
-            true => (used + GROWTH).min(self.max_extra),
-            false => used.min(self.extra).saturating_sub(1),
+        self.extra = if headroom.cpu && headroom.memory {
+            (used + GROWTH).min(self.max_extra)
+        } else {
+            used.min(self.extra).saturating_sub(1)
         };
     }
 }

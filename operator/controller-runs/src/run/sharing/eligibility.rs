@@ -1,4 +1,7 @@
 //! Decides, from a Workspace's earlier checks, whether its next one tries shared processes.
+//!
+//! A *private* plan uses the Workspace's own processes. A *miss* is a shared attempt that did not find everything
+//! unchanged, so that a private plan had to follow. Repeated misses make a Workspace skip exponentially more attempts.
 
 use std::collections::HashMap;
 
@@ -15,15 +18,17 @@ const MIN_SHARED_PERIOD: SignedDuration = SignedDuration::from_hours(1);
 /// At most 2^6 - 1 checks are skipped between two attempts.
 const MAX_DOUBLINGS: u32 = 6;
 
-/// By Workspace UID.
+/// The history of each Workspace's checks, by its UID.
 #[derive(Default)]
 pub(in crate::run) struct Eligibility(Mutex<HashMap<String, Record>>);
 
 struct Record {
+    /// When the next private check is due.
     shares_until: Timestamp,
     /// Consecutive attempts that had to be repeated, which doubles the cost of a check.
     misses: u32,
     checks_to_skip: u32,
+    /// When a user last requested a run. Processes from before that time are not used.
     requested_at: Option<Timestamp>,
 }
 
@@ -42,7 +47,7 @@ impl Eligibility {
     /// Whether this check should try shared processes. Call it once for each check.
     pub(in crate::run) fn allows_attempt(&self, uid: &str, check: Check, now: Timestamp) -> bool {
         let mut all = self.0.lock();
-        let unknown = || {
+        let first_record = || {
             // The daily private check may have become due while no replica had this Workspace.
             let previous = check.due.saturating_sub(check.interval).unwrap_or(check.due);
             // After a restart, only a private plan shows whether a warning is that of a failing condition.
@@ -52,12 +57,14 @@ impl Eligibility {
                 next_private_check(uid, previous)
             })
         };
-        let record = all.entry(uid.to_owned()).or_insert_with(unknown);
+        let record = all.entry(uid.to_owned()).or_insert_with(first_record);
+
         let is_skipped = record.checks_to_skip > 0;
         record.checks_to_skip = record.checks_to_skip.saturating_sub(1);
         !is_skipped && now < record.shares_until
     }
 
+    /// Whether the next check is known to be private. Unlike [`Self::allows_attempt`], this changes nothing.
     pub(in crate::run) fn skips_next(&self, uid: &str, now: Timestamp) -> bool {
         let all = self.0.lock();
         all.get(uid)
@@ -66,11 +73,15 @@ impl Eligibility {
 
     /// One miss skips nothing, because the failure of a process affects all of its checks.
     pub(in crate::run) fn record_attempt(&self, uid: &str, is_unchanged: bool) {
-        if let Some(record) = self.0.lock().get_mut(uid) {
-            (record.checks_to_skip, record.misses) = match is_unchanged {
-                true => (0, 0),
-                false => ((1 << record.misses) - 1, (record.misses + 1).min(MAX_DOUBLINGS)),
-            };
+        let mut all = self.0.lock();
+        let Some(record) = all.get_mut(uid) else { return };
+
+        if is_unchanged {
+            record.checks_to_skip = 0;
+            record.misses = 0;
+        } else {
+            record.checks_to_skip = (1 << record.misses) - 1;
+            record.misses = (record.misses + 1).min(MAX_DOUBLINGS);
         }
     }
 
@@ -84,9 +95,8 @@ impl Eligibility {
 
     pub(in crate::run) fn record_request(&self, uid: &str, now: Timestamp) {
         let mut all = self.0.lock();
-        all.entry(uid.to_owned())
-            .or_insert(Record::until(now))
-            .requested_at = Some(now);
+        let record = all.entry(uid.to_owned()).or_insert(Record::until(now));
+        record.requested_at = Some(now);
     }
 
     /// The check must not use a process that started before this time, because its caches may be outdated.

@@ -2,6 +2,9 @@
 //!
 //! Workspaces form a group only if their providers would receive the same identity and environment. Within a group, the
 //! pool also compares each provider's binary and configuration.
+//!
+//! A check first plans with the processes of its group. Unless that plan is empty, it is discarded and the check plans as
+//! usual. "Nothing changed" is thus the only conclusion that is drawn from a process that other Workspaces have used.
 
 mod eligibility;
 
@@ -35,11 +38,12 @@ type GroupKey = [u8; 32];
 #[derive(Default)]
 pub struct Sharing {
     groups: Mutex<HashMap<GroupKey, Weak<Group>>>,
+    /// The number in the name of the next group.
     next: AtomicU64,
     pub(super) eligibility: Eligibility,
 }
 
-/// Exists while the group has a check or a provider process.
+/// The Workspaces with one identity. It exists while it has a check or a provider process.
 pub(super) struct Group {
     /// The group's tenant in the pool, as `NAMESPACE/DIRECTORY`. The memory gate reads the namespace from it.
     pub(super) name: String,
@@ -84,7 +88,8 @@ impl Identity<'_> {
         } = self.inputs;
         // That variable is a hash of the other parts, under a key of the Workspace.
         let env = env.iter().filter(|variable| variable.name != CREDENTIALS_VERSION);
-        let env = Vec::from_iter(env.map(|variable| (&variable.name, &variable.value)));
+        let env: Vec<_> = env.map(|variable| (&variable.name, &variable.value)).collect();
+
         let kubeconfig = default_kubeconfig(self.inputs);
         let parts = json!([
             self.namespace,
@@ -114,10 +119,13 @@ impl Sharing {
         if let Some(membership) = current.upgrade() {
             return Some(membership);
         }
+
         let files = group.files.clone().lock_owned().await;
-        let (store, client) = (resources.credentials, resources.client);
         let directory = &group.credential_directory;
-        let written = store.write_in(directory, client, identity.namespace, identity.inputs);
+        let written =
+            resources
+                .credentials
+                .write_in(directory, resources.client, identity.namespace, identity.inputs);
         let membership = Arc::new(Membership {
             credentials: written.await.ok()?,
             _files: files,
@@ -127,6 +135,7 @@ impl Sharing {
         Some(membership)
     }
 
+    /// Finds the group of `identity`, or creates one if there is none from `earliest_start` or later.
     fn group(
         &self,
         resources: Resources<'_>,
@@ -140,6 +149,7 @@ impl Sharing {
         {
             return Some(group);
         }
+
         // No namespace or Workspace UID starts with a dot.
         let name = format!(".shared-{}", self.next.fetch_add(1, Ordering::Relaxed));
         let directory = resources
@@ -153,6 +163,7 @@ impl Sharing {
             membership: Default::default(),
             files: Default::default(),
         });
+
         groups.retain(|_, group| group.strong_count() > 0);
         groups.insert(key, Arc::downgrade(&group));
         Some(group)
