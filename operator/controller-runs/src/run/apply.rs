@@ -1,4 +1,13 @@
 //! Applies a stored plan, after the reconciler has confirmed its approval and the run has verified its digest.
+//!
+//! The run takes these steps:
+//!
+//! 1. It waits for its sidecars and for a slot in the queue, and locks the state.
+//! 2. It checks the module's backend and the replica for other writers.
+//! 3. It waits until the reconciler confirms the approval.
+//! 4. It verifies the plan, restores the plan's files, and writes new credential files.
+//! 5. It consumes the approval, and the engine applies the plan. Meanwhile, saved states are copied to the replica.
+//! 6. It stores the files that the apply wrote, and unlocks the state.
 
 use std::{
     sync::{Arc, atomic::Ordering},
@@ -8,6 +17,8 @@ use std::{
 use ashlar_addr::Mode;
 use ashlar_api::{OutputStatus, Reason};
 use ashlar_controller_model::{
+    baseline::Baseline,
+    bundle::Bundle,
     destinations::Destinations,
     inputs::RunInputs,
     message::format_errors,
@@ -15,9 +26,10 @@ use ashlar_controller_model::{
     request::{ApplyParams, Configuration, Inputs, SourceFiles},
     result::{Outcome, RunError, RunResult},
     state::plan_basis,
+    state_record::StateRecord,
 };
 use ashlar_diag::Sources;
-use ashlar_plan::{Action, Change};
+use ashlar_plan::{Action, Change, Plan};
 use ashlar_port::StopFlag;
 use ashlar_provider::{SidecarGuard, container_memory_limit};
 use ashlar_runner::{
@@ -47,13 +59,14 @@ use super::{
         ledger::Ledger,
         replica::Replica,
     },
-    variables,
+    variables::{self, ParsedValues},
     workdir::{Changes, Snapshot, format_1_name},
 };
 
 /// How long a cancelled apply keeps trying to save the state. The store itself gives up much earlier.
 const ABORT_AFTER: Duration = Duration::from_secs(1800);
 
+/// What a successful apply reports.
 struct Applied {
     outputs: Vec<OutputStatus>,
     summary: String,
@@ -62,11 +75,13 @@ struct Applied {
 pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<RunResult, RunError> {
     // The apply may yet wait in the queue, and a sidecar can be restarted only when it is reserved.
     session.restarts_sidecars.store(true, Ordering::Relaxed);
+
     // Wait for sidecars before taking anything that other runs wait for, and before the approval is confirmed.
     let sidecars = until_stopped(&session.handle.stop, Box::pin(reserve_sidecars(session, params)))
         .await
         .ok_or_else(cancelled_in_queue)?;
     let _admission = admit(session, params).await?;
+
     let mut replica = None;
     // Thousands of runs can be queued, so the large future is allocated only now.
     let result = Box::pin(run_admitted(session, params, sidecars, &mut replica)).await;
@@ -84,22 +99,11 @@ async fn run_admitted(
     report: &mut Option<ReplicaReport>,
 ) -> Result<RunResult, RunError> {
     let locked = LockedState::acquire(session, "OperationTypeApply").await?;
-    let applied = async {
-        // This comes first, so that the gate is evaluated after any delay, and a held apply records no Run.
-        let backend;
-        (backend, *report) = Box::pin(check_backends(session, &locked, params)).await?;
-        if report.is_some() {
-            return Err(RunError::Abandoned);
-        }
-        locked.confirm(session).await?;
-        let accepted = backend.accept(&locked.store, params.reviewed).await;
-        accepted.map_err(RunError::with_reason(Reason::ApplyFailed))?;
-        apply(session, &locked, params, sidecars.as_ref(), report).await
-    };
-    let applied = applied.await;
+    let applied = confirm_and_apply(session, &locked, params, sidecars.as_ref(), report).await;
     let slot = locked.slot.clone();
     locked.unlock().await;
     let Applied { outputs, summary } = applied?;
+
     // The next decision compares the basis with the stored state, so read that instead of using the one in memory.
     let stored = peek(session.cached_client(), &slot)
         .await
@@ -113,36 +117,68 @@ async fn run_admitted(
     Ok(result_with_state(Ok(outcome), &slot, &stored))
 }
 
+/// The steps that the run takes while it holds the state lock.
+async fn confirm_and_apply(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &ApplyParams,
+    sidecars: Option<&SidecarGuard>,
+    report: &mut Option<ReplicaReport>,
+) -> Result<Applied, RunError> {
+    // This precedes the confirmation, so that the gate is evaluated after any delay, and a held apply records no Run.
+    let (backend, replica_problem) = Box::pin(check_backends(session, locked, params)).await?;
+    if replica_problem.is_some() {
+        *report = replica_problem;
+        return Err(RunError::Abandoned);
+    }
+
+    locked.confirm(session).await?;
+    backend
+        .accept(&locked.store, params.reviewed)
+        .await
+        .map_err(RunError::with_reason(Reason::ApplyFailed))?;
+    apply(session, locked, params, sidecars, report).await
+}
+
 /// Checks the module's backend, and returns the report of a replica that holds the apply.
 ///
-/// Fails if the Workspace has no state but a backend may have one, or if the backend has changes that the plan did not report.
+/// Fails if the Workspace has no state but a backend may have one, or if the backend has changes that the plan did not
+/// report.
 async fn check_backends(
     session: &RunSession,
     locked: &LockedState,
     params: &ApplyParams,
 ) -> Result<(BackendCheck, Option<ReplicaReport>), RunError> {
-    let (own, mut backend) = (&locked.stored, BackendCheck::default());
+    let own = &locked.stored;
+    let mut backend = BackendCheck::default();
     let has_backend = backend_check::is_needed(session, own);
     if session.settings.replica.is_none() && !has_backend && !Evidence::Occupied.counts_in(session, own) {
         return Ok((backend, None));
     }
+
     let (bundle, binding) = match load_verified(session, own, params).await {
         Ok(stored) => (stored.bundle, stored.notes.binding),
         // An outdated plan is a failure only if the reconciler still wants it applied.
-        Err(error) => return locked.confirm(session).await.and(Err(error)),
+        Err(error) => {
+            locked.confirm(session).await?;
+            return Err(error);
+        }
     };
+
     let planned = Configuration::Current(SourceFiles::Inline(bundle.clone()));
     elsewhere::check_vacancy(session, own, &planned, &params.inputs).await?;
     if has_backend {
         let ledger = Ledger::parse(locked.store.replica_record().await);
         backend = backend_check::run(session, &own.state, &ledger, &planned, &params.inputs).await;
     }
+
     if !backend.is_covered_by(session, binding.as_deref()) {
         return Err(RunError::Superseded {
             digest: params.digest.clone(),
             message: "Another tool wrote the state in the backend after the plan was created.".to_owned(),
         });
     }
+
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
     let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
     let Some(Ok(replica)) = Replica::open(session, &bundle, inputs, &credentials) else {
@@ -161,6 +197,7 @@ async fn admit(
     if !Box::pin(is_large(session, params)).await {
         return Ok((admission, None));
     }
+
     drop(admission);
     let stop = &session.handle.stop;
     let turn = until_stopped(stop, admit_large_apply())
@@ -171,18 +208,21 @@ async fn admit(
 
 /// Nothing is large without a memory limit. A plan that cannot be loaded is reported later, under the lock.
 async fn is_large(session: &RunSession, params: &ApplyParams) -> bool {
-    let evaluation = &session.env.shared.runner.evaluation;
-    container_memory_limit().is_some()
-        && matches!(stored_plan::size(session, &params.digest).await, Some(size) if evaluation.is_large_plan(size))
+    if container_memory_limit().is_none() {
+        return false;
+    }
+
+    let size = stored_plan::size(session, &params.digest).await;
+    size.is_some_and(|size| session.env.shared.runner.evaluation.is_large_plan(size))
 }
 
 /// Waits for exclusive use of the plan's sidecars. Errors are reported later, under the lock.
 async fn reserve_sidecars(session: &RunSession, params: &ApplyParams) -> Option<SidecarGuard> {
-    let inputs = params
-        .inputs
-        .get()
-        .ok()
-        .filter(|inputs| !inputs.sidecars.is_empty())?;
+    let inputs = params.inputs.get().ok()?;
+    if inputs.sidecars.is_empty() {
+        return None;
+    }
+
     let stored = stored_plan::load(session, &params.digest).await.ok()??;
     Some(session.sidecar_settings(inputs).take_sidecars(&stored.plan).await)
 }
@@ -204,15 +244,17 @@ async fn load_verified(
     if stored.plan.stale_state_error(&state.state).is_some() {
         return Err(superseded("The state changed after the plan was created."));
     }
+
     let no_files = Changes::default();
     let written = stored.written.as_ref().unwrap_or(&no_files);
     let coverage = stored.notes.coverage();
-    if stored_plan::digest(session, state, &stored.plan, &stored.bundle, written, &coverage) != params.digest
-    {
+    let digest = stored_plan::digest(session, state, &stored.plan, &stored.bundle, written, &coverage);
+    if digest != params.digest {
         return Err(superseded(
             "The stored plan does not match its digest, or its approval was already used.",
         ));
     }
+
     // The input digest of a deleted Workspace does not cover its Secrets.
     if let (Some(reviewed), Ok(inputs)) = (&stored.notes.destinations, params.inputs.get()) {
         let current = Destinations::of(inputs, &session.env.keys);
@@ -220,6 +262,7 @@ async fn load_verified(
             return Err(superseded(&changes));
         }
     }
+
     if !params.reviewed && !state.uncertain.is_empty() {
         return Err(superseded(
             "An earlier run left changes whose outcome is unknown.",
@@ -228,6 +271,7 @@ async fn load_verified(
     Ok(stored)
 }
 
+/// Verifies and applies the plan of a confirmed run. Sets `report` to the last result of writing the replica.
 async fn apply(
     session: &RunSession,
     locked: &LockedState,
@@ -241,22 +285,17 @@ async fn apply(
         written,
         notes,
     } = load_verified(session, &locked.stored, params).await?;
+
+    // The three states mostly have the same objects, so sharing them saves memory.
     plan.previous_state.share_objects(&locked.stored.state);
     plan.prior_state.share_objects(&plan.previous_state);
+
     // The plan may have been created in PlanOnly mode, which skips this check.
     elsewhere::check_plan(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
-    let failed = |diags| {
-        RunError::failed(
-            Reason::ApplyFailed,
-            inputs.redactor.errors(&diags, &Sources::new()),
-        )
-    };
-    let (values, tfvars) = (&inputs.variables, bundle.tfvars_files());
-    let ephemeral = match params.inputs {
-        Inputs::Complete(_) => variables::ephemeral(&plan, values, tfvars).map_err(failed)?,
-        Inputs::Remaining(_) => variables::remaining_ephemeral(&plan, values, tfvars),
-    };
+    let ephemeral = ephemeral_values(params, inputs, &plan, &bundle)?;
+
+    // Only a plan of format 1 has no record of written files.
     let workdir_name = match written {
         Some(_) => session.workdir_name(&bundle, &locked.stored.state),
         None => format_1_name(&session.workspace.uid, &bundle),
@@ -264,6 +303,7 @@ async fn apply(
     let files = Snapshot::of(&bundle).with(written.unwrap_or_default());
     let workdir = session.workdir(&workdir_name, &files, Reason::ApplyFailed)?;
     let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
+
     renewal::retire_before_apply(session, params);
     let mut settings = session.runner_settings(inputs, &workdir, &credentials);
     let destroys = plan.options.mode == ashlar_plan::Mode::Destroy;
@@ -272,16 +312,13 @@ async fn apply(
     if sidecars.is_some() {
         settings = settings.without_sidecar_locks();
     }
+
     let handle = &session.handle;
     let operations = plan.changes.iter().map(operation_count);
     handle.set_total(operations.sum::<usize>() + plan.invocations.len());
 
     let change = format!("{:?} {}", plan.options.mode, params.inputs_digest);
-    let mut baseline = notes.baseline;
-    if let Some(files) = baseline.as_mut().and_then(|baseline| baseline.files.as_mut()) {
-        kept_files::UNFINISHED.clone_into(files);
-    }
-    let record = locked.next_record(session, baseline, None);
+    let record = initial_record(session, locked, notes.baseline);
     let start = ApplyStart {
         session,
         locked,
@@ -294,6 +331,7 @@ async fn apply(
         .destinations
         .as_ref()
         .map(|reviewed| DestinationCheck::new(&start, reviewed, &hooks));
+    // With a check, the engine begins the apply after it has compared the providers' settings.
     if check.is_none() {
         start
             .begin()
@@ -329,16 +367,19 @@ async fn apply(
         stop: &handle.stop,
         patience: session.env.shared.grace_periods,
     };
+
     let public_env = credentials.public_env(inputs);
     let unmarked = notes.exposure.iter().flat_map(|exposure| &exposure.unmarked);
-    let secrets = Vec::from_iter(unmarked.map(|secret| secret.text.clone()));
+    let secrets: Vec<_> = unmarked.map(|secret| secret.text.clone()).collect();
     let extensions = Extensions::default()
         .with_secrets(&secrets)
         .with_public_env(&public_env)
         .with_hooks(&hooks);
-    let extensions = check
-        .as_ref()
-        .map_or(extensions, |check| extensions.with_preflight(check));
+    let extensions = match &check {
+        Some(check) => extensions.with_preflight(check),
+        None => extensions,
+    };
+
     let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
     let work = Box::pin(async {
         tokio::select! {
@@ -346,16 +387,20 @@ async fn apply(
             error = abort_when_overdue(&handle.stop) => Err(error),
         }
     });
-    let mut outcome;
-    (outcome, *report) = match Replica::open(session, &bundle, inputs, &credentials) {
+    let (mut outcome, replica_report) = match Replica::open(session, &bundle, inputs, &credentials) {
         Some(Ok(replica)) => {
-            let (outcome, report) = run_blocking(replica.follow(&locked.store, &saved, work));
-            (outcome, Some(report))
+            let (outcome, replicated) = run_blocking(replica.follow(&locked.store, &saved, work));
+            (outcome, Some(replicated))
         }
-        unusable => (run_blocking(work), unusable.and_then(Result::err)),
+        Some(Err(problem)) => (run_blocking(work), Some(problem)),
+        None => (run_blocking(work), None),
     };
+    *report = replica_report;
     watchdog.abort();
-    if let Some(check) = check.as_ref().filter(|check| !check.has_begun()) {
+
+    if let Some(check) = &check
+        && !check.has_begun()
+    {
         return Err(not_begun(session, params, check, outcome?, inputs));
     }
     if let Ok(outcome) = &mut outcome {
@@ -369,6 +414,31 @@ async fn apply(
         kept_files::keep(session, &locked.store, directory, &inputs.redactor, outcome).await;
     }
     conclude(session, &locked.stored, outcome?, inputs, &guard)
+}
+
+/// The current values of the plan's ephemeral variables, which are not stored with it.
+fn ephemeral_values(
+    params: &ApplyParams,
+    inputs: &RunInputs,
+    plan: &Plan,
+    bundle: &Bundle,
+) -> Result<ParsedValues, RunError> {
+    let tfvars = bundle.tfvars_files();
+    match params.inputs {
+        Inputs::Complete(_) => variables::ephemeral(plan, &inputs.variables, tfvars).map_err(|diags| {
+            let message = inputs.redactor.errors(&diags, &Sources::new());
+            RunError::failed(Reason::ApplyFailed, message)
+        }),
+        Inputs::Remaining(_) => Ok(variables::remaining_ephemeral(plan, &inputs.variables, tfvars)),
+    }
+}
+
+/// The record that is stored when the apply begins. It marks the kept files as unfinished until they are stored.
+fn initial_record(session: &RunSession, locked: &LockedState, mut baseline: Option<Baseline>) -> StateRecord {
+    if let Some(files) = baseline.as_mut().and_then(|baseline| baseline.files.as_mut()) {
+        kept_files::UNFINISHED.clone_into(files);
+    }
+    locked.next_record(session, baseline, None)
 }
 
 /// The number of create, update and delete operations that a change needs.
@@ -399,20 +469,26 @@ fn not_begun(
         };
     }
 
-    let (handle, diags) = (&session.handle, without_migration_advice(outcome.diags));
+    let handle = &session.handle;
+    let diags = without_migration_advice(outcome.diags);
     handle.set_diagnostics(&diags, &outcome.sources, &redactor);
-    let cause = match diags.has_errors() {
-        _ if handle.timed_out() => "The providers were not ready within spec.timeout.".to_owned(),
-        true if !handle.stop.is_set() => redactor.errors(&diags, &outcome.sources),
-        _ => return RunError::Cancelled("The apply was stopped before it changed anything.".to_owned()),
+
+    let cause = if handle.timed_out() {
+        "The providers were not ready within spec.timeout.".to_owned()
+    } else if diags.has_errors() && !handle.stop.is_set() {
+        redactor.errors(&diags, &outcome.sources)
+    } else {
+        return RunError::Cancelled("The apply was stopped before it changed anything.".to_owned());
     };
-    let reason = match diags.iter().any(is_limit_error) {
-        true => Reason::InvalidConfiguration,
-        false => Reason::ApplyFailed,
+    let reason = if diags.iter().any(is_limit_error) {
+        Reason::InvalidConfiguration
+    } else {
+        Reason::ApplyFailed
     };
     RunError::failed(reason, format!("{UNUSED}\n{cause}"))
 }
 
+/// Converts the engine's outcome of an apply that has begun into the result of the run.
 fn conclude(
     session: &RunSession,
     before: &Recovered,
@@ -420,33 +496,30 @@ fn conclude(
     inputs: &RunInputs,
     guard: &OutputGuard<'_>,
 ) -> Result<Applied, RunError> {
-    let (handle, sources, counts) = (&session.handle, &outcome.sources, &outcome.counts);
-    let timeout = handle.timed_out().then(|| {
-        format!(
-            "The apply exceeded spec.timeout ({:#}). Increase it if the changes need longer.",
-            SignedDuration::try_from(session.timeout).unwrap_or_default()
-        )
-    });
-    let shutdown = handle.was_shut_down().then(|| match inputs.job {
-        Some(_) => "The Job's Pod was terminated during the apply.".to_owned(),
-        None => "The operator shut down during the apply.".to_owned(),
-    });
+    let handle = &session.handle;
+    let stop_cause = describe_stop(session, inputs);
     let diags = without_migration_advice(outcome.diags);
-    let stop_cause = timeout.or(shutdown);
     let redactor = inputs.redactor.with_engine(outcome.redact);
-    handle.set_diagnostics(&diags, sources, &redactor);
+    handle.set_diagnostics(&diags, &outcome.sources, &redactor);
+
     // A failure to save the state is one of these errors.
     if diags.has_errors() {
-        let errors = redactor.errors(&diags, sources);
-        let message = Vec::from_iter(stop_cause.into_iter().chain([errors])).join("\n");
-        let reason = match diags.iter().any(is_limit_error) {
-            true => Reason::InvalidConfiguration,
+        let errors = redactor.errors(&diags, &outcome.sources);
+        let message = match stop_cause {
+            Some(cause) => format!("{cause}\n{errors}"),
+            None => errors,
+        };
+        let reason = if diags.iter().any(is_limit_error) {
+            Reason::InvalidConfiguration
+        } else if handle.was_shut_down() {
             // Providers report the operations that a shutdown cancels as errors.
-            false if handle.was_shut_down() => Reason::Interrupted,
-            false => Reason::ApplyFailed,
+            Reason::Interrupted
+        } else {
+            Reason::ApplyFailed
         };
         return Err(RunError::failed(reason, message));
     }
+
     if outcome.interrupted {
         let cause = stop_cause
             .as_deref()
@@ -455,13 +528,34 @@ fn conclude(
             "{cause} Completed changes are in the state, and the remaining changes will be planned again."
         )));
     }
+
     let state = outcome.state.as_ref().unwrap_or(&before.state);
     let outputs = outputs::status_outputs(state, &guard.withheld(state));
+    let counts = &outcome.counts;
     let summary = format!(
         "{} added, {} changed, {} destroyed",
         counts.created, counts.updated, counts.destroyed
     );
     Ok(Applied { outputs, summary })
+}
+
+/// Explains why the apply was stopped, if a timeout or a shutdown stopped it.
+fn describe_stop(session: &RunSession, inputs: &RunInputs) -> Option<String> {
+    if session.handle.timed_out() {
+        return Some(format!(
+            "The apply exceeded spec.timeout ({:#}). Increase it if the changes need longer.",
+            SignedDuration::try_from(session.timeout).unwrap_or_default()
+        ));
+    }
+    if !session.handle.was_shut_down() {
+        return None;
+    }
+
+    let cause = match inputs.job {
+        Some(_) => "The Job's Pod was terminated during the apply.",
+        None => "The operator shut down during the apply.",
+    };
+    Some(cause.to_owned())
 }
 
 /// After the timeout no operation starts. Those in progress finish and are recorded.
@@ -470,11 +564,14 @@ async fn stop_after(timeout: Duration, handle: Arc<RunHandle>) {
     handle.time_out();
 }
 
+/// Waits for a stop, then for the providers' grace period and [`ABORT_AFTER`], and returns the error that aborts the apply.
 async fn abort_when_overdue(stop: &StopFlag) -> RunError {
     until_stopped(stop, std::future::pending::<()>()).await;
+
     let provider_grace = Duration::from_millis(stop.grace().map_or(0, |[_, end_after_ms]| end_after_ms));
     let limit = provider_grace + ABORT_AFTER;
     tokio::time::sleep(limit).await;
+
     let message = format!(
         "The apply was aborted because the state could not be saved within {} seconds after it was \
          cancelled or timed out. The next run recovers the completed changes from the journal.",

@@ -1,7 +1,10 @@
 //! Applies the plan of an Operation, which replaces the state and starts no provider.
+//!
+//! The edit and the record that the Operation has completed are one write, so that a crash cannot repeat the edit.
 
 use ashlar_api::{OperationType, Reason};
 use ashlar_controller_model::{
+    baseline::Baseline,
     bundle::engine_dialect,
     message::format_errors,
     moves::{Move, follow_drift},
@@ -13,6 +16,7 @@ use ashlar_controller_model::{
 use ashlar_diag::Diags;
 use ashlar_port::HostServices;
 use ashlar_runner::SystemHost;
+use ashlar_state::State;
 use ashlar_store::CompletedOperation;
 
 use super::{
@@ -31,22 +35,31 @@ pub(super) async fn run(session: &RunSession, params: &OperationApplyParams) -> 
         locked.unlock().await;
         return Err(error);
     }
-    let outcome = async {
-        let edit = load_verified(session, &locked, params).await?;
-        write(session, &mut locked, params, edit)
-            .await
-            .map_err(RunError::with_reason(Reason::ApplyFailed))?;
-        Ok(Outcome::StateEdited {
-            digest: params.digest.clone(),
-            basis: plan_basis(&params.inputs_digest, &locked.stored),
-            is_resolution: params.operation.spec.ty == OperationType::Resolve,
-        })
-    };
-    let outcome = outcome.await;
+
+    let outcome = edit_state(session, &mut locked, params).await;
     Ok(locked.finish(outcome).await)
 }
 
-/// A copy is also verified before the confirmation, so that waiting for the backend's lock records no Runs.
+/// Verifies and stores the edit of a confirmed run.
+async fn edit_state(
+    session: &RunSession,
+    locked: &mut LockedState,
+    params: &OperationApplyParams,
+) -> Result<Outcome, RunError> {
+    let edit = load_verified(session, locked, params).await?;
+    write(session, locked, params, edit)
+        .await
+        .map_err(RunError::with_reason(Reason::ApplyFailed))?;
+    Ok(Outcome::StateEdited {
+        digest: params.digest.clone(),
+        basis: plan_basis(&params.inputs_digest, &locked.stored),
+        is_resolution: params.operation.spec.ty == OperationType::Resolve,
+    })
+}
+
+/// Waits for the reconciler's confirmation.
+///
+/// The copy of an external state is verified first, so that waiting for the backend's lock records no Runs.
 async fn confirm(
     session: &RunSession,
     locked: &LockedState,
@@ -60,6 +73,7 @@ async fn confirm(
     locked.confirm(session).await
 }
 
+/// Loads the edit, and checks that it is the approved one and that neither the state nor its source has changed.
 async fn load_verified(
     session: &RunSession,
     locked: &LockedState,
@@ -76,6 +90,7 @@ async fn load_verified(
         .ok_or_else(|| {
             superseded("The plan is no longer stored, or the state changed after it was created.".to_owned())
         })?;
+
     Box::pin(copy::verify(session, params, edit.copied.as_ref())).await?;
     Ok(edit)
 }
@@ -94,34 +109,24 @@ async fn write(
     let latest = locked.stored.state.serial.max(params.expected_serial);
     state.serial = state.serial.max(latest).saturating_add(1);
     let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
-    let mut baseline = StateRecord::read(&locked.stored).baseline;
-    let moved = Move::of_operation(&params.operation.spec);
-    follow_drift(&mut baseline.drift, moved.as_slice());
-    let dropped = baseline.limit_drift();
-    baseline.forget_drift(dropped);
-    if params.operation.spec.ty == OperationType::RestoreState || edit.copied.is_some() {
-        after_restore(&state, &locked.stored.state, &mut baseline);
-    }
+    let baseline = next_baseline(locked, params, &edit, &state);
+
     // `begin` continues if archiving fails, but a recovery must not discard the only copy of a state.
     if params.operation.spec.ty == OperationType::Recover {
         let limit = session.settings.retained_states;
         locked.store.archive(&locked.stored.state, limit).await?;
     }
     let requester = Some(&*params.operation.spec.requester);
-    locked
-        .begin(
-            session,
-            &params.digest,
-            None,
-            &locked.next_record(session, Some(baseline), requester),
-        )
-        .await?;
+    let record = locked.next_record(session, Some(baseline), requester);
+    locked.begin(session, &params.digest, None, &record).await?;
+
     let completed = CompletedOperation {
         name: params.operation.name.clone(),
         uid: params.operation.uid.clone(),
     };
     let mut resolved = locked.stored.uncertain.clone();
     resolved.retain(|intent| edit.resolves.contains(&intent.subject.to_string()));
+
     // The save marks the Operation as completed, so it comes last.
     resolve_intents(locked, &resolved, Some(&state)).await?;
     let store = &locked.store;
@@ -139,7 +144,28 @@ async fn write(
         }
         None => store.save_operation(&bytes, resolved.len(), completed).await?,
     }
+
     locked.stored.state = state;
     locked.stored.begun = Some(params.digest.clone());
     Ok(())
+}
+
+/// The stored baseline, adjusted to the `edited` state.
+fn next_baseline(
+    locked: &LockedState,
+    params: &OperationApplyParams,
+    edit: &StoredEdit,
+    edited: &State,
+) -> Baseline {
+    let mut baseline = StateRecord::read(&locked.stored).baseline;
+    let moved = Move::of_operation(&params.operation.spec);
+    follow_drift(&mut baseline.drift, moved.as_slice());
+    let dropped = baseline.limit_drift();
+    baseline.forget_drift(dropped);
+
+    // The outputs of a state from another time or place have not been searched for secrets.
+    if params.operation.spec.ty == OperationType::RestoreState || edit.copied.is_some() {
+        after_restore(edited, &locked.stored.state, &mut baseline);
+    }
+    baseline
 }

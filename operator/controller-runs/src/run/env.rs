@@ -57,6 +57,8 @@ pub struct SharedResources {
 }
 
 /// Counts the runs that have been admitted, by namespace.
+///
+/// The runs of a namespace hold clones of one `ActiveRun`, so its reference count is their number.
 #[derive(Default)]
 pub struct ActiveRuns(Mutex<BTreeMap<String, Weak<()>>>);
 
@@ -79,8 +81,8 @@ impl ActiveRuns {
     /// Whether the namespace has no run while another has several.
     pub(super) fn is_below_share(&self, namespace: &str) -> bool {
         let all = self.0.lock();
-        all.get(namespace).is_none_or(|runs| runs.strong_count() == 0)
-            && all.values().any(|runs| runs.strong_count() > 1)
+        let has_run = all.get(namespace).is_some_and(|runs| runs.strong_count() > 0);
+        !has_run && all.values().any(|runs| runs.strong_count() > 1)
     }
 }
 

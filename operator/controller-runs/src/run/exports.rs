@@ -1,4 +1,6 @@
-//! Stores the masked plans that checks read.
+//! Stores *exports*: the plans that checks read, in Terraform's JSON format, masked and encrypted.
+//!
+//! A *scope* is the Workspace or the preview that an export belongs to.
 
 use ashlar_controller_model::{check::CheckScope, message::format_errors};
 use ashlar_store::kube::{PlanStore, WorkspaceKeys};
@@ -22,6 +24,7 @@ fn of_run(session: &RunSession) -> PlanStore {
         workspace: session.workspace.clone(),
         pull_request: session.preview.as_ref().map(|preview| preview.name.clone()),
     };
+
     let store = store(session.client(), session.env.keys.clone(), &scope);
     match &session.preview {
         Some(preview) => store.owned_by(preview.owner_reference()),

@@ -9,10 +9,14 @@ use ashlar_syntax::{Expr, ExprKind};
 /// The calls of one built-in function.
 pub(super) fn calls_of<'a>(function: &str, expr: &'a Expr) -> Vec<&'a Expr> {
     let mut found = calls(expr);
-    found.retain(|call| matches!(&call.kind, ExprKind::Call(call) if call.name.name.trim_start_matches("core::") == function));
+    found.retain(|expr| match &expr.kind {
+        ExprKind::Call(call) => call.name.name.trim_start_matches("core::") == function,
+        _ => false,
+    });
     found
 }
 
+/// The subjects of the `references` in `module` that are not within any of `spans`.
 pub(super) fn outside(
     tree: &Tree,
     module: &Module,

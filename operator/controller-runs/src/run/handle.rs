@@ -33,6 +33,10 @@ const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(120);
 /// The size limit of `status.run.progress.current`.
 const MAX_CURRENT: usize = 10;
 const MAX_PROVISIONER_LOG_BYTES: usize = 1 << 20;
+/// How long before the process is killed its providers are asked to cancel their operations.
+const CANCEL_LEAD_MS: u64 = 45_000;
+/// How long before the process is killed its providers are ended, which leaves this time to save the state.
+const KILL_LEAD_MS: u64 = 15_000;
 
 pub(crate) struct RunHandle {
     /// Set when the run is cancelled, times out or loses the state lock.
@@ -131,6 +135,7 @@ impl RunHandle {
         else {
             return;
         };
+
         let mut latest = inner.progress.clone();
         latest.current.truncate(MAX_CURRENT);
         latest.total = latest.total.max(latest.done);
@@ -139,11 +144,14 @@ impl RunHandle {
         } else {
             self.stop.is_set().then_some(StopCause::Cancelled)
         };
+
         // Only an apply has a Run object while it is in progress.
         let lines = inner.transcript.line_count();
         let has_new_lines = matches!(self.kind, RunKind::Apply(_)) && lines != inner.reported_lines;
         if latest != *progress || cause != *stopping || has_new_lines {
-            (*progress, *stopping, inner.reported_lines) = (latest, cause, lines);
+            *progress = latest;
+            *stopping = cause;
+            inner.reported_lines = lines;
             (self.on_change)();
         }
     }
@@ -160,8 +168,11 @@ impl RunHandle {
         self.inner.lock().shut_down = true;
         match grace {
             Some(grace) => {
-                let [ask, end] = shutdown_periods(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
-                self.stop.set_with_grace(ask, end);
+                let grace_ms = u64::try_from(grace.as_millis()).unwrap_or(u64::MAX);
+                // With a short grace period, providers still get half of it to finish, and a quarter to cancel.
+                let cancel_after_ms = grace_ms.saturating_sub(CANCEL_LEAD_MS).max(grace_ms / 2);
+                let kill_after_ms = grace_ms.saturating_sub(KILL_LEAD_MS).max(grace_ms / 4 * 3);
+                self.stop.set_with_grace(cancel_after_ms, kill_after_ms);
             }
             None => self.stop.set(),
         }
@@ -217,12 +228,9 @@ impl RunHandle {
         self.transition(RunState::AwaitingConfirmation {
             lock_id: lock_id.map(str::to_owned),
         });
-        match until_stopped(
-            &self.stop,
-            timeout(CONFIRMATION_TIMEOUT, self.confirmed.notified()),
-        )
-        .await
-        {
+
+        let confirmation = timeout(CONFIRMATION_TIMEOUT, self.confirmed.notified());
+        match until_stopped(&self.stop, confirmation).await {
             Some(Ok(())) if !self.stop.is_set() => {
                 (self.on_change)();
                 return Ok(());
@@ -248,12 +256,12 @@ impl RunHandle {
         self.inner.lock().progress.current.push(operation);
     }
 
-    fn ended(&self, operation: String, counts: bool) {
+    fn ended(&self, operation: String, counts_as_done: bool) {
         let progress = &mut self.inner.lock().progress;
         if let Some(index) = progress.current.iter().position(|current| *current == operation) {
             progress.current.swap_remove(index);
         }
-        progress.done += i64::from(counts);
+        progress.done += i64::from(counts_as_done);
     }
 
     fn record_completed(&self, task: &Task) {
@@ -266,36 +274,34 @@ impl RunHandle {
         change_set::insert(&mut self.inner.lock().completed, action, &task.address);
     }
 
+    /// Adds the start or the end of an operation to the run's timeline.
     fn record_step(&self, event: &Event) {
-        let (address, action, end) = match event {
-            Event::Started { task, .. } => (task.to_string(), action(task.activity), None),
-            Event::Completed { task, elapsed_ms, .. } => (
-                task.to_string(),
-                action(task.activity),
-                Some((false, *elapsed_ms)),
-            ),
-            Event::Failed { task, elapsed_ms } => {
-                (task.to_string(), action(task.activity), Some((true, *elapsed_ms)))
+        let start = |address: String, action| {
+            let transcript = &mut self.inner.lock().transcript;
+            let offset = transcript
+                .started_at
+                .map(|start| ashlar_clock::now().duration_since(start));
+            let offset_ms = api_int(offset.unwrap_or_default().as_millis());
+            transcript.timeline.start(&address, action, offset_ms);
+        };
+        let end = |address: String, action, failed, elapsed_ms| {
+            let timeline = &mut self.inner.lock().transcript.timeline;
+            timeline.end(&address, action, failed, elapsed_ms);
+        };
+
+        match event {
+            Event::Started { task, .. } => start(task.to_string(), action(task.activity)),
+            Event::Completed { task, elapsed_ms, .. } | Event::Failed { task, elapsed_ms } => {
+                let failed = matches!(event, Event::Failed { .. });
+                end(task.to_string(), action(task.activity), failed, *elapsed_ms);
             }
-            Event::ActionStarted(invoked) => (invoked.to_string(), INVOKE, None),
+            Event::ActionStarted(invoked) => start(invoked.to_string(), INVOKE),
             Event::ActionEnded {
                 invoked,
                 failed,
                 elapsed_ms,
-            } => (invoked.to_string(), INVOKE, Some((*failed, *elapsed_ms))),
-            _ => return,
-        };
-        let transcript = &mut self.inner.lock().transcript;
-        match end {
-            Some((failed, elapsed_ms)) => transcript.timeline.end(&address, action, failed, elapsed_ms),
-            None => {
-                let offset = transcript
-                    .started_at
-                    .map(|start| ashlar_clock::now().duration_since(start));
-                transcript
-                    .timeline
-                    .start(&address, action, api_int(offset.unwrap_or_default().as_millis()));
-            }
+            } => end(invoked.to_string(), INVOKE, *failed, *elapsed_ms),
+            _ => {}
         }
     }
 
@@ -318,6 +324,7 @@ impl RunHandle {
         durations.observe(operation.elapsed_ms);
     }
 
+    /// Logs a line of a provisioner's output. The line that crosses the run's limit is replaced by a warning.
     fn log_provisioner(&self, address: &str, provisioner: &str, line: &str) {
         let length = line.len() + 1;
         let logged = self.provisioner_log_bytes.fetch_add(length, Ordering::Relaxed);
@@ -330,14 +337,6 @@ impl RunHandle {
             );
         }
     }
-}
-
-/// Providers get all of the grace period except 30 seconds to cancel their operations and 15 to save the state.
-fn shutdown_periods(grace_ms: u64) -> [u64; 2] {
-    [
-        grace_ms.saturating_sub(45_000).max(grace_ms / 2),
-        grace_ms.saturating_sub(15_000).max(grace_ms / 4 * 3),
-    ]
 }
 
 /// Only addresses reach the status. Resource IDs and provider output could be sensitive.
@@ -354,6 +353,7 @@ impl Progress for RunHandle {
         if let Event::Completed { task, .. } = &event {
             self.record_completed(task);
         }
+
         match event {
             Event::Started { task, .. } => self.started(task.to_string()),
             Event::Completed { task, .. } | Event::Failed { task, .. } => {

@@ -57,6 +57,7 @@ impl<'a> RunHooks<'a> {
     /// The arguments of each provider configuration that the run used.
     pub(super) fn provider_arguments(&self) -> BTreeMap<ProviderConfig, Value> {
         let arguments = self.arguments.lock();
+        // Providers sort before reads.
         let providers = arguments.iter().map_while(|(block, value)| match block {
             Block::Provider(config) => Some((config.clone(), value.clone())),
             Block::Read(_) => None,
@@ -84,18 +85,24 @@ impl Hooks for RunHooks<'_> {
         if rules.is_empty() && instances.is_empty() {
             return Vec::new();
         }
+
         let address = address.to_string();
-        let mut paths = Vec::from_iter(instances.get(&address).into_iter().flatten().cloned());
+        let mut paths: Vec<_> = instances.get(&address).into_iter().flatten().cloned().collect();
         for rule in rules.iter().filter(|rule| selects(&rule.address, &address)) {
-            paths.extend(rule.attributes.is_empty().then(String::new));
+            // A rule without attributes preserves the whole object, whose path is empty.
+            if rule.attributes.is_empty() {
+                paths.push(String::new());
+            }
             paths.extend(rule.attributes.iter().cloned());
         }
         paths
     }
 
     fn refresh_scope(&self) -> RefreshScope {
-        self.minimal_refresh
-            .map_or(RefreshScope::All, |_| RefreshScope::Referenced)
+        match self.minimal_refresh {
+            Some(_) => RefreshScope::Referenced,
+            None => RefreshScope::All,
+        }
     }
 
     fn refresh_finished(&self, report: RefreshReport) {

@@ -42,6 +42,7 @@ impl LockedState {
         let failed = RunError::with_reason(Reason::LockFailed);
         let WorkspaceRef { name, uid, .. } = &session.workspace;
         let (slot, lock, lock_id) = take_lock(session, operation).await?;
+
         let owner = StateOwner {
             name: name.clone(),
             uid: uid.clone(),
@@ -89,7 +90,8 @@ impl LockedState {
         baseline: Option<Baseline>,
         requester: Option<&str>,
     ) -> StateRecord {
-        let (mut record, stored) = (session.history.record.clone(), StateRecord::read(&self.stored));
+        let mut record = session.history.record.clone();
+        let stored = StateRecord::read(&self.stored);
         record.baseline = baseline.unwrap_or(stored.baseline);
         if let Some(requester) = requester {
             record.requesters = stored.requesters;
@@ -119,7 +121,8 @@ impl LockedState {
     }
 
     async fn archive(&self, session: &RunSession, change: Option<String>) -> Result<(), Diags> {
-        let (state, limit) = (&self.stored.state, session.settings.retained_states);
+        let state = &self.stored.state;
+        let limit = session.settings.retained_states;
         let Some(mut attempt) = change.map(Attempt::new) else {
             return self.store.archive(state, limit).await;
         };
@@ -197,7 +200,8 @@ pub(super) async fn take_lock(
     operation: &str,
 ) -> Result<(Slot, Lock, String), RunError> {
     let failed = RunError::with_reason(Reason::LockFailed);
-    let (stop, presence) = (&session.handle.stop, &session.env.shared.presence);
+    let stop = &session.handle.stop;
+    let presence = &session.env.shared.presence;
     let WorkspaceRef { namespace, name, .. } = &session.workspace;
     let slot = session.slot().map_err(failed)?;
     let info = LockInfo::new(
@@ -206,6 +210,7 @@ pub(super) async fn take_lock(
         &format!("Workspace {namespace}/{name}"),
     );
     let lock_id = info.id.clone();
+
     // Leases are never cached. Opening the store reads the state again, and fails if the fencing number is too low.
     let lock = match acquire(session.cached_client(), &slot, presence, info, stop.clone())
         .await
@@ -225,8 +230,10 @@ pub(super) async fn confirm_under_lock(session: &RunSession, lock: &Lock, id: &s
     session.handle.await_confirmation(Some(id)).await?;
     // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
     // lost Job, which the operator has already reported.
-    let lost = lock.previous_holder().filter(|holder| !holder.is_job());
-    lost.map(lost_holder).map_or(Ok(()), Err)
+    match lock.previous_holder() {
+        Some(holder) if !holder.is_job() => Err(lost_holder(holder)),
+        _ => Ok(()),
+    }
 }
 
 pub(super) fn result_with_state(
@@ -258,6 +265,7 @@ pub(super) fn lost_run(run: &str, cause: &str) -> RunError {
     RunError::failed(Reason::RunLost, message)
 }
 
+/// Whether `stored` conflicts with the state in the Workspace's status, for example because it is missing or was replaced.
 pub(super) fn diverges(session: &RunSession, stored: &Recovered) -> bool {
     let expected = session.history.expected_state.as_ref();
     expected.is_some_and(|expected| divergence(expected, &state_identity(stored)).is_some())

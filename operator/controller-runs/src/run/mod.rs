@@ -1,6 +1,44 @@
 //! What a run does. Every executor calls [`execute`].
 //!
 //! A run works only from its request. It does not read the Workspace, resolve references or evaluate the approval gate.
+//!
+//! # From an edit to an apply
+//!
+//! 1. A [`fetch`] downloads the source and its modules, and selects the files that the configuration can use.
+//! 2. A [`plan`] runs in a private directory that contains only those files. It stores the encrypted plan with them, and
+//!    reports the *plan digest*, which a user approves.
+//! 3. An `apply` locks the state and waits. The reconciler reads everything again, and confirms or cancels the run.
+//!    Without an answer in two minutes, the run releases the lock.
+//! 4. The apply verifies the stored plan against its digest, renews its credentials, records the approval as consumed,
+//!    and applies the plan. Later runs receive the files that it wrote.
+//!
+//! An Operation that edits the state takes steps 2 to 4 with a plan whose stored form is the new state.
+//!
+//! # Modules
+//!
+//! | Purpose | Modules |
+//! |---|---|
+//! | Kinds of runs | `fetch`, `plan`, `apply`, `apply_operation`, `state_ops` |
+//! | The context of a run | `session`, `env`, `handle`, `log_line`, `marker`, `hooks` |
+//! | Inputs and files | `variables`, `credentials`, `workdir`, `kept_files`, `remote_states` |
+//! | What a plan passes on | `stored_plan`, `stored_edit`, `exports`, `bound_arguments`, `destroy_settings` |
+//! | Safeguards of an apply | `lock`, `preflight`, `output_guard` |
+//! | States outside the Secret | `elsewhere`, `backend`, `transfer` |
+//! | Scheduling | `queue`, `precedence` |
+//! | Reuse of provider processes | `renewal`, `retention`, `sharing` |
+//! | Helpers | `outputs`, `expressions`, `backend_warning` |
+//!
+//! # Invariants
+//!
+//! - A state that is unreadable, missing, replaced or relocated is never treated as empty, because its resources would be
+//!   created a second time. `lock` abandons a run whose state is not the expected one, and [`elsewhere`] stops a Workspace
+//!   whose state is stored in another place.
+//! - Every write to the state's replica is conditional, and its hash is stored before the write.
+//! - A preview takes no lock, stores no plan that can be applied, and changes no state. Its provider processes are never
+//!   reused.
+//! - A Workspace with a ServiceAccount reads the objects that its author selects only as that account. Its credential
+//!   files exist only during a run.
+//! - The operator never writes to a directory that a provider can write to, and follows no link out of one.
 
 mod apply;
 mod apply_operation;
@@ -38,7 +76,7 @@ mod transfer;
 pub mod variables;
 pub mod workdir;
 
-use std::sync::Arc;
+use std::sync::{Arc, atomic::AtomicBool};
 
 use ashlar_controller_model::{
     message::with_revision,
@@ -59,13 +97,14 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         timeout,
         review,
     } = request;
+
     let check = match &action {
         RunAction::Plan(params) => params.check,
         _ => None,
     };
     let is_requested = renewal::is_requested(&info, &history);
     let session = RunSession {
-        restarts_sidecars: info.preview.is_some().into(),
+        restarts_sidecars: AtomicBool::new(info.preview.is_some()),
         env,
         handle,
         workspace: info.workspace,
@@ -78,6 +117,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         claims: Default::default(),
     };
     renewal::retire_providers(&session, is_requested, check.map(|check| check.interval));
+
     let result = match action {
         RunAction::Fetch(request) => Ok(Box::pin(fetch::run(&session, &request)).await.into()),
         RunAction::Plan(params) => plan::run(&session, *params).await,
@@ -101,13 +141,15 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         }
     };
     let mut result = result.unwrap_or_else(|error| Err(error).into());
+
     session.expire_providers(info.kind, check, &result.outcome);
     if result.outcome.is_err() {
         result.completed = session.handle.completed();
         result.is_destroy_prevented = session.handle.is_destroy_prevented();
     }
-    if let (Some(revision), Err(RunError::Failed { message, .. }) | Ok(Outcome::OperationFailed(message))) =
-        (&info.revision, &mut result.outcome)
+    if let Some(revision) = &info.revision
+        && let Err(RunError::Failed { message, .. }) | Ok(Outcome::OperationFailed(message)) =
+            &mut result.outcome
     {
         *message = with_revision(message, revision);
     }

@@ -14,16 +14,16 @@ pub(super) fn status_outputs(state: &State, withheld: &Withheld) -> Vec<OutputSt
     let outputs = state.outputs.iter().take(MAX_OUTPUTS).map(|(name, output)| {
         let withheld = withheld.contains_key(&**name);
         let is_hidden = output.sensitive || withheld;
-        let value = (!is_hidden)
-            .then(|| to_json(&output.value))
-            .flatten()
-            .filter(|value| value.len() <= MAX_VALUE_BYTES.min(budget));
+        let value = if is_hidden { None } else { to_json(&output.value) };
+        let value = value.filter(|value| value.len() <= MAX_VALUE_BYTES.min(budget));
         budget -= value.as_ref().map_or(0, String::len);
+
         let mut ty = output.value.ty().to_string();
         // The attribute names of an object can be the keys of a secret.
         if ty.len() > MAX_VALUE_BYTES || (is_hidden && ty.contains("object")) {
             ty.truncate(ty.find('(').unwrap_or(ty.len()));
         }
+
         OutputStatus {
             name: name.to_string(),
             ty,

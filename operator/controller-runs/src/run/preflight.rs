@@ -1,4 +1,8 @@
 //! Compares an apply's destinations with the reviewed ones, and consumes the approval only if the apply can begin.
+//!
+//! A *destination* is a provider setting that selects where changes go, such as a host, an account or a role. The apply
+//! evaluates the settings again to renew their credentials. Each block is compared before its provider is configured, and
+//! the approval is consumed when nothing more can be prepared. [`super::bound_arguments`] describes the whole design.
 
 use std::{
     collections::BTreeSet,
@@ -21,6 +25,7 @@ use super::{
     session::RunSession,
 };
 
+/// The write with which an apply begins, and which consumes its approval.
 pub(super) struct ApplyStart<'a> {
     pub(super) session: &'a RunSession,
     pub(super) locked: &'a LockedState,
@@ -39,11 +44,13 @@ impl ApplyStart<'_> {
     }
 }
 
+/// Stops an apply whose providers would use other destinations than the plan did.
 pub(super) struct DestinationCheck<'a> {
     start: &'a ApplyStart<'a>,
     reviewed: &'a BoundDestinations,
     hooks: &'a RunHooks<'a>,
     has_begun: AtomicBool,
+    /// The names of the settings that differ from the plan.
     changed: Mutex<BTreeSet<String>>,
 }
 
@@ -57,7 +64,7 @@ impl<'a> DestinationCheck<'a> {
             start,
             reviewed,
             hooks,
-            has_begun: false.into(),
+            has_begun: AtomicBool::new(false),
             changed: Mutex::default(),
         }
     }
@@ -73,7 +80,8 @@ impl<'a> DestinationCheck<'a> {
 
     /// Compares `blocks` and all reads so far with the plan. After one difference, no further provider is used.
     fn compare(&self, blocks: BlockArguments) -> Option<String> {
-        let (mut changed, keys) = (self.changed.lock(), &self.start.session.env.keys);
+        let keys = &self.start.session.env.keys;
+        let mut changed = self.changed.lock();
         for (block, arguments) in self.hooks.take_reads().into_iter().chain(blocks) {
             changed.extend(self.reviewed.contradictions(&block, &arguments, keys));
         }
@@ -81,20 +89,22 @@ impl<'a> DestinationCheck<'a> {
     }
 
     fn verify(&self, blocks: BlockArguments) -> Result<(), Diags> {
-        self.compare(blocks).map_or(Ok(()), |description| {
-            let detail = format!("{description} The provider was not used, and its changes need a new plan.");
-            Err(Diag::error("Provider settings differ from the plan", detail).into())
-        })
+        let Some(description) = self.compare(blocks) else {
+            return Ok(());
+        };
+        let detail = format!("{description} The provider was not used, and its changes need a new plan.");
+        Err(Diag::error("Provider settings differ from the plan", detail).into())
     }
 }
 
 pub(super) fn describe_changes(names: &BTreeSet<String>) -> Option<String> {
-    (!names.is_empty()).then(|| {
-        format!(
-            "These provider settings changed after the plan was created: {}.",
-            list(names)
-        )
-    })
+    if names.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "These provider settings changed after the plan was created: {}.",
+        list(names)
+    ))
 }
 
 #[async_trait]
@@ -105,7 +115,8 @@ impl Preflight for DestinationCheck<'_> {
         planned: Option<&Value>,
         renewed: Value,
     ) -> Result<Value, Diags> {
-        let (block, keys) = (Block::Provider(config.clone()), &self.start.session.env.keys);
+        let block = Block::Provider(config.clone());
+        let keys = &self.start.session.env.keys;
         self.verify([(block.clone(), renewed.clone())].into())?;
 
         Ok(match planned {

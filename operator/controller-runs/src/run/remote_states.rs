@@ -43,8 +43,8 @@ pub(super) struct RemoteStates {
     /// Empty unless the run destroys.
     last_known: LastKnown,
     withheld: Mutex<Vec<NamedSecret>>,
-    /// For an untrusted preview, the states that the Workspace reads already. Only its ServiceAccount can read others.
-    known: Option<LastKnown>,
+    /// Set for an untrusted preview: the states that the Workspace reads already. Only its ServiceAccount can read others.
+    already_read: Option<LastKnown>,
     has_account: bool,
 }
 
@@ -62,15 +62,17 @@ impl RemoteStates {
             }
             last_known.add(own, &workspace.namespace);
         }
+
         let is_untrusted = matches!(&session.preview, Some(preview) if preview.is_untrusted);
-        let known = is_untrusted.then(|| {
+        let already_read = is_untrusted.then(|| {
             let mut known = LastKnown::default();
             known.add(own, &workspace.namespace);
             known
         });
+
         let is_job = session.env.shared.account_client.is_some();
         Arc::new(Self {
-            known,
+            already_read,
             has_account: session.settings.service_account.is_some(),
             reader: workspace.clone(),
             client: session.client().clone(),
@@ -100,14 +102,18 @@ impl RemoteStates {
 
     /// The status of the owner of a state in the reader's namespace. A destroy does not depend on that Workspace.
     async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
+        if self.destroys || name.namespace != self.reader.namespace {
+            return Ok(ProducerStatus::default());
+        }
         match &self.job {
-            _ if self.destroys || name.namespace != self.reader.namespace => Ok(ProducerStatus::default()),
             Some(job) => job.producer(name).await,
             None => shared::producer(&self.client, name).await,
         }
     }
 
-    /// Tries the original location first. That checks the Workspace's permission, and a move deletes the original last.
+    /// Reads a state of the reader's namespace, and follows it if it has left that namespace.
+    ///
+    /// The original location is tried first. That checks the Workspace's permission, and a move deletes the original last.
     async fn read(&self, place: &RemoteStateLocation, workspace: &str) -> Result<Option<Recovered>, String> {
         let stored = self.states.read(place, workspace).await?;
         match (stored, &self.reader.relocation, place) {
@@ -131,6 +137,7 @@ impl RemoteStates {
         let namespace =
             namespace.map_err(|error| format!("Failed to read the namespace: {}.", api_error(&error)))?;
         let uid = namespace.metadata.uid.unwrap_or_default();
+
         let target = Slot::new(&self.reader.namespace, workspace, suffix, BTreeMap::new())
             .and_then(|original| Relocation::of(operator_namespace, &uid, &original).slot(workspace))
             .map_err(|diags| format_errors(&diags))?;
@@ -140,6 +147,7 @@ impl RemoteStates {
             access: ClusterAccess::default(),
         };
         let states = SecretStates::OfNamespace(self.client.clone(), operator_namespace.to_owned());
+
         let stored = states.read(&place, workspace).await.unwrap_or_else(|error| {
             tracing::warn!(
                 error,
@@ -176,19 +184,25 @@ impl RemoteStateReader for RemoteStates {
         else {
             return self.states.outputs(place, workspace).await;
         };
+
         let own = &self.reader.namespace;
         let name = StateName {
             namespace: namespace.as_ref().unwrap_or(own).clone(),
             workspace: workspace.to_owned(),
             suffix: suffix.clone(),
         };
+
         let last_known = self.last_known.outputs(&name);
-        let is_new = matches!(&self.known, Some(known) if known.outputs(&name).is_none());
+        let is_new = self
+            .already_read
+            .as_ref()
+            .is_some_and(|states| states.outputs(&name).is_none());
         if is_new && !self.has_account {
             return Err("This preview can read only the states that the Workspace reads already. For another state, set \
                         spec.pullRequests.serviceAccountName to an account that may read it."
                 .to_owned());
         }
+
         // In the other order, an apply that ends between the two reads would make the state look outdated.
         let producer = self.producer(&name).await;
         let found = match self.read(place, workspace).await {
@@ -210,6 +224,7 @@ impl RemoteStateReader for RemoteStates {
                 None => return last_known.map(Some).ok_or_else(|| not_shared(&name, own)),
             },
         };
+
         let mut outputs = last_known.unwrap_or_default();
         outputs.extend(found.values()?);
         self.withheld.lock().extend(found.withheld);

@@ -43,6 +43,7 @@ use super::{
     workdir::{Snapshot, Workdir, format_1_name},
 };
 
+/// A run waits to start while the container uses this much of its memory limit.
 const BUSY_MEMORY_PERCENT: u64 = 75;
 /// Lower, so that memory which becomes free goes to other runs first.
 const BUSY_MEMORY_PERCENT_FOR_CHECKS: u64 = 70;
@@ -65,6 +66,7 @@ pub(super) struct RunSession {
     pub(super) review: ReviewContext,
     pub(super) preview: Option<PreviewInfo>,
     pub(super) is_low_priority: bool,
+    /// Whether sidecars are restarted before the run uses them, which discards what they have cached.
     pub(super) restarts_sidecars: AtomicBool,
     /// The working directories that the run has used, by name.
     pub(super) claims: Mutex<BTreeMap<PathBuf, Arc<Claim>>>,
@@ -93,7 +95,8 @@ impl RunSession {
 
     /// The hash of the provider inputs that an approval of `plan` binds.
     pub(super) fn binding(&self, inputs: &RunInputs, plan: &Plan) -> String {
-        let (account, bindings) = (self.workspace_account(), &self.settings.bindings);
+        let account = self.workspace_account();
+        let bindings = &self.settings.bindings;
         binding::for_digest(inputs, account, bindings, &plan.given_again, &self.env.keys)
     }
 
@@ -107,26 +110,26 @@ impl RunSession {
             let queue = &self.env.queue;
             let permit = queue.admit_as(priority, &self.workspace.namespace, due).await;
             self.wait_for_memory(priority).await;
-            (
-                permit,
-                self.env.shared.active_runs.enter(&self.workspace.namespace),
-            )
+            let active = self.env.shared.active_runs.enter(&self.workspace.namespace);
+            (permit, active)
         };
         until_stopped(&self.handle.stop, admission)
             .await
             .ok_or_else(cancelled_in_queue)
     }
 
+    /// While memory is short, ends idle providers, or else previews, and waits for other runs to finish.
     async fn wait_for_memory(&self, priority: Priority) {
         let shared = &self.env.shared;
-        let busy = || match priority {
+        let threshold = || match priority {
             Priority::Normal if shared.active_runs.is_below_share(&self.workspace.namespace) => {
                 BUSY_MEMORY_PERCENT_BELOW_SHARE
             }
             Priority::Normal => BUSY_MEMORY_PERCENT,
             Priority::Check => BUSY_MEMORY_PERCENT_FOR_CHECKS,
         };
-        let is_short = || container_memory_percent().is_some_and(|used| used >= busy());
+        let is_short = || container_memory_percent().is_some_and(|used| used >= threshold());
+
         let deadline = Instant::now() + MAX_MEMORY_WAIT;
         while shared.active_runs.count() > 0 && is_short() && Instant::now() < deadline {
             let is_reclaiming = matches!(&shared.pool, Some(pool) if pool.reclaim(&self.tenant()));
@@ -149,15 +152,22 @@ impl RunSession {
         outcome: &Result<Outcome, RunError>,
     ) {
         let shared = &self.env.shared;
-        let (sharing, uid) = (shared.sharing.as_ref(), &self.workspace.uid);
+        let shares_next = shared.sharing.as_ref().is_some_and(|sharing| {
+            !sharing
+                .eligibility
+                .skips_next(&self.workspace.uid, ashlar_clock::now())
+        });
         let run = FinishedRun {
             kind,
             outcome,
             check,
-            shares_next: sharing
-                .is_some_and(|sharing| !sharing.eligibility.skips_next(uid, ashlar_clock::now())),
+            shares_next,
         };
-        if let (Some(pool), None, Some(period)) = (&shared.pool, &self.preview, retention::of_private(&run)) {
+
+        if self.preview.is_none()
+            && let Some(pool) = &shared.pool
+            && let Some(period) = retention::of_private(&run)
+        {
             pool.expire_after(&self.tenant(), period);
         }
     }
@@ -178,16 +188,17 @@ impl RunSession {
         inputs: &RunInputs,
         on_error: Reason,
     ) -> Result<Credentials, RunError> {
-        let (store, workspace) = (&self.env.shared.credentials, &self.workspace);
+        let store = &self.env.shared.credentials;
         let written = store
-            .write(self.client(), workspace, self.preview.as_ref(), inputs)
+            .write(self.client(), &self.workspace, self.preview.as_ref(), inputs)
             .await;
         written.map_err(|error| RunError::failed(on_error, error.to_string()))
     }
 
     /// The name of the deleted Workspace that still owns the state, because it was removed without a handover.
     pub(super) fn former_owner<'a>(&self, stored: &'a ashlar_store::Recovered) -> Option<&'a str> {
-        Some(&*stored.owner.as_ref()?.name).filter(|name| *name != self.workspace.name)
+        let owner = stored.owner.as_ref()?;
+        (owner.name != self.workspace.name).then_some(&owner.name)
     }
 
     /// Where new plans are stored: with the state.
@@ -213,20 +224,27 @@ impl RunSession {
     ///
     /// A preview has a directory of its own, unless the path could appear in its plan.
     pub(super) fn workdir_name(&self, bundle: &Bundle, state: &State) -> PathBuf {
-        let (workspace, uid) = (&self.workspace, &self.workspace.uid);
+        let workspace = &self.workspace;
+        let uid = &workspace.uid;
         let encoded = ashlar_state::write(state, Dialect::default().version()).unwrap_or_default();
-        let text = String::from_utf8_lossy(&encoded);
-        let previous = text.contains(uid).then(|| format_1_name(uid, bundle));
-        let usual = previous
-            .filter(|name| text.contains(&*name.to_string_lossy()))
-            .unwrap_or_else(|| Path::new(&workspace.namespace).join(&workspace.name));
+        let state_text = String::from_utf8_lossy(&encoded);
+        let is_in_state = |path: &Path| state_text.contains(&*path.to_string_lossy());
+
+        // A format 1 name starts with the UID. Looking for that first avoids hashing the bundle.
+        let format_1 = state_text.contains(uid).then(|| format_1_name(uid, bundle));
+        let usual = match format_1 {
+            Some(name) if is_in_state(&name) => name,
+            _ => Path::new(&workspace.namespace).join(&workspace.name),
+        };
+
         let Some(preview) = &self.preview else {
             return usual;
         };
         let path = self.env.shared.workdirs.path(&usual);
-        match bundle.may_use_absolute_paths() || text.contains(&*path.to_string_lossy()) {
-            true => usual,
-            false => preview.directory(uid).into(),
+        if bundle.may_use_absolute_paths() || is_in_state(&path) {
+            usual
+        } else {
+            preview.directory(uid).into()
         }
     }
 
@@ -237,7 +255,10 @@ impl RunSession {
         files: &Snapshot,
         on_error: Reason,
     ) -> Result<Arc<Workdir>, RunError> {
-        let (shared, uid, stop) = (&self.env.shared, &self.workspace.uid, &self.handle.stop);
+        let shared = &self.env.shared;
+        let uid = &self.workspace.uid;
+        let stop = &self.handle.stop;
+
         let mut claims = self.claims.lock();
         if let Entry::Vacant(entry) = claims.entry(name.to_owned()) {
             entry.insert(match self.preview {
@@ -245,6 +266,7 @@ impl RunSession {
                 None => shared.precedence.claim(name),
             });
         }
+
         let prepared = tokio::task::block_in_place(|| match &self.preview {
             Some(preview) => shared
                 .workdirs
@@ -261,6 +283,7 @@ impl RunSession {
     pub(super) fn sidecar_settings(&self, inputs: &RunInputs) -> Settings {
         let mut sidecars = self.env.shared.sidecars.clone();
         sidecars.retain(|provider, _| inputs.sidecars.contains(&provider.to_string()));
+
         let restarts = self.restarts_sidecars.load(Ordering::Relaxed);
         let installer = self.env.shared.runner.installer.clone();
         Settings {
@@ -307,6 +330,7 @@ impl RunSession {
             .collect();
         settings.evaluation.stop = self.handle.stop.clone();
         settings.credentials = credentials.files();
+
         // A process that has run unreviewed code is never reused.
         let pool = self.env.shared.pool.clone().filter(|_| self.preview.is_none());
         settings.warm = pool.map(|pool| ProviderReuse {

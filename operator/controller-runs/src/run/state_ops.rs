@@ -20,6 +20,7 @@ use super::{kept_files, lock::LockedState, session::RunSession};
 pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
     let mut locked = LockedState::acquire(session, "OperationTypeSettle").await?;
+
     let mut intents = locked.stored.uncertain.clone();
     intents.retain(|intent| addresses.contains(&intent.subject.to_string()));
     let outcome = resolve_intents(&mut locked, &intents, None)
@@ -52,6 +53,7 @@ pub(super) async fn resolve_intents(
     if intents.is_empty() {
         return Ok(());
     }
+
     let outcomes = intents.iter().map(|intent| {
         outcome_from_state(state.unwrap_or(&locked.stored.state), &intent.subject).map(Record::Outcome)
     });
@@ -77,37 +79,26 @@ pub(super) async fn finalize(
     if !state_exists && !lock_exists(session.client(), &slot).await.map_err(failed)? {
         return Ok(Outcome::Finalized);
     }
+
     let wanted = &session.history.record;
     let needs_record = wanted.handed_over || wanted.suspension.is_some();
     let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
         // A user's lock protects the state, which stays. It delays the deletion only if holds, a handover or a
         // suspension would be lost.
         Err(RunError::LockHeld(lock)) if !lock.by_replica => {
-            if delete_state || !(needs_record || has_unstored_holds(session).await.map_err(failed)?) {
-                kept_files::release(session).await;
-                return Ok(Outcome::Finalized);
+            let would_lose_record =
+                !delete_state && (needs_record || has_unstored_holds(session).await.map_err(failed)?);
+            if would_lose_record {
+                return Err(RunError::LockHeld(lock));
             }
-            return Err(RunError::LockHeld(lock));
+            kept_files::release(session).await;
+            return Ok(Outcome::Finalized);
         }
         locked => locked?,
     };
+
     if !delete_state {
-        // The next Workspace that uses the state inherits its holds and dependencies.
-        let mut record = locked.record_with_holds(session);
-        record.dependencies.clone_from(&wanted.dependencies);
-        // The record of an earlier release has no origin.
-        record.origin = record.origin.or_else(|| wanted.origin.clone());
-        record
-            .baseline
-            .add_former_owner(&session.workspace.namespace, &session.workspace.name);
-        record.released =
-            (!locked.stored.state.lineage.is_empty()).then(|| state_record::version(&locked.stored));
-        record.handed_over = wanted.handed_over;
-        record.suspension.clone_from(&wanted.suspension);
-        kept_files::release(session).await;
-        locked.store.set_record(record.encode());
-        let stored = locked.store.claim().await;
-        locked.retain().await.and(stored).map_err(failed)?;
+        retain_state(session, locked).await.map_err(failed)?;
     } else if entry_count(&locked.stored) == 0 && locked.stored.uncertain.is_empty() {
         locked.delete().await.map_err(failed)?;
     } else {
@@ -117,12 +108,37 @@ pub(super) async fn finalize(
     Ok(Outcome::Finalized)
 }
 
+/// Stores what the next Workspace that uses the state inherits, such as its holds and dependencies, and unlocks it.
+async fn retain_state(session: &RunSession, locked: LockedState) -> Result<(), Diags> {
+    let wanted = &session.history.record;
+    let mut record = locked.record_with_holds(session);
+    record.dependencies.clone_from(&wanted.dependencies);
+    // The record of an earlier release has no origin.
+    record.origin = record.origin.or_else(|| wanted.origin.clone());
+    record
+        .baseline
+        .add_former_owner(&session.workspace.namespace, &session.workspace.name);
+    let has_lineage = !locked.stored.state.lineage.is_empty();
+    record.released = has_lineage.then(|| state_record::version(&locked.stored));
+    record.handed_over = wanted.handed_over;
+    record.suspension.clone_from(&wanted.suspension);
+
+    kept_files::release(session).await;
+    locked.store.set_record(record.encode());
+    // The lock is released even if the record cannot be stored.
+    let claimed = locked.store.claim().await;
+    locked.retain().await?;
+    claimed
+}
+
 /// Whether the request has a hold that the state lacks. `PlanOnly` mode stores none.
 async fn has_unstored_holds(session: &RunSession) -> Result<bool, Diags> {
     let wanted = &session.history.record.holds;
     if wanted.is_empty() || session.settings.mode == Mode::PlanOnly {
         return Ok(false);
     }
-    let stored = StateRecord::read(&peek(session.client(), &session.slot()?).await?).holds;
-    Ok(wanted.iter().any(|hold| !stored.contains(hold)))
+
+    let stored = peek(session.client(), &session.slot()?).await?;
+    let stored_holds = StateRecord::read(&stored).holds;
+    Ok(wanted.iter().any(|hold| !stored_holds.contains(hold)))
 }

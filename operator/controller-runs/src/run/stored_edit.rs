@@ -46,10 +46,9 @@ impl StoredEdit {
         parts.extend(canonical(
             copied.map(|version| (version.location.as_bytes(), version.hash.as_bytes())),
         ));
-        format!(
-            "sha256:{}",
-            hex::encode(Sha256::digest(session.env.keys.keyed_hash(&parts)))
-        )
+
+        let keyed = session.env.keys.keyed_hash(&parts);
+        format!("sha256:{}", hex::encode(Sha256::digest(keyed)))
     }
 
     pub(super) async fn save(&self, session: &RunSession, digest: &str) -> Result<(), Diags> {

@@ -1,4 +1,8 @@
 //! The stored form of a plan and its files, and the digest that an approval refers to.
+//!
+//! The digest covers what the apply uses. Version 1 hashes whole objects. Version 2 hashes the bound settings of providers
+//! and the values that the apply evaluates again, so that a renewed credential does not change it. The CLI and plans
+//! without changes always use version 1, and a new plan keeps that version if an approval may name its digest.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
@@ -82,11 +86,12 @@ pub(super) async fn save(
     written: Changes,
     notes: PlanNotes,
 ) -> Result<(), Diags> {
-    let bytes = Envelope {
+    let envelope = Envelope {
         notes,
         ..Envelope::new(&encoded, bundle, written)
-    }
-    .encode()?;
+    };
+    let bytes = envelope.encode()?;
+    drop(envelope);
     drop(encoded);
     session.plans(session.client()).save(digest, &bytes).await
 }
@@ -101,6 +106,8 @@ async fn load_bytes(session: &RunSession, digest: &str) -> Result<Option<Vec<u8>
     if bytes.is_some() || session.workspace.relocation.is_none() {
         return Ok(bytes);
     }
+
+    // The plan can be from before the state left its terminating namespace.
     let original = session.plans_in(session.client(), &session.workspace.namespace);
     original.load(digest).await
 }
@@ -121,8 +128,10 @@ pub(super) async fn load(session: &RunSession, digest: &str) -> Result<Option<St
     let Some(bytes) = load_bytes(session, digest).await? else {
         return Ok(None);
     };
+
     let mut envelope = Envelope::decode(&bytes)?;
-    let (written, notes) = (envelope.written.take(), std::mem::take(&mut envelope.notes));
+    let written = envelope.written.take();
+    let notes = std::mem::take(&mut envelope.notes);
     let (encoded, bundle) = envelope.open();
     Ok(Some(StoredPlan {
         plan: wire::decode(encoded)?,
@@ -159,6 +168,7 @@ pub(super) fn digest(
     if let Some(binding) = &coverage.binding {
         identity = format!("{identity} inputs:{binding}");
     }
+
     let seeded = |last_begun: Option<&str>| {
         let seed = digest::Seed {
             workspace_uid: &identity,
@@ -170,7 +180,9 @@ pub(super) fn digest(
             None => digest::digest(plan, seed),
         }
     };
-    let (last_apply, consumed) = (state.begun.as_deref(), &session.history.consumed_approvals);
+
+    let last_apply = state.begun.as_deref();
+    let consumed = &session.history.consumed_approvals;
     let mut digest = seeded(last_apply);
     for round in 0..=consumed.len() {
         if !consumed.contains(&digest) {
@@ -213,7 +225,8 @@ fn top_directory() -> String {
 
 impl<'a> Envelope<'a> {
     fn new(plan: &'a [u8], bundle: Bundle, written: Changes) -> Self {
-        let (mut files, mut duplicates) = (BTreeMap::new(), BTreeMap::new());
+        let mut files = BTreeMap::new();
+        let mut duplicates = BTreeMap::new();
         let mut first_paths = HashMap::<Arc<[u8]>, String>::new();
         for (path, bytes) in bundle.files {
             match first_paths.entry(bytes) {
@@ -226,6 +239,7 @@ impl<'a> Envelope<'a> {
                 }
             }
         }
+
         Self {
             plan,
             files,
@@ -239,14 +253,18 @@ impl<'a> Envelope<'a> {
         }
     }
 
+    /// Returns the plan in the engine's format, and its files.
     fn open(self) -> (&'a [u8], Bundle) {
         let files = self.files.into_iter();
         let mut files: BTreeMap<String, Arc<[u8]>> = files
             .map(|(path, bytes)| (path, bytes.into_vec().into()))
             .collect();
         for (path, first) in self.duplicates {
-            files.extend(files.get(&first).cloned().map(|bytes| (path, bytes)));
+            if let Some(bytes) = files.get(&first).cloned() {
+                files.insert(path, bytes);
+            }
         }
+
         let bundle = Bundle {
             root: self.root,
             files,
@@ -267,13 +285,14 @@ impl<'a> Envelope<'a> {
     }
 
     fn decode(bytes: &'a [u8]) -> Result<Self, Diags> {
-        let envelope = rmp_serde::from_slice::<Self>(bytes).ok();
-        envelope
-            .filter(|envelope| !envelope.root.starts_with('/') && !escapes(&clean(&envelope.root)))
-            .ok_or_else(|| {
+        let is_inside_source = |root: &str| !root.starts_with('/') && !escapes(&clean(root));
+        match rmp_serde::from_slice::<Self>(bytes) {
+            Ok(envelope) if is_inside_source(&envelope.root) => Ok(envelope),
+            _ => {
                 let detail = "The stored plan is damaged or was written by a newer version of Ashlar.";
-                Diag::error("Failed to read the plan", detail).into()
-            })
+                Err(Diag::error("Failed to read the plan", detail).into())
+            }
+        }
     }
 }
 

@@ -47,6 +47,7 @@ pub(super) fn listed_ephemeral(plan: &Plan, bundle: &Bundle) -> BTreeMap<Arc<str
     if bundle.variable_files.is_empty() {
         return BTreeMap::new();
     }
+
     let values = ephemeral(plan, &RawValues::new(), bundle.listed_tfvars()).unwrap_or_default();
     let texts = values.into_iter().filter_map(|(name, input)| match input.value {
         InputValue::Value(value, _) => Some((name, ashlar_eval::source_text(&value))),
@@ -66,8 +67,10 @@ pub(super) fn remaining_ephemeral(plan: &Plan, values: &RawValues, tfvars: Files
 
 /// The current values that the spec still provides for the variables of an earlier plan, such as a rotated token.
 pub(super) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) -> ParsedValues {
-    let parse = |tfvars| parse_valid(&plan.config, plan.options.dialect, &inputs.variables, tfvars).0;
-    let (of_spec, mut parsed) = (parse(Files::new()), parse(tfvars));
+    let parse = |tfvars| parse_valid(&plan.config, plan.options.dialect, &inputs.variables, tfvars);
+    let (of_spec, _) = parse(Files::new());
+    let (mut parsed, _) = parse(tfvars);
+
     // If a value is unavailable, do not substitute a value of lower precedence.
     parsed.retain(|name, input| {
         // The variable's type may have changed since the earlier plan.
@@ -100,9 +103,39 @@ fn parse_valid(
     values: &RawValues,
     tfvars: Files,
 ) -> (ParsedValues, Diags) {
-    let (no_values, mut sources) = (ParsedValues::new(), Sources::new());
+    let no_values = ParsedValues::new();
+    let mut sources = Sources::new();
     let (tree, _, _) = load_module(configuration, dialect, &no_values, &mut (), &mut sources);
-    let files: Vec<RawValue> = tfvars
+
+    // A later value replaces an earlier one.
+    let files = raw_files(tfvars);
+    let mut ordered: Vec<_> = values
+        .iter()
+        .chain(files.iter().map(|file| (&file.location, file)))
+        .collect();
+    ordered.sort_by_key(|(_, raw)| raw.precedence);
+
+    let mut parsed = BTreeMap::new();
+    let mut diags = Diags::new();
+    with_evaluation_limits(|| {
+        for (name, raw) in ordered {
+            match parse_one(name, raw, tree.root()) {
+                Ok(values) => {
+                    parsed.extend(values.into_iter().map(|(name, value)| (name, input(value, raw))))
+                }
+                Err(problem) => diags.push(Diag::error(
+                    "Invalid value for input variable",
+                    format!("The value in {} {problem}.", raw.location),
+                )),
+            }
+        }
+    });
+    (parsed, diags)
+}
+
+/// Converts variable files to unparsed values, whose precedence is their order.
+fn raw_files(tfvars: Files) -> Vec<RawValue> {
+    tfvars
         .into_iter()
         .enumerate()
         .map(|(index, (name, text))| RawValue {
@@ -118,27 +151,7 @@ fn parse_valid(
             precedence: Precedence::File(index),
             is_selected: false,
         })
-        .collect();
-    let mut ordered: Vec<_> = values
-        .iter()
-        .chain(files.iter().map(|file| (&file.location, file)))
-        .collect();
-    ordered.sort_by_key(|(_, raw)| raw.precedence);
-    let (mut parsed, mut diags) = (BTreeMap::new(), Diags::new());
-    with_evaluation_limits(|| {
-        for (name, raw) in ordered {
-            match parse_one(name, raw, tree.root()) {
-                Ok(values) => {
-                    parsed.extend(values.into_iter().map(|(name, value)| (name, input(value, raw))))
-                }
-                Err(problem) => diags.push(Diag::error(
-                    "Invalid value for input variable",
-                    format!("The value in {} {problem}.", raw.location),
-                )),
-            }
-        }
-    });
-    (parsed, diags)
+        .collect()
 }
 
 fn input(mut value: Value, raw: &RawValue) -> Input {
@@ -178,9 +191,12 @@ enum Problem {
 
 type Values = BTreeMap<Arc<str>, Value>;
 
+/// Parses the value of the variable `name`, or a file with the values of several variables.
 fn parse_one(name: &str, raw: &RawValue, module: &Module) -> Result<Values, Problem> {
-    let (text, mut sources) = (raw.text.as_str(), Sources::new());
+    let text = raw.text.as_str();
+    let mut sources = Sources::new();
     let not_expression = |diag: Diag| Problem::Expression(diag.summary.into_owned());
+
     let value = match (raw.syntax, module.variables.get(name)) {
         (Syntax::Text, Some(variable)) => {
             first_error(variable.parse_text(text, &mut sources)).map_err(not_expression)?
@@ -191,10 +207,10 @@ fn parse_one(name: &str, raw: &RawValue, module: &Module) -> Result<Values, Prob
         (Syntax::Expression, _) => {
             let mut values =
                 parse_tfvars(&format!("value = (\n{text}\n)\n"), &mut sources).map_err(not_expression)?;
-            values
-                .remove("value")
-                .filter(|_| values.is_empty())
-                .ok_or(Problem::SeveralExpressions)?
+            match values.remove("value") {
+                Some(value) if values.is_empty() => value,
+                _ => return Err(Problem::SeveralExpressions),
+            }
         }
         (Syntax::Json, _) => parse_json(text)?,
         (Syntax::Typed | Syntax::Unknown, _) => {
@@ -242,7 +258,10 @@ fn parse_tfvars(text: &str, sources: &mut Sources) -> Result<Values, Diag> {
 }
 
 fn first_error<T>((value, diags): (T, Diags)) -> Result<T, Diag> {
-    diags.into_iter().find(Diag::is_error).map_or(Ok(value), Err)
+    match diags.into_iter().find(Diag::is_error) {
+        Some(error) => Err(error),
+        None => Ok(value),
+    }
 }
 
 #[cfg(test)]

@@ -20,7 +20,9 @@ use crate::run::{
     variables::{self, ParsedValues},
 };
 
+/// The types of backend from which a state can be read.
 const READABLE: [&str; 7] = ["s3", "gcs", "azurerm", "http", "kubernetes", "remote", "cloud"];
+/// The types of backend that can hold a replica.
 const WRITABLE: [&str; 3] = ["s3", "gcs", "azurerm"];
 
 /// The evaluated arguments of a backend.
@@ -67,6 +69,7 @@ impl<'a> ModuleBackend<'a> {
         }
     }
 
+    /// The arguments of the module's backend, including those from `spec.state.backend`.
     pub(super) fn backend(&self) -> Result<Arguments, String> {
         let remedy = "remove spec.state.backend, and copy any existing state with `terraform state pull` and `ashlar state push`.";
         with_evaluation_limits(|| {
@@ -77,6 +80,7 @@ impl<'a> ModuleBackend<'a> {
         })
     }
 
+    /// The arguments of the replica. Without a type of its own, it is the module's backend with some arguments replaced.
     pub(super) fn replica(&self, replica: &ReplicaSettings) -> Result<Arguments, String> {
         if let Some(ty) = &replica.ty {
             let values = replica
@@ -89,6 +93,7 @@ impl<'a> ModuleBackend<'a> {
                 origin: "spec.state.replica.config",
             });
         }
+
         with_evaluation_limits(|| {
             let mut sources = Sources::new();
             let remedy = "set spec.state.replica.type and spec.state.replica.config.";
@@ -111,6 +116,7 @@ impl<'a> ModuleBackend<'a> {
                 "The root module has no backend block. If a tool generates it, set spec.state.backend.type and \
                  spec.state.backend.config. Otherwise, {remedy}"
 ))?;
+
         if let Some(declared) = declared.filter(|declared| *declared != block.kind()) {
             return Err(format!(
                 "spec.state.backend.type is {declared:?}, but the root module's block has the type {:?}. Remove that field.",
@@ -124,6 +130,7 @@ impl<'a> ModuleBackend<'a> {
                 kinds.join(", ")
             ));
         }
+
         for path in self.settings.iter().flat_map(|settings| &settings.config_files) {
             let bytes = self.bundle.relative_file(path).ok_or_else(|| {
                 format!("The source has no file {path:?}. Paths in spec.state.backend.configFiles are relative to the root module.")
@@ -154,6 +161,7 @@ impl<'a> ModuleBackend<'a> {
             Dialect::Terraform => (ParsedValues::new(), Diags::new()),
             Dialect::OpenTofu => self.variables(block),
         };
+
         let files = Arc::new(EarlyFiles::of(self.bundle));
         let values = block.evaluate(&variables, self.workspace, Some(files), sources);
         let values = values.map_err(|mut diags| {
@@ -167,12 +175,16 @@ impl<'a> ModuleBackend<'a> {
         })
     }
 
+    /// The variables that OpenTofu permits in a backend block, and the errors in their values.
+    ///
     /// A value that may be missing is unknown, because its default could select the state of another environment.
     fn variables(&self, block: &BackendBlock) -> (ParsedValues, Diags) {
         let mut diags = Diags::new();
-        let (files, tfvars) = (self.bundle.root_files(self.dialect), self.bundle.tfvars_files());
+        let files = self.bundle.root_files(self.dialect);
+        let tfvars = self.bundle.tfvars_files();
         let parsed = variables::parse(&files, self.dialect, &self.inputs.variables, tfvars);
         let mut values = diags.take(parsed).unwrap_or_default();
+
         for name in block.module().variables.keys() {
             if diags.has_errors() || self.inputs.may_lack_variable(name) {
                 values.insert(name.clone(), variables::unknown());

@@ -30,6 +30,7 @@ impl HcpTarget {
                     .to_owned(),
             );
         }
+
         let state = HcpState::locate(&backend, selected, environment).map_err(|error| error.text)?;
         Ok(Self { backend, state })
     }
@@ -49,32 +50,40 @@ impl HcpTarget {
         if expected == workspace {
             return Ok(None);
         }
+
         let difference =
             format!("terraform.workspace is {expected:?} in Terraform, but {workspace:?} in this Workspace");
         let remedy = format!("create the Workspace again with spec.terraformWorkspace: {expected:?}.");
-        match file_with_reference(bundle).filter(|_| self.backend.is_cloud) {
-            Some(file) => Err(BackendError::Invalid(format!(
+        match file_with_reference(bundle) {
+            Some(file) if self.backend.is_cloud => Err(BackendError::Invalid(format!(
                 "{difference}, and {file:?} uses it. To keep the names of the resources, {remedy}"
             ))),
-            None => Ok(Some(format!(
+            _ => Ok(Some(format!(
                 "{difference}. If any module uses that value, {remedy}"
             ))),
         }
     }
 }
 
+/// The value that Terraform gives `terraform.workspace` in the HCP workspace `name`.
 fn terraform_workspace<'a>(backend: &HcpBackend, name: &'a str, executes_remotely: bool) -> &'a str {
+    if backend.is_cloud || executes_remotely {
+        return name;
+    }
     match &backend.workspaces {
-        _ if backend.is_cloud || executes_remotely => name,
         HcpWorkspaces::Prefix(prefix) => name.strip_prefix(prefix.as_str()).unwrap_or(name),
         _ => DEFAULT_WORKSPACE,
     }
 }
 
+/// The first configuration file that mentions `terraform.workspace` or `tofu.workspace`.
 fn file_with_reference(bundle: &Bundle) -> Option<&str> {
     bundle.files.iter().find_map(|(path, bytes)| {
         let name = path.rsplit('/').next()?;
-        let text = is_config(name, Dialect::OpenTofu).then(|| String::from_utf8_lossy(bytes))?;
+        if !is_config(name, Dialect::OpenTofu) {
+            return None;
+        }
+        let text = String::from_utf8_lossy(bytes);
         (text.contains("terraform.workspace") || text.contains("tofu.workspace")).then_some(path.as_str())
     })
 }

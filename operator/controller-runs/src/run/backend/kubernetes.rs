@@ -31,8 +31,10 @@ impl SecretBackend {
         let workspace = &session.workspace;
         let text = |name: &str| {
             let value = convert(arguments.values.get(name)?, &Type::String).ok()?;
-            Some(value.as_str()?.to_string()).filter(|text| !text.is_empty())
+            let text = value.as_str()?.to_string();
+            (!text.is_empty()).then_some(text)
         };
+
         let suffix = text("secret_suffix")
             .ok_or("The kubernetes backend has no secret_suffix. Set it in spec.state.backend.config.")?;
         let namespace = text("namespace").or_else(|| environment.variable("KUBE_NAMESPACE"));
@@ -49,6 +51,7 @@ impl SecretBackend {
                  is the same cluster, set {name} to \"\" in spec.state.backend.config. Otherwise use `ashlar state push`."
             ));
         }
+
         let slot = Slot::new(
             namespace,
             &workspace.terraform_workspace,
@@ -100,7 +103,11 @@ impl SecretBackend {
         let holder = lock_holder(&self.lease_client, &self.slot)
             .await
             .map_err(unavailable)?;
-        Ok(holder.map(|holder| BackendLock::parse(&serde_json::to_vec(&holder.info).unwrap_or_default())))
+        let Some(holder) = holder else {
+            return Ok(None);
+        };
+        let info = serde_json::to_vec(&holder.info).unwrap_or_default();
+        Ok(Some(BackendLock::parse(&info)))
     }
 }
 

@@ -32,6 +32,8 @@ use super::{credentials::Credentials, fetch::files::EarlyFiles, session::RunSess
 /// The time limit for one read or write, which must suffice for the largest state.
 const TIMEOUT: Duration = Duration::from_secs(300);
 
+/// A client for one state in a backend.
+///
 /// The run's [`Credentials`] must outlive this, because dropping them removes their files.
 pub(super) struct ExternalState {
     target: Target,
@@ -42,6 +44,7 @@ pub(super) struct ExternalState {
     redactor: Redactor,
 }
 
+/// Where the state is stored, by the protocol that reaches it.
 enum Target {
     Object(Box<ObjectBackend>),
     Http(Box<HttpBackend>),
@@ -49,6 +52,7 @@ enum Target {
     Hcp(Box<HcpTarget>),
 }
 
+/// The state file as it was read from a backend.
 pub(super) struct ExternalObject {
     /// The content, which may be empty.
     pub(super) bytes: Vec<u8>,
@@ -102,11 +106,16 @@ impl ExternalState {
         if let Some(files) = &settings.credentials {
             redactor = redactor.with_engine(files.redact.clone());
         }
-        let mut limits = Limits::default();
-        (limits.package_bytes, limits.time) = (MAX_STATE_BYTES, TIMEOUT);
+
+        let limits = Limits {
+            package_bytes: MAX_STATE_BYTES,
+            time: TIMEOUT,
+            ..Limits::default()
+        };
         let files = Arc::new(EarlyFiles::of(bundle));
         let access = BackendAccess::confined(&settings, files, credentials.env(inputs), limits)
             .with_tenant(&session.workspace.namespace);
+
         let environment = access.environment(&arguments.kind);
         let target =
             Target::new(session, arguments, &environment).map_err(|error| redactor.redact(&error))?;
@@ -141,6 +150,7 @@ impl ExternalState {
         let Target::Hcp(target) = &self.target else {
             return Ok(None);
         };
+
         let check = Box::pin(async {
             let found = self.access.client()?.open_hcp(&target.state).await?;
             found.check_tags().await?;
@@ -212,6 +222,7 @@ impl ExternalState {
                     "Ashlar only reads this type of backend.".to_owned(),
                 ));
             };
+
             let environment = self.access.environment(backend.kind());
             let version = expected.and_then(|object| object.version.as_ref());
             let client = self.access.client()?;
@@ -236,9 +247,12 @@ impl Target {
             let backend = SecretBackend::new(session, arguments, environment)?;
             return Ok(Self::Secret(Box::new(backend)));
         }
+
         let values = Value::object_of(arguments.values.clone());
-        let location = decode_backend(&arguments.kind, &values, engine_dialect(session.settings.dialect));
-        match location.map_err(|error| format!("{error} The arguments come from {}.", arguments.origin))? {
+        let dialect = engine_dialect(session.settings.dialect);
+        let location = decode_backend(&arguments.kind, &values, dialect)
+            .map_err(|error| format!("{error} The arguments come from {}.", arguments.origin))?;
+        match location {
             BackendLocation::Object(backend) => Ok(Self::Object(backend)),
             BackendLocation::Basic(RemoteStateLocation::Http(backend)) => Ok(Self::Http(backend)),
             BackendLocation::Hcp(backend) => {
@@ -256,11 +270,12 @@ impl Target {
             Self::Hcp(target) => redactor.redact(&target.state.to_string()),
             Self::Http(backend) => {
                 let address = backend.address.as_ref().map(|address| address.0.clone());
-                // A secret address would no longer be recognized without its password and query.
-                address
-                    .or_else(|| environment.variable("TF_HTTP_ADDRESS"))
-                    .filter(|address| !redactor.finds_secret(address))
-                    .map_or_else(|| "the http backend".to_owned(), |address| redacted(&address))
+                let address = address.or_else(|| environment.variable("TF_HTTP_ADDRESS"));
+                // Check the complete address: the redactor would not recognize it without its password and query.
+                match address {
+                    Some(address) if !redactor.finds_secret(&address) => redacted(&address),
+                    _ => "the http backend".to_owned(),
+                }
             }
         }
     }

@@ -15,12 +15,14 @@ use super::{
     settings::{BoundArguments, BoundDestinations, Rule, Setting, Unbound},
 };
 
+/// Everything that the rules for a plan's arguments depend on.
 pub(in crate::run) struct Binder<'a> {
     pub(in crate::run) keys: &'a WorkspaceKeys,
     pub(in crate::run) plan: &'a Plan,
     pub(in crate::run) origins: &'a Origins,
     pub(in crate::run) variables: &'a RawValues,
-    /// Those of an earlier plan of the same kind. A setting that still has its value does not differ at every read.
+    /// The destinations of an earlier plan of the same kind. A setting that still has its value from that plan does not
+    /// differ at every read.
     pub(in crate::run) earlier: Option<&'a BoundDestinations>,
 }
 
@@ -33,22 +35,24 @@ pub(in crate::run) struct Draft {
 /// A compared setting that may differ at every read.
 struct Doubt {
     block: Block,
+    /// The key of the setting in its block.
     id: String,
     /// The rule if it differs at every read.
     if_varying: Rule,
     /// The rule if all further reads agree with each other, but not with the plan.
     if_stable: Rule,
-    /// Its hash in the second read, once that has differed.
+    /// Set once the second read has differed from the plan. The inner value is the setting's hash, if that read had one.
     second: Option<Option<String>>,
 }
 
 impl Binder<'_> {
-    /// `arguments` has those of every provider and read that the plan used.
+    /// Gives each setting a provisional rule. `arguments` has those of every provider and read that the plan used.
     pub(in crate::run) fn draft(&self, arguments: &BlockArguments) -> Draft {
-        let applied = BTreeSet::from_iter(self.plan.steps.iter().filter_map(|step| match &step.op {
+        let configured = self.plan.steps.iter().filter_map(|step| match &step.op {
             Op::Configure(config) => Some(config.clone()),
             _ => None,
-        }));
+        });
+        let applied: BTreeSet<_> = configured.collect();
 
         let mut draft = Draft {
             blocks: BTreeMap::new(),
@@ -58,17 +62,15 @@ impl Binder<'_> {
         for (block, value) in blocks.filter_map(|block| arguments.get_key_value(block)) {
             let has_step =
                 matches!(block, Block::Provider(config) if applied.contains(&config.without_key()));
-            let bound = self.bind(
-                block,
-                has_step,
-                &Facts::of(block, value, self.keys),
-                &mut draft.doubts,
-            );
+            let facts = Facts::of(block, value, self.keys);
+            let bound = self.bind(block, has_step, &facts, &mut draft.doubts);
             draft.blocks.insert(block.to_string(), bound);
         }
         draft
     }
 
+    /// Binds the settings of one block, and adds those that need further reads to `doubts`.
+    ///
     /// Only a provider that `has_step` in the plan can be given its planned arguments.
     fn bind(&self, block: &Block, has_step: bool, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
         let unknown = facts
@@ -86,17 +88,18 @@ impl Binder<'_> {
 
         let none = Origin::default();
         let origin_of = |path: &Path| self.origins.of(block, path).unwrap_or(&none);
-        let issuers = BTreeSet::from_iter(
-            facts
-                .credentials
-                .iter()
-                .flat_map(|path| data_sources(origin_of(path))),
-        );
+        let issuers: BTreeSet<_> = facts
+            .credentials
+            .iter()
+            .flat_map(|path| data_sources(origin_of(path)))
+            .collect();
         let earlier = self
             .earlier
             .and_then(|earlier| earlier.blocks.get(&block.to_string()));
+
         for (id, fact) in &facts.known {
-            let (path, origin) = (fact.path.to_string(), origin_of(&fact.path));
+            let path = fact.path.to_string();
+            let origin = origin_of(&fact.path);
             if bound.is_unbound(&path) {
                 continue;
             }
@@ -113,6 +116,7 @@ impl Binder<'_> {
                     None => doubts.push(self.doubt(block, has_step, id, fact, origin)),
                 }
             }
+
             let setting = Setting {
                 path,
                 rule,
@@ -125,6 +129,8 @@ impl Binder<'_> {
         bound
     }
 
+    /// Whether a value with this origin can differ at every read.
+    ///
     /// The refresh of a destroy evaluates planned values of resources, whereas its apply uses the stored ones.
     fn may_differ(&self, origin: &Origin) -> bool {
         let is_destroy = self.plan.options.mode == Mode::Destroy;
@@ -154,10 +160,13 @@ impl Binder<'_> {
         }
     }
 
+    /// The ephemeral variable whose whole value is this role, if there is one.
     fn role_variable(&self, fact: &Fact, origin: &Origin) -> Option<String> {
-        let is_role = fact.kind == Kind::Role && fact.is_ephemeral && origin.resources.is_empty();
-        let mut names = self.plan.given_again.iter().filter(|_| is_role);
-        let name = names.find(|name| {
+        if fact.kind != Kind::Role || !fact.is_ephemeral || !origin.resources.is_empty() {
+            return None;
+        }
+
+        let name = self.plan.given_again.iter().find(|name| {
             let value = self.variables.get(&***name);
             value.is_some_and(|value| fact.texts == [value.text.trim_matches('"')])
         });
@@ -172,7 +181,7 @@ fn data_sources(origin: &Origin) -> impl Iterator<Item = &ConfigResource> {
         .filter(|resource| resource.resource.mode == ResourceMode::Data)
 }
 
-/// `issuers` has the data sources that supply the provider's credentials.
+/// The rule that a setting's origin implies. `issuers` has the data sources that supply the provider's credentials.
 fn first_rule(fact: &Fact, origin: &Origin, issuers: &BTreeSet<&ConfigResource>) -> Rule {
     if origin.resources.is_empty() && !fact.is_ephemeral {
         Rule::Configured
@@ -194,8 +203,9 @@ impl Doubt {
         if hash == Some(&setting.hash) || facts.is_unknown(&setting.path) {
             return Some(Rule::Compared);
         }
-        let second = self.second.replace(hash.map(str::to_owned))?;
 
+        // The second read is only recorded. The third shows whether the value keeps changing.
+        let second = self.second.replace(hash.map(str::to_owned))?;
         Some(if second.as_deref() == hash {
             self.if_stable
         } else {
@@ -215,16 +225,21 @@ impl Draft {
         self.doubts.retain_mut(|doubt| {
             let bound = self.blocks.get_mut(&doubt.block.to_string());
             let setting = bound.and_then(|bound| bound.settings.get_mut(&doubt.id));
-            let Some((setting, (block, value))) = setting.zip(arguments.get_key_value(&doubt.block)) else {
+            let (Some(setting), Some((block, value))) = (setting, arguments.get_key_value(&doubt.block))
+            else {
                 return false;
             };
             let facts = facts
                 .entry(block)
                 .or_insert_with(|| Facts::of(block, value, keys));
 
-            let rule = doubt.decide(setting, facts);
-            setting.rule = rule.unwrap_or(setting.rule);
-            rule.is_none()
+            match doubt.decide(setting, facts) {
+                Some(rule) => {
+                    setting.rule = rule;
+                    false
+                }
+                None => true,
+            }
         });
     }
 }

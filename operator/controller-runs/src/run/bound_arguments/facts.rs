@@ -18,6 +18,7 @@ pub(super) struct Fact {
     pub(super) hash: String,
 }
 
+/// The evaluated arguments of one block, divided into settings.
 #[derive(Default)]
 pub(super) struct Facts {
     /// By a keyed hash of the setting's place, which can be secret too.
@@ -28,14 +29,16 @@ pub(super) struct Facts {
 }
 
 impl Facts {
-    /// Of an ephemeral value, only a recognizable destination counts. The rest may rotate.
+    /// Divides the arguments of a block into settings, and hashes those that can be bound.
     ///
-    /// The same holds for the arguments of a read, which often include a session or a version, unless they select what it reads.
+    /// Of an ephemeral value, only a recognizable destination counts, because the rest may rotate. The same holds for the
+    /// arguments of a read, which often include a session or a version, unless they select what it reads.
     pub(super) fn of(block: &Block, arguments: &Value, keys: &WorkspaceKeys) -> Self {
         let hash = |json: serde_json::Value| format!("{:.32}", keys.keyed_hash(json.to_string().as_bytes()));
         let mut facts = Self::default();
         for argument in of_arguments(arguments) {
-            let (path, is_ephemeral) = (argument.path, argument.marks.contains(Mark::Ephemeral));
+            let path = argument.path;
+            let is_ephemeral = argument.marks.contains(Mark::Ephemeral);
             let is_wholly_bound =
                 !is_ephemeral && (matches!(block, Block::Provider(_)) || is_selector(&path.to_string()));
             let Some(parts) = argument.parts else {
@@ -45,9 +48,9 @@ impl Facts {
 
             for part in parts {
                 if part.kind.is_renewed() {
-                    facts
-                        .credentials
-                        .extend((part.kind == Kind::Credential).then(|| path.clone()));
+                    if part.kind == Kind::Credential {
+                        facts.credentials.push(path.clone());
+                    }
                 } else if is_wholly_bound || part.kind.is_destination() {
                     let id = hash(json!(["place", path.to_string(), argument.member, part.field]));
                     let fact = facts.known.entry(id).or_insert_with(|| Fact {
@@ -73,7 +76,7 @@ impl Facts {
         self.known.get(id).map(|fact| fact.hash.as_str())
     }
 
-    /// `path` is the text of a [`Path`].
+    /// Whether the argument at `path`, or one that contains it, is unknown. `path` is the text of a [`Path`].
     pub(super) fn is_unknown(&self, path: &str) -> bool {
         self.unknown
             .iter()
@@ -81,7 +84,7 @@ impl Facts {
     }
 }
 
-/// Compares the texts of two paths.
+/// Whether `path` is `prefix` or is below it. Both are texts of a [`Path`].
 pub(super) fn has_prefix(path: &str, prefix: &str) -> bool {
     path.strip_prefix(prefix)
         .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))

@@ -20,7 +20,7 @@ const MAX_LIST_BYTES: usize = 300;
 /// The destinations of a plan.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(in crate::run) struct BoundDestinations {
-    /// `Destinations::secrets`.
+    /// The destinations that come from Secrets, as `Destinations::secrets` describes them.
     pub(in crate::run) secrets: BTreeMap<String, String>,
     /// By the address of each provider configuration that the apply uses, and of each read that supplies one.
     pub(in crate::run) blocks: BTreeMap<String, BoundArguments>,
@@ -28,9 +28,10 @@ pub(in crate::run) struct BoundDestinations {
     pub(in crate::run) moved: BTreeSet<String>,
 }
 
+/// The bound settings of one provider configuration or read.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(in crate::run) struct BoundArguments {
-    /// By a keyed hash of their place.
+    /// By a keyed hash of their position in the arguments.
     pub(super) settings: BTreeMap<String, Setting>,
     /// The paths of the arguments that can have any value during the apply.
     pub(super) unbound: BTreeMap<String, Unbound>,
@@ -47,6 +48,7 @@ pub(super) struct Setting {
     pub(super) variable: Option<String>,
 }
 
+/// How the apply treats a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Rule {
     /// It follows from the configuration and the variables, which the digest covers.
@@ -66,8 +68,11 @@ pub(super) enum Rule {
 /// Why an argument cannot be bound.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(in crate::run) enum Unbound {
+    /// It is not known until the apply.
     Unknown,
+    /// It depends on `terraform.applying`.
     Applying,
+    /// It differs at every read.
     Varying,
 }
 
@@ -75,6 +80,25 @@ impl Rule {
     pub(super) fn is_bound(self) -> bool {
         matches!(self, Self::Compared | Self::Planned)
     }
+}
+
+impl Setting {
+    /// What the digest covers of the setting `id`, if anything.
+    fn for_digest(&self, id: &str, variables: &BTreeMap<String, String>) -> Option<Json> {
+        match (&self.variable, self.rule) {
+            (_, Rule::Configured | Rule::Issued) => None,
+            (_, Rule::Varying | Rule::PlannedTag) => Some(json!([id])),
+            (Some(name), _) => Some(json!([id, name, variables.get(name)])),
+            (None, Rule::Compared | Rule::Planned) => Some(json!([id, self.hash])),
+        }
+    }
+}
+
+/// A setting that two plans bind to different values.
+struct Difference<'a> {
+    block: &'a str,
+    own: &'a Setting,
+    other: &'a Setting,
 }
 
 impl BoundArguments {
@@ -85,33 +109,28 @@ impl BoundArguments {
     /// Whether the apply of the plan with these arguments would accept the `other` ones.
     fn accepts(&self, other: &Self) -> bool {
         let mut required = self.settings.iter().filter(|(_, own)| own.rule.is_bound());
-        required.all(|(id, _)| other.settings.contains_key(id))
-            && other
-                .settings
-                .iter()
-                .all(|(id, setting)| match self.settings.get(id) {
-                    Some(own) => !own.rule.is_bound() || own.hash == setting.hash,
-                    None => self.is_unbound(&setting.path),
-                })
+        let has_required = required.all(|(id, _)| other.settings.contains_key(id));
+        let is_accepted = |(id, setting): (&String, &Setting)| match self.settings.get(id) {
+            Some(own) => !own.rule.is_bound() || own.hash == setting.hash,
+            None => self.is_unbound(&setting.path),
+        };
+        has_required && other.settings.iter().all(is_accepted)
     }
 }
 
 impl BoundDestinations {
     /// What the digest covers. `variables` is `Destinations::variables` of the Workspace.
     pub(in crate::run) fn for_digest(&self, variables: &BTreeMap<String, String>) -> Json {
-        let blocks =
-            self.blocks.iter().map(|(block, bound)| {
-                let settings = bound.settings.iter().filter_map(|(id, setting)| {
-                    match (&setting.variable, setting.rule) {
-                        (_, Rule::Configured | Rule::Issued) => None,
-                        (_, Rule::Varying | Rule::PlannedTag) => Some(json!([id])),
-                        (Some(name), _) => Some(json!([id, name, variables.get(name)])),
-                        (None, Rule::Compared | Rule::Planned) => Some(json!([id, setting.hash])),
-                    }
-                });
-                json!([block, Vec::from_iter(settings), bound.unbound])
-            });
-        json!([self.secrets, Vec::from_iter(blocks)])
+        let mut blocks = Vec::new();
+        for (block, bound) in &self.blocks {
+            let settings: Vec<_> = bound
+                .settings
+                .iter()
+                .filter_map(|(id, setting)| setting.for_digest(id, variables))
+                .collect();
+            blocks.push(json!([block, settings, bound.unbound]));
+        }
+        json!([self.secrets, blocks])
     }
 
     /// The names of the settings from Secrets whose destination is not that in `current`.
@@ -132,11 +151,9 @@ impl BoundDestinations {
 
     /// The names of the arguments that both plans bind to different values.
     pub(in crate::run) fn changed_arguments(&self, earlier: &Self, only_locations: bool) -> BTreeSet<String> {
-        let changed = self
-            .differences(earlier)
-            .filter(|(_, setting, _)| setting.is_location || !only_locations);
-        changed
-            .map(|(block, setting, _)| label(block, &setting.path))
+        self.differences(earlier)
+            .filter(|difference| difference.own.is_location || !only_locations)
+            .map(|difference| label(difference.block, &difference.own.path))
             .collect()
     }
 
@@ -151,24 +168,25 @@ impl BoundDestinations {
     /// Whether an argument differs that the apply of `pending` would not compare.
     pub(in crate::run) fn has_undetected_change(&self, pending: &Self) -> bool {
         self.differences(pending)
-            .any(|(.., pending)| pending.rule == Rule::Planned)
+            .any(|difference| difference.other.rule == Rule::Planned)
     }
 
-    fn differences<'s>(
-        &'s self,
-        other: &'s Self,
-    ) -> impl Iterator<Item = (&'s str, &'s Setting, &'s Setting)> {
+    fn differences<'s>(&'s self, other: &'s Self) -> impl Iterator<Item = Difference<'s>> {
         self.blocks.iter().flat_map(move |(block, bound)| {
             bound.settings.iter().filter_map(move |(id, setting)| {
                 let theirs = other.blocks.get(block)?.settings.get(id)?;
                 let differs =
                     setting.rule.is_bound() && theirs.rule.is_bound() && setting.hash != theirs.hash;
-                differs.then_some((block.as_str(), setting, theirs))
+                differs.then_some(Difference {
+                    block,
+                    own: setting,
+                    other: theirs,
+                })
             })
         })
     }
 
-    /// The names of the arguments that are not bound, although they are no credentials.
+    /// The names of the arguments that are not bound, although they are not credentials.
     pub(in crate::run) fn unbound_names(&self) -> BTreeMap<Unbound, BTreeSet<String>> {
         let mut names = BTreeMap::<_, BTreeSet<_>>::new();
         for (block, bound) in &self.blocks {
@@ -233,17 +251,20 @@ impl BoundDestinations {
         let settings = settings.filter(|(id, setting)| {
             matches!(setting.rule, Rule::Planned | Rule::PlannedTag) && facts.hash(id) != Some(&setting.hash)
         });
-        let paths = BTreeSet::from_iter(settings.map(|(_, setting)| setting.path.as_str()));
+        let paths: BTreeSet<_> = settings.map(|(_, setting)| setting.path.as_str()).collect();
+        // This ends the borrow of `renewed`.
         drop(facts);
         if paths.is_empty() {
             return renewed;
         }
 
-        let combined =
-            renewed.transform::<OpError>(&mut |path, part| match paths.contains(&*path.to_string()) {
-                true => path.apply(planned),
-                false => Ok(part),
-            });
+        let combined = renewed.transform::<OpError>(&mut |path, part| {
+            if paths.contains(&*path.to_string()) {
+                path.apply(planned)
+            } else {
+                Ok(part)
+            }
+        });
         combined.unwrap_or_else(|_| planned.clone())
     }
 }
@@ -254,6 +275,6 @@ fn label(block: &str, path: &str) -> String {
 
 /// Joins names for a message.
 pub(in crate::run) fn list(names: impl IntoIterator<Item: ToString>) -> String {
-    let names = Vec::from_iter(names.into_iter().map(|name| name.to_string()));
+    let names: Vec<_> = names.into_iter().map(|name| name.to_string()).collect();
     join_truncated(&names, ", ", MAX_LIST_BYTES)
 }

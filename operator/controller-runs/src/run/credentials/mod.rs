@@ -42,6 +42,7 @@ use self::{
 /// Contains the files of individual providers. No Workspace's name starts with a dot.
 const PROVIDERS_DIRECTORY: &str = ".providers";
 
+/// The directory tree in which the runs of this process have their credential files.
 pub struct CredentialStore {
     base: PathBuf,
     /// The `cluster` entry of a kubeconfig for the operator's API server.
@@ -85,13 +86,15 @@ impl Variable {
     }
 }
 
+/// Writes the files of one run, both at its start and whenever a token is renewed.
 #[derive(Default)]
-struct Writer(Mutex<Contents>);
+struct Writer(Mutex<WriterState>);
 
 #[derive(Default)]
-struct Contents {
+struct WriterState {
     /// Redacts the current and all earlier secrets.
     redactor: Redactor,
+    /// Set when the run has ended, so that a late renewal does not create a file again.
     closed: bool,
     owner: Option<NonZeroU32>,
 }
@@ -120,18 +123,19 @@ impl CredentialStore {
         preview: Option<&PreviewInfo>,
         inputs: &RunInputs,
     ) -> Result<Credentials, CredentialError> {
-        let (namespace, name) = (&workspace.namespace, &workspace.name);
+        let WorkspaceRef { namespace, name, .. } = workspace;
         let mut credentials = Credentials::default();
         credentials.temporary = preview.map(|preview| self.path(&preview.directory(&workspace.uid)));
         let base = credentials
             .temporary
             .clone()
             .unwrap_or_else(|| self.path(namespace));
+
         let directories = [PathBuf::from(name), Path::new(PROVIDERS_DIRECTORY).join(name)];
         let moves =
             directories.map(|directory| (self.path(namespace).join(&directory), base.join(directory)));
         credentials.relocation = Relocation(moves.into());
-        self.write_below(credentials, (&base, name), client, namespace, inputs)
+        self.write_below(credentials, &base, name, client, namespace, inputs)
             .await
     }
 
@@ -144,7 +148,7 @@ impl CredentialStore {
         inputs: &RunInputs,
     ) -> Result<Credentials, CredentialError> {
         let credentials = Credentials::default();
-        self.write_below(credentials, (directory, "shared"), client, namespace, inputs)
+        self.write_below(credentials, directory, "shared", client, namespace, inputs)
             .await
     }
 
@@ -152,10 +156,12 @@ impl CredentialStore {
         self.base.join(name)
     }
 
+    /// Writes the files for all providers to `base/name`, and those of individual providers to their own directories.
     async fn write_below(
         &self,
         mut credentials: Credentials,
-        (base, owner): (&Path, &str),
+        base: &Path,
+        name: &str,
         client: &Client,
         namespace: &str,
         inputs: &RunInputs,
@@ -163,32 +169,35 @@ impl CredentialStore {
         if inputs.files.is_empty() && inputs.providers.is_empty() {
             return Ok(credentials);
         }
+
         credentials.writer.0.lock().owner = self.owner;
-        let shared = base.join(owner);
+        let shared = base.join(name);
         credentials.variables = self
             .fill(&mut credentials, &shared, client, namespace, &inputs.files)
             .await?;
-        if let Some(name) = default_kubeconfig(inputs) {
-            let path = shared.join(name);
+        if let Some(file_name) = default_kubeconfig(inputs) {
+            let path = shared.join(file_name);
             credentials
                 .variables
                 .push(Variable::path(DEFAULT_KUBECONFIG, &path));
         }
+
         for private in &inputs.providers {
             let provider = private
                 .provider
                 .parse()
                 .map_err(|_| io::Error::other("a provider address is invalid"))?;
-            let directory = base.join(PROVIDERS_DIRECTORY).join(owner).join(&private.provider);
+            let directory = base.join(PROVIDERS_DIRECTORY).join(name).join(&private.provider);
             let variables = self
                 .fill(&mut credentials, &directory, client, namespace, &private.files)
                 .await?;
             for variable in &private.env {
                 if inputs.redactor.finds_secret(&variable.value) {
-                    let mut contents = credentials.writer.0.lock();
-                    contents.redactor.add_with_parts(&variable.value);
+                    let mut state = credentials.writer.0.lock();
+                    state.redactor.add_with_parts(&variable.value);
                 }
             }
+
             let values = private
                 .env
                 .iter()
@@ -212,9 +221,11 @@ impl CredentialStore {
     ) -> Result<Vec<Variable>, CredentialError> {
         fs::create_dir_all(directory)?;
         credentials.directories.push(directory.to_owned());
+
         let mut variables = Vec::new();
         for FileRequest { name, env, content } in files {
-            let (writer, path) = (credentials.writer.clone(), directory.join(name));
+            let writer = credentials.writer.clone();
+            let path = directory.join(name);
             variables.extend(env.iter().map(|name| Variable::path(name, &path)));
             match content {
                 FileContent::Secret(text) => writer.write_secret(&path, text)?,
@@ -232,11 +243,13 @@ impl CredentialStore {
                     };
                     let (text, delay) = token.obtain().await?;
                     writer.write_secret(&path, &text)?;
-                    variables.extend(settings.env.clone().map(|name| Variable {
-                        name,
-                        value: text.into(),
-                        is_secret: true,
-                    }));
+                    if let Some(name) = settings.env.clone() {
+                        variables.push(Variable {
+                            name,
+                            value: text.into(),
+                            is_secret: true,
+                        });
+                    }
                     credentials
                         .renewals
                         .spawn(token.renew(delay, move |text| writer.write_secret(&path, text)));
@@ -263,18 +276,15 @@ impl Credentials {
 
     /// The names of the environment variables whose values may appear in messages.
     pub(super) fn public_env(&self, inputs: &RunInputs) -> Vec<String> {
-        inputs
-            .public_env()
-            .into_iter()
-            .chain(
-                self.variables
-                    .iter()
-                    .filter(|variable| !variable.is_secret)
-                    .map(|variable| variable.name.clone()),
-            )
-            .collect()
+        let own = self
+            .variables
+            .iter()
+            .filter(|variable| !variable.is_secret)
+            .map(|variable| variable.name.clone());
+        inputs.public_env().into_iter().chain(own).collect()
     }
 
+    /// Describes the files to the runner. Returns `None` if the run has none.
     pub(super) fn files(&self) -> Option<CredentialFiles> {
         let writer = self.writer.clone();
         Some(CredentialFiles {
@@ -302,10 +312,11 @@ impl Drop for Credentials {
 impl Writer {
     /// Replaces a file atomically, unless the run has ended.
     fn write(&self, path: &Path, text: &str) -> io::Result<()> {
-        let contents = self.0.lock();
-        if contents.closed {
+        let state = self.0.lock();
+        if state.closed {
             return Ok(());
         }
+
         let draft = path.with_file_name(".draft");
         // Some clients, such as that of PostgreSQL, reject a key that other users can read.
         let mut file = fs::File::options()
@@ -315,7 +326,7 @@ impl Writer {
             .mode(0o600)
             .open(&draft)?;
         file.write_all(text.as_bytes())?;
-        if let Some(owner) = contents.owner {
+        if let Some(owner) = state.owner {
             fchown(&file, Some(owner.get()), Some(owner.get()))?;
         }
         fs::rename(draft, path)

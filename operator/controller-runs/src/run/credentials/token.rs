@@ -41,6 +41,7 @@ impl Token {
             let token = std::fs::read_to_string(directory.join(token_file(&self.settings)))?;
             return Ok((token, PROJECTED_POLL));
         }
+
         let seconds = self.settings.expiration_seconds.unwrap_or(DEFAULT_TOKEN_SECONDS);
         let request = TokenRequest {
             spec: Some(TokenRequestSpec {
@@ -59,6 +60,7 @@ impl Token {
             cause: Box::new(cause),
         })?;
         let status = issued.status.unwrap_or_default();
+
         // The API server may grant less than was requested.
         #[expect(
             clippy::disallowed_methods,
@@ -74,10 +76,10 @@ impl Token {
     pub(super) async fn renew(self, mut delay: Duration, store: impl Fn(&str) -> std::io::Result<()>) {
         loop {
             tokio::time::sleep(delay).await;
-            let renewed = self
-                .obtain()
-                .await
-                .and_then(|(token, delay)| Ok(store(&token).map(|()| delay)?));
+            let renewed = self.obtain().await.and_then(|(token, delay)| {
+                store(&token)?;
+                Ok(delay)
+            });
             delay = renewed.unwrap_or_else(|error| {
                 tracing::warn!(%error, "failed to renew a token; retrying");
                 RENEWAL_RETRY

@@ -1,5 +1,9 @@
 //! Stops a Workspace whose resources may be recorded in another state, because it would create them a second time.
 //!
+//! The state Secret is the state of record, but a missing or empty one does not prove that no resources exist. A Workspace
+//! without resources therefore first looks for [`Evidence`] of a state in the cluster, its source, its backend or its
+//! replica. A backend or replica that cannot be read stops the Workspace too; it never counts as empty.
+//!
 //! The reconciler looks for [`Evidence::Cluster`], because a run cannot list states. A run looks for the other kinds.
 
 pub(super) mod source;
@@ -53,11 +57,14 @@ impl Evidence {
         }
     }
 
+    /// Like [`Self::counts`], for the Workspace of a run and its `stored` state.
     pub(super) fn counts_in(self, session: &RunSession, stored: &Recovered) -> bool {
-        let own = match has_managed_resources(stored) {
-            true => OwnState::WithResources,
-            false if is_absent(stored) => OwnState::Absent,
-            false => OwnState::WithoutResources,
+        let own = if has_managed_resources(stored) {
+            OwnState::WithResources
+        } else if is_absent(stored) {
+            OwnState::Absent
+        } else {
+            OwnState::WithoutResources
         };
         self.counts(&session.settings, own, session.history.applied_plan().is_some())
     }
@@ -73,10 +80,13 @@ pub(super) async fn check_plan(
 ) -> Result<(), RunError> {
     let is_created = |change: &&Change| change.action == Action::Create;
     let created = || plan.changes.iter().filter(is_created);
+    // A destroy or a refresh of an absent state would succeed without having seen any resource.
     let is_vacuous = plan.options.mode != Mode::Normal && plan.options.invoke.is_empty() && is_absent(stored);
-    if (created().next().is_none() && !is_vacuous) || !Evidence::Source.counts_in(session, stored) {
+    let is_at_risk = is_vacuous || created().next().is_some();
+    if !is_at_risk || !Evidence::Source.counts_in(session, stored) {
         return Ok(());
     }
+
     let dialect = engine_dialect(session.settings.dialect);
     let search = |bundle: &Bundle| with_evaluation_limits(|| in_source(bundle, dialect, slot));
     let backend = backend_type(&bundle.root_files(dialect), dialect);
@@ -88,27 +98,31 @@ pub(super) async fn check_plan(
             in_cluster
                 .map(|found| found.text.clone())
                 .or_else(|| search(bundle))
-                .or_else(|| in_spec(session.settings.backend.as_ref()?).filter(|_| backend.is_none()))
+                .or_else(|| match (&session.settings.backend, &backend) {
+                    (Some(settings), None) => in_spec(settings),
+                    _ => None,
+                })
         }
         Some(_) if is_vacuous => None,
         // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
         Some(digest) => {
-            let stored = stored_plan::load(session, digest).await.ok().flatten();
-            search(bundle).filter(|_| stored.is_none_or(|stored| search(&stored.bundle).is_none()))
+            let applied = stored_plan::load(session, digest).await.ok().flatten();
+            let was_present = || applied.is_some_and(|applied| search(&applied.bundle).is_some());
+            search(bundle).filter(|_| !was_present())
         }
     };
     let Some(evidence) = evidence else { return Ok(()) };
+
     let risk = if is_vacuous { "overlooked" } else { "created again" };
     let mut message = format!(
         "Nothing is applied, because existing resources could be {risk}: this Workspace's state is empty, \
          but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true instead."
     );
-    if session.settings.backend.is_none()
-        && matches!(
-            backend.as_deref(),
-            Some("s3" | "gcs" | "azurerm" | "http" | "remote" | "cloud")
-        )
-    {
+    let supports_cutover = matches!(
+        backend.as_deref(),
+        Some("s3" | "gcs" | "azurerm" | "http" | "remote" | "cloud")
+    );
+    if session.settings.backend.is_none() && supports_cutover {
         let cutover = session.workspace.command("cutover", &[]);
         message +=
             &format!(" To copy the state without an export, set spec.state.backend and run `{cutover}`.");
@@ -126,6 +140,7 @@ pub(super) async fn check_vacancy(
     if !Evidence::Occupied.counts_in(session, own) {
         return Ok(());
     }
+
     let inputs = require_inputs(inputs, Reason::PlanFailed)?;
     let access = Access::open(session, configuration, inputs).await?;
     let (reason, message) = match Box::pin(find_occupied(session, &access)).await {
@@ -141,15 +156,18 @@ pub(super) async fn check_vacancy(
                 "This Workspace has no state, and waits until it can check whether its backend or replica has one. {message}"
             ),
         ),
-        result => return result.map(drop),
+        Ok(None) => return Ok(()),
+        Err(error) => return Err(error),
     };
     Err(RunError::failed(reason, message))
 }
 
 /// Describes the state that was found, and the command that copies it.
 async fn find_occupied(session: &RunSession, access: &Access<'_>) -> Result<Option<String>, RunError> {
-    let [cutover, recover] = ["cutover", "recover"].map(|verb| session.workspace.command(verb, &[]));
+    let cutover = session.workspace.command("cutover", &[]);
+    let recover = session.workspace.command("recover", &[]);
     let backend = session.settings.backend.as_ref().map(|_| access.backend());
+
     // The replica comes first, because a backend at another location is outdated after the cut-over.
     if session.settings.replica.is_some() {
         let replica = access.replica()?;
@@ -162,11 +180,17 @@ async fn find_occupied(session: &RunSession, access: &Access<'_>) -> Result<Opti
             return Ok(Some(text));
         }
     }
+
     let Some(backend) = backend.transpose()? else {
         return Ok(None);
     };
-    let (is_occupied, location) = (access.is_occupied(&backend).await?, backend.location());
-    Ok(is_occupied.then(|| format!("its backend {location} has one. To take it over, run `{cutover}`.")))
+    if !access.is_occupied(&backend).await? {
+        return Ok(None);
+    }
+    let location = backend.location();
+    Ok(Some(format!(
+        "its backend {location} has one. To take it over, run `{cutover}`."
+    )))
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use ashlar_eval::evaluate_constant;
 use ashlar_store::kube::Slot;
 use ashlar_value::Dialect;
 
+/// Explains how to copy a state into `slot` by hand.
 fn migration(slot: &Slot) -> String {
     format!(
         "To migrate that state, stop applying against it, export it with `terraform state pull > FILE` (or tofu), and run \
@@ -20,32 +21,42 @@ fn migration(slot: &Slot) -> String {
 
 /// Describes a state file or a backend in the root module, and how to adopt its state.
 pub(super) fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
+    state_file_in_source(bundle, slot).or_else(|| backend_in_source(bundle, dialect, slot))
+}
+
+fn state_file_in_source(bundle: &Bundle, slot: &Slot) -> Option<String> {
     let directory = prefix(&bundle.root);
     let state_file = match slot.workspace() {
         "default" => format!("{directory}terraform.tfstate"),
         name => format!("{directory}terraform.tfstate.d/{name}/terraform.tfstate"),
     };
-    let is_empty = |bytes: &[u8]| {
-        bytes.is_empty() || ashlar_state::read(bytes).is_ok_and(|state| state.objects().next().is_none())
-    };
-    let content = bundle.files.get(&state_file);
-    if content.is_some_and(|bytes| !is_empty(bytes)) {
-        let remedy = migration(slot);
-        return Some(format!(
-            "the source contains the state file {state_file:?}. {remedy}"
-        ));
+
+    let bytes = bundle.files.get(&state_file)?;
+    let is_empty =
+        bytes.is_empty() || ashlar_state::read(bytes).is_ok_and(|state| state.objects().next().is_none());
+    if is_empty {
+        return None;
     }
+
+    let remedy = migration(slot);
+    Some(format!(
+        "the source contains the state file {state_file:?}. {remedy}"
+    ))
+}
+
+fn backend_in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
     let mut sources = Sources::new();
     // Only the OpenTofu loader retains the arguments of a backend. The run itself reports errors in these files.
     let (root, _) = read_root(&bundle.root_files(dialect), Dialect::OpenTofu, &mut sources);
-    let (kind, span) = root
-        .cloud
-        .map(|span| ("cloud", span))
-        .or(root.backend.map(|span| ("backend", span)))?;
+    let (kind, span) = match root.cloud {
+        Some(span) => ("cloud", span),
+        None => ("backend", root.backend?),
+    };
     // A local backend without arguments is the same as no backend block.
     if root.local_backend.is_some() && root.backend_arguments.is_empty() {
         return None;
     }
+
     let remedy = match suffix_in_namespace(&root, slot.namespace()) {
         Some(suffix) if suffix == slot.suffix() => return None,
         Some(suffix) => adoption(&suffix),
@@ -60,7 +71,7 @@ pub(super) fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Optio
     ))
 }
 
-/// Describes a backend that only the spec declares. It is empty at this point, which a mistyped argument could explain.
+/// Describes a backend that only the spec declares. No state was found in it, which a mistyped argument could explain.
 pub(super) fn in_spec(settings: &BackendSettings) -> Option<String> {
     Some(format!(
         "spec.state.backend.type declares the backend {:?}, in which no state was found. Check spec.state.backend and \
@@ -77,6 +88,7 @@ fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
     let arguments = &root.backend_arguments;
     let argument = |name: &str| arguments.iter().find(|argument| &*argument.name.name == name);
     let text = |name: &str| Some(evaluate_constant(&argument(name)?.expr).0.as_str()?.to_string());
+
     let names_cluster = CLUSTER_ARGUMENTS.into_iter().any(|name| argument(name).is_some());
     let named = match argument("namespace") {
         Some(_) => text("namespace")?,

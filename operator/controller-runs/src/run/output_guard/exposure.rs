@@ -38,12 +38,14 @@ pub(super) struct Sources {
     pub(super) calls_nonsensitive: bool,
 }
 
+/// Something that a value can flow through on its way to an output.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Node {
     Variable(Module, Arc<str>),
     Local(Module, Arc<str>),
     Output(Module, Arc<str>),
     Resource(ConfigResource),
+    /// Stands for any call of `nonsensitive`, behind which references are not followed.
     Nonsensitive,
 }
 
@@ -61,17 +63,16 @@ impl Exposure {
             declared.is_some_and(|variable| variable.sensitive)
                 || value.is_some_and(|value| value.marks_deep().contains(Mark::Sensitive))
         };
-        let (mut outputs, mut edges) = (BTreeMap::new(), BTreeMap::new());
+
+        let mut outputs = BTreeMap::new();
+        let mut edges = BTreeMap::new();
         for (name, _) in tree.root().outputs.iter().filter(|(_, output)| !output.sensitive) {
-            let (mut pending, mut seen) = (vec![Node::Output(Module::root(), name.clone())], BTreeSet::new());
-            while let Some(node) = pending.pop() {
-                if seen.insert(node.clone()) {
-                    let next = edges
-                        .entry(node)
-                        .or_insert_with_key(|node| sources(node, tree, schemas).unwrap_or_default());
-                    pending.extend(next.iter().cloned());
-                }
-            }
+            let seen = upstream(
+                Node::Output(Module::root(), name.clone()),
+                tree,
+                schemas,
+                &mut edges,
+            );
             let mut found = Sources::default();
             for node in &seen {
                 match node {
@@ -85,6 +86,7 @@ impl Exposure {
                 }
             }
             found.calls_nonsensitive = seen.contains(&Node::Nonsensitive);
+
             let is_literal = seen
                 .iter()
                 .all(|node| matches!(node, Node::Output(..) | Node::Local(..)));
@@ -96,21 +98,46 @@ impl Exposure {
     }
 }
 
+/// `start` and every node whose value can flow into it. `edges` caches the [`sources`] of each node.
+fn upstream(
+    start: Node,
+    tree: &Tree,
+    schemas: &Schemas,
+    edges: &mut BTreeMap<Node, Vec<Node>>,
+) -> BTreeSet<Node> {
+    let mut pending = vec![start];
+    let mut seen = BTreeSet::new();
+    while let Some(node) = pending.pop() {
+        if seen.insert(node.clone()) {
+            let next = edges
+                .entry(node)
+                .or_insert_with_key(|node| sources(node, tree, schemas).unwrap_or_default());
+            pending.extend(next.iter().cloned());
+        }
+    }
+    seen
+}
+
 fn sensitive_resources(plan: &Plan) -> BTreeSet<ConfigResource> {
-    let stored = plan.prior_state.objects();
-    let stored = stored.filter(|(.., object)| !object.sensitive.is_empty());
-    let planned = plan.changes.iter();
-    let planned = planned.filter(|change| change.after.marks_deep().contains(Mark::Sensitive));
-    let stored = stored.map(|(address, ..)| address.resource.config());
-    stored
-        .chain(planned.map(|change| change.address.resource.config()))
-        .collect()
+    let stored = plan
+        .prior_state
+        .objects()
+        .filter(|(.., object)| !object.sensitive.is_empty())
+        .map(|(address, ..)| address.resource.config());
+    let planned = plan
+        .changes
+        .iter()
+        .filter(|change| change.after.marks_deep().contains(Mark::Sensitive))
+        .map(|change| change.address.resource.config());
+    stored.chain(planned).collect()
 }
 
 /// The nodes whose values can flow into `node`.
 fn sources(node: &Node, tree: &Tree, schemas: &Schemas) -> Option<Vec<Node>> {
     let module = |path: &Module| Some(&tree.members.get(path)?.module);
-    let (mut in_body, mut published) = (Vec::new(), Vec::new());
+    // What a resource's body refers to, and the spans of the calls of `nonsensitive`.
+    let mut in_body = Vec::new();
+    let mut published = Vec::new();
     let (path, expressions) = match node {
         Node::Nonsensitive => return None,
         Node::Local(path, name) => (path.clone(), vec![&module(path)?.locals.get(name)?.expr]),
@@ -135,14 +162,19 @@ fn sources(node: &Node, tree: &Tree, schemas: &Schemas) -> Option<Vec<Node>> {
                 block_references(&config.body, &schema.block).0,
                 &published,
             );
-            (resource.module.clone(), Vec::from_iter(&config.for_each))
+            (resource.module.clone(), config.for_each.iter().collect())
         }
     };
+
     published.extend(expressions.iter().copied().flat_map(nonsensitive_calls));
     let in_expressions = expressions
         .into_iter()
         .flat_map(|expr| outside(tree, &path, references(expr).0, &published));
-    let mut nodes = Vec::from_iter(published.first().map(|_| Node::Nonsensitive));
+
+    let mut nodes = Vec::new();
+    if !published.is_empty() {
+        nodes.push(Node::Nonsensitive);
+    }
     for subject in in_expressions.chain(in_body) {
         match subject {
             Subject::Var(name) => nodes.push(Node::Variable(path.clone(), name)),
@@ -175,7 +207,10 @@ fn arguments(body: &Body) -> Vec<&Expr> {
 }
 
 fn nonsensitive_calls(expr: &Expr) -> Vec<Span> {
-    Vec::from_iter(calls_of("nonsensitive", expr).iter().map(|call| call.span))
+    calls_of("nonsensitive", expr)
+        .iter()
+        .map(|call| call.span)
+        .collect()
 }
 
 #[cfg(test)]

@@ -10,13 +10,20 @@ use ashlar_plan::{Change, Plan};
 use ashlar_state::{Object, State, attributes_and_sensitivity, sensitive_texts};
 use ashlar_value::{Mark, Value};
 
-use super::{exposure::Exposure, providers::parts, search::Secrets};
+use super::{
+    exposure::{Exposure, Sources},
+    providers::parts,
+    search::Secrets,
+};
 
 /// By convention, an attribute with one of these prefixes exposes its value on purpose.
 const PUBLIC_PREFIXES: [&str; 2] = ["insecure_", "nonsensitive_"];
 /// Limits the positions per output, because the whole state record must fit in one annotation.
 const MAX_POSITIONS: usize = 16;
+/// An empty list of positions withholds the whole output.
+const ALL_POSITIONS: Vec<usize> = Vec::new();
 
+/// Where a secret comes from, which determines the outputs that it can reach.
 #[derive(Clone)]
 enum Origin {
     Resource(String),
@@ -24,6 +31,7 @@ enum Origin {
     Unmarked,
 }
 
+/// Decides which outputs of a run's states are withheld.
 pub(in crate::run) struct OutputGuard<'a> {
     pub(in crate::run) exposure: Option<&'a Exposure>,
     pub(in crate::run) plan: &'a Plan,
@@ -34,9 +42,10 @@ pub(in crate::run) struct OutputGuard<'a> {
 }
 
 impl OutputGuard<'_> {
+    /// Whether any output could be withheld. If not, a state need not be searched.
     pub(super) fn can_withhold(&self) -> bool {
-        !self.earlier.1.withheld.is_empty()
-            || self.exposure.is_some_and(|exposure| !exposure.outputs.is_empty())
+        let (_, baseline) = self.earlier;
+        !baseline.withheld.is_empty() || self.exposure.is_some_and(|exposure| !exposure.outputs.is_empty())
     }
 
     /// The outputs that must not appear in the status or in a ConfigMap.
@@ -46,25 +55,16 @@ impl OutputGuard<'_> {
 
     /// Like [`Self::withheld`], for a state that has the planned outputs but lacks the results of `changes`.
     pub(in crate::run) fn withheld_after(&self, state: &State, changes: &[Change]) -> Withheld {
-        let (before, baseline) = self.earlier;
         let no_exposure = Exposure::default();
         let exposure = self.exposure.unwrap_or(&no_exposure);
         let mut secrets = self.secrets(exposure, state);
         add_planned(&mut secrets, changes);
-        let (contains, mut withheld) = (secrets.search(), BTreeMap::new());
+        let contains = secrets.search();
+
+        let mut withheld = BTreeMap::new();
         for (name, output) in state.outputs.iter().filter(|(_, output)| !output.sensitive) {
             let sources = exposure.outputs.get(&**name);
-            let is_planned =
-                matches!(self.plan.outputs.get(name), Some(change) if change.after == output.value);
-            let is_only_suspected = self.exposure.is_some() && baseline.suspected.contains(&**name);
-            let may_be_published = is_planned
-                && (is_only_suspected || sources.is_some_and(|sources| sources.calls_nonsensitive));
-            // A value stays secret, even if this run no longer knows the secret in it.
-            let is_unchanged = matches!(before.outputs.get(name), Some(old) if old.value == output.value);
-            let earlier = baseline
-                .withheld
-                .get(&**name)
-                .filter(|_| is_unchanged && !may_be_published);
+            let earlier = self.still_withheld(name, &output.value, sources);
             let found = sources.and_then(|sources| {
                 let is_relevant = |origin: &Origin| match origin {
                     Origin::Resource(address) => sources.resources.contains(address),
@@ -80,11 +80,33 @@ impl OutputGuard<'_> {
         withheld
     }
 
+    /// The positions that were withheld from this value before the run. A value stays secret even if this run no longer
+    /// knows the secret in it, unless the plan shows that it may be published.
+    fn still_withheld(&self, name: &str, value: &Value, sources: Option<&Sources>) -> Option<&Vec<usize>> {
+        let (before, baseline) = self.earlier;
+        let is_unchanged = before.outputs.get(name).is_some_and(|old| old.value == *value);
+        let is_planned = self
+            .plan
+            .outputs
+            .get(name)
+            .is_some_and(|change| change.after == *value);
+        let is_only_suspected = self.exposure.is_some() && baseline.suspected.contains(name);
+        let calls_nonsensitive = sources.is_some_and(|sources| sources.calls_nonsensitive);
+        let may_be_published = is_planned && (is_only_suspected || calls_nonsensitive);
+        if !is_unchanged || may_be_published {
+            return None;
+        }
+        baseline.withheld.get(name)
+    }
+
+    /// The secrets that can reach any of the outputs.
     fn secrets(&self, exposure: &Exposure, state: &State) -> Secrets<Origin> {
         let sources = exposure.outputs.values();
-        let resources = BTreeSet::from_iter(sources.clone().flat_map(|sources| &sources.resources));
+        let resources: BTreeSet<_> = sources.clone().flat_map(|sources| &sources.resources).collect();
+        let variables: BTreeSet<_> = sources.clone().flat_map(|sources| &sources.variables).collect();
+
         let mut secrets = of_objects(state, |resource| resources.contains(resource));
-        for name in BTreeSet::from_iter(sources.clone().flat_map(|sources| &sources.variables)) {
+        for name in variables {
             let values = self.plan.variables.get(&**name).into_iter();
             for secret in values.flat_map(|value| strings(name, value)) {
                 secrets.add_with_fields(&Origin::Variable(name.clone()), &secret);
@@ -108,11 +130,13 @@ pub(in crate::run) fn after_restore(restored: &State, current: &State, baseline:
         if now.is_some_and(|now| !now.sensitive && now.value == output.value) {
             continue;
         }
+
         let was_withheld =
             baseline.withheld.contains_key(&**name) || baseline.once_withheld.contains(&**name);
-        let found = match was_withheld {
-            true => Some(Vec::new()),
-            false => positions(&output.value, |value| contains(value, &|_| true)),
+        let found = if was_withheld {
+            Some(ALL_POSITIONS)
+        } else {
+            positions(&output.value, |value| contains(value, &|_| true))
         };
         if let Some(positions) = found {
             baseline.withheld.insert(name.to_string(), positions);
@@ -121,20 +145,23 @@ pub(in crate::run) fn after_restore(restored: &State, current: &State, baseline:
     }
 }
 
-/// Returns `None` if the value contains no secret.
+/// The indexes of the value's [`strings`] that contain a secret. Returns `None` if the value contains no secret.
 fn positions(value: &Value, contains: impl Fn(&Value) -> bool) -> Option<Vec<usize>> {
-    contains(value).then(|| {
-        let all = strings("", value).into_iter().enumerate();
-        let found = all.filter(|(_, part)| contains(&Value::string(&*part.text)));
-        let positions = Vec::from_iter(found.map(|(position, _)| position));
-        if positions.len() > MAX_POSITIONS {
-            Vec::new()
-        } else {
-            positions
-        }
+    if !contains(value) {
+        return None;
+    }
+
+    let all = strings("", value).into_iter().enumerate();
+    let found = all.filter(|(_, part)| contains(&Value::string(&*part.text)));
+    let positions: Vec<_> = found.map(|(position, _)| position).collect();
+    Some(if positions.len() > MAX_POSITIONS {
+        ALL_POSITIONS
+    } else {
+        positions
     })
 }
 
+/// The sensitive values of the objects whose resource `is_reached`.
 fn of_objects(state: &State, is_reached: impl Fn(&String) -> bool) -> Secrets<Origin> {
     let mut secrets = Secrets::new();
     for (address, _, object) in state

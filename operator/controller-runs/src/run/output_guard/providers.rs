@@ -24,7 +24,8 @@ pub(in crate::run) fn storable(
     });
     let is_storable =
         |part: &Value| part.marks().contains(Mark::Sensitive) && !part.marks_deep().contains(Mark::Ephemeral);
-    let mut found = Vec::from_iter(marked.flat_map(|value| parts(&value, is_storable)));
+
+    let mut found: Vec<_> = marked.flat_map(|value| parts(&value, is_storable)).collect();
     found.extend(undeclared_credentials(arguments));
     found
 }
@@ -35,12 +36,11 @@ fn undeclared_credentials(arguments: &BTreeMap<ProviderConfig, Value>) -> Vec<Na
         .values()
         .flat_map(of_arguments)
         .filter(|argument| argument.marks.is_empty());
-    let secrets = |argument: Argument| {
-        Vec::from_iter(
-            argument
-                .distinctive_credentials()
-                .map(|text| NamedSecret::new("", text)),
-        )
+    let secrets = |argument: Argument| -> Vec<_> {
+        argument
+            .distinctive_credentials()
+            .map(|text| NamedSecret::new("", text))
+            .collect()
     };
     unmarked.flat_map(secrets).collect()
 }
@@ -53,18 +53,25 @@ pub(in crate::run) fn of_run(
 ) -> Vec<NamedSecret> {
     let is_marked =
         |part: &Value| part.marks().contains(Mark::Sensitive) || part.marks().contains(Mark::Ephemeral);
-    let mut found = Vec::from_iter(arguments.values().flat_map(|value| parts(value, is_marked)));
+
+    let mut found: Vec<_> = arguments
+        .values()
+        .flat_map(|value| parts(value, is_marked))
+        .collect();
     for name in &plan.given_again {
         let value = inputs.variables.get(&**name).filter(|value| value.sensitive);
         found.extend(value.map(|value| NamedSecret::new(name, &value.text)));
     }
+
     for variable in inputs.secret_env() {
-        let texts = match is_setting(&variable.name) {
-            true => credential_fields(&variable.value),
-            false => vec![variable.value.clone()],
+        let texts = if is_setting(&variable.name) {
+            credential_fields(&variable.value)
+        } else {
+            vec![variable.value.clone()]
         };
         found.extend(texts.iter().map(|text| NamedSecret::new("", text)));
     }
+
     for file in inputs.all_files() {
         if let FileContent::Secret(text) = &file.content {
             found.push(NamedSecret::new("", text));
@@ -73,6 +80,7 @@ pub(in crate::run) fn of_run(
     found
 }
 
+/// The strings in the outermost parts of a value that are secret, each with the name of its attribute.
 pub(super) fn parts(arguments: &Value, is_secret: impl Fn(&Value) -> bool) -> Vec<NamedSecret> {
     let mut found = Vec::new();
     arguments.walk(&mut |path, part| {

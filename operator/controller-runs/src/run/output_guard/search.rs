@@ -18,7 +18,9 @@ const MIN_LINE_BYTES: usize = 32;
 #[derive(Clone, Copy, PartialEq)]
 enum Scope {
     Anywhere,
+    /// As a whole value, or as the password of a URL.
     WholeValue,
+    /// Anywhere but in a public key, which can have lines in common with its private key.
     OutsidePublicKeys,
 }
 
@@ -49,6 +51,7 @@ impl<Origin: Clone> Secrets<Origin> {
         for form in secret_forms(text) {
             self.push(origin, &form, Scope::Anywhere);
         }
+
         let public = public_key_lines(text);
         let lines = text.lines().map(str::trim);
         for line in lines.filter(|line| line.len() >= MIN_LINE_BYTES && !line.starts_with("-----")) {
@@ -81,26 +84,32 @@ impl<Origin: Clone> Secrets<Origin> {
         move |value, is_relevant| {
             // Building fails only for an enormous number of secrets.
             let Ok(automaton) = &automaton else { return true };
-            texts(value).iter().any(|text| {
-                let mut shared: Vec<Range<usize>> = Vec::new();
-                for found in automaton.find_overlapping_iter(text) {
-                    let (origin, scope) = &self.details[found.pattern()];
-                    if !is_relevant(origin) || !is_copy(text, found.range(), *scope == Scope::WholeValue) {
-                        continue;
-                    }
-                    if *scope != Scope::OutsidePublicKeys {
-                        return true;
-                    }
-                    // Matches arrive ordered by their end. Merging overlaps bounds the memory.
-                    let mut span = found.range();
-                    while let Some(last) = shared.pop_if(|last| last.end > span.start) {
-                        span.start = span.start.min(last.start);
-                    }
-                    shared.push(span);
-                }
-                !shared.is_empty() && !are_in_public_keys(text, &shared)
-            })
+            texts(value)
+                .iter()
+                .any(|text| self.is_in_text(automaton, text, is_relevant))
         }
+    }
+
+    fn is_in_text(&self, automaton: &AhoCorasick, text: &str, is_relevant: &dyn Fn(&Origin) -> bool) -> bool {
+        // The matches that are harmless if they are part of a public key.
+        let mut key_lines: Vec<Range<usize>> = Vec::new();
+        for found in automaton.find_overlapping_iter(text) {
+            let (origin, scope) = &self.details[found.pattern()];
+            if !is_relevant(origin) || !is_copy(text, found.range(), *scope == Scope::WholeValue) {
+                continue;
+            }
+            if *scope != Scope::OutsidePublicKeys {
+                return true;
+            }
+
+            // Matches arrive ordered by their end. Merging overlaps bounds the memory.
+            let mut span = found.range();
+            while let Some(last) = key_lines.pop_if(|last| last.end > span.start) {
+                span.start = span.start.min(last.start);
+            }
+            key_lines.push(span);
+        }
+        !key_lines.is_empty() && !are_in_public_keys(text, &key_lines)
     }
 }
 
@@ -123,11 +132,15 @@ fn texts(value: &Value) -> Vec<String> {
 
 /// Whether the secret at `range` is more than a coincidence.
 fn is_copy(text: &str, range: Range<usize>, is_whole: bool) -> bool {
-    let (before, secret, after) = (&text[..range.start], &text[range.clone()], &text[range.end..]);
+    let before = &text[..range.start];
+    let after = &text[range.end..];
+    let secret = &text[range];
+
     let continues_name = |character: char| character.is_alphanumeric() || "-_.".contains(character);
     if is_whole || secret.len() < MIN_SUBSTRING_BYTES {
-        (before.trim().is_empty() && after.trim().is_empty())
-            || (before.ends_with(':') && after.starts_with('@'))
+        let is_whole_value = before.trim().is_empty() && after.trim().is_empty();
+        let is_url_password = before.ends_with(':') && after.starts_with('@');
+        is_whole_value || is_url_password
     } else if secret.bytes().all(|byte| byte.is_ascii_lowercase()) {
         // A plain word is often a user or database name, after which other objects are named.
         !before.ends_with(continues_name) && !after.starts_with(continues_name)

@@ -29,10 +29,10 @@ impl RunStore for GuardedStore<'_> {
     async fn save(&self, state: Vec<u8>, covered: usize) -> Result<(), Diags> {
         let mut record = self.record.clone();
         if self.guard.can_withhold() {
-            record
-                .baseline
-                .set_withheld(self.guard.withheld(&ashlar_state::read(&state)?));
+            let withheld = self.guard.withheld(&ashlar_state::read(&state)?);
+            record.baseline.set_withheld(withheld);
         }
+
         self.store
             .save_with_record(&state, covered, record.encode())
             .await?;

@@ -31,6 +31,7 @@ impl LastKnown {
     }
 }
 
+/// The state that a stored `terraform_remote_state` data source names, and its outputs. `None` for another backend.
 fn decode(object: &Object, own_namespace: &str) -> Option<(StateName, Outputs)> {
     let ty = Type::object([
         ("backend", Type::String),
@@ -44,14 +45,16 @@ fn decode(object: &Object, own_namespace: &str) -> Option<(StateName, Outputs)> 
     if text(&value, "backend")? != "kubernetes" {
         return None;
     }
+
     let config = value.attr("config")?;
     let state = StateName {
         namespace: text(&config, "namespace").unwrap_or_else(|| own_namespace.to_owned()),
         workspace: text(&value, "workspace").unwrap_or_else(|| "default".to_owned()),
         suffix: text(&config, "secret_suffix")?,
     };
+
     let sensitive = object.sensitive.iter();
-    let marks = Vec::from_iter(sensitive.map(|path| (path.clone(), Marks::SENSITIVE)));
+    let marks: Vec<_> = sensitive.map(|path| (path.clone(), Marks::SENSITIVE)).collect();
     let outputs = value.mark_paths(&marks).attr("outputs")?;
     let entries = outputs.as_entries()?.iter();
     let entries = entries.map(|(name, output)| (name.clone(), output.clone().with_marks(outputs.marks())));

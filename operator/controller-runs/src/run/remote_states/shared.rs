@@ -40,6 +40,7 @@ pub(crate) async fn read(
         Err(kube::Error::Api(status)) if status.code == 403 => return Ok(None),
         Err(error) => return Err(lookup_failure(&error)),
     };
+
     let place = RemoteStateLocation::Kubernetes {
         namespace: None,
         suffix: name.suffix.clone(),
@@ -52,6 +53,7 @@ pub(crate) async fn read(
     let stored = states.read(&place, &name.workspace).await.map_err(|_| {
         format!("{subject} is unreadable, or too large for terraform_remote_state. Check that Workspace, or use valueFrom.outputRef.")
     })?;
+
     let is_owned = |owner: &ashlar_store::StateOwner| owner.name == producer_name;
     let Some(stored) = stored.filter(|stored| stored.owner.as_ref().is_some_and(is_owned)) else {
         return Ok(None);
@@ -61,6 +63,7 @@ pub(crate) async fn read(
             "{subject} is not the one in its status. Check that Workspace."
         ));
     }
+
     let reported = producer.status.map(|status| status.outputs).unwrap_or_default();
     StateOutputs::of(&stored, &reported).map(Some)
 }
@@ -72,6 +75,7 @@ async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> 
     let Some(owner) = secret.and_then(|secret| StateEntry::from_metadata(&secret.metadata)?.owner) else {
         return Ok(None);
     };
+
     let workspace = Api::<Workspace>::namespaced(client.clone(), slot.namespace())
         .get_opt(&owner.name)
         .await?;
@@ -97,6 +101,13 @@ fn lookup_failure(error: &kube::Error) -> String {
     format!("Failed to find the Workspace of the state: {}.", api_error(error))
 }
 
+/// What a Job asks the operator about a state.
+#[derive(Clone, Copy, PartialEq)]
+enum Question {
+    Outputs,
+    ProducerStatus,
+}
+
 /// A Job's connection to the operator. The runner reads one state at a time, so a Job has at most one open query.
 pub(super) struct Channel {
     pub(super) client: Client,
@@ -110,7 +121,7 @@ pub(super) struct Channel {
 impl Channel {
     /// Asks the operator to call [`read`].
     pub(super) async fn read(&self, name: &StateName) -> Result<Option<StateOutputs>, String> {
-        let Some(payload) = self.ask(name, false).await?.outputs? else {
+        let Some(payload) = self.ask(name, Question::Outputs).await?.outputs? else {
             return Ok(None);
         };
         let bytes = payload
@@ -124,23 +135,26 @@ impl Channel {
 
     /// Asks the operator to call [`producer`].
     pub(super) async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
-        let OutputsResponse {
-            outputs, producer, ..
-        } = self.ask(name, true).await?;
-        outputs.map(|_| producer)
+        let response = self.ask(name, Question::ProducerStatus).await?;
+        // The response reports any error in the place of the outputs.
+        response.outputs?;
+        Ok(response.producer)
     }
 
-    async fn ask(&self, name: &StateName, only_status: bool) -> Result<OutputsResponse, String> {
-        until_stopped(
-            &self.stop,
-            timeout(RESPONSE_TIMEOUT, self.exchange(name, only_status)),
-        )
-        .await
-        .ok_or("The run was stopped while it waited for the outputs of another Workspace.")?
-        .map_err(
-            |_| "The operator did not respond to the Job's request for outputs. Check that it is running.",
-        )?
-        .map_err(|error| {
+    async fn ask(&self, name: &StateName, question: Question) -> Result<OutputsResponse, String> {
+        let exchange = timeout(RESPONSE_TIMEOUT, self.exchange(name, question));
+        let Some(answer) = until_stopped(&self.stop, exchange).await else {
+            return Err(
+                "The run was stopped while it waited for the outputs of another Workspace.".to_owned(),
+            );
+        };
+        let Ok(response) = answer else {
+            return Err(
+                "The operator did not respond to the Job's request for outputs. Check that it is running."
+                    .to_owned(),
+            );
+        };
+        response.map_err(|error| {
             format!(
                 "Failed to request outputs from the operator: {}.",
                 api_error(&error)
@@ -148,20 +162,20 @@ impl Channel {
         })
     }
 
-    async fn exchange(&self, state: &StateName, only_status: bool) -> kube::Result<OutputsResponse> {
-        let (api, name) = (
-            Api::<Secret>::namespaced(self.client.clone(), &self.namespace),
-            &self.secret,
-        );
+    /// Writes a query to the Job's Secret, and polls that Secret for the response.
+    async fn exchange(&self, state: &StateName, question: Question) -> kube::Result<OutputsResponse> {
+        let api = Api::<Secret>::namespaced(self.client.clone(), &self.namespace);
+        let name = &self.secret;
         let secret = api.get(name).await?;
         // Each query changes the Secret, so its version is a unique ID.
         let query = OutputsQuery {
             id: secret.resource_version().unwrap_or_default(),
             state: state.clone(),
-            only_status,
+            only_status: question == Question::ProducerStatus,
         };
         let patch = Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query));
         api.patch(name, &patch_params(), &patch).await?;
+
         loop {
             sleep(POLL_INTERVAL).await;
             let response = job::decode::<OutputsResponse>(&api.get(name).await?, key::OUTPUTS_RESPONSE);

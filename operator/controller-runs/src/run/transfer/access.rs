@@ -24,6 +24,8 @@ pub(in crate::run) const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
 /// Lets a stopped apply replicate its last save, and still release the state lock before its process is killed.
 const STOP_GRACE: Duration = Duration::from_secs(3);
 
+/// The configuration and the credentials with which a run reaches its backend and its replica.
+///
 /// All credentials of a run share one directory, so drop this before the run writes them again.
 pub(in crate::run) struct Access<'a> {
     session: &'a RunSession,
@@ -49,6 +51,7 @@ impl<'a> Access<'a> {
                     .bundle
             }
         };
+
         let credentials = session.credentials(inputs, Reason::BackendFailed).await?;
         Ok(Self {
             session,
@@ -74,11 +77,14 @@ impl<'a> Access<'a> {
 
     /// Whether the location has anything but an empty state.
     pub(in crate::run) async fn is_occupied(&self, external: &ExternalState) -> Result<bool, RunError> {
-        let object = self.read(external).await?;
-        Ok(object
-            .is_some_and(|object| !ashlar_state::read(&object.bytes).is_ok_and(|state| state.is_empty())))
+        let Some(object) = self.read(external).await? else {
+            return Ok(false);
+        };
+        let is_empty = ashlar_state::read(&object.bytes).is_ok_and(|state| state.is_empty());
+        Ok(!is_empty)
     }
 
+    /// Awaits a request to `external` within [`TRANSFER_TIMEOUT`]. A stop abandons the run.
     pub(super) async fn wait<T>(
         &self,
         external: &ExternalState,
@@ -128,7 +134,7 @@ pub(super) fn missing(location: &str) -> RunError {
     RunError::failed(Reason::BackendFailed, message)
 }
 
-/// The decoder's message is dropped, because it could quote the content of any object.
+/// Decodes a state file. The decoder's message is dropped, because it could quote the content of any object.
 pub(super) fn decode(location: &str, bytes: &[u8]) -> Result<State, RunError> {
     ashlar_state::read(bytes).map_err(|_| {
         let message = match ashlar_state::encryption_error(bytes) {

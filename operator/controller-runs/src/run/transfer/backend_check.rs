@@ -28,8 +28,9 @@ use crate::run::{
 
 const UNCHECKED: &str = "The backend cannot be checked for other writers";
 
+/// How the state in the backend relates to the Workspace's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Verdict {
+enum Relation {
     /// The ledger has this version.
     Known,
     /// It has the content of the Workspace's state, as after `ashlar state push`.
@@ -45,11 +46,20 @@ enum Verdict {
     Undecodable,
 }
 
-/// The default value means that the backend was not compared.
+/// The result of comparing the backend with the Workspace's state. The default value means that it was not compared.
 #[derive(Default)]
 pub(in crate::run) struct BackendCheck {
-    found: Option<(Version, Verdict)>,
+    found: Option<(Version, Relation)>,
     pub(in crate::run) warning: Option<Diag>,
+}
+
+/// What was read from the backend.
+struct BackendContents {
+    location: String,
+    /// Empty if the backend has no state.
+    bytes: Vec<u8>,
+    /// A warning that HCP Terraform can still write the state.
+    advice: Option<Diag>,
 }
 
 pub(in crate::run) fn is_needed(session: &RunSession, own: &Recovered) -> bool {
@@ -66,6 +76,7 @@ pub(in crate::run) async fn for_plan(
     if !is_needed(session, own) {
         return Ok(BackendCheck::default());
     }
+
     let record = peek_replica_record(session.client(), slot).await;
     let ledger = Ledger::parse(record.map_err(RunError::with_reason(Reason::PlanFailed))?);
     let check = run(
@@ -76,31 +87,32 @@ pub(in crate::run) async fn for_plan(
         &params.inputs,
     )
     .await;
+
     let is_owner = matches!(&own.owner, Some(owner) if owner.uid == session.workspace.uid);
     let is_adopting = !is_owner && session.history.applied_plan().is_none() && !params.scope.deleting;
-    match &check.found {
-        Some((
+    if is_adopting
+        && let Some((
             version,
-            Verdict::Changed {
+            Relation::Changed {
                 serial,
                 is_later: true,
             },
-        )) if is_adopting => {
-            let message = format!(
-                "Nothing is planned, because {} has changes (serial {serial}) that the state Secret (serial {}) lacks. Stop \
-                 applying with Terraform. Then set spec.state.replica to {{}} and run `{}`, or copy the state with \
-                 `ashlar state push`. To discard those changes instead, remove spec.state.backend.",
-                version.location,
-                own.state.serial,
-                session.workspace.command("recover", &[])
-            );
-            Err(RunError::failed(Reason::BackendFailed, message))
-        }
-        _ => Ok(check),
+        )) = &check.found
+    {
+        let message = format!(
+            "Nothing is planned, because {} has changes (serial {serial}) that the state Secret (serial {}) lacks. Stop \
+             applying with Terraform. Then set spec.state.replica to {{}} and run `{}`, or copy the state with \
+             `ashlar state push`. To discard those changes instead, remove spec.state.backend.",
+            version.location,
+            own.state.serial,
+            session.workspace.command("recover", &[])
+        );
+        return Err(RunError::failed(Reason::BackendFailed, message));
     }
+    Ok(check)
 }
 
-/// A backend that cannot be read only causes a warning, because it may have been retired.
+/// Compares the backend with `own`. A backend that cannot be read only causes a warning, because it may have been retired.
 pub(in crate::run) async fn run(
     session: &RunSession,
     own: &State,
@@ -109,9 +121,9 @@ pub(in crate::run) async fn run(
     inputs: &Inputs,
 ) -> BackendCheck {
     match Box::pin(read(session, configuration, inputs)).await {
-        Ok(Some((location, bytes, advice))) => {
-            let mut check = BackendCheck::of(&location, &bytes, own, ledger);
-            check.warning = check.warning.or(advice);
+        Ok(Some(contents)) => {
+            let mut check = BackendCheck::of(&contents.location, &contents.bytes, own, ledger);
+            check.warning = check.warning.or(contents.advice);
             check
         }
         Err(RunError::Failed { message, .. }) => BackendCheck {
@@ -122,19 +134,14 @@ pub(in crate::run) async fn run(
     }
 }
 
-/// The location and content of the backend, and a warning. `None` if it is the state Secret or the replica,
-/// which have their own checks.
+/// Reads the backend. Returns `None` if it is the state Secret or the replica, which have their own checks.
 async fn read(
     session: &RunSession,
     configuration: &Configuration,
     inputs: &Inputs,
-) -> Result<Option<(String, Vec<u8>, Option<Diag>)>, RunError> {
-    let access = Access::open(
-        session,
-        configuration,
-        require_inputs(inputs, Reason::BackendFailed)?,
-    )
-    .await?;
+) -> Result<Option<BackendContents>, RunError> {
+    let inputs = require_inputs(inputs, Reason::BackendFailed)?;
+    let access = Access::open(session, configuration, inputs).await?;
     let backend = access.backend()?;
     let location = backend.location();
     let has_replica = session.settings.replica.is_some() && !session.history.is_read_only;
@@ -142,6 +149,7 @@ async fn read(
     if backend.is_own_state() || (has_replica && access.replica().is_ok_and(is_same_location)) {
         return Ok(None);
     }
+
     let requests = async {
         // The lock only selects a warning, so a failure to read it must not skip the comparison.
         let may_run =
@@ -151,39 +159,41 @@ async fn read(
     let found = bounded(&session.handle.stop, CHECK_TIMEOUT, location, requests).await;
     let (object, may_run) =
         found.map_err(|error| RunError::failed(Reason::BackendFailed, error.to_string()))?;
+
     let advice = may_run.then(|| {
         let detail = format!("No lock was found on {location}. {HCP_CUTOVER_ADVICE}");
         Diag::warning("HCP Terraform can still apply this stack", detail)
     });
-    Ok(Some((
-        location.to_owned(),
-        object.map(|object| object.bytes).unwrap_or_default(),
+    Ok(Some(BackendContents {
+        location: location.to_owned(),
+        bytes: object.map(|object| object.bytes).unwrap_or_default(),
         advice,
-    )))
+    }))
 }
 
-fn compare(version: &Version, bytes: &[u8], own: &State, ledger: &Ledger) -> Verdict {
+fn compare(version: &Version, bytes: &[u8], own: &State, ledger: &Ledger) -> Relation {
     if bytes.is_empty() {
-        return Verdict::Empty;
+        return Relation::Empty;
     }
     if ledger.accounts_for(version) {
-        return Verdict::Known;
+        return Relation::Known;
     }
     let Ok(found) = ashlar_state::read(bytes) else {
-        return Verdict::Undecodable;
+        return Relation::Undecodable;
     };
+
     let has_resources = found
         .objects()
         .any(|(address, ..)| address.resource.resource.mode == Mode::Managed);
     let is_same_lineage = found.lineage == own.lineage;
     if is_same_lineage && same_content(&portable_state(&found), &portable_state(own)) {
-        Verdict::Equal
+        Relation::Equal
     } else if !has_resources {
-        Verdict::Empty
+        Relation::Empty
     } else if is_same_lineage && found.serial < own.serial && !ledger.knows_backend(version) {
-        Verdict::Presumed
+        Relation::Presumed
     } else {
-        Verdict::Changed {
+        Relation::Changed {
             serial: found.serial,
             is_later: is_same_lineage && found.serial >= own.serial,
         }
@@ -193,57 +203,58 @@ fn compare(version: &Version, bytes: &[u8], own: &State, ledger: &Ledger) -> Ver
 impl BackendCheck {
     fn of(location: &str, bytes: &[u8], own: &State, ledger: &Ledger) -> Self {
         let version = Version::of(location, bytes);
-        let verdict = compare(&version, bytes, own, ledger);
-        let warning = match verdict {
-            Verdict::Changed { serial, .. } => Some((
+        let relation = compare(&version, bytes, own, ledger);
+        let warning = match relation {
+            Relation::Changed { serial, .. } => Some(Diag::warning(
                 "Another tool has written the state in the backend",
                 format!("{location} has changes (serial {serial}) that the Workspace's state lacks."),
             )),
-            Verdict::Presumed => Some((
+            Relation::Presumed => Some(Diag::warning(
                 "The version of the backend that was copied is unknown",
                 format!(
                     "{location} has a lower serial than the Workspace's state, so only later writes are detected."
                 ),
             )),
-            Verdict::Empty if ledger.knows_backend(&version) => Some((
+            Relation::Empty if ledger.knows_backend(&version) => Some(Diag::warning(
                 "The state in the backend was emptied",
                 format!(
                     "{location} no longer has resources. If the backend is retired, remove spec.state.backend."
                 ),
             )),
-            Verdict::Undecodable => Some((
-                UNCHECKED,
-                match encryption_error(bytes) {
+            Relation::Undecodable => {
+                let detail = match encryption_error(bytes) {
                     Some(error) => format!("Failed to read {location}. {error}"),
                     None => format!("{location} does not contain a valid Terraform state."),
-                },
-            )),
-            Verdict::Known | Verdict::Equal | Verdict::Empty => None,
+                };
+                Some(Diag::warning(UNCHECKED, detail))
+            }
+            Relation::Known | Relation::Equal | Relation::Empty => None,
         };
         Self {
-            found: Some((version, verdict)),
-            warning: warning.map(|(summary, detail)| Diag::warning(summary, detail)),
+            found: Some((version, relation)),
+            warning,
         }
     }
 
     /// Whether the backend has another writer's state, if that is known.
     pub(in crate::run) fn is_changed(&self) -> Option<bool> {
-        match self.found.as_ref()?.1 {
-            Verdict::Changed { .. } => Some(true),
-            Verdict::Known | Verdict::Equal | Verdict::Presumed => Some(false),
-            Verdict::Empty | Verdict::Undecodable => None,
+        let (_, relation) = self.found.as_ref()?;
+        match relation {
+            Relation::Changed { .. } => Some(true),
+            Relation::Known | Relation::Equal | Relation::Presumed => Some(false),
+            Relation::Empty | Relation::Undecodable => None,
         }
     }
 
     /// Whether the version must be recorded now. Once the Workspace's state changes, it would look like another writer's.
     pub(in crate::run) fn is_unrecorded(&self) -> bool {
-        matches!(self.found, Some((_, Verdict::Equal | Verdict::Presumed)))
+        matches!(self.found, Some((_, Relation::Equal | Relation::Presumed)))
     }
 
     /// What a plan appends to its binding, so that its digest covers another writer's version. Otherwise empty.
     pub(in crate::run) fn binding(&self, session: &RunSession) -> String {
         match &self.found {
-            Some((version, Verdict::Changed { .. })) => {
+            Some((version, Relation::Changed { .. })) => {
                 format!(
                     " backend:{}",
                     session.env.keys.keyed_hash(version.hash.as_bytes())
@@ -260,17 +271,18 @@ impl BackendCheck {
 
     /// Records the version, so that it causes no later hold. Another writer's version needs an approval.
     pub(in crate::run) async fn accept(&self, store: &KubeStore, is_approved: bool) -> Result<(), Diags> {
-        let is_acceptable = self
-            .is_changed()
-            .is_some_and(|is_changed| !is_changed || is_approved);
-        let Some((version, _)) = self.found.as_ref().filter(|_| is_acceptable) else {
+        let (Some((version, _)), Some(is_changed)) = (&self.found, self.is_changed()) else {
             return Ok(());
         };
-        let mut ledger = Ledger::parse(store.replica_record().await);
-        match ledger.accept_backend(version) {
-            true => store.save_replica_record(ledger.encode()).await,
-            false => Ok(()),
+        if is_changed && !is_approved {
+            return Ok(());
         }
+
+        let mut ledger = Ledger::parse(store.replica_record().await);
+        if ledger.accept_backend(version) {
+            store.save_replica_record(ledger.encode()).await?;
+        }
+        Ok(())
     }
 }
 

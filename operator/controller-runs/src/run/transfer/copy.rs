@@ -54,6 +54,7 @@ pub(in crate::run) async fn read(
     let access = Access::open(session, &backend.configuration, &backend.inputs).await?;
     let source = source(&access, ty)?;
     let location = source.location();
+
     if ty == OperationType::Cutover && session.settings.replica.is_some() {
         let replica = access.replica()?;
         if replica.location() != location && access.is_occupied(&replica).await? {
@@ -65,12 +66,15 @@ pub(in crate::run) async fn read(
             return Err(RunError::failed(Reason::StateElsewhere, message));
         }
     }
-    let mut warnings = Vec::from_iter(
-        access
-            .wait(&source, source.check_selection(&access.bundle))
-            .await?,
-    );
-    warnings.extend(source.is_hcp().then(|| HCP_CUTOVER_ADVICE.to_owned()));
+
+    let doubt = access
+        .wait(&source, source.check_selection(&access.bundle))
+        .await?;
+    let mut warnings: Vec<_> = doubt.into_iter().collect();
+    if source.is_hcp() {
+        warnings.push(HCP_CUTOVER_ADVICE.to_owned());
+    }
+
     let object = access.read(&source).await?.ok_or_else(|| missing(location))?;
     let state = decode(location, &object.bytes)?;
     let is_expected = params.lineage.as_ref() == Some(&state.lineage);
@@ -101,17 +105,20 @@ pub(in crate::run) async fn verify(
     let access = Access::open(session, &backend.configuration, &backend.inputs).await?;
     let source = source(&access, params.operation.spec.ty)?;
     let location = source.location();
+
     // In the other order, an apply that ends between the two requests would go unnoticed.
     if let Some(holder) = access.wait(&source, source.lock()).await? {
-        let remedy = match source.is_hcp() {
-            true => "Finish or discard the run, or unlock the workspace until the cut-over is complete.",
-            false => "If that run has ended, use `terraform force-unlock`.",
+        let remedy = if source.is_hcp() {
+            "Finish or discard the run, or unlock the workspace until the cut-over is complete."
+        } else {
+            "If that run has ended, use `terraform force-unlock`."
         };
         let message = format!(
             "{location} is locked by {holder}. The state is copied when the lock is released. {remedy}"
         );
         return Err(RunError::failed(Reason::BackendLocked, message));
     }
+
     match access.read(&source).await? {
         Some(object) if planned == Some(&Version::of(location, &object.bytes)) => Ok(()),
         _ => Err(RunError::Superseded {

@@ -49,13 +49,17 @@ impl Ledger {
         serde_json::to_string(self).unwrap_or_default()
     }
 
+    /// Makes `version` the newest one, and drops the oldest ones beyond the limits.
     pub(in crate::run) fn add(&mut self, version: Version) {
-        let mut count = 1;
         self.versions.retain(|other| *other != version);
+
+        // The new version is the first one at its location.
+        let mut count = 1;
         self.versions.retain(|other| {
             count += usize::from(other.location == version.location);
             other.location != version.location || count <= MAX_PER_LOCATION
         });
+
         self.versions.insert(0, version);
         self.versions.truncate(MAX_VERSIONS);
     }
@@ -65,9 +69,10 @@ impl Ledger {
         self.versions.iter().any(|known| known.hash == version.hash)
     }
 
-    /// Returns whether this changes the ledger.
+    /// Records the backend's version as known. Returns whether this changes the ledger.
     pub(in crate::run) fn accept_backend(&mut self, version: &Version) -> bool {
-        self.backend.replace(version.hash.clone()).as_ref() != Some(&version.hash)
+        let previous = self.backend.replace(version.hash.clone());
+        previous.as_ref() != Some(&version.hash)
     }
 
     /// Whether this version of the backend has nothing that the Workspace does not know about.
@@ -112,16 +117,23 @@ pub(super) fn loss(found: &[u8], own: &State) -> Option<String> {
         }
         return (!found.is_empty()).then(|| "content that is not a Terraform state".to_owned());
     };
-    let (is_redundant, lineage) = match state.lineage == own.lineage {
+
+    let is_same_lineage = state.lineage == own.lineage;
+    let is_redundant = if is_same_lineage {
         // An empty state of this lineage is the result of `terraform destroy`, and no placeholder.
-        true => (
-            state.serial <= own.serial && same_content(&portable_state(&state), &portable_state(own)),
-            "the same",
-        ),
-        false => (state.is_empty(), "another"),
+        state.serial <= own.serial && same_content(&portable_state(&state), &portable_state(own))
+    } else {
+        state.is_empty()
     };
-    let serial = state.serial;
-    (!is_redundant).then(|| format!("another writer's state (serial {serial}, {lineage} lineage)"))
+    if is_redundant {
+        return None;
+    }
+
+    let lineage = if is_same_lineage { "the same" } else { "another" };
+    Some(format!(
+        "another writer's state (serial {}, {lineage} lineage)",
+        state.serial
+    ))
 }
 
 #[cfg(test)]

@@ -37,6 +37,8 @@ use crate::run::{
 
 /// Cloud Storage accepts one write per second to an object.
 const MIN_PAUSE: Duration = Duration::from_secs(1);
+/// After a write, the pause is this many times its duration, so that replicating takes little of an apply's time.
+const PAUSE_FACTOR: u32 = 4;
 const PAUSE_AFTER_PROBLEM: Duration = Duration::from_secs(30);
 const MAX_WRITE_ATTEMPTS: usize = 3;
 
@@ -45,6 +47,7 @@ pub(in crate::run) struct Replica<'a> {
     external: ExternalState,
     /// Whether OpenTofu would encrypt this state.
     module_encrypts: bool,
+    /// Where the replica was written before, if its location has changed.
     former_location: OnceLock<String>,
 }
 
@@ -66,6 +69,7 @@ impl<'a> Replica<'a> {
         if session.settings.replica.is_none() || session.history.is_read_only {
             return None;
         }
+
         let external = ExternalState::replica(session, bundle, inputs, credentials);
         Some(external.map_err(backend_problem).and_then(|external| {
             require_known_location(session, external.location())?;
@@ -79,7 +83,7 @@ impl<'a> Replica<'a> {
     }
 
     pub(super) async fn read(&self) -> Result<Contents, ReplicaReport> {
-        // In the other order, an apply that ends between the two requests would go unnoticed.
+        // The lock is read first. In the other order, an apply that ends between the two requests would go unnoticed.
         let requests = async {
             let lock = self.external.lock().await;
             let object = self.external.read().await?;
@@ -100,6 +104,7 @@ impl<'a> Replica<'a> {
         if let Some(former) = ledger.former_replica(&Version::of(location, &[]), has_operations) {
             self.former_location.get_or_init(|| former);
         }
+
         let Contents { object, lock } = self.read().await?;
         if let Some(object) = &object {
             let version = Version::of(location, &object.bytes);
@@ -113,6 +118,7 @@ impl<'a> Replica<'a> {
                 self.save(store, &ledger).await?;
             }
         }
+
         let Some(holder) = lock.map_err(|error| self.located(backend_problem(error)))? else {
             return Ok((object, ledger));
         };
@@ -141,18 +147,23 @@ impl<'a> Replica<'a> {
         };
         let own = ashlar_state::read(&bytes).map_err(|diags| self.store_problem(&diags))?;
         let bytes = portable_file(&bytes, &own).map_err(|diags| self.store_problem(&diags))?;
+
         let location = self.external.location();
         for _ in 0..MAX_WRITE_ATTEMPTS {
             let (found, mut ledger) = self.check(store, &own).await?;
             self.require_plaintext()?;
+
+            // Store the hash first. After a crash, the write would otherwise look like another writer's.
             ledger.add_written(Version::of(location, &bytes));
             self.save(store, &ledger).await?;
+
             // Equal content is written too, because an interrupted write can leave an outdated DynamoDB digest.
             let write = self.external.write(&bytes, found.as_ref());
             if matches!(self.wait(TRANSFER_TIMEOUT, write).await?, WriteOutcome::Written) {
                 return Ok(self.current(&own));
             }
         }
+
         let message = format!("{location} changed during each of {MAX_WRITE_ATTEMPTS} attempts to write it.");
         Err(self.problem(ReplicaPhase::Unreachable, message))
     }
@@ -170,14 +181,16 @@ impl<'a> Replica<'a> {
             ended.set();
             result
         };
+
         let updates = async {
             while until_stopped(&ended, saved.notified()).await.is_some() && !ended.is_set() {
                 let start = Instant::now();
                 let report = self.update(store).await;
                 let pause = match report.phase {
-                    ReplicaPhase::Current => MIN_PAUSE.max(start.elapsed() * 4),
+                    ReplicaPhase::Current => MIN_PAUSE.max(start.elapsed() * PAUSE_FACTOR),
                     ReplicaPhase::Unreachable | ReplicaPhase::Pending if ended.is_set() => return report,
                     _ => {
+                        // Try again after the pause, even if no further state is saved.
                         saved.notify_one();
                         PAUSE_AFTER_PROBLEM
                     }
@@ -189,6 +202,7 @@ impl<'a> Replica<'a> {
         tokio::join!(apply, updates)
     }
 
+    /// Fails if the state is meant to be encrypted, and the Workspace does not permit a replica in plain text.
     fn require_plaintext(&self) -> Result<(), ReplicaReport> {
         let settings = &self.session.settings;
         let encryption = match &settings.replica {
@@ -221,9 +235,12 @@ impl<'a> Replica<'a> {
     ) -> Result<T, ReplicaReport> {
         let stop = &self.session.handle.stop;
         let result = bounded(stop, limit, self.external.location(), request).await;
-        result.map_err(|error| match stop.is_set() {
-            true => self.problem(ReplicaPhase::Pending, String::new()),
-            false => self.located(backend_problem(error)),
+        result.map_err(|error| {
+            if stop.is_set() {
+                self.problem(ReplicaPhase::Pending, String::new())
+            } else {
+                self.located(backend_problem(error))
+            }
         })
     }
 
@@ -254,6 +271,7 @@ impl<'a> Replica<'a> {
         self.located(ReplicaReport::problem(phase, message))
     }
 
+    /// Adds the replica's current and former location to a report.
     fn located(&self, report: ReplicaReport) -> ReplicaReport {
         ReplicaReport {
             location: self.external.location().to_owned(),

@@ -25,6 +25,7 @@ pub(in crate::run) async fn run(
     let access = until_stopped(&session.handle.stop, opening)
         .await
         .ok_or(RunError::Abandoned)??;
+
     let replica = match Replica::open(session, &access.bundle, &params.inputs, &access.credentials) {
         Some(Ok(replica)) => Some(Box::pin(update(session, &replica, is_current)).await?),
         Some(Err(problem)) => Some(problem),
@@ -36,7 +37,7 @@ pub(in crate::run) async fn run(
     })
 }
 
-/// Neither an outage nor a routine check locks the state.
+/// Brings the replica up to date. It is read first, so that neither an outage nor a routine check locks the state.
 async fn update(
     session: &RunSession,
     replica: &Replica<'_>,
@@ -58,6 +59,7 @@ async fn update(
         }
         Ok(_) => {}
     }
+
     let locked = LockedState::acquire(session, "OperationTypeReplicate").await?;
     let report = replica.update(&locked.store).await;
     locked.unlock().await;

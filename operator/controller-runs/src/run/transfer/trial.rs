@@ -23,6 +23,7 @@ pub(in crate::run) async fn read(
     if !session.settings.allows_trial() || !is_absent(own) {
         return Ok(None);
     }
+
     let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
     let access = Access::open(session, &params.configuration, inputs).await?;
     let backend = access.backend()?;
@@ -31,6 +32,7 @@ pub(in crate::run) async fn read(
         .wait(&backend, backend.check_selection(&access.bundle))
         .await?;
     *warning = doubt.map(|detail| Diag::warning("The Terraform workspace has another name", detail));
+
     let object = access.read(&backend).await?.ok_or_else(|| missing(location))?;
     let found = Recovered {
         state: decode(location, &object.bytes)?,
@@ -40,6 +42,7 @@ pub(in crate::run) async fn read(
     if found.state.is_empty() {
         return Err(missing(location));
     }
+
     let identity = state_identity(&found);
     let status = BackendStatus {
         location: truncate(location),
