@@ -2,12 +2,16 @@
 
 /// Commas inside a quoted instance key do not separate addresses.
 pub fn split_addresses(list: &str) -> impl Iterator<Item = &str> {
-    let (mut is_quoted, mut is_escaped) = (false, false);
+    let mut is_quoted = false;
+    let mut is_escaped = false;
     let is_separator = move |character| {
-        is_quoted ^= character == '"' && !is_escaped;
+        if character == '"' && !is_escaped {
+            is_quoted = !is_quoted;
+        }
         is_escaped = character == '\\' && !is_escaped;
         character == ',' && !is_quoted
     };
+
     list.split(is_separator).map(str::trim)
 }
 

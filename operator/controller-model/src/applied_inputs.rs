@@ -25,6 +25,7 @@ pub struct AppliedInputs {
     pub collections: Option<BTreeMap<String, Input>>,
 }
 
+/// The value of one variable or provider setting.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Input {
     /// A keyed hash of the whole value.
@@ -36,31 +37,21 @@ pub struct Input {
 impl AppliedInputs {
     /// Lists the inputs that differ from `earlier`, ignoring provider configurations that this plan does not use.
     pub fn changes_since(&self, earlier: &Self, redactor: &Redactor) -> Vec<InputChange> {
-        let (mut changes, none) = (Vec::new(), BTreeMap::new());
+        let mut changes = Vec::new();
+        let no_inputs = BTreeMap::new();
         for (group, current) in &self.groups {
-            let mut found = differences(
-                group,
-                [earlier.groups.get(group).unwrap_or(&none), current],
-                redactor,
-            );
+            let earlier_inputs = earlier.groups.get(group).unwrap_or(&no_inputs);
+            let mut found = differences(group, earlier_inputs, current, redactor);
             // Earlier releases stored the text of any provider argument that was not declared sensitive.
             if earlier.collections.is_none() && !group.is_empty() {
-                let may_have_credential = |change: &&mut InputChange| {
-                    change.after.as_ref().is_none_or(|after| after.contains(REDACTED))
-                };
-                for before in found
-                    .iter_mut()
-                    .filter(may_have_credential)
-                    .flat_map(|change| &mut change.before)
-                {
-                    REDACTED.clone_into(before);
-                }
+                mask_possible_credentials(&mut found);
             }
             changes.extend(found);
         }
 
+        // A whole collection is listed only if none of its parts explains the change.
         if let (Some(earlier), Some(current)) = (&earlier.collections, &self.collections) {
-            let mut whole = differences("", [earlier, current], redactor);
+            let mut whole = differences("", earlier, current, redactor);
             whole.retain(|variable| {
                 !changes
                     .iter()
@@ -72,55 +63,71 @@ impl AppliedInputs {
     }
 }
 
+/// Masks the earlier value of each input that is now masked or removed.
+fn mask_possible_credentials(changes: &mut [InputChange]) {
+    for change in changes {
+        let may_be_credential = change.after.as_ref().is_none_or(|after| after.contains(REDACTED));
+        if may_be_credential && let Some(before) = &mut change.before {
+            REDACTED.clone_into(before);
+        }
+    }
+}
+
+/// The inputs of one group that were changed, added or removed.
 fn differences(
     group: &str,
-    [earlier, current]: [&BTreeMap<String, Input>; 2],
+    earlier: &BTreeMap<String, Input>,
+    current: &BTreeMap<String, Input>,
     redactor: &Redactor,
 ) -> Vec<InputChange> {
+    let removed_names = earlier.keys().filter(|name| !current.contains_key(*name));
+
     let mut changes = Vec::new();
-    for name in current
-        .keys()
-        .chain(earlier.keys().filter(|name| !current.contains_key(*name)))
-    {
-        let sides = [earlier.get(name), current.get(name)];
-        let [before, after] = sides.map(|side| side.map(|input| &input.hash));
-        if before == after {
+    for name in current.keys().chain(removed_names) {
+        let before = earlier.get(name);
+        let after = current.get(name);
+        if before.map(|input| &input.hash) == after.map(|input| &input.hash) {
             continue;
         }
 
         let mut change = InputChange::default();
         change.name = format!("{group} {name}").trim_start().to_owned();
-        [change.before, change.after] = shown(sides, redactor);
+        [change.before, change.after] = shown_texts(before, after, redactor);
         changes.push(change);
     }
     changes
 }
 
-fn shown(sides: [Option<&Input>; 2], redactor: &Redactor) -> [Option<String>; 2] {
+/// The earlier and the current value as a reviewer sees them: masked if necessary, and shortened around their first difference.
+fn shown_texts(before: Option<&Input>, after: Option<&Input>, redactor: &Redactor) -> [Option<String>; 2] {
     // Mask both values if either is masked: they are often similar, and the earlier value may now be a secret.
-    let is_masked = sides.iter().flatten().any(|input| input.text.is_none())
-        || sides[0]
-            .and_then(|input| input.text.as_ref())
-            .is_some_and(|text| redactor.finds_secret(text));
-    let texts =
-        sides.map(|side| side.map(|input| input.text.as_deref().filter(|_| !is_masked).unwrap_or(REDACTED)));
+    let inputs = [before, after];
+    let earlier_text = before.and_then(|input| input.text.as_ref());
+    let is_masked = inputs.iter().flatten().any(|input| input.text.is_none())
+        || earlier_text.is_some_and(|text| redactor.finds_secret(text));
+    let texts = inputs.map(|input| match &input?.text {
+        Some(text) if !is_masked => Some(text.as_str()),
+        _ => Some(REDACTED),
+    });
+
     let skipped = match texts {
-        [Some(before), Some(after)] if before.len().max(after.len()) > MAX_SHOWN_BYTES => {
-            let common = before
-                .bytes()
-                .zip(after.bytes())
-                .take_while(|(one, other)| one == other);
-            before.floor_char_boundary(common.count().saturating_sub(CONTEXT_BYTES))
-        }
+        [Some(before), Some(after)] => skipped_prefix_length(before, after),
         _ => 0,
     };
     let ellipsis = if skipped > 0 { "…" } else { "" };
-    texts.map(|text| {
-        Some(format!(
-            "{ellipsis}{}",
-            truncate_to(&text?[skipped..], MAX_SHOWN_BYTES)
-        ))
-    })
+    let shorten = |text: &str| format!("{ellipsis}{}", truncate_to(&text[skipped..], MAX_SHOWN_BYTES));
+    texts.map(|text| text.map(shorten))
+}
+
+/// How many bytes to omit at the start of two values, so that their first difference is visible.
+fn skipped_prefix_length(before: &str, after: &str) -> usize {
+    if before.len().max(after.len()) <= MAX_SHOWN_BYTES {
+        return 0;
+    }
+
+    let pairs = before.bytes().zip(after.bytes());
+    let common_length = pairs.take_while(|(one, other)| one == other).count();
+    before.floor_char_boundary(common_length.saturating_sub(CONTEXT_BYTES))
 }
 
 #[cfg(test)]
@@ -132,7 +139,7 @@ mod tests {
             hash: String::new(),
             text: Some(text.to_owned()),
         });
-        shown(inputs.each_ref().map(Some), redactor).map(Option::unwrap)
+        shown_texts(Some(&inputs[0]), Some(&inputs[1]), redactor).map(Option::unwrap)
     }
 
     #[test]

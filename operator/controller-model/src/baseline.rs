@@ -1,4 +1,10 @@
-//! Facts from the last apply or empty plan, which later plans use to explain their changes. A stored format.
+//! The *baseline*: facts from the last apply or empty plan, which later plans use to explain their changes.
+//!
+//! It is stored with the state, so it is a stored format. It has hashes of each provider's inputs and of attributes before
+//! their drift, and lists the outputs that contain a secret but are not sensitive. The hashes follow a moved object.
+//!
+//! It also records `destroy = false` and destroy events, so that a destroy from an earlier configuration stops instead of
+//! ignoring them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -70,7 +76,8 @@ pub struct Baseline {
 
 /// Identifies the settings that keep a plan from reading or changing some objects. A stored format.
 pub fn limits(settings: &PlanSettings) -> String {
-    let [targets, exclude] = [&settings.targets, &settings.exclude].map(BTreeSet::from_iter);
+    let targets: BTreeSet<_> = settings.targets.iter().collect();
+    let exclude: BTreeSet<_> = settings.exclude.iter().collect();
     let text = serde_json::json!([targets, exclude, settings.refresh]).to_string();
     hex::encode(&Sha256::digest(text)[..6])
 }
@@ -82,10 +89,13 @@ impl Baseline {
 
     /// Records the source of a normal plan. `limits` is `None` if the plan has no targets or exclusions.
     pub fn set_source(&mut self, is_from_flux: bool, limits: Option<String>) {
+        // A limited plan from Flux does not complete the switch from another source.
         if !is_from_flux || limits.is_none() {
             self.is_from_flux = Some(is_from_flux);
         }
-        self.flux_limits = limits.filter(|_| is_from_flux && self.is_from_flux == Some(false));
+
+        let is_switching_to_flux = is_from_flux && self.is_from_flux == Some(false);
+        self.flux_limits = if is_switching_to_flux { limits } else { None };
     }
 
     /// Whether a plan from a Flux artifact would be the first with these settings, after a plan from another source.
@@ -102,21 +112,25 @@ impl Baseline {
         matches!(&self.former_directory, Some(former) if *former != format!("{namespace}/{name}"))
     }
 
+    /// Records a Workspace that was deleted without destroying this state.
     pub fn add_former_owner(&mut self, namespace: &str, name: &str) {
         self.former_directory
             .get_or_insert_with(|| format!("{namespace}/{name}"));
+
         self.former_owners.retain(|other| other != name);
         self.former_owners.insert(0, name.to_owned());
         self.former_owners.truncate(MAX_FORMER_OWNERS);
     }
 
+    /// Replaces the withheld outputs, and remembers those that are no longer withheld.
     pub fn set_withheld(&mut self, withheld: Withheld) {
         let earlier = std::mem::replace(&mut self.withheld, withheld);
         let ended = earlier
             .into_keys()
             .filter(|name| !self.withheld.contains_key(name));
-        let room = MAX_ONCE_WITHHELD.saturating_sub(self.once_withheld.len());
-        self.once_withheld.extend(ended.take(room));
+        let capacity = MAX_ONCE_WITHHELD.saturating_sub(self.once_withheld.len());
+        self.once_withheld.extend(ended.take(capacity));
+
         self.suspected.retain(|name| self.withheld.contains_key(name));
     }
 
@@ -127,6 +141,7 @@ impl Baseline {
             bytes += serde_json::json!([address, attributes]).to_string().len();
             bytes > MAX_DRIFT_BYTES
         })?;
+
         let first = first.clone();
         self.drift.retain(|address, _| *address < first);
         Some(first)
@@ -134,7 +149,8 @@ impl Baseline {
 
     /// Records that the drift that [`Self::limit_drift`] has dropped stays in the state.
     pub fn forget_drift(&mut self, first: Option<String>) {
-        self.forgotten_drift = self.forgotten_drift.take().into_iter().chain(first).min();
+        let earlier = self.forgotten_drift.take();
+        self.forgotten_drift = earlier.into_iter().chain(first).min();
     }
 }
 

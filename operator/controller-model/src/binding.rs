@@ -6,7 +6,7 @@ use std::sync::Arc;
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 
-use crate::inputs::RunInputs;
+use crate::{inputs::RunInputs, variables::is_document_key};
 
 /// The part of a plan's digest that covers the provider settings, the identity, the image and the `ephemeral` variables.
 pub fn for_digest(
@@ -17,20 +17,20 @@ pub fn for_digest(
     keys: &WorkspaceKeys,
 ) -> String {
     let variables = inputs.variables.iter().filter(|(name, _)| {
-        // A variables file, whose key starts with NUL, can set any variable.
-        ephemeral.contains(name.as_str()) || (name.starts_with('\0') && !ephemeral.is_empty())
+        // A variables file can set any variable.
+        ephemeral.contains(name.as_str()) || (is_document_key(name) && !ephemeral.is_empty())
     });
-    let variables = variables.map(|(name, value)| match value.is_from_secret {
-        true => json!([name, value.syntax, value.precedence, {"secret": value.location}]),
-        false => json!([name, value.syntax, value.precedence, value.text]),
-    });
-    let bound = json!([
-        "binding",
-        inputs.settings,
-        account,
-        bindings,
-        Vec::from_iter(variables)
-    ]);
+    let variables: Vec<_> = variables
+        .map(|(name, value)| {
+            if value.is_from_secret {
+                json!([name, value.syntax, value.precedence, {"secret": value.location}])
+            } else {
+                json!([name, value.syntax, value.precedence, value.text])
+            }
+        })
+        .collect();
+
+    let bound = json!(["binding", inputs.settings, account, bindings, variables]);
     keys.keyed_hash(bound.to_string().as_bytes())
 }
 
@@ -40,6 +40,7 @@ pub fn bound_inputs(inputs: &RunInputs) -> RunInputs {
     for value in variables.values_mut().filter(|value| value.is_from_secret) {
         value.text.clear();
     }
+
     RunInputs {
         variables,
         settings: inputs.settings.clone(),
@@ -49,8 +50,11 @@ pub fn bound_inputs(inputs: &RunInputs) -> RunInputs {
 
 /// The value of `status.plan.basis.references`. Unlike the input digest, it differs if equal values come from other places.
 pub fn references(inputs: &RunInputs, keys: &WorkspaceKeys) -> String {
-    let variables = inputs.variables.iter();
-    let locations = Vec::from_iter(variables.map(|(name, value)| (name, &value.location, value.precedence)));
+    let locations: Vec<_> = inputs
+        .variables
+        .iter()
+        .map(|(name, value)| (name, &value.location, value.precedence))
+        .collect();
     let references = json!(["references", inputs.settings, locations]);
     format!("{:.16}", keys.keyed_hash(references.to_string().as_bytes()))
 }

@@ -30,6 +30,7 @@ pub struct Bookkeeping {
     pub warnings: Vec<LastingWarning>,
 }
 
+/// Why a GitOps tool may still desire a deleted Workspace.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum RecordedEvidence {
@@ -38,6 +39,7 @@ pub enum RecordedEvidence {
     Other,
 }
 
+/// The cause of an entry of `status.warnings` that outlasts a reconcile.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum LastingWarning {

@@ -1,4 +1,4 @@
-//! The files of a run.
+//! The *bundle*: the files that a run can read.
 //!
 //! A run can read no other part of the source. The digest of a bundle therefore covers everything that a plan depends on.
 
@@ -77,13 +77,14 @@ impl Bundle {
     /// Whether a file mentions `abspath` or `path.cwd`, whose values contain the working directory.
     pub fn may_use_absolute_paths(&self) -> bool {
         // A script's `os.path.abspath` is not the function.
-        let calls = |text: &str| {
+        let calls_abspath = |text: &str| {
             text.match_indices("abspath")
                 .any(|(start, _)| !text[..start].ends_with('.'))
         };
         let mentions = |bytes: &Arc<[u8]>| {
-            str::from_utf8(bytes).is_ok_and(|text| calls(text) || text.contains("path.cwd"))
+            str::from_utf8(bytes).is_ok_and(|text| calls_abspath(text) || text.contains("path.cwd"))
         };
+
         self.files
             .iter()
             .any(|(path, bytes)| !path.ends_with(".md") && mentions(bytes))
@@ -104,6 +105,7 @@ impl Bundle {
             let files = self.files.iter().filter(|(path, _)| is_config(path, dialect));
             return files.map(|(path, bytes)| text_file(path, bytes)).collect();
         };
+
         let module_paths: BTreeSet<&str> = modules
             .folders
             .values()
@@ -136,19 +138,20 @@ impl Bundle {
 
     /// The files of `spec.variableFiles`, in increasing precedence.
     pub fn listed_tfvars(&self) -> Files {
-        let names = self.variable_files.iter();
-        names
+        self.variable_files
+            .iter()
             .filter_map(|name| Some(text_file(name, self.relative_file(name)?)))
             .collect()
     }
 
     /// The automatically loaded variable files and then the listed ones, in increasing precedence.
     pub fn tfvars_files(&self) -> Files {
-        let files = self.files_in(&self.root);
-        let mut files: Vec<_> = files
+        let mut files: Vec<_> = self
+            .files_in(&self.root)
             .filter_map(|(name, bytes)| Some((auto_tfvars_order(name)?, text_file(name, bytes))))
             .collect();
         files.sort();
+
         files
             .into_iter()
             .map(|(_, file)| file)
@@ -156,6 +159,7 @@ impl Bundle {
             .collect()
     }
 
+    /// The names and contents of the files that are directly in `directory`.
     fn files_in(&self, directory: &str) -> impl Iterator<Item = (&str, &[u8])> {
         let prefix = prefix(directory);
         self.files.iter().filter_map(move |(path, bytes)| {
@@ -181,6 +185,7 @@ impl Bundle {
             .variable_files
             .iter()
             .map(|name| (&b"\0variables"[..], name.as_bytes()));
+
         self.parts_without_modes().chain(executables).chain(listed)
     }
 
@@ -195,6 +200,7 @@ impl Bundle {
 fn may_call_modules(text: &[u8]) -> bool {
     const WORD: &[u8] = b"module";
     let in_word = |byte: &u8| byte.is_ascii_alphanumeric() || b"_-.".contains(byte);
+
     text.windows(WORD.len()).enumerate().any(|(at, part)| {
         let before = at.checked_sub(1).and_then(|before| text.get(before));
         let after = text.get(at + WORD.len());
@@ -214,6 +220,7 @@ pub fn auto_tfvars_order(name: &str) -> Option<u8> {
     }
 }
 
+/// A path and its decoded content, as an entry of [`Files`].
 pub fn text_file(path: &str, bytes: &[u8]) -> (Arc<str>, Arc<str>) {
     (path.into(), decode(path, bytes.to_vec()).into())
 }

@@ -28,6 +28,11 @@ pub const ACTIONS: [&str; 10] = [
 /// The size limit of one plan's changes.
 pub const MAX_BYTES: usize = 16 << 10;
 
+/// The quotes and the separator that JSON adds to an address, at most.
+const ADDRESS_OVERHEAD_BYTES: usize = 4;
+/// Enough for one pattern that matches everything for each action, so that [`bounded`] ends.
+const MIN_LIMIT_BYTES: usize = ACTIONS.len() * 8;
+
 /// Ends a pattern, and matches any text.
 pub(crate) const ANY: &str = "*";
 
@@ -40,8 +45,12 @@ pub fn insert(changes: &mut ChangeSet, action: &str, address: impl ToString) {
 
 /// Each of these actions on each of these addresses.
 pub fn product(actions: &[&str], addresses: &BTreeSet<String>) -> ChangeSet {
-    let actions = actions.iter().filter(|_| !addresses.is_empty());
+    if addresses.is_empty() {
+        return ChangeSet::new();
+    }
+
     actions
+        .iter()
         .map(|action| ((*action).to_owned(), addresses.clone()))
         .collect()
 }
@@ -51,6 +60,7 @@ pub fn all(actions: &[&str]) -> ChangeSet {
     product(actions, &BTreeSet::from([ANY.to_owned()]))
 }
 
+/// Each change, as its action and its address.
 pub fn pairs(changes: &ChangeSet) -> impl Iterator<Item = (&str, &str)> {
     changes
         .iter()
@@ -58,7 +68,9 @@ pub fn pairs(changes: &ChangeSet) -> impl Iterator<Item = (&str, &str)> {
 }
 
 pub fn extend(changes: &mut ChangeSet, other: &ChangeSet) {
-    pairs(other).for_each(|(action, address)| insert(changes, action, address));
+    for (action, address) in pairs(other) {
+        insert(changes, action, address);
+    }
 }
 
 pub fn filter(changes: &ChangeSet, is_kept: impl Fn(&str, &str) -> bool) -> ChangeSet {
@@ -71,15 +83,18 @@ pub fn filter(changes: &ChangeSet, is_kept: impl Fn(&str, &str) -> bool) -> Chan
 
 /// Returns a function that checks whether `changes` includes everything that an action and an address stand for.
 pub fn includes(changes: &ChangeSet) -> impl Fn(&str, &str) -> bool {
-    let prefixes = pairs(changes).filter_map(|(action, address)| Some((action, address.strip_suffix(ANY)?)));
-    let prefixes = Vec::from_iter(prefixes);
+    let patterns: Vec<_> = pairs(changes)
+        .filter_map(|(action, address)| Some((action, address.strip_suffix(ANY)?)))
+        .collect();
+
     move |action, address| {
-        changes
+        let is_listed = changes
             .get(action)
-            .is_some_and(|addresses| addresses.contains(address))
-            || prefixes
-                .iter()
-                .any(|(own, prefix)| *own == action && address.starts_with(prefix))
+            .is_some_and(|addresses| addresses.contains(address));
+        let matches = |(pattern_action, prefix): &(&str, &str)| {
+            *pattern_action == action && address.starts_with(prefix)
+        };
+        is_listed || patterns.iter().any(matches)
     }
 }
 
@@ -109,11 +124,19 @@ pub fn remainder(changes: &ChangeSet, applied: &ChangeSet, is_whole_plan: bool) 
         let is_applied = includes(&exact);
         return filter(changes, |action, address| !is_applied(action, address));
     }
+
     let is_applied = includes(applied);
     filter(changes, |action, address| {
-        let mut others = applied.get(action).into_iter().flatten();
-        let matches = |prefix| others.any(|other| other.starts_with(prefix));
-        !is_applied(action, address) && !address.strip_suffix(ANY).is_some_and(matches)
+        if is_applied(action, address) {
+            return false;
+        }
+        let Some(prefix) = address.strip_suffix(ANY) else {
+            return true;
+        };
+
+        // A pattern ends with the apply of any change that it matches.
+        let mut applied_addresses = applied.get(action).into_iter().flatten();
+        !applied_addresses.any(|other| other.starts_with(prefix))
     })
 }
 
@@ -122,18 +145,22 @@ pub fn essential(changes: &ChangeSet) -> ChangeSet {
     filter(changes, |action, _| action != OUTPUT || changes.len() == 1)
 }
 
+/// The approximate size of the set in the status, in bytes.
 pub fn size(changes: &ChangeSet) -> usize {
     changes.values().map(addresses_size).sum()
 }
 
 fn addresses_size(addresses: &BTreeSet<String>) -> usize {
-    addresses.iter().map(|address| address.len() + 4).sum()
+    addresses
+        .iter()
+        .map(|address| address.len() + ADDRESS_OVERHEAD_BYTES)
+        .sum()
 }
 
 /// A superset of `changes` that fits in about `max_bytes`.
 pub fn bounded(changes: &ChangeSet, max_bytes: usize) -> ChangeSet {
     let mut changes = filter(changes, |action, _| ACTIONS.contains(&action));
-    while size(&changes) > max_bytes.max(ACTIONS.len() * 8)
+    while size(&changes) > max_bytes.max(MIN_LIMIT_BYTES)
         && let Some(largest) = changes
             .values_mut()
             .max_by_key(|addresses| addresses_size(addresses))
@@ -152,14 +179,15 @@ fn generalize(addresses: &BTreeSet<String>) -> BTreeSet<String> {
         let parent = name.rfind(['.', '[']).map_or("", |end| &name[..=end]);
         by_parent.entry(parent).or_default().push(address);
     }
+
     let has_siblings = by_parent.len() < addresses.len();
-    let generalized = by_parent
+    by_parent
         .into_iter()
         .map(|(parent, children)| match children[..] {
             [only] if has_siblings => only.clone(),
             _ => format!("{parent}{ANY}"),
-        });
-    generalized.collect()
+        })
+        .collect()
 }
 
 /// The changes of a plan that an earlier release created, as far as its status lists them.
@@ -167,6 +195,7 @@ pub fn of_status(plan: &PlanStatus) -> ChangeSet {
     if plan.truncated || plan.changes.is_empty() {
         return all(&ACTIONS);
     }
+
     let mut changes = ChangeSet::new();
     for change in &plan.changes {
         let actions: &[&str] = match (&*change.action, plan.kind) {
@@ -175,12 +204,14 @@ pub fn of_status(plan: &PlanStatus) -> ChangeSet {
             ("replace", _) => &[CREATE, DELETE],
             (action, _) => &[action],
         };
-        let edit = plan.operation.iter().map(|_| &EDIT);
-        for action in actions
+        // Every change in the plan of an Operation is also an edit of the state.
+        let edit = plan.operation.as_ref().map(|_| &EDIT);
+        let known_actions = actions
             .iter()
             .chain(edit)
-            .filter(|action| ACTIONS.contains(action))
-        {
+            .filter(|action| ACTIONS.contains(action));
+
+        for action in known_actions {
             for address in [&change.address].into_iter().chain(&change.moved_from) {
                 // The status shortens long addresses, and appends the key of a deposed object.
                 let address = address.split(" (deposed ").next().unwrap_or(address);

@@ -1,4 +1,9 @@
 //! How a reconcile or a preview obtains the results of checks.
+//!
+//! A rule's *check* is a container that examines the plan. If a rule needs one, the plan run stores an *export*: the plan in
+//! Terraform's JSON format, masked and encrypted. After the run, the reconciler or a Repository's task calls a [`Checker`]
+//! with the results that it has recorded, and records the answer. No call waits for a container, so a waiting plan holds
+//! no lock or worker.
 
 use ashlar_api::{CheckResult, MaskedAttributes, PlanRef, PolicyRule};
 use async_trait::async_trait;
@@ -21,6 +26,7 @@ pub struct CheckRule {
     pub rule: PolicyRule,
 }
 
+/// The checks that one plan needs.
 #[derive(Clone, Debug)]
 pub struct CheckRequest {
     pub scope: CheckScope,

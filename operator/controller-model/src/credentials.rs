@@ -3,7 +3,7 @@
 use ashlar_api::ServiceAccountToken;
 use serde::{Deserialize, Serialize};
 
-/// Contains secrets, and therefore does not implement `Debug`.
+/// A file that a run creates for its providers. It contains secrets, so it does not implement `Debug`.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct FileRequest {
     pub name: String,

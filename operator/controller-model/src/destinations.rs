@@ -1,4 +1,5 @@
-//! Keyed hashes of the hosts, accounts and similar settings in a run's environment and files.
+//! Keyed hashes of the *destinations* in a run's environment and files: the hosts, accounts and similar settings that
+//! determine where a provider acts.
 //!
 //! An approval binds those that come from Secrets, so that only the rest of a Secret can rotate.
 
@@ -14,7 +15,7 @@ use crate::{
     inputs::{EnvVar, RunInputs},
 };
 
-/// It contains no values, so a preview receives that of its Workspace.
+/// The hashes of one run's destinations. They reveal no values, so a preview receives those of its Workspace.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Destinations {
     /// The destination in each value from a Secret that has one, by a name such as `env.PGHOST`.
@@ -39,6 +40,7 @@ impl Destinations {
     pub fn of(inputs: &RunInputs, keys: &WorkspaceKeys) -> Self {
         let hash =
             |json: serde_json::Value| keys.keyed_hash(json!(["destination", json]).to_string().as_bytes());
+
         let mut secrets = BTreeMap::<_, Vec<_>>::new();
         let mut locations = BTreeMap::<_, BTreeMap<_, BTreeSet<_>>>::new();
         for setting in settings(inputs) {
@@ -61,15 +63,17 @@ impl Destinations {
             }
         }
 
-        let variables = inputs.variables.iter();
-        let variables =
-            variables.filter(|(name, value)| value.is_from_secret && !Kind::of_name(name).is_renewed());
+        let variables = inputs
+            .variables
+            .iter()
+            .filter(|(name, value)| value.is_from_secret && !Kind::of_name(name).is_renewed());
         let hash_fields = |fields: BTreeMap<String, BTreeSet<String>>| {
             fields
                 .into_iter()
                 .map(|(field, texts)| (field, hash(json!(texts))))
                 .collect()
         };
+
         Self {
             secrets: secrets
                 .into_iter()
@@ -96,18 +100,20 @@ impl Destinations {
                 .any(|(field, hash)| theirs.get(field).is_some_and(|their| their != hash)),
             None => Kind::of_name(name) == Kind::Location,
         };
-        let names = BTreeSet::from_iter(self.locations.keys().chain(other.locations.keys()));
+
+        let names: BTreeSet<_> = self.locations.keys().chain(other.locations.keys()).collect();
         names.into_iter().filter(differs).map(String::as_str).collect()
     }
 }
 
+/// The environment variables and files that any provider receives.
 fn settings(inputs: &RunInputs) -> Vec<Setting<'_>> {
-    let from_secrets = Vec::from_iter(inputs.secret_env());
-    let private = inputs.providers.iter().flat_map(|provider| &provider.env);
+    let from_secrets: Vec<_> = inputs.secret_env().collect();
+    let provider_env = inputs.providers.iter().flat_map(|provider| &provider.env);
     let env = inputs
         .env
         .iter()
-        .chain(private)
+        .chain(provider_env)
         .filter(|variable| !variable.name.starts_with("TF_VAR_"));
     let env = env.map(|variable: &EnvVar| Setting {
         label: format!("env.{}", variable.name),
@@ -127,6 +133,7 @@ fn settings(inputs: &RunInputs) -> Vec<Setting<'_>> {
             is_secret: matches!(file.content, FileContent::Secret(_)),
         })
     });
+
     env.chain(files).collect()
 }
 

@@ -6,6 +6,7 @@ use sha2::{Digest, Sha256};
 
 use crate::moves::relative_to;
 
+/// Whether the address of a rule selects `address`: as a prefix that ends in `*`, as the address itself, or as its container.
 pub fn selects(pattern: &str, address: &str) -> bool {
     match pattern.strip_suffix('*') {
         Some(prefix) => address.starts_with(prefix),

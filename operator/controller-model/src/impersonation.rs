@@ -11,11 +11,14 @@ pub fn username(namespace: &str, account: &str) -> String {
 
 /// Shares the connections of `client`. The API server adds the ServiceAccount's groups.
 pub fn impersonate(client: &Client, namespace: &str, account: &str) -> Client {
-    let (client, user) = (client.clone(), username(namespace, account));
+    let client = client.clone();
+    let user = username(namespace, account);
+
     let send = move |mut request: Request<Body>| {
-        let (client, user) = (client.clone(), HeaderValue::from_str(&user));
+        let client = client.clone();
+        let header = HeaderValue::from_str(&user);
         async move {
-            let user = user.map_err(|error| kube::Error::HttpError(error.into()))?;
+            let user = header.map_err(|error| kube::Error::HttpError(error.into()))?;
             request.headers_mut().insert(IMPERSONATE_USER, user);
             client.send(request).await
         }

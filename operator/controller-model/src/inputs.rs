@@ -28,7 +28,7 @@ pub fn object_bytes(data: &ObjectData) -> Vec<u8> {
     canonical(data.iter().map(|(key, value)| (key.as_bytes(), value.as_slice())))
 }
 
-/// Contains secrets, and therefore does not implement `Debug`.
+/// The resolved variables, environment and credentials of a run. It contains secrets, so it does not implement `Debug`.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct RunInputs {
     pub variables: RawValues,
@@ -91,10 +91,12 @@ impl RunInputs {
     /// Whether a destroy can no longer read the variable, or a whole Secret or ConfigMap that could override its value.
     pub fn may_lack_variable(&self, name: &str) -> bool {
         let value = self.variables.get(name);
-        let is_highest = value.is_some_and(|value| value.precedence == Precedence::Variables);
-        self.unavailable.contains(name) || (self.unavailable.contains("") && !is_highest)
+        let has_highest_precedence = value.is_some_and(|value| value.precedence == Precedence::Variables);
+        let lacks_whole_object = self.unavailable.contains("");
+        self.unavailable.contains(name) || (lacks_whole_object && !has_highest_precedence)
     }
 
+    /// The shared files, and those of each provider.
     pub fn all_files(&self) -> impl Iterator<Item = &FileRequest> {
         self.files
             .iter()
@@ -103,16 +105,16 @@ impl RunInputs {
 
     /// The environment variables of all providers whose values come from Secrets.
     pub fn secret_env(&self) -> impl Iterator<Item = &EnvVar> {
-        let private = self.providers.iter().flat_map(|provider| &provider.env);
-        self.env.iter().chain(private).filter(|variable| {
+        let provider_env = self.providers.iter().flat_map(|provider| &provider.env);
+        self.env.iter().chain(provider_env).filter(|variable| {
             let suffix = format!("env.{}", variable.name);
-            let mut settings = self.settings.iter();
-            settings.any(|(field, setting)| {
+            self.settings.iter().any(|(field, setting)| {
                 field.ends_with(&suffix) && matches!(setting, Setting::SecretKey { .. })
             })
         })
     }
 
+    /// The environment that all provider processes share.
     pub fn process_env(&self) -> Vec<(OsString, OsString)> {
         self.env
             .iter()

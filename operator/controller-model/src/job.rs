@@ -1,7 +1,9 @@
 //! The Secret through which the operator and a Job communicate.
 //!
-//! A Workspace has at most one, apart from those of its previews. It exists from the start of a run until its result is in the status. Neither side needs the
-//! other to be running, except to read shared outputs and the provider cache.
+//! The Secret holds the whole run, so any replica can continue it. A Workspace has at most one, apart from those of its
+//! previews. It exists from the start of a run until its result is in the status. Neither side needs the other to be
+//! running, except to read shared outputs and the provider cache.
+//!
 //! A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
 
 use ashlar_api::ServiceAccountToken;
@@ -52,6 +54,7 @@ pub mod variable {
     pub const TOKENS: &str = "ASHLAR_JOB_TOKENS";
 }
 
+/// The value of [`key::REPORT`].
 #[derive(Serialize, Deserialize)]
 pub struct JobReport {
     pub state: RunState,
@@ -65,7 +68,8 @@ pub fn secret_name(lane: &str) -> String {
 
 /// The name of the projected file that holds a token with these settings.
 pub fn token_file(settings: &ServiceAccountToken) -> String {
-    hex::encode(&Sha256::digest(json!([settings.audience, settings.expiration_seconds]).to_string())[..8])
+    let identity = json!([settings.audience, settings.expiration_seconds]).to_string();
+    hex::encode(&Sha256::digest(identity)[..8])
 }
 
 pub fn encode(value: &impl Serialize) -> ByteString {

@@ -1,4 +1,6 @@
-//! Locates the files that are kept after an apply.
+//! Locates the *kept files*: those that an apply wrote, which are stored so that later runs receive them.
+//!
+//! They belong to the state, and their keys are derived from the state's name.
 
 use ashlar_store::kube::{Slot, WorkspaceKeys};
 

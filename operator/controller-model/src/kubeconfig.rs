@@ -13,6 +13,7 @@ pub fn cluster_entry(config: &Config) -> Value {
         )
     };
     let authorities: String = config.root_cert.iter().flatten().map(pem).collect();
+
     json!({
         "server": config.cluster_url.to_string().trim_end_matches('/'),
         "certificate-authority-data": BASE64_STANDARD.encode(authorities),
@@ -20,6 +21,7 @@ pub fn cluster_entry(config: &Config) -> Value {
     })
 }
 
+/// A kubeconfig with one context, from its `cluster` and `user` entries.
 pub fn kubeconfig(cluster: &Value, namespace: &str, user: &Value) -> String {
     let config = json!({
         "apiVersion": "v1", "kind": "Config", "current-context": "local",

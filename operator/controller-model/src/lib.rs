@@ -1,5 +1,10 @@
 //! Types and pure functions that the reconciler and runs share. Nothing here performs I/O.
 //!
+//! The reconciler describes a run with a [`request::RunRequest`], and receives a [`result::RunResult`]. Both are
+//! serializable, so that the run can execute in a Job.
+//!
+//! Runs use this crate, so it never names the operator's master key. `cargo xtask tidy` checks that.
+//!
 //! This crate is internal to the operator. Its API can change in any release.
 
 #![expect(

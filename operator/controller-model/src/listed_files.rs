@@ -41,9 +41,9 @@ impl ListedFiles {
 
 /// Whether this is a variable file of the source that is loaded only on request.
 pub fn is_optional_variable_file(path: &str) -> bool {
-    (path.ends_with(".tfvars") || path.ends_with(".tfvars.json"))
-        && path.rsplit('/').next().and_then(auto_tfvars_order).is_none()
-        && !path.contains(".terraform/modules/")
+    let is_variable_file = path.ends_with(".tfvars") || path.ends_with(".tfvars.json");
+    let is_loaded_automatically = path.rsplit('/').next().and_then(auto_tfvars_order).is_some();
+    is_variable_file && !is_loaded_automatically && !path.contains(".terraform/modules/")
 }
 
 /// The path in the source of an entry of `spec.variableFiles`.

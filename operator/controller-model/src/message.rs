@@ -11,6 +11,8 @@ use crate::repeats::without_repeats;
 
 pub const REDACTED: &str = "(sensitive value)";
 pub const MAX_MESSAGE_BYTES: usize = 1000;
+/// Space for the last line of a message, which counts the omitted errors.
+const OMISSION_BYTES: usize = 40;
 const MAX_WARNING_BYTES: usize = 600;
 pub const MAX_WARNINGS: usize = 10;
 const MAX_DIAGNOSTICS: usize = 20;
@@ -49,19 +51,23 @@ impl Redactor {
     /// Also adds the credential fields of a structured secret.
     pub fn add_with_parts(&mut self, secret: &str) {
         self.add(secret);
-        ashlar_runner::secret_forms(secret)
-            .iter()
-            .for_each(|form| self.add(form));
+        for form in &ashlar_runner::secret_forms(secret) {
+            self.add(form);
+        }
     }
 
     /// Adds those of the other's secrets that occur in a JSON document.
     pub fn extend(&mut self, other: &Self, json: &str) {
         // Terraform's state format escapes these characters too.
-        let escapes = [("\\u003c", "<"), ("\\u003e", ">"), ("\\u0026", "&")];
-        let json = (escapes.iter()).fold(json.to_owned(), |json, (escape, text)| json.replace(escape, text));
+        let json = json
+            .replace("\\u003c", "<")
+            .replace("\\u003e", ">")
+            .replace("\\u0026", "&");
+
         for secret in &other.secrets {
             let quoted = serde_json::json!(secret).to_string();
-            if json.contains(&quoted[1..quoted.len() - 1]) {
+            let escaped = &quoted[1..quoted.len() - 1];
+            if json.contains(escaped) {
                 self.add(secret);
             }
         }
@@ -72,19 +78,25 @@ impl Redactor {
         &self.secrets
     }
 
+    /// Whether the text contains a secret that is not also a public constant.
     pub fn finds_secret(&self, text: &str) -> bool {
         let redacted = self.redact(text);
-        redacted != text
-            && self
-                .public
-                .as_ref()
-                .is_none_or(|public| public.redact(text) != redacted)
+        if redacted == text {
+            return false;
+        }
+
+        match &self.public {
+            Some(public) => public.redact(text) != redacted,
+            None => true,
+        }
     }
 
     /// Exempts these texts from [`Self::finds_secret`].
     pub fn set_public(&mut self, constants: impl IntoIterator<Item = String>) {
         let mut public = Self::default();
-        constants.into_iter().for_each(|text| public.add(&text));
+        for text in constants {
+            public.add(&text);
+        }
         self.public = Some(Arc::new(public));
     }
 
@@ -95,6 +107,7 @@ impl Redactor {
             .any(|public| public == text)
     }
 
+    /// A copy that also applies the engine's redactor, and has no public constants.
     pub fn with_engine(&self, engine: ashlar_provider::Redactor) -> Self {
         Self {
             secrets: self.secrets.clone(),
@@ -104,16 +117,16 @@ impl Redactor {
     }
 
     pub fn redact(&self, text: &str) -> String {
-        let text = self
-            .engine
-            .as_ref()
-            .map_or_else(|| text.to_owned(), |engine| engine(text));
+        let text = match &self.engine {
+            Some(engine) => engine(text),
+            None => text.to_owned(),
+        };
         if self.secrets.is_empty() {
             return text;
         }
+
         redact_escaped(&text, |text| {
-            let secrets = self.secrets.iter();
-            secrets.fold(text.to_owned(), |text, secret| {
+            self.secrets.iter().fold(text.to_owned(), |text, secret| {
                 text.replace(secret.as_str(), REDACTED)
             })
         })
@@ -130,10 +143,11 @@ impl Redactor {
         errors.retain(|diag| diag.is_error());
         // kubectl's tables show only the first line, so a specific error precedes general advice.
         errors.sort_by_key(|diag| diag.address.is_none() && diag.subject.is_none());
+
         let mut text = String::new();
         for (index, diag) in errors.iter().enumerate() {
             let line = escape_message(&self.redact_message(&format_diagnostic(diag, sources)));
-            if index > 0 && text.len() + line.len() + 40 > MAX_MESSAGE_BYTES {
+            if index > 0 && text.len() + line.len() + OMISSION_BYTES > MAX_MESSAGE_BYTES {
                 text.push_str(&format!("\n(and {} more errors)", errors.len() - index));
                 break;
             }
@@ -149,6 +163,7 @@ impl Redactor {
     pub fn diagnostics(&self, diags: &Diags, sources: &Sources) -> Vec<RunDiagnostic> {
         let mut diags = without_repeats(diags, sources);
         diags.sort_by_key(|diag| !diag.is_error());
+
         let convert = |diag: &Diag| {
             let message = escape_controls(&self.redact_message(&format_diagnostic(diag, sources)));
             let message = truncate_to(&message, MAX_DIAGNOSTIC_BYTES);
@@ -161,20 +176,30 @@ impl Redactor {
         diags.into_iter().take(MAX_DIAGNOSTICS).map(convert).collect()
     }
 
+    /// The lines of the configuration that an error refers to.
+    ///
     /// A literal can be a secret that the failed run never evaluated, so only those that `message` quotes are shown.
     fn excerpt(&self, diag: &Diag, sources: &Sources, message: &str) -> Option<SourceExcerpt> {
         let span = diag.primary_span().filter(|_| diag.is_error())?;
-        let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
+        let source = sources.get(span.file)?;
+        let range = sources.resolve(span)?;
+
         // In a variable file, and after a syntax error, a secret can look like a name.
         let is_configuration = source.name.ends_with(".tf") || source.name.ends_with(".tofu");
-        if !is_configuration || ashlar_syntax::parse_file(sources, span.file).1.has_errors() {
+        if !is_configuration {
             return None;
         }
+        let (_, syntax_diags) = ashlar_syntax::parse_file(sources, span.file);
+        if syntax_diags.has_errors() {
+            return None;
+        }
+
         let first = range.start.line;
         let last = range.end.line.min(first + MAX_EXCERPT_LINES - 1);
         let lines = ashlar_syntax::masked_lines(source, first..=last, |text| {
             message.contains(&format!("\"{text}\""))
         });
+
         let clean = |line: &str| truncate_to(&escape_controls(&self.redact(line)), MAX_EXCERPT_LINE_BYTES);
         Some(SourceExcerpt {
             file: clean(&source.name),
@@ -213,10 +238,12 @@ pub fn api_error(error: &kube::Error) -> String {
     }
 }
 
+/// Formats a diagnostic as `SUMMARY (ADDRESS, FILE line N): DETAIL`, without redacting it.
 fn format_diagnostic(diag: &Diag, sources: &Sources) -> String {
     let position = diag.primary_span().and_then(|span| sources.resolve(span));
     let position = position.map(|position| format!("{} line {}", position.file, position.start.line));
     let context: Vec<String> = diag.address.iter().cloned().chain(position).collect();
+
     let mut text = diag.summary.to_string();
     if !context.is_empty() {
         text = format!("{text} ({})", context.join(", "));
@@ -232,9 +259,11 @@ fn format_diagnostic(diag: &Diag, sources: &Sources) -> String {
 
 /// Recognizes Go's text for EACCES and EROFS on a path. Providers do not know that a sandbox is the cause.
 fn is_file_access_error(text: &str) -> bool {
-    let errors = [": permission denied", ": read-only file system"];
-    let mut before = errors.iter().filter_map(|error| text.split_once(error));
-    before.any(|(before, _)| before.rsplit(' ').next().is_some_and(|path| path.contains('/')))
+    let ends_with_path = |text: &str| text.rsplit(' ').next().is_some_and(|word| word.contains('/'));
+    [": permission denied", ": read-only file system"]
+        .iter()
+        .filter_map(|error| text.split_once(error))
+        .any(|(before, _)| ends_with_path(before))
 }
 
 /// Shortens a message to the size that conditions and events allow.
@@ -249,10 +278,11 @@ pub fn with_revision(message: &str, revision: &str) -> String {
 }
 
 pub fn join_truncated(items: &[impl ToString], separator: &str, max_bytes: usize) -> String {
-    let texts = Vec::from_iter(items.iter().map(ToString::to_string));
+    let texts: Vec<_> = items.iter().map(ToString::to_string).collect();
     truncate_to(&texts.join(separator), max_bytes)
 }
 
+/// Shortens a text to `max_bytes`, including the ellipsis that marks the cut.
 pub fn truncate_to(text: &str, max_bytes: usize) -> String {
     if text.len() <= max_bytes {
         return text.to_owned();

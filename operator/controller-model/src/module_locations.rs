@@ -36,10 +36,12 @@ pub(crate) fn serialize<S: Serializer>(
         digest: pin.digest,
     };
     let directory = |(module, path): (Module, Arc<str>)| (module.0.to_vec(), path);
+
     let encode = |ModuleLocations { folders, packages }| Encoded {
         directories: folders.into_iter().map(directory).collect(),
         packages: packages.into_iter().map(package).collect(),
     };
+
     locations.clone().map(encode).serialize(serializer)
 }
 
@@ -57,9 +59,11 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         (module(package.module), pin)
     };
     let directory = |(path, directory)| (module(path), directory);
+
     let decode = |encoded: Encoded| ModuleLocations {
         folders: encoded.directories.into_iter().map(directory).collect(),
         packages: encoded.packages.into_iter().map(package).collect(),
     };
+
     Ok(Option::deserialize(deserializer)?.map(decode))
 }

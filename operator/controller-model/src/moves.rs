@@ -37,12 +37,17 @@ impl Move {
         if let Some(prefix) = self.from.strip_suffix(ANY) {
             return address.starts_with(prefix).then(|| self.to.clone());
         }
+
         let rest = relative_to(address, &self.from)?;
         if self.to.ends_with(ANY) {
             return Some(self.to.clone());
         }
-        let has_two_keys = rest.starts_with('[') && self.to.ends_with(']');
-        (!has_two_keys).then(|| format!("{}{rest}", self.to))
+
+        let would_have_two_keys = rest.starts_with('[') && self.to.ends_with(']');
+        if would_have_two_keys {
+            return None;
+        }
+        Some(format!("{}{rest}", self.to))
     }
 }
 
@@ -72,13 +77,13 @@ pub fn bounded(moves: Vec<Move>) -> Vec<Move> {
         bytes += moved.from.len() + moved.to.len();
         bytes <= 2 * MAX_BYTES
     });
+
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for moved in &excess {
-        groups
-            .entry(moved.from.split('.').next())
-            .or_default()
-            .push(moved);
+        let resource_type_or_module = moved.from.split('.').next();
+        groups.entry(resource_type_or_module).or_default().push(moved);
     }
+
     kept.extend(groups.values().filter_map(|group| {
         Some(Move {
             from: common_pattern(group.iter().map(|moved| &moved.from))?,
@@ -88,15 +93,18 @@ pub fn bounded(moves: Vec<Move>) -> Vec<Move> {
     kept
 }
 
+/// Adds the new address of each moved object to the changes that name its old address.
 pub fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
     let earlier = changes.clone();
     let includes = change_set::includes(&earlier);
+
     for moved in moves {
         for (action, address) in change_set::pairs(&earlier) {
             if let Some(destination) = moved.destination(address) {
                 change_set::insert(changes, action, destination);
             }
         }
+
         // A pattern can include the old address and not the new one.
         for (action, addresses) in &earlier {
             let is_matched = includes(action, &moved.from) && !addresses.contains(&moved.from);
@@ -108,6 +116,7 @@ pub fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
     }
 }
 
+/// Copies the known drift of each moved object to its new address.
 pub fn follow_drift(drift: &mut KnownDrift, moves: &[Move]) {
     for (address, attributes) in drift.clone() {
         for destination in moves.iter().filter_map(|moved| moved.destination(&address)) {

@@ -1,4 +1,5 @@
-//! Recognizes a Workspace under another name or UID, by the settings that determine which objects it manages. Pure.
+//! Recognizes a Workspace under another name or UID by its *origin*: a hash of the settings that determine which objects it
+//! manages.
 //!
 //! The hashes are stored formats. They are not keyed, because a restored cluster has a different operator key.
 
@@ -18,21 +19,24 @@ pub fn of(spec: &WorkspaceSpec) -> String {
             .and_then(|reference| reference.branch.as_ref());
         (repository(&git.url), branch)
     });
-    let path = source.path.as_deref().unwrap_or_default().split('/');
+    let segments = source.path.as_deref().unwrap_or_default().split('/');
+    let path: Vec<_> = segments.filter(|segment| !["", "."].contains(segment)).collect();
     let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
+
     let mut settings = json!({
         "inline": source.inline,
         "configMap": source.config_map_ref.as_ref().map(|map| &map.name),
         "flux": source.source_ref.as_ref().map(|flux| (flux.kind.as_str(), &flux.name)),
         "git": git,
         "oci": source.oci.as_ref().map(|oci| &oci.url),
-        "path": Vec::from_iter(path.filter(|part| !["", "."].contains(part))),
+        "path": path,
         "terraformWorkspace": spec.terraform_workspace,
         "variables": sorted(spec.variables.iter().map(|variable| json!(variable))),
         "variablesFrom": spec.variables_from,
         "env": sorted(spec.env.iter().map(|variable| json!(variable))),
         "providerConfigs": sorted(configs.map(|config| json!(config))),
     });
+
     // Added only when set, so that stored hashes stay valid.
     if !spec.variable_files.is_empty() {
         let files = spec.variable_files.iter();
@@ -41,6 +45,7 @@ pub fn of(spec: &WorkspaceSpec) -> String {
     if !source.extra_files.is_empty() {
         settings["extraFiles"] = json!(source.extra_files);
     }
+
     hash(&settings)
 }
 
@@ -49,7 +54,7 @@ pub fn repository(url: &str) -> &str {
     url.trim_end_matches('/').trim_end_matches(".git")
 }
 
-/// The value of the annotation [`HAS_STATE`].
+/// The value of the annotation [`HAS_STATE`]: a hash of the namespace and name, a dot, and the origin.
 pub fn marker(workspace: &Workspace) -> String {
     let place = json!([workspace.namespace(), workspace.name_any()]);
     format!("{}.{}", hash(&place), of(&workspace.spec))
@@ -58,17 +63,17 @@ pub fn marker(workspace: &Workspace) -> String {
 /// Whether the annotation belongs to this Workspace. A copy with another name and other settings is a new environment.
 pub fn has_own_marker(workspace: &Workspace) -> bool {
     let own = marker(workspace);
-    let found = workspace.annotations().get(HAS_STATE);
-    found.is_some_and(|found| {
-        found
-            .split('.')
-            .zip(own.split('.'))
-            .any(|(one, other)| one == other)
-    })
+    let Some(found) = workspace.annotations().get(HAS_STATE) else {
+        return false;
+    };
+
+    // Either the name or the origin must be the same.
+    let mut parts = found.split('.').zip(own.split('.'));
+    parts.any(|(found_part, own_part)| found_part == own_part)
 }
 
 fn sorted(items: impl Iterator<Item = Value>) -> Vec<String> {
-    let mut texts = Vec::from_iter(items.map(|item| item.to_string()));
+    let mut texts: Vec<_> = items.map(|item| item.to_string()).collect();
     texts.sort();
     texts
 }

@@ -1,4 +1,6 @@
-//! Assigns each Workspace to one replica by rendezvous hashing.
+//! Assigns each Workspace to one of the live replicas by rendezvous hashing: the replica with the highest hash owns it.
+//!
+//! Ownership only divides the work. While replicas disagree, the state's Lease prevents concurrent runs.
 
 use std::collections::BTreeSet;
 
@@ -24,8 +26,12 @@ impl Ownership {
             own: own.to_owned(),
             others,
         };
-        self.0
-            .send_if_modified(|current| std::mem::replace(current, members) != *current)
+
+        self.0.send_if_modified(|current| {
+            let is_changed = *current != members;
+            *current = members;
+            is_changed
+        })
     }
 
     pub fn owns(&self, namespace: &str, name: &str) -> bool {

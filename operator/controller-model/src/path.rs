@@ -16,8 +16,10 @@ pub fn parents(path: &str) -> impl Iterator<Item = &str> {
 
 /// The part of `path` below `directory`, or `None` if it is elsewhere.
 pub fn relative_to<'a>(path: &'a str, directory: &str) -> Option<&'a str> {
-    path.strip_prefix(&*prefix(directory))
-        .or((path == directory).then_some("."))
+    match path.strip_prefix(&*prefix(directory)) {
+        None if path == directory => Some("."),
+        rest => rest,
+    }
 }
 
 /// Resolves the name of a file relative to `directory`. Returns `None` unless it is a valid path inside the source.

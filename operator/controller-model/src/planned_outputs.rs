@@ -1,4 +1,6 @@
 //! The outputs that the plan of a preview would change, encrypted for the previews of its dependents.
+//!
+//! Only the request for another preview decrypts them, so they cannot reach a plan that can be applied.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -48,11 +50,12 @@ struct Encoded {
 
 impl Encoded {
     fn size(&self) -> usize {
+        let value = self.value.as_ref().map_or(0, |(_, text)| text.len());
         let secrets = self
             .withheld
             .iter()
             .map(|secret| secret.name.len() + secret.text.len());
-        secrets.chain(self.value.iter().map(|(_, text)| text.len())).sum()
+        value + secrets.sum::<usize>()
     }
 }
 
@@ -62,24 +65,32 @@ impl PlannedOutputs {
         if outputs.is_empty() {
             return Some(Self::default());
         }
+
         let changed = outputs.keys().cloned().collect();
-        let mut all = Vec::from_iter(outputs.into_iter().map(|(name, output)| Encoded {
-            name,
-            value: encode_output(&output.value),
-            sensitive: output.sensitive,
-            withheld: output.withheld,
-        }));
+        let mut all: Vec<_> = outputs
+            .into_iter()
+            .map(|(name, output)| Encoded {
+                name,
+                value: encode_output(&output.value),
+                sensitive: output.sensitive,
+                withheld: output.withheld,
+            })
+            .collect();
+
         all.sort_by_cached_key(Encoded::size);
         let mut total = 0;
         for output in &mut all {
             total += output.size();
             if total > MAX_VALUE_BYTES {
-                (output.value, output.withheld) = (None, Vec::new());
+                output.value = None;
+                output.withheld = Vec::new();
             }
         }
-        let bytes = rmp_serde::to_vec_named(&all)
-            .ok()
-            .filter(|bytes| bytes.len() <= MAX_BYTES)?;
+
+        let bytes = rmp_serde::to_vec_named(&all).ok()?;
+        if bytes.len() > MAX_BYTES {
+            return None;
+        }
         Some(Self {
             changed,
             fingerprint: format!("{:.16}", keys.keyed_hash(&[PURPOSE.as_bytes(), &bytes].concat())),
@@ -92,7 +103,11 @@ impl PlannedOutputs {
         if self.changed.is_empty() {
             return Some(BTreeMap::new());
         }
-        let bytes = keys.decrypt(PURPOSE, &BASE64_STANDARD.decode(&self.encrypted).ok()?)?;
+
+        let encrypted = BASE64_STANDARD.decode(&self.encrypted).ok()?;
+        let bytes = keys.decrypt(PURPOSE, &encrypted)?;
+        let all: Vec<Encoded> = rmp_serde::from_slice(&bytes).ok()?;
+
         let decode = |encoded: Encoded| {
             let output = PlannedOutput {
                 value: match &encoded.value {
@@ -104,11 +119,7 @@ impl PlannedOutputs {
             };
             Some((encoded.name, output))
         };
-        rmp_serde::from_slice::<Vec<Encoded>>(&bytes)
-            .ok()?
-            .into_iter()
-            .map(decode)
-            .collect()
+        all.into_iter().map(decode).collect()
     }
 }
 

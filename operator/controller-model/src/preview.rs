@@ -1,4 +1,6 @@
 //! What distinguishes the run of a preview from a Workspace's own plan.
+//!
+//! A *preview* plans a proposed change, such as a pull request. It takes no lock, and stores no plan that can be applied.
 
 use ashlar_api::{PULL_REQUEST_LABEL, PullRequest};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
@@ -40,6 +42,7 @@ impl ChangeKind {
     }
 }
 
+/// Identifies the proposed change that a run previews.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PreviewInfo {
     /// The name and UID of the object that represents the proposed change.

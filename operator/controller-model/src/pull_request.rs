@@ -10,7 +10,8 @@ use sha2::{Digest, Sha256};
 
 /// How many addresses a preview records, of its destructions and of its drift.
 pub const MAX_ADDRESSES: usize = 10;
-const MAX_NAMED: usize = 3;
+/// How many addresses with drift a message names.
+const MAX_NAMED_ADDRESSES: usize = 3;
 
 /// Binds a status to one object. The gate relies on it to learn of a merge, so no Job has these `keys`.
 ///
@@ -23,6 +24,7 @@ pub fn mac(object: &PullRequest, status: &PullRequestStatus, keys: &WorkspaceKey
     for entry in &mut unsigned.workspaces {
         entry.obstacles.clear();
     }
+
     let covered = json!([object.metadata.uid, owner_uid(object), object.spec, unsigned]);
     keys.keyed_hash(covered.to_string().as_bytes())
 }
@@ -47,14 +49,22 @@ pub fn status_context(spec: &RepositorySpec, namespace: &str) -> String {
 /// The name of the commit status for one target branch. A long or non-ASCII branch name is shortened, and gets a hash.
 pub fn target_context(context: &str, branch: &str) -> String {
     const MAX_BRANCH_BYTES: usize = 100;
+    /// A hyphen and twelve hexadecimal digits.
+    const HASH_SUFFIX_BYTES: usize = 13;
+
     if branch.len() <= MAX_BRANCH_BYTES && branch.is_ascii() {
         return format!("{context}/{branch}");
     }
-    let start = String::from_iter(branch.chars().filter(char::is_ascii).take(MAX_BRANCH_BYTES - 13));
+
+    let start: String = branch
+        .chars()
+        .filter(char::is_ascii)
+        .take(MAX_BRANCH_BYTES - HASH_SUFFIX_BYTES)
+        .collect();
     format!("{context}/{start}-{}", hex::encode(&Sha256::digest(branch)[..6]))
 }
 
-/// Flux prefixes a commit with the branch and the hash algorithm.
+/// The commit ID in a revision. Flux prefixes it with the branch and the hash algorithm.
 pub fn commit_of(revision: &str) -> &str {
     revision.rsplit([':', '/']).next().unwrap_or(revision)
 }
@@ -63,10 +73,14 @@ pub fn commit_of(revision: &str) -> &str {
 pub fn named_branch<'a>(workspace: &'a Workspace, revision: &'a str) -> Option<&'a str> {
     match &workspace.spec.source.git {
         Some(git) => git.reference.as_ref()?.branch.as_deref(),
-        None => Some(revision.rsplit_once('@')?.0.trim_start_matches("refs/heads/")),
+        None => {
+            let (reference, _commit) = revision.rsplit_once('@')?;
+            Some(reference.trim_start_matches("refs/heads/"))
+        }
     }
 }
 
+/// The preview for the Workspace with this name.
 pub fn entry<'a>(status: &'a PullRequestStatus, workspace: &str) -> Option<&'a WorkspacePreview> {
     status.workspaces.iter().find(|entry| entry.name == workspace)
 }
@@ -86,23 +100,28 @@ pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, p
             preview.summary, plan.summary.text
         );
     }
-    let files = status
+
+    let config_digest = status
         .source
         .as_ref()
         .and_then(|source| source.config_digest.as_ref());
-    let (before, after) = (&preview.basis, &plan.basis);
+    let before = &preview.basis;
+    let after = &plan.basis;
     let mut causes = Vec::new();
-    if files != Some(&preview.config_digest) {
-        causes.push(match preview.head_commit == head {
-            true => "another commit or merge changed the files".to_owned(),
-            false => "a later commit in the pull request changed the files".to_owned(),
-        });
-    } else if (&before.inputs, &before.references) != (&after.inputs, &after.references) {
+    if config_digest != Some(&preview.config_digest) {
+        let cause = if preview.head_commit == head {
+            "another commit or merge changed the files"
+        } else {
+            "a later commit in the pull request changed the files"
+        };
+        causes.push(cause.to_owned());
+    } else if before.inputs != after.inputs || before.references != after.references {
         causes.push("a variable, a dependency's output, a Secret or a setting changed".to_owned());
     }
-    if (&before.lineage, &before.begun_plan) != (&after.lineage, &after.begun_plan) {
+    if before.lineage != after.lineage || before.begun_plan != after.begun_plan {
         causes.push("another plan was applied".to_owned());
     }
+
     let mut drifted = drift(plan);
     if drifted.is_empty() && !preview.drift.is_empty() && causes.is_empty() {
         causes.push("the drift in the preview is gone".to_owned());
@@ -110,9 +129,10 @@ pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, p
     // Drift at the same addresses can still have other values.
     if !drifted.is_empty() && (causes.is_empty() || drifted != preview.drift) {
         drifted.sort_by_key(|address| preview.drift.contains(address));
-        drifted.truncate(MAX_NAMED);
+        drifted.truncate(MAX_NAMED_ADDRESSES);
         causes.push(format!("there is drift at {}", drifted.join(", ")));
     }
+
     if causes.is_empty() {
         causes.push(
             "a planned value differs, for example because of a data source, plantimestamp(), a provider version or the \
@@ -120,6 +140,7 @@ pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, p
                 .to_owned(),
         );
     }
+
     format!(
         "{} (previewed: {}; now: {})",
         causes.join(", and "),

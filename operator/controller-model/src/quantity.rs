@@ -27,7 +27,8 @@ pub fn parse(text: &str) -> Option<f64> {
         .into_iter()
         .find_map(|(suffix, factor)| Some((text.strip_suffix(suffix)?, factor)))
         .unwrap_or((text, 1.0));
-    Some(number.parse::<f64>().ok()? * factor).filter(|value| value.is_finite())
+    let value = number.parse::<f64>().ok()? * factor;
+    value.is_finite().then_some(value)
 }
 
 /// Describes each size between 0 and 1Mi in `spec.execution.resources`, such as `512m`. `kind` is `requests` or `limits`.
@@ -45,6 +46,7 @@ pub fn tiny_sizes(kind: &str, quantities: &BTreeMap<String, IntOrString>) -> Vec
             )
         })
     };
+
     ["memory", "ephemeral-storage"]
         .into_iter()
         .filter_map(describe)

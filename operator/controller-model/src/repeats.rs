@@ -10,19 +10,26 @@ const UNCLOSED_QUOTE: &str = "Invalid multi-line string";
 /// Omits the diagnostics that read like an earlier one. Also omits those that follow an unclosed quote in their file,
 /// because the parser then takes code for strings and strings for code.
 pub(crate) fn without_repeats<'a>(diags: &'a Diags, sources: &Sources) -> Vec<&'a Diag> {
+    // The offset of the first unclosed quote in each file.
     let mut first_quotes = HashMap::new();
     let quotes = diags.iter().filter(|diag| diag.summary == UNCLOSED_QUOTE);
     for span in quotes.filter_map(Diag::primary_span) {
         let start = first_quotes.entry(span.file).or_insert(span.start);
         *start = span.start.min(*start);
     }
+
     let follows_quote = |diag: &Diag| {
-        let span = diag.primary_span()?;
-        let quote = *first_quotes.get(&span.file)?;
-        Some(span.start > quote || (span.start == quote && diag.summary != UNCLOSED_QUOTE))
+        let Some(span) = diag.primary_span() else {
+            return false;
+        };
+        first_quotes.get(&span.file).is_some_and(|&quote| {
+            span.start > quote || (span.start == quote && diag.summary != UNCLOSED_QUOTE)
+        })
     };
-    let (mut seen, mut selected) = (HashSet::new(), Vec::new());
-    for diag in diags.iter().filter(|diag| follows_quote(diag) != Some(true)) {
+
+    let mut seen = HashSet::new();
+    let mut selected = Vec::new();
+    for diag in diags.iter().filter(|diag| !follows_quote(diag)) {
         let line = diag.primary_span().and_then(|span| {
             let source = sources.get(span.file)?;
             Some((&source.name, source.line_of(span.start as usize)))

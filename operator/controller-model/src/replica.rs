@@ -1,4 +1,4 @@
-//! What a run reports about the state's replica.
+//! What a run reports about the state's *replica*: the copy of the state in a backend outside the cluster.
 
 use ashlar_api::ReplicaPhase;
 use serde::{Deserialize, Serialize};

@@ -7,6 +7,7 @@ use serde_json::json;
 
 use crate::hash::canonical;
 
+/// The value of `status.plan.rules`, with a MAC that binds the results to the plan's digest and the rules.
 pub fn sign(
     digest: &str,
     rules: &Rules,
@@ -30,10 +31,13 @@ pub fn verify<'a>(
     rules: &Rules,
     keys: &WorkspaceKeys,
 ) -> Option<&'a [RuleResult]> {
-    match status {
-        None => rules.is_empty().then_some(&[]),
-        Some(status) => (status.seal == mac(digest, rules, status, keys)).then_some(&status.results[..]),
-    }
+    let Some(status) = status else {
+        // A plan has no results if there were no rules.
+        return rules.is_empty().then_some(&[]);
+    };
+
+    let is_authentic = status.seal == mac(digest, rules, status, keys);
+    is_authentic.then_some(&status.results[..])
 }
 
 fn mac(digest: &str, rules: &Rules, status: &RulesStatus, keys: &WorkspaceKeys) -> String {
@@ -42,14 +46,16 @@ fn mac(digest: &str, rules: &Rules, status: &RulesStatus, keys: &WorkspaceKeys) 
         checks,
         seal: _,
     } = status;
-    let (rules, results) = (rules.fingerprint(), json!(results).to_string());
+    let rules = rules.fingerprint();
+    let results = json!(results).to_string();
     let checks = checks.as_ref().map(|checks| json!(checks).to_string());
+
     let parts = [
         (&b"plan"[..], digest.as_bytes()),
         (b"rules", rules.as_bytes()),
         (b"results", results.as_bytes()),
     ];
-    // Without checks, the code equals that of earlier releases.
+    // Without checks, the MAC equals that of earlier releases.
     let checks = checks.as_ref().map(|checks| (&b"checks"[..], checks.as_bytes()));
     keys.keyed_hash(&canonical(parts.into_iter().chain(checks)))
 }

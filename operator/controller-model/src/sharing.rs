@@ -1,4 +1,6 @@
 //! The rules of `spec.outputs.shareWith`, and the part of a state that `terraform_remote_state` receives.
+//!
+//! The *producer* is the Workspace whose outputs are shared, and a *reader* is a Workspace that uses them.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -17,6 +19,10 @@ use crate::{
     withheld::{self, NamedSecret},
 };
 
+/// The length limit of a namespace's name.
+const MAX_NAMESPACE_BYTES: usize = 63;
+
+/// Whether `spec.outputs.shareWith` lists the namespace.
 pub fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
     let mut namespaces = workspace
         .spec
@@ -102,9 +108,12 @@ impl StateName {
     /// Returns `None` if no Secret can have this name.
     pub fn slot(&self) -> Option<Slot> {
         let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
-        if !(1..=63).contains(&self.namespace.len()) || !self.namespace.bytes().all(is_allowed) {
+        let is_namespace = (1..=MAX_NAMESPACE_BYTES).contains(&self.namespace.len())
+            && self.namespace.bytes().all(is_allowed);
+        if !is_namespace {
             return None;
         }
+
         Slot::new(&self.namespace, &self.workspace, &self.suffix, BTreeMap::new()).ok()
     }
 }
@@ -122,7 +131,9 @@ impl StateOutputs {
     /// `reported` is `status.outputs` of the state's Workspace.
     pub fn of(stored: &Recovered, reported: &[OutputStatus]) -> Result<Self, String> {
         let positions = withheld::with_reported(StateRecord::read(stored).baseline.withheld, reported);
-        let (mut outputs, mut withheld) = (BTreeMap::new(), Vec::new());
+
+        let mut outputs = BTreeMap::new();
+        let mut withheld = Vec::new();
         for (name, output) in &stored.state.outputs {
             let encoded = json::encode(&output.value, &Type::Dynamic)
                 .map_err(|_| format!("Failed to encode the output {name:?}."))?;

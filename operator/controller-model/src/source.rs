@@ -142,9 +142,10 @@ pub struct FetchRequest {
 
 impl FetchRequest {
     pub fn source_credentials(&self) -> Result<Credentials, InputError> {
-        self.credentials
-            .as_ref()
-            .map_or_else(|| Ok(Credentials::default()), CredentialSecret::parse)
+        match &self.credentials {
+            Some(secret) => secret.parse(),
+            None => Ok(Credentials::default()),
+        }
     }
 
     pub fn module_keyring(&self) -> Result<Keyring, InputError> {

@@ -55,6 +55,7 @@ impl SourceKey {
 
     /// The revision in the status, if the operator recorded it for this key.
     pub fn verify(&self, status: &SourceStatus, keys: &WorkspaceKeys) -> Option<FetchedRevision> {
+        // The status does not store `depends_on_variables`, so both values are tried.
         [false, true].into_iter().find_map(|depends_on_variables| {
             let fetched = FetchedRevision {
                 revision: status.revision.clone()?,
@@ -67,14 +68,16 @@ impl SourceKey {
     }
 
     fn mac(&self, fetched: &FetchedRevision, modules: &[ModulePin], keys: &WorkspaceKeys) -> String {
-        let selector = match fetched.depends_on_variables {
-            true => canonical([
+        let selector = if fetched.depends_on_variables {
+            canonical([
                 (&b"part"[..], &*self.selector),
                 (b"values", self.variables_hash()),
-            ]),
-            false => self.selector.clone(),
+            ])
+        } else {
+            self.selector.clone()
         };
         let pins = pins_mac(modules, keys);
+
         let content = canonical([
             (&b"config"[..], fetched.config_digest.as_bytes()),
             (b"digest", fetched.digest.as_bytes()),
@@ -95,10 +98,8 @@ pub fn verified_pins(status: &SourceStatus, keys: &WorkspaceKeys) -> Vec<ModuleP
 }
 
 fn pins_mac(modules: &[ModulePin], keys: &WorkspaceKeys) -> String {
-    keys.keyed_hash(&canonical([(
-        &b"pins"[..],
-        json!(modules).to_string().as_bytes(),
-    )]))
+    let pins = json!(modules).to_string();
+    keys.keyed_hash(&canonical([(&b"pins"[..], pins.as_bytes())]))
 }
 
 #[cfg(test)]

@@ -8,6 +8,8 @@ use ashlar_value::Dialect;
 const MAX_UNCERTAIN_CHANGES: usize = 50;
 /// The size limit of `status.state.addresses`.
 const MAX_ADDRESSES_BYTES: usize = 16 << 10;
+/// The quotes and the comma that JSON adds to an address.
+const ADDRESS_OVERHEAD_BYTES: usize = 3;
 
 /// Converts a count or serial to the integer type of the API.
 pub fn api_int(number: impl TryInto<i64>) -> i64 {
@@ -58,6 +60,7 @@ pub fn state_status(slot: &Slot, stored: &Recovered) -> Option<StateStatus> {
     if stored.state.lineage.is_empty() {
         return None;
     }
+
     let bytes =
         ashlar_state::write(&stored.state, Dialect::default().version()).map_or(0, |bytes| bytes.len());
     let (addresses, omitted_addresses) = managed_addresses(stored);
@@ -75,9 +78,11 @@ pub fn state_status(slot: &Slot, stored: &Recovered) -> Option<StateStatus> {
 pub fn managed_addresses(stored: &Recovered) -> (Vec<String>, Option<i64>) {
     let mut managed = ashlar_state::instances(&stored.state)
         .filter(|address| address.resource.resource.mode == ashlar_addr::Mode::Managed);
-    let (mut addresses, mut bytes) = (Vec::new(), 0);
+
+    let mut addresses = Vec::new();
+    let mut bytes = 0;
     while let Some(address) = managed.next().map(|address| address.to_string()) {
-        bytes += address.len() + 3;
+        bytes += address.len() + ADDRESS_OVERHEAD_BYTES;
         if bytes > MAX_ADDRESSES_BYTES {
             return (addresses, Some(api_int(managed.count() + 1)));
         }

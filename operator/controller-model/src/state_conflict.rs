@@ -34,15 +34,19 @@ pub fn expected(status: &WorkspaceStatus) -> Option<&StateStatus> {
 /// Compares two states. `found` has an empty lineage if there is no state.
 pub fn divergence(expected: &StateStatus, found: &StateStatus) -> Option<Divergence> {
     if expected.resource_count == 0 && found.resource_count == 0 {
-        None
-    } else if found.lineage.is_empty() {
+        return None;
+    }
+
+    // Compare resource counts too: `terraform state push -force` can give a backup the expected serial.
+    let is_older = (found.serial, found.resource_count) < (expected.serial, expected.resource_count);
+    if found.lineage.is_empty() {
         Some(Divergence::Missing)
     } else if found.lineage != expected.lineage {
         Some(Divergence::OtherLineage)
+    } else if is_older {
+        Some(Divergence::OlderSerial)
     } else {
-        // Compare resource counts too: `terraform state push -force` can give a backup the expected serial.
-        ((found.serial, found.resource_count) < (expected.serial, expected.resource_count))
-            .then_some(Divergence::OlderSerial)
+        None
     }
 }
 
@@ -55,6 +59,7 @@ pub fn conflict(
 ) -> Option<Conflict> {
     let expected = expected(status)?;
     let divergence = divergence(expected, found)?;
+
     let token = token(status, expected, found);
     let starts_over = divergence != Divergence::OlderSerial
         && found.resource_count == 0
@@ -62,6 +67,20 @@ pub fn conflict(
     if starts_over || annotations.get(ACCEPT_STATE) == Some(&token) {
         return None;
     }
+
+    let message = describe(divergence, workspace, status, expected, found, &token);
+    Some(Conflict { divergence, message })
+}
+
+/// Explains a conflict and its remedies. `token` is the annotation value that accepts it.
+fn describe(
+    divergence: Divergence,
+    workspace: &WorkspaceKey,
+    status: &WorkspaceStatus,
+    expected: &StateStatus,
+    found: &StateStatus,
+    token: &str,
+) -> String {
     let StateStatus {
         secret,
         lineage,
@@ -69,6 +88,7 @@ pub fn conflict(
         resource_count,
         ..
     } = expected;
+
     let changed = |how: String| {
         format!(
             "The state in Secret {secret} {how}. It tracks {} resources; the expected state tracked {resource_count}. Nothing is \
@@ -84,7 +104,8 @@ pub fn conflict(
         ),
         None => format!("see `{}`", plugin_command("state history", workspace, &[])),
     };
-    let message = match divergence {
+
+    match divergence {
         Divergence::Missing => format!(
             "The state in Secret {secret} is missing; it tracked {resource_count} resources. Restore the Secret, or {copies}. If the resources no \
              longer exist, start with an empty state by annotating the Workspace with {STATE_LOST}={lineage}"
@@ -94,8 +115,7 @@ pub fn conflict(
             found.lineage.escape_debug().to_string()
         )),
         Divergence::OlderSerial => changed(format!("is older than expected, at serial {}", found.serial)),
-    };
-    Some(Conflict { divergence, message })
+    }
 }
 
 /// Identifies one conflict. It includes the last apply, so an annotation that is left in place does not accept a second restore of

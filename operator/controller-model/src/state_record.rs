@@ -1,4 +1,6 @@
 //! The facts about a Workspace that are stored with its state, because a backup omits the status and changes the UID.
+//!
+//! They include the pins of modules and providers, the one-time operations that were applied, and the holds.
 
 use ashlar_api::{Hold, ModulePin, ProviderVersion, WorkspaceStatus};
 use ashlar_store::Recovered;
@@ -9,12 +11,18 @@ use crate::{baseline::Baseline, state::state_identity};
 /// The annotations of one object may total 256 KiB.
 const MAX_BYTES: usize = 200 << 10;
 
+/// The size limit of `status.spentPlans`.
+const MAX_SPENT_PLANS: usize = 10;
+/// The size limit of `status.replaced` and of `status.invoked`.
+const MAX_ONE_TIME_ADDRESSES: usize = 64;
+
 /// The size limit of `status.dependencies`.
 pub const MAX_DEPENDENCIES: usize = 500;
 
 /// The size limit of `status.requesters`. A full list means that an author is unknown.
 pub const MAX_REQUESTERS: usize = 32;
 
+/// Adds a user to `status.requesters`, unless the list is full or has the user.
 pub fn add_requester(requesters: &mut Vec<String>, requester: &str) {
     if requesters.len() < MAX_REQUESTERS && !requesters.iter().any(|known| known == requester) {
         requesters.push(requester.to_owned());
@@ -83,7 +91,7 @@ impl StateRecord {
             modules: source.modules,
             last_handled_upgrade: source.last_handled_upgrade,
             holds: status.holds.clone(),
-            holds_version: Some(status.holds_version).filter(|version| *version > 0),
+            holds_version: (status.holds_version > 0).then_some(status.holds_version),
             dependencies: status.dependencies.clone(),
             origin: None,
             shared_with: Vec::new(),
@@ -105,11 +113,13 @@ impl StateRecord {
             .unwrap_or_default()
     }
 
+    /// The record as JSON. If it is too large, module pins are dropped until it fits.
     pub fn encode(mut self) -> String {
         let text = serde_json::to_string(&self).unwrap_or_default();
         if text.len() <= MAX_BYTES || self.modules.is_empty() {
             return text;
         }
+
         self.modules.truncate(self.modules.len() / 2);
         self.encode()
     }
@@ -118,10 +128,11 @@ impl StateRecord {
     pub fn restore(&self, status: &mut WorkspaceStatus) {
         // The Secret may have been edited, and a list beyond the schema's limit would make every status update fail.
         let limited = |list: &[String], limit| list.iter().take(limit).cloned().collect();
-        status.spent_plans = limited(&self.spent_plans, 10);
-        status.replaced = limited(&self.replaced, 64);
-        status.invoked = limited(&self.invoked, 64);
+        status.spent_plans = limited(&self.spent_plans, MAX_SPENT_PLANS);
+        status.replaced = limited(&self.replaced, MAX_ONE_TIME_ADDRESSES);
+        status.invoked = limited(&self.invoked, MAX_ONE_TIME_ADDRESSES);
         status.dependencies = limited(&self.dependencies, MAX_DEPENDENCIES);
+
         status.providers.clone_from(&self.providers);
         status
             .last_handled_provider_upgrade

@@ -18,7 +18,7 @@ pub struct Timeline {
 }
 
 impl Timeline {
-    /// If the list is full, the shortest successful operation makes room.
+    /// Records the start of an operation. If the list is full, it replaces the shortest successful operation.
     pub fn start(&mut self, address: &str, action: &str, start_millis: i64) {
         if self.steps.len() >= MAX_STEPS {
             self.omitted += 1;
@@ -32,6 +32,7 @@ impl Timeline {
             };
             self.steps.remove(index);
         }
+
         self.steps.push(RunStep {
             address: truncate_to(address, MAX_ADDRESS_BYTES),
             action: action.to_owned(),
@@ -41,6 +42,7 @@ impl Timeline {
         });
     }
 
+    /// Records the end of an operation, unless its start was omitted.
     pub fn end(&mut self, address: &str, action: &str, failed: bool, elapsed_ms: u64) {
         let address = truncate_to(address, MAX_ADDRESS_BYTES);
         let mut running = self

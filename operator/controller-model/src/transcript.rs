@@ -30,6 +30,7 @@ impl Transcript {
         let line = truncate(&format!("{time:.0} {}", escape_line(&text.replace('\t', " "))));
         self.bytes += line.len();
         self.lines.push_back(line);
+
         while self.bytes > MAX_LOG_BYTES
             && let Some(oldest) = self.lines.pop_front()
         {

@@ -8,6 +8,11 @@ use serde::{Deserialize, Serialize};
 /// Values by variable name. A document that sets several variables has a key that starts with NUL.
 pub type RawValues = BTreeMap<String, RawValue>;
 
+/// Whether a key of [`RawValues`] belongs to a document instead of a single variable.
+pub(crate) fn is_document_key(key: &str) -> bool {
+    key.starts_with('\0')
+}
+
 /// One unparsed value or document.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct RawValue {
@@ -24,6 +29,7 @@ pub struct RawValue {
     pub is_selected: bool,
 }
 
+/// How the text of a [`RawValue`] is parsed.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub enum Syntax {
     /// Interpreted according to the variable's type, like a `-var` option.
@@ -52,16 +58,13 @@ impl RawValue {
 
 /// The syntax and the text of another Workspace's output.
 pub fn encode_output(value: &Value) -> Option<(Syntax, String)> {
-    Some(match value.is_wholly_known() {
-        true => (
-            Syntax::Typed,
-            String::from_utf8(json::encode(value, &Type::Dynamic).ok()?).ok()?,
-        ),
-        false => (
-            Syntax::Unknown,
-            hex::encode(msgpack::encode(value, &Type::Dynamic).ok()?),
-        ),
-    })
+    if value.is_wholly_known() {
+        let bytes = json::encode(value, &Type::Dynamic).ok()?;
+        Some((Syntax::Typed, String::from_utf8(bytes).ok()?))
+    } else {
+        let bytes = msgpack::encode(value, &Type::Dynamic).ok()?;
+        Some((Syntax::Unknown, hex::encode(bytes)))
+    }
 }
 
 /// Reverses [`encode_output`].

@@ -27,7 +27,11 @@ pub fn bounded(texts: impl IntoIterator<Item = String>) -> Vec<String> {
 
 /// The message for an event about the warnings that are new, if there are any.
 pub fn added(old: &[String], new: &[String]) -> Option<String> {
-    let added = Vec::from_iter(new.iter().filter(|text| !old.contains(text)).map(String::as_str));
+    let added: Vec<_> = new
+        .iter()
+        .filter(|text| !old.contains(text))
+        .map(String::as_str)
+        .collect();
     (!added.is_empty()).then(|| added.join(" "))
 }
 

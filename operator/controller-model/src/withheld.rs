@@ -1,4 +1,6 @@
-//! The outputs that are not sensitive but contain a secret. Runs find them (`run/output_guard`), and store their names.
+//! The *withheld* outputs: those that are not declared sensitive but contain a secret.
+//!
+//! Runs find them (`run/output_guard` in `ashlar-controller-runs`), and store their names.
 
 use std::collections::BTreeMap;
 
@@ -40,6 +42,7 @@ pub fn secrets(value: &Value, positions: &[usize]) -> Vec<NamedSecret> {
     if positions.is_empty() {
         return all;
     }
+
     let selected = positions.iter().filter_map(|position| all.get(*position));
     selected
         .map(|secret| NamedSecret::new("", &secret.text))

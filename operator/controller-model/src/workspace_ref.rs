@@ -8,6 +8,12 @@ use kube::{Resource, ResourceExt};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
+/// The length limit of a label value, in which Terraform's backend stores the suffix.
+const MAX_SUFFIX_BYTES: usize = 63;
+/// How much of a name precedes the hash in a generated suffix.
+const MAX_SUFFIX_PREFIX_CHARS: usize = 50;
+
+/// The part of a Workspace that locates its state and its other objects.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkspaceRef {
     pub namespace: String,
@@ -84,6 +90,7 @@ impl WorkspaceRef {
         if let Some(relocation) = &self.relocation {
             return relocation.slot(&self.terraform_workspace);
         }
+
         let suffix = self
             .secret_suffix
             .clone()
@@ -131,12 +138,14 @@ impl WorkspaceRef {
 
 /// Terraform's backend cannot use a suffix that is too long or ends in a number, so such names end in a hash instead.
 fn default_suffix(name: &str) -> String {
-    let last = name.rsplit('-').next().unwrap_or_default();
-    if name.len() <= 63 && !last.bytes().all(|byte| byte.is_ascii_digit()) {
+    let last_part = name.rsplit('-').next().unwrap_or_default();
+    let ends_in_number = last_part.bytes().all(|byte| byte.is_ascii_digit());
+    if name.len() <= MAX_SUFFIX_BYTES && !ends_in_number {
         return name.to_owned();
     }
+
     let hash = hex::encode(&Sha256::digest(name)[..4]);
-    let head: String = name.chars().take(50).collect();
+    let head: String = name.chars().take(MAX_SUFFIX_PREFIX_CHARS).collect();
     format!("{}-h{hash}", head.trim_end_matches(['-', '.']))
 }
 

@@ -61,8 +61,8 @@ pub struct PreviewParams {
 impl PreviewParams {
     /// The variables that are known only after the apply of a dependency. If there are any, the preview is provisional.
     pub fn unknown_variables(&self) -> BTreeSet<&str> {
-        let both = self.plan.inputs.get().into_iter().chain([&self.bound]);
-        let unknown = both
+        let all_inputs = self.plan.inputs.get().into_iter().chain([&self.bound]);
+        let unknown = all_inputs
             .flat_map(|inputs| &inputs.variables)
             .filter(|(_, value)| value.is_unknown());
         unknown.map(|(name, _)| name.as_str()).collect()

@@ -39,6 +39,7 @@ pub struct History {
     pub handled_request: Option<String>,
 }
 
+/// Evidence that another state tracks the objects of a Workspace.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Elsewhere {
     /// The message text: the evidence of another state, followed by the remedy.
@@ -55,7 +56,11 @@ pub fn last_applied(status: &WorkspaceStatus) -> Option<String> {
 impl History {
     /// The value of `status.lastAppliedPlan`.
     pub fn applied_plan(&self) -> Option<&String> {
-        self.last_applied.as_ref().filter(|_| !self.has_only_fallback)
+        if self.has_only_fallback {
+            None
+        } else {
+            self.last_applied.as_ref()
+        }
     }
 
     pub fn of(status: &WorkspaceStatus) -> Self {

@@ -7,6 +7,9 @@ use sha2::{Digest, Sha256};
 
 use crate::{object_name::name_prefix, preview::PreviewInfo, workspace_ref::WorkspaceRef};
 
+/// Leaves room for the suffix of a Job's name within the 63 characters of a label value.
+const MAX_JOB_PREFIX_CHARS: usize = 40;
+
 /// Identifies a run. A Workspace has at most one run at a time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunId {
@@ -107,7 +110,13 @@ impl RunInfo {
 
     /// Like the name of the Run object, but short enough for a label value.
     pub fn job_name(&self) -> String {
-        let prefix: String = self.workspace.name.replace('.', "-").chars().take(40).collect();
+        let prefix: String = self
+            .workspace
+            .name
+            .replace('.', "-")
+            .chars()
+            .take(MAX_JOB_PREFIX_CHARS)
+            .collect();
         format!("{}-{}", prefix.trim_end_matches('-'), self.name_suffix())
     }
 
@@ -117,13 +126,13 @@ impl RunInfo {
     }
 
     fn name_suffix(&self) -> String {
-        let ty = if matches!(self.kind, RunKind::Apply(_)) {
+        let verb = if matches!(self.kind, RunKind::Apply(_)) {
             "apply"
         } else {
             "plan"
         };
         let id = Sha256::digest(format!("{} {}", self.id.workspace_uid, self.id.requested_at));
-        format!("{ty}-{}", hex::encode(&id[..5]))
+        format!("{verb}-{}", hex::encode(&id[..5]))
     }
 
     /// How the plan of an apply passed the gate.

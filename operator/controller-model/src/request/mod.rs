@@ -1,5 +1,7 @@
 //! What the reconciler asks an executor to do.
 //!
+//! Anything slow is a *run*, which the reconciler starts through an executor and never waits for.
+//!
 //! A request is self-contained and serializable, so a run can execute in another process. It contains secrets; only its
 //! [`RunInfo`] may be logged or published.
 

@@ -98,6 +98,7 @@ pub fn plan_kind(mode: Mode) -> PlanKind {
     }
 }
 
+/// The configuration that a plan loads.
 #[derive(Serialize, Deserialize)]
 pub enum Configuration {
     Current(SourceFiles),
@@ -105,6 +106,7 @@ pub enum Configuration {
     LastApplied(String),
 }
 
+/// The files of the current source.
 #[derive(Clone, Serialize, Deserialize)]
 pub enum SourceFiles {
     Inline(Bundle),
@@ -112,6 +114,7 @@ pub enum SourceFiles {
     Fetched(Box<FetchRequest>, FetchedRevision),
 }
 
+/// The variables, environment and credentials of a plan or apply.
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Inputs {
     Complete(RunInputs),

@@ -59,16 +59,22 @@ impl RunSettings {
         let limits = spec.history.clone().unwrap_or_default();
         let ignore_external = spec.state.as_ref().is_some_and(|state| state.ignore_external);
         let encryption = spec.state.as_ref().and_then(|state| state.encryption.as_ref());
+        let applied_plans = limits.applied_plans.unwrap_or(limits.runs);
+
         let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
-        let configs = configs.map(|config| format!("{}:{}", config.kind.as_str(), config.name));
-        let image = spec
+        let mut bindings: Vec<_> = configs
+            .map(|config| format!("{}:{}", config.kind.as_str(), config.name))
+            .collect();
+        if let Some(image) = spec
             .execution
             .as_ref()
-            .and_then(|execution| execution.image.as_ref());
+            .and_then(|execution| execution.image.as_ref())
+        {
+            bindings.push(format!("image:{image}"));
+        }
+
         Self {
-            bindings: configs
-                .chain(image.map(|image| format!("image:{image}")))
-                .collect(),
+            bindings,
             destroys_on_deletion: spec.deletion_policy == DeletionPolicy::Destroy,
             mode: spec.mode,
             dialect: spec.dialect,
@@ -79,11 +85,7 @@ impl RunSettings {
             ignore_external,
             check_external_state: spec.mode != Mode::PlanOnly && !ignore_external,
             retained_plans: limits.plans.try_into().unwrap_or(0),
-            retained_applied_plans: limits
-                .applied_plans
-                .unwrap_or(limits.runs)
-                .try_into()
-                .unwrap_or(0),
+            retained_applied_plans: applied_plans.try_into().unwrap_or(0),
             retained_states: limits.states.try_into().unwrap_or(0),
             keyring: Keyring::default(),
             file_keys: None,
