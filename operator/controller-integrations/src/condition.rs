@@ -19,16 +19,20 @@ pub(crate) fn conditions(
         Ok(message) => ("True", Reason::Valid, message),
         Err(problem) => ("False", problem.reason, &*problem.message),
     };
+
     let unchanged = before
         .iter()
         .find(|condition| condition.type_ == READY && condition.status == status);
+
     vec![Condition {
         type_: READY.to_owned(),
         status: status.to_owned(),
         reason: reason.as_str().to_owned(),
         message: truncate(&escape_line(message)),
         observed_generation: generation,
-        last_transition_time: unchanged
-            .map_or_else(|| status_time(now), |before| before.last_transition_time.clone()),
+        last_transition_time: match unchanged {
+            Some(before) => before.last_transition_time.clone(),
+            None => status_time(now),
+        },
     }]
 }

@@ -1,4 +1,6 @@
 //! Runs one task for each object of a kind that this replica owns.
+//!
+//! A task serves one version of its object. It is stopped when the object is edited or deleted, or another replica owns it.
 
 use std::{collections::BTreeMap, pin::pin, sync::Arc, time::Duration};
 
@@ -12,8 +14,11 @@ use crate::task::{Services, Task};
 
 const RESTART_DELAY: Duration = Duration::from_secs(5);
 
-/// The UID and the generation of an object.
-type Version = (String, Option<i64>);
+#[derive(Clone, PartialEq)]
+struct Version {
+    uid: String,
+    generation: Option<i64>,
+}
 
 struct Running {
     version: Version,
@@ -27,10 +32,14 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
     shutdown: impl Future<Output = ()>,
     serve: fn(Task) -> BoxFuture<'static, ()>,
 ) {
-    let (context, kind) = (&services.context, K::kind(&()));
-    let (mut events, mut shutdown) = (pin!(events), pin!(shutdown));
+    let context = &services.context;
+    let kind = K::kind(&());
+    let mut events = pin!(events);
+    let mut shutdown = pin!(shutdown);
     let mut members = pin!(context.ownership.changes());
-    let (mut objects, mut running) = (Objects::default(), BTreeMap::<ObjectKey, Running>::new());
+
+    let mut objects = Objects::default();
+    let mut running = BTreeMap::<ObjectKey, Running>::new();
     let mut tasks = FuturesUnordered::new();
     loop {
         tokio::select! {
@@ -39,17 +48,20 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
             Some(()) = members.next() => {}
             Some(key) = tasks.next() => drop(running.remove(&key)),
         }
+
+        // The version for which this replica should run a task.
         let wanted = |key: &ObjectKey| {
             let is_owned = context
                 .ownership
                 .owns(&key.namespace, &format!("{kind}/{}", key.name));
-            objects.current.get(key).filter(|_| is_owned)
+            if is_owned { objects.current.get(key) } else { None }
         };
         for (key, task) in &running {
             if wanted(key) != Some(&task.version) {
                 task.stop.send_replace(true);
             }
         }
+
         for key in objects.current.keys() {
             if !running.contains_key(key)
                 && let Some(version) = wanted(key).cloned()
@@ -59,7 +71,7 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
                     services: services.clone(),
                     namespace: key.namespace.clone(),
                     name: key.name.clone(),
-                    uid: version.0.clone(),
+                    uid: version.uid.clone(),
                     stop: stopped,
                 };
                 tasks.push(run(key.clone(), task, serve));
@@ -67,10 +79,13 @@ pub async fn supervise<K: Resource<DynamicType = ()>>(
             }
         }
     }
+
+    // Dropping the senders stops the tasks.
     drop(running);
     while tasks.next().await.is_some() {}
 }
 
+/// Runs a task, and returns its key when it may be started again.
 async fn run(key: ObjectKey, task: Task, serve: fn(Task) -> BoxFuture<'static, ()>) -> ObjectKey {
     let mut stop = task.stop.clone();
     let span = tracing::info_span!(
@@ -82,6 +97,8 @@ async fn run(key: ObjectKey, task: Task, serve: fn(Task) -> BoxFuture<'static, (
     if let Err(error) = tokio::spawn(serve(task).instrument(span)).await {
         tracing::error!(%error, object = %key, "a task ended unexpectedly");
     }
+
+    // A task that ended without being stopped is restarted only after a delay.
     drop(tokio::time::timeout(RESTART_DELAY, stop.wait_for(|is_stopped| *is_stopped)).await);
     key
 }
@@ -99,8 +116,13 @@ impl Objects {
         let identify = |object: &K| {
             let namespace = object.namespace().unwrap_or_default();
             let key = ObjectKey::new(&K::kind(&()), &namespace, &object.name_any());
-            (key, (object.uid().unwrap_or_default(), object.meta().generation))
+            let version = Version {
+                uid: object.uid().unwrap_or_default(),
+                generation: object.meta().generation,
+            };
+            (key, version)
         };
+
         match event {
             Ok(watcher::Event::Init) => self.listed.clear(),
             Ok(watcher::Event::InitDone) => self.current = std::mem::take(&mut self.listed),

@@ -1,4 +1,6 @@
 //! What the task of one Repository or Notifier receives.
+//!
+//! A task reads Workspaces, and writes nothing to them except a request to fetch.
 
 use std::sync::Arc;
 

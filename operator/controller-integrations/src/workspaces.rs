@@ -1,4 +1,6 @@
 //! A task's view of the Workspaces in its namespace.
+//!
+//! A *shard* is the set of objects that an operator's label selector matches.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -26,12 +28,19 @@ pub(crate) enum Access {
     OtherShard,
 }
 
+/// Whether the label selector of this operator matches a Workspace.
+#[derive(Clone, Copy)]
+enum Shard {
+    Own,
+    Other,
+}
+
 impl Access {
-    fn new(is_in_shard: bool, is_complete: bool) -> Self {
-        match (is_in_shard, is_complete) {
-            (false, _) => Self::OtherShard,
-            (true, false) => Self::Undecodable,
-            (true, true) => Self::Full,
+    fn new(shard: Shard, is_decoded: bool) -> Self {
+        match shard {
+            Shard::Other => Self::OtherShard,
+            Shard::Own if is_decoded => Self::Full,
+            Shard::Own => Self::Undecodable,
         }
     }
 }
@@ -43,6 +52,7 @@ pub(crate) struct WorkspaceView<T> {
     select: Select<T>,
     lists_other_shards: bool,
     pub(crate) by_name: BTreeMap<String, T>,
+    /// The names of the Workspaces that must be read again.
     outdated: BTreeSet<String>,
     /// Sets of labels that are known to match the shard's selector.
     shard_labels: BTreeSet<BTreeMap<String, String>>,
@@ -75,14 +85,16 @@ impl<T> WorkspaceView<T> {
         if Instant::now() >= self.rebuild_at {
             self.rebuild(task).await?;
         }
+
         while let Some(name) = self.outdated.first().cloned() {
             let client = &task.context().cached_client;
             let text = custom::get_text::<Workspace>(client, &task.namespace, &name).await?;
             let mut selected = None;
-            if let Some(Ok((workspace, is_complete))) = text.as_deref().map(outline::salvage) {
-                let access = Access::new(self.is_in_shard(task, &workspace).await?, is_complete);
+            if let Some(Ok((workspace, is_decoded))) = text.as_deref().map(outline::salvage) {
+                let access = Access::new(self.shard_of(task, &workspace).await?, is_decoded);
                 selected = (self.select)(workspace, access);
             }
+
             self.outdated.remove(&name);
             match selected {
                 Some(selected) => self.by_name.insert(name, selected),
@@ -94,12 +106,15 @@ impl<T> WorkspaceView<T> {
 
     async fn rebuild(&mut self, task: &Task) -> kube::Result<()> {
         let selector = task.services.label_selector.clone();
-        let (mut all, mut interval) = (BTreeMap::new(), REBUILD_INTERVAL);
+        let mut all = BTreeMap::new();
+        let mut interval = REBUILD_INTERVAL;
         if selector.is_some() && self.lists_other_shards {
-            all.extend(list(task, &self.select, None, false).await?);
+            // This lists every Workspace. The next list replaces the entries of this shard.
+            all.extend(list(task, &self.select, None, Shard::Other).await?);
             interval = SHARD_INTERVAL;
         }
-        all.extend(list(task, &self.select, selector, true).await?);
+        all.extend(list(task, &self.select, selector, Shard::Own).await?);
+
         let selected = all
             .into_iter()
             .filter_map(|(name, selected)| Some((name, selected?)));
@@ -111,11 +126,14 @@ impl<T> WorkspaceView<T> {
     }
 
     /// A read by name ignores the selector, so the API server is asked whether it matches.
-    async fn is_in_shard(&mut self, task: &Task, workspace: &Workspace) -> kube::Result<bool> {
-        let selector = task.services.label_selector.as_deref();
-        let Some(selector) = selector.filter(|_| !self.shard_labels.contains(workspace.labels())) else {
-            return Ok(true);
+    async fn shard_of(&mut self, task: &Task, workspace: &Workspace) -> kube::Result<Shard> {
+        let Some(selector) = &task.services.label_selector else {
+            return Ok(Shard::Own);
         };
+        if self.shard_labels.contains(workspace.labels()) {
+            return Ok(Shard::Own);
+        }
+
         let field = format!("metadata.name={}", workspace.name_any());
         let params = ListParams::default().labels(selector).fields(&field);
         let labels = |text: &str| {
@@ -125,25 +143,31 @@ impl<T> WorkspaceView<T> {
         };
         let client = &task.context().client;
         let found = custom::scan_text::<Workspace, _>(client, &task.namespace, params, labels).await?;
-        let is_selected = !found.is_empty();
+
+        let shard = if found.is_empty() {
+            Shard::Other
+        } else {
+            Shard::Own
+        };
         self.shard_labels.extend(found);
-        Ok(is_selected)
+        Ok(shard)
     }
 }
 
+/// The name of each Workspace that `label_selector` matches, and what `select` returns for it as a member of `shard`.
 async fn list<T>(
     task: &Task,
     select: &Select<T>,
     label_selector: Option<String>,
-    is_in_shard: bool,
+    shard: Shard,
 ) -> kube::Result<Vec<(String, Option<T>)>> {
     let params = ListParams {
         label_selector,
         ..ListParams::default()
     };
     let named = |text: &str| {
-        let (workspace, is_complete) = outline::salvage(text).ok()?;
-        let access = Access::new(is_in_shard, is_complete);
+        let (workspace, is_decoded) = outline::salvage(text).ok()?;
+        let access = Access::new(shard, is_decoded);
         Some((workspace.name_any(), select(workspace, access)))
     };
     custom::scan_text::<Workspace, _>(&task.context().client, &task.namespace, params, named).await

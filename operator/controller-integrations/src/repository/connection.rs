@@ -16,7 +16,14 @@ use crate::task::Task;
 /// Merges a burst of webhooks into few polls.
 const MIN_POLL_SPACING: Duration = Duration::from_millis(500);
 const MAX_BACKOFF: Duration = Duration::from_secs(300);
+/// After this many doublings of one second, the backoff exceeds [`MAX_BACKOFF`].
+const MAX_BACKOFF_DOUBLINGS: u32 = 9;
+/// A backoff lasts for at most this many poll intervals.
+const MAX_BACKOFF_INTERVALS: u32 = 4;
+const DEFAULT_INTERVAL_SECONDS: u64 = 60;
+const MIN_INTERVAL_SECONDS: u64 = 1;
 
+/// What a Repository's task knows about its host. It is reset when the Secret changes.
 pub(super) struct Connection {
     /// The data of the Secret, and the client that uses it.
     client: Option<(ObjectData, Host)>,
@@ -55,7 +62,11 @@ impl Connection {
     pub(super) fn new(repository: &Repository) -> Self {
         Self {
             client: None,
-            interval: spec_duration(&repository.spec.pull_requests.interval, 60, 1),
+            interval: spec_duration(
+                &repository.spec.pull_requests.interval,
+                DEFAULT_INTERVAL_SECONDS,
+                MIN_INTERVAL_SECONDS,
+            ),
             last_poll: None,
             next_poll: Instant::now(),
             not_before: Instant::now(),
@@ -74,12 +85,18 @@ impl Connection {
     /// Follows changes of the Secret, and the webhooks that any replica has recorded. Returns whether the client was replaced.
     pub(super) async fn update(&mut self, task: &Task, repository: &Repository) -> bool {
         let spec = &repository.spec;
-        let Some(reference) = spec.secret_ref.as_ref().filter(|_| !spec.suspend) else {
+        if spec.suspend {
+            return false;
+        }
+        let Some(reference) = &spec.secret_ref else {
             return false;
         };
+
         let secret = task.secret(&reference.name, "spec.secretRef").await;
-        let is_new =
-            secret.as_ref().ok() != self.client.as_ref().map(|(secret, _)| secret) || secret.is_err();
+        let is_new = match (&secret, &self.client) {
+            (Ok(secret), Some((known, _))) => secret != known,
+            _ => true,
+        };
         if is_new {
             let client = secret.and_then(|secret| {
                 let host =
@@ -92,9 +109,11 @@ impl Connection {
                 ..Self::new(repository)
             };
         }
+
         let status = repository.status.as_ref();
         let event = status.and_then(|status| Some(status.last_event_at.as_ref()?.0));
-        if std::mem::replace(&mut self.last_event, event) != event {
+        if self.last_event != event {
+            self.last_event = event;
             self.poll_soon();
             self.is_prompted = true;
         }
@@ -107,10 +126,11 @@ impl Connection {
 
     /// The client, if a poll has succeeded and no request has failed since.
     pub(super) fn healthy_host(&self) -> Option<&Host> {
-        self.host()
-            .filter(|_| self.problem.is_none() && self.last_poll.is_some())
+        let is_healthy = self.problem.is_none() && self.last_poll.is_some();
+        if is_healthy { self.host() } else { None }
     }
 
+    /// Schedules a poll for the earliest time that the spacing of polls allows.
     pub(super) fn poll_soon(&mut self) {
         let earliest = self
             .last_poll
@@ -118,6 +138,7 @@ impl Connection {
         self.next_poll = self.next_poll.min(earliest);
     }
 
+    /// Schedules a poll for `time` at the latest.
     pub(super) fn poll_by(&mut self, time: Instant) {
         self.next_poll = self.next_poll.min(time);
     }
@@ -132,7 +153,9 @@ impl Connection {
 
     pub(super) fn record_poll(&mut self) {
         let now = Instant::now();
-        (self.last_poll, self.next_poll, self.problem) = (Some(now), now + self.interval, None);
+        self.last_poll = Some(now);
+        self.next_poll = now + self.interval;
+        self.problem = None;
     }
 
     /// Ends the backoff once everything that was due has succeeded.
@@ -143,11 +166,16 @@ impl Connection {
     pub(super) fn record_failure(&mut self, error: &HostError) {
         let now = Instant::now();
         self.failures = self.failures.saturating_add(1);
-        let backoff = Duration::from_secs(1 << self.failures.min(9));
+        let backoff = Duration::from_secs(1 << self.failures.min(MAX_BACKOFF_DOUBLINGS));
         self.last_poll = Some(now);
-        self.next_poll = now + backoff.min(MAX_BACKOFF).min(4 * self.interval);
+        self.next_poll = now
+            + backoff
+                .min(MAX_BACKOFF)
+                .min(MAX_BACKOFF_INTERVALS * self.interval);
         self.not_before = now + error.retry_after.unwrap_or_default();
-        if self.problem.replace(host_problem(error)).is_none() {
+
+        let earlier_problem = self.problem.replace(host_problem(error));
+        if earlier_problem.is_none() {
             tracing::warn!(%error, "a request to the Git host failed");
         }
     }

@@ -1,4 +1,6 @@
 //! Receives the webhooks of Git hosts. An event is only a hint: it causes a poll or a fetch, and nothing in it is trusted.
+//!
+//! Any replica can receive a webhook. It wakes the Repository's task, which may run elsewhere, through the Repository's status.
 
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
@@ -41,12 +43,13 @@ const MAX_WAIT: Duration = Duration::from_secs(2);
 /// The events of a burst are merged into one update per interval.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
 const MAX_PUSHES: usize = 1000;
+const MAX_NAME_BYTES: usize = 253;
 const SECRET_KEY: &str = "token";
 
 struct Receiver {
     services: Arc<Services>,
     scopes: Vec<Scope>,
-    /// Its Repositories are ignored.
+    /// The namespace for checks, whose Repositories are ignored.
     checks_namespace: Option<String>,
     /// By the UID of the Repository. An entry exists while a task delivers its hints.
     hints: Mutex<BTreeMap<String, Hint>>,
@@ -72,6 +75,7 @@ pub(super) fn path(namespace: &str, name: &str) -> String {
     format!("/hooks/{namespace}/{name}")
 }
 
+/// The endpoint for the Repositories in `scopes`, except those in the namespace for checks.
 pub fn router(services: Arc<Services>, scopes: Vec<Scope>, checks_namespace: Option<String>) -> Router {
     let receiver = Receiver {
         services,
@@ -90,6 +94,7 @@ fn limit_requests(router: Router) -> Router {
     router.route_layer(from_fn_with_state(Arc::new(Semaphore::new(MAX_REQUESTS)), admit))
 }
 
+/// Waits briefly for one of the [`MAX_REQUESTS`] permits, and otherwise rejects the request.
 async fn admit(State(requests): State<Arc<Semaphore>>, request: Request, next: Next) -> Response {
     let Ok(_permit) = timeout(MAX_WAIT, requests.acquire()).await else {
         let message = "too many webhooks are in progress; try again later\n";
@@ -98,6 +103,7 @@ async fn admit(State(requests): State<Arc<Semaphore>>, request: Request, next: N
     next.run(request).await
 }
 
+/// The secret with which the host signs a Repository's webhooks.
 pub(super) async fn secret(
     services: &Services,
     namespace: &str,
@@ -105,12 +111,15 @@ pub(super) async fn secret(
 ) -> Result<Vec<u8>, Problem> {
     let name = &settings.secret_ref.name;
     let data = services.secret(namespace, name, "spec.webhook.secretRef").await?;
-    let secret = data.get(SECRET_KEY).map(|value| value.trim_ascii().to_vec());
-    secret.filter(|secret| !secret.is_empty()).ok_or_else(|| {
-        let message =
-            format!("Secret {name:?} has no key {SECRET_KEY:?}. Store the webhook's secret in that key.");
-        Problem::new(Reason::InputMissing, message)
-    })
+
+    match data.get(SECRET_KEY).map(|value| value.trim_ascii()) {
+        Some(secret) if !secret.is_empty() => Ok(secret.to_vec()),
+        _ => {
+            let message =
+                format!("Secret {name:?} has no key {SECRET_KEY:?}. Store the webhook's secret in that key.");
+            Err(Problem::new(Reason::InputMissing, message))
+        }
+    }
 }
 
 async fn receive(
@@ -122,6 +131,7 @@ async fn receive(
     let repository = receiver.authenticate(&namespace, &name, &headers, &body).await;
     let metrics = receiver.services.context.metrics();
     metrics.integrations.record_webhook(repository.is_some());
+
     // The answer does not reveal which Repositories exist.
     let Some(repository) = repository else {
         return (
@@ -129,14 +139,17 @@ async fn receive(
             "unknown Repository or wrong signature\n",
         );
     };
+
     if !repository.spec.suspend {
         let event = ashlar_githost::webhook::parse(repository.spec.provider, &headers, &body);
-        receiver.add(repository, &event, hex::encode(&Sha256::digest(&body)[..8]));
+        let token = hex::encode(&Sha256::digest(&body)[..8]);
+        receiver.add(repository, &event, token);
     }
     (StatusCode::ACCEPTED, "accepted\n")
 }
 
 impl Receiver {
+    /// The Repository, if this operator serves it and the request has its signature.
     async fn authenticate(
         &self,
         namespace: &str,
@@ -149,24 +162,29 @@ impl Receiver {
         if !is_served || !is_name(namespace) || !is_name(name) {
             return None;
         }
+
         let client = &self.services.context.cached_client;
         let repository: Repository = custom::get(client, namespace, name).await.ok()??;
         let settings = repository.spec.webhook.as_ref()?;
         let secret = secret(&self.services, namespace, settings).await.ok()?;
-        ashlar_githost::webhook::verify(repository.spec.provider, headers, body, &secret)
-            .then_some(repository)
+        let is_authentic = ashlar_githost::webhook::verify(repository.spec.provider, headers, body, &secret);
+        is_authentic.then_some(repository)
     }
 
+    /// Adds an event to the Repository's hint, and starts a task that delivers it unless one is running.
     fn add(self: &Arc<Self>, repository: Repository, event: &Event, token: String) {
         let mut hints = self.hints.lock();
         let entry = hints.entry(repository.uid().unwrap_or_default());
         let is_idle = matches!(entry, Entry::Vacant(_));
         let hint = entry.or_default();
+
         // The first event is recorded whatever its type, which shows that the webhook works.
         let status = repository.status.as_ref();
-        hint.needs_poll |= event.needs_poll || status.is_none_or(|status| status.last_event_at.is_none());
+        let is_first_event = status.is_none_or(|status| status.last_event_at.is_none());
+        hint.needs_poll |= event.needs_poll || is_first_event;
         if event.is_push {
             if event.pushed_refs.is_empty() || hint.pushes.len() > MAX_PUSHES {
+                // This push stands for any reference.
                 hint.pushes.insert(Push::default());
             } else {
                 hint.pushes.extend(event.pushed_refs.iter().map(|reference| Push {
@@ -176,11 +194,13 @@ impl Receiver {
             }
             hint.token = token;
         }
+
         if is_idle {
             tokio::spawn(self.clone().deliver(repository));
         }
     }
 
+    /// Acts on the Repository's hint once per interval, until no new event has arrived.
     async fn deliver(self: Arc<Self>, repository: Repository) {
         while let Some(hint) = self.take(&repository.uid().unwrap_or_default()) {
             if let Err(error) = self.act(&repository, &hint).await {
@@ -195,34 +215,41 @@ impl Receiver {
         }
     }
 
+    /// Takes the Repository's hint. If it is empty, removes the entry, so that the next event starts a new task.
     fn take(&self, uid: &str) -> Option<Hint> {
         let mut hints = self.hints.lock();
         let hint = std::mem::take(hints.get_mut(uid)?);
         if !hint.needs_poll && hint.pushes.is_empty() {
-            return hints.remove(uid).and(None);
+            hints.remove(uid);
+            return None;
         }
         Some(hint)
     }
 
     /// Wakes the Repository's task through its status, and asks Workspaces of its own namespace to fetch.
     async fn act(&self, repository: &Repository, hint: &Hint) -> Result<(), String> {
-        let (context, namespace) = (&self.services.context, repository.namespace().unwrap_or_default());
+        let context = &self.services.context;
+        let namespace = repository.namespace().unwrap_or_default();
+
         let patch = Patch::Merge(json!({"status": {"lastEventAt": MicroTime(ashlar_clock::now())}}));
         let api = Api::<Repository>::namespaced(context.client.clone(), &namespace);
-        let patched = api
-            .patch_status(&repository.name_any(), &patch_params(), &patch)
-            .await;
-        patched.map_err(|error| api_error(&error))?;
+        api.patch_status(&repository.name_any(), &patch_params(), &patch)
+            .await
+            .map_err(|error| api_error(&error))?;
         if hint.pushes.is_empty() {
             return Ok(());
         }
+
         let select = |workspace: Workspace| {
             let is_new = !has_push_request(&workspace, &hint.token);
             (is_new && is_pushed(&workspace, repository, &hint.pushes)).then(|| key_of(&workspace))
         };
-        let pushed = custom::scan(&context.client, &namespace, None, select).await;
+        let pushed = custom::scan(&context.client, &namespace, None, select)
+            .await
+            .map_err(|error| api_error(&error))?;
+
         let request = push_request(&hint.token, ashlar_clock::now());
-        for key in pushed.map_err(|error| api_error(&error))? {
+        for key in pushed {
             annotate(context, &key, CHECK_SOURCE, Some(&request))
                 .await
                 .map_err(|error| error.to_string())?;
@@ -231,11 +258,11 @@ impl Receiver {
     }
 }
 
-/// Other characters would change the path of the API request.
+/// Whether the text can be a Kubernetes name. Other characters would change the path of the API request.
 fn is_name(text: &str) -> bool {
     let is_valid =
         |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'-' | b'.');
-    text.len() <= 253 && !text.starts_with('.') && text.bytes().all(is_valid)
+    text.len() <= MAX_NAME_BYTES && !text.starts_with('.') && text.bytes().all(is_valid)
 }
 
 /// Whether a push can have changed a Workspace's source. Flux's own Receiver serves Flux sources.
@@ -243,18 +270,23 @@ fn is_pushed(workspace: &Workspace, repository: &Repository, pushes: &BTreeSet<P
     let Some(git) = &workspace.spec.source.git else {
         return false;
     };
+
     let settings = workspace.spec.pull_requests.as_ref();
     let named = settings.map(|settings| &settings.repository_ref.name);
+    let uses_repository =
+        same_repository(&git.url, &repository.spec.url) || named == repository.metadata.name.as_ref();
+
     let reference = git.reference.clone().unwrap_or_default();
-    (same_repository(&git.url, &repository.spec.url) || named == repository.metadata.name.as_ref())
-        && pushes.iter().any(|push| push.moves(&reference))
+    uses_repository && pushes.iter().any(|push| push.moves(&reference))
 }
 
 impl Push {
+    /// Whether the push can change the commit that `followed` selects.
     fn moves(&self, followed: &GitRef) -> bool {
         let Some(reference) = &self.reference else {
             return followed.commit.is_none();
         };
+
         let branch = reference.strip_prefix("refs/heads/");
         let tag = reference.strip_prefix("refs/tags/");
         match followed {

@@ -53,8 +53,11 @@ impl Selection {
         let mut blocks = Vec::new();
         let mut add = |kind, count, text: &str| {
             let text = render(text);
-            blocks.extend((!text.is_empty()).then_some(Block { kind, count, text }));
+            if !text.is_empty() {
+                blocks.push(Block { kind, count, text });
+            }
         };
+
         for group in &changes.groups {
             let kind = match group.action.section() {
                 Section::Destructions => Kind::Destruction,
@@ -71,28 +74,36 @@ impl Selection {
             }
         }
         for note in changes.notes.split("\n\n") {
-            let is_short = note.len() <= MAX_CAPTION_BYTES;
-            add(if is_short { Kind::Caption } else { Kind::Other }, 1, note);
+            let kind = if note.len() <= MAX_CAPTION_BYTES {
+                Kind::Caption
+            } else {
+                Kind::Other
+            };
+            add(kind, 1, note);
         }
         for text in side_effects {
             add(Kind::SideEffect, 1, text);
         }
+
         Self {
             blocks,
             ..Self::default()
         }
     }
 
-    /// An empty line separates the blocks.
+    /// The size in bytes, including the empty line after each block.
     pub(super) fn size(&self) -> usize {
         self.blocks.iter().map(|block| block.text.len() + 1).sum()
     }
 
-    /// Retains the order of the blocks. Of one kind, those that stand for more objects are preferred.
+    /// The most important blocks that fit `budget`, in their original order. Of one kind, those that stand for more objects
+    /// are preferred.
     pub(super) fn within(&self, mut budget: usize) -> Self {
-        let mut by_priority = Vec::from_iter(self.blocks.iter().enumerate());
+        let mut by_priority: Vec<_> = self.blocks.iter().enumerate().collect();
         by_priority.sort_by_key(|(_, block)| (block.kind, std::cmp::Reverse(block.count)));
-        let (mut shown, mut omitted) = (BTreeMap::new(), self.omitted.clone());
+
+        let mut shown = BTreeMap::new();
+        let mut omitted = self.omitted.clone();
         for (index, block) in by_priority {
             if block.text.len() < budget {
                 budget -= block.text.len() + 1;
@@ -101,6 +112,7 @@ impl Selection {
                 *omitted.entry(block.kind).or_default() += block.count;
             }
         }
+
         Self {
             blocks: shown.into_values().collect(),
             omitted,
@@ -110,7 +122,8 @@ impl Selection {
 
 /// The diff of the first member, and the addresses of the others.
 fn identical(changes: &ChangeList, group: &Group) -> String {
-    let (first, others) = (&changes.entries[group.members[0]], &group.members[1..]);
+    let first = &changes.entries[group.members[0]];
+    let others = &group.members[1..];
     let verb = if group.action.section() == Section::Drift {
         "was found"
     } else {
@@ -121,18 +134,19 @@ fn identical(changes: &ChangeList, group: &Group) -> String {
     } else {
         ""
     };
+    let addresses = list(others, MAX_REPEATS, |index| {
+        format!("\n  #   {}", changes.entries[*index].address)
+    });
+
     format!(
-        "{}\n  # The same change {verb} for {} more{masked}:{}",
+        "{}\n  # The same change {verb} for {} more{masked}:{addresses}",
         changes.body(first),
-        others.len(),
-        list(others, MAX_REPEATS, |index| format!(
-            "\n  #   {}",
-            changes.entries[*index].address
-        ))
+        others.len()
     )
 }
 
-/// The hosts color a line by its first character, so signs move there, and `~` becomes `!`.
+/// Converts a block to the lines of a `diff` fence. The hosts color a line by its first character, so signs move there,
+/// and `~` becomes `!`.
 fn render(block: &str) -> String {
     let mut text = String::with_capacity(block.len() + 1);
     // The column of the signs in a heredoc. Further to the right, a dash is part of the value.
@@ -140,14 +154,21 @@ fn render(block: &str) -> String {
     for line in block.lines() {
         let content = line.trim_start_matches(' ');
         let indent = line.len() - content.len();
-        heredoc = heredoc.filter(|column| indent >= *column);
-        let is_sign_column = heredoc.map_or(indent % INDENT == SIGN_COLUMN, |column| indent == column);
-        text += &match content.split_at_checked(2).filter(|_| is_sign_column) {
-            Some((sign @ ("+ " | "- " | "~ "), rest)) => {
+        if heredoc.is_some_and(|column| indent < column) {
+            heredoc = None;
+        }
+
+        let is_sign_column = match heredoc {
+            Some(column) => indent == column,
+            None => indent % INDENT == SIGN_COLUMN,
+        };
+        text += &match content.split_at_checked(2) {
+            Some((sign @ ("+ " | "- " | "~ "), rest)) if is_sign_column => {
                 fenced_line(&format!("{}{}{rest}", sign.replace('~', "!"), &line[..indent]))
             }
             _ => fenced_line(line),
         };
+
         let value = line.trim_end_matches(" # forces replacement");
         if heredoc.is_none() && value.trim_end_matches('_').ends_with("<<-EOT") {
             heredoc = Some(indent.next_multiple_of(INDENT) + SIGN_COLUMN);
@@ -160,7 +181,9 @@ fn render(block: &str) -> String {
 pub(super) fn side_effects(review: &PlanReview) -> Vec<String> {
     let text = review.to_string();
     let is_context = |line: &&str| !line.starts_with("Provisioner ") && !line.starts_with("Action ");
-    let lines = Vec::from_iter(text.lines().skip_while(is_context));
+    let lines: Vec<_> = text.lines().skip_while(is_context).collect();
+
+    // An entry continues while its lines are indented.
     let entries = lines.chunk_by(|_, next| next.starts_with(' '));
     entries.map(|entry| entry.join("\n")).collect()
 }

@@ -14,11 +14,13 @@ pub(super) fn share<T>(
     size: impl Fn(&T) -> usize,
     render: impl Fn(&T, usize) -> String,
 ) -> Vec<String> {
-    let mut order = Vec::from_iter(0..parts.len());
-    order.sort_by_cached_key(|index| size(&parts[*index]));
+    let mut smallest_first: Vec<_> = (0..parts.len()).collect();
+    smallest_first.sort_by_cached_key(|index| size(&parts[*index]));
+
     let mut texts = vec![String::new(); parts.len()];
-    for (done, index) in order.into_iter().enumerate() {
-        texts[index] = render(&parts[index], budget / (parts.len() - done));
+    for (done, index) in smallest_first.into_iter().enumerate() {
+        let remaining_parts = parts.len() - done;
+        texts[index] = render(&parts[index], budget / remaining_parts);
         budget = budget.saturating_sub(texts[index].len());
     }
     texts
@@ -41,6 +43,10 @@ impl Section {
         }
     }
 
+    pub(super) fn empty() -> Self {
+        Self::new("", [])
+    }
+
     pub(super) fn text(text: String) -> Self {
         Self::new("", [text])
     }
@@ -60,8 +66,10 @@ impl Section {
         lines.map(|line| line.len().div_ceil(SCREEN_COLUMNS)).sum()
     }
 
+    /// The size of the whole section in bytes, including its leading line feed.
     pub(super) fn size(&self) -> usize {
-        1 + self.heading.len() + self.closing.len() + self.items.iter().map(String::len).sum::<usize>()
+        let items: usize = self.items.iter().map(String::len).sum();
+        1 + self.heading.len() + items + self.closing.len()
     }
 
     /// Returns at most `budget` bytes, which start with an empty line.
@@ -69,6 +77,7 @@ impl Section {
         if self.items.is_empty() {
             return String::new();
         }
+
         let mut text = format!("\n{}", self.heading);
         if self.size() <= budget {
             text.extend(self.items.iter().map(String::as_str));
@@ -77,6 +86,7 @@ impl Section {
         if text.len() + NOTICE_BYTES > budget {
             return String::new();
         }
+
         let mut omitted = 0_usize;
         for item in &self.items {
             if text.len() + item.len() + NOTICE_BYTES <= budget {

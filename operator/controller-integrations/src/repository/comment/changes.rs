@@ -21,26 +21,29 @@ const MAX_UNUSUAL_LINES: usize = 3;
 const MAX_EXPANDED: usize = 10;
 const MAX_COLLAPSED: usize = 100;
 
-pub(super) struct Changes {
+pub(super) struct ChangeSections {
     pub(super) destructions: Section,
     pub(super) outliers: Section,
+    /// The expanded changes, the collapsed ones, and the notice about those that are not listed.
     pub(super) others: [Section; 3],
 }
 
+/// Divides `rows`, which are in the order of `rows::rows`, among the sections.
 pub(super) fn sections(
     entries: &[&WorkspacePreview],
     extracts: &Extracts,
     rows: &[Row<'_>],
     is_detailed: bool,
-) -> Changes {
-    let render = |row: &Row<'_>| item(row, is_detailed);
+) -> ChangeSections {
     let (destructive, rest) =
         rows.split_at(rows.partition_point(|row| row.first().action.section().is_destructive()));
     let (outliers, rest) = rest.split_at(rest.partition_point(|row| row.is_outlier).min(MAX_OUTLIERS));
     let (expanded, rest) = rest.split_at(rest.len().min(MAX_EXPANDED));
     let (collapsed, omitted) = rest.split_at(rest.len().min(MAX_COLLAPSED));
 
-    let (mut summarized, mut incomplete) = (Vec::new(), BTreeSet::new());
+    // If a Workspace's rows do not list all of its destructions, a summary from its status replaces them.
+    let mut summarized = Vec::new();
+    let mut incomplete = BTreeSet::new();
     for entry in entries {
         let extract = extracts.get(&entry.name);
         if destroys(entry) > 0 && !extract.is_some_and(|extract| lists_destructions(extract, entry)) {
@@ -50,18 +53,18 @@ pub(super) fn sections(
             incomplete.insert(entry.name.as_str());
         }
     }
-    incomplete.extend(omitted.iter().flat_map(|row| row.workspaces.iter().copied()));
-    let notice = (!incomplete.is_empty() && !rows.is_empty()).then(|| {
-        format!(
-            "Not all changes are listed for {}.\n",
-            names(&Vec::from_iter(incomplete))
-        )
-    });
-    let covered = BTreeSet::from_iter(summarized.iter().map(|entry| entry.name.as_str()));
+    let covered: BTreeSet<_> = summarized.iter().map(|entry| entry.name.as_str()).collect();
     let destructive = destructive
         .iter()
         .filter(|row| row.is_outlier || !row.workspaces.iter().all(|name| covered.contains(name)));
-    Changes {
+
+    incomplete.extend(omitted.iter().flat_map(|row| row.workspaces.iter().copied()));
+    let incomplete: Vec<_> = incomplete.into_iter().collect();
+    let needs_notice = !incomplete.is_empty() && !rows.is_empty();
+    let notice = needs_notice.then(|| format!("Not all changes are listed for {}.\n", names(&incomplete)));
+
+    let render = |row: &Row<'_>| item(row, is_detailed);
+    ChangeSections {
         destructions: Section::new(
             "#### Destructions\n\n",
             summaries(&summarized).into_iter().chain(destructive.map(render)),
@@ -78,12 +81,13 @@ pub(super) fn sections(
     }
 }
 
+/// Whether the extract has all destructions of the entry, in few enough groups to list them.
 fn lists_destructions(extract: &Extract, entry: &WorkspacePreview) -> bool {
     let changes = extract
         .changes
         .iter()
         .filter(|change| change.action.section().is_destructive());
-    let counts = Vec::from_iter(changes.map(|change| change.count));
+    let counts: Vec<_> = changes.map(|change| change.count).collect();
     counts.len() <= MAX_DESTRUCTIONS && counts.iter().sum::<usize>() >= destroys(entry)
 }
 
@@ -92,38 +96,47 @@ fn summaries(entries: &[&WorkspacePreview]) -> Vec<String> {
     let keyed = entries
         .iter()
         .map(|entry| ((destroys(entry), &entry.destructions), entry.name.as_str()));
-    let items = combine(keyed)
+    combine(keyed)
         .into_iter()
-        .map(|((total, addresses), workspaces)| {
-            let verb = match workspaces.len() {
-                1 => "destroys or replaces",
-                _ => "each destroy or replace",
-            };
-            let mut text = format!(
-                "- {} {verb} **{}**\n",
-                names(&workspaces),
-                count(total, "resource")
-            );
-            let addresses = addresses.iter().map(|address| code(address));
-            let shown = Vec::from_iter(addresses.filter(|span| !span.is_empty()).take(MAX_ADDRESSES));
-            text.extend(shown.iter().map(|address| format!("  - {address}\n")));
-            if !shown.is_empty() && total > shown.len() {
-                text += &format!("  - and {} more\n", total - shown.len());
-            }
-            text
-        });
-    items.collect()
+        .map(|((total, addresses), workspaces)| summary(&workspaces, total, addresses))
+        .collect()
 }
 
+/// The list item for Workspaces that each destroy `total` objects, of which `addresses` are the first.
+fn summary(workspaces: &[&str], total: usize, addresses: &[String]) -> String {
+    let verb = match workspaces.len() {
+        1 => "destroys or replaces",
+        _ => "each destroy or replace",
+    };
+    let mut text = format!(
+        "- {} {verb} **{}**\n",
+        names(workspaces),
+        count(total, "resource")
+    );
+
+    let spans = addresses.iter().map(|address| code(address));
+    let shown: Vec<_> = spans
+        .filter(|span| !span.is_empty())
+        .take(MAX_ADDRESSES)
+        .collect();
+    text.extend(shown.iter().map(|address| format!("  - {address}\n")));
+    if !shown.is_empty() && total > shown.len() {
+        text += &format!("  - and {} more\n", total - shown.len());
+    }
+    text
+}
+
+/// The list item for a row, with nested items for its addresses and its unusual lines.
 fn item(row: &Row<'_>, is_detailed: bool) -> String {
     let first = row.first();
     let has_same_objects = row
         .changes()
-        .all(|change| (change.count, &change.addresses) == (first.count, &first.addresses));
+        .all(|change| change.count == first.count && change.addresses == first.addresses);
     let subject = match &first.addresses[..] {
         [address] if has_same_objects => address,
         _ => &first.block,
     };
+
     let mut text = format!("- **{}** {subject} in {}", first.label, names(&row.workspaces));
     if row.count() > 1 {
         text += &format!(": {} {}", row.count(), likeness(row));
@@ -132,7 +145,9 @@ fn item(row: &Row<'_>, is_detailed: bool) -> String {
         text += &format!(" ({})", code(&first.detail));
     }
     text += "\n";
-    if first.count > 1 && has_same_objects && (row.is_outlier || first.action.section().is_destructive()) {
+
+    let is_notable = row.is_outlier || first.action.section().is_destructive();
+    if first.count > 1 && has_same_objects && is_notable {
         let shown = first.addresses.join(", ");
         text += &match first.count - first.addresses.len() {
             0 => format!("  - {shown}\n"),
@@ -148,9 +163,14 @@ fn item(row: &Row<'_>, is_detailed: bool) -> String {
     text
 }
 
+/// The words that follow the number of a row's objects, and say how similar their changes are.
 fn likeness(row: &Row<'_>) -> &'static str {
-    match (row.is_varying(), row.changes().any(|change| change.is_masked)) {
-        _ if row.first().action == Action::Destroy => "objects",
+    if row.first().action == Action::Destroy {
+        return "objects";
+    }
+
+    let is_masked = row.changes().any(|change| change.is_masked);
+    match (row.is_varying(), is_masked) {
         (false, false) => "identical",
         (false, true) => "identical except for masked values",
         (true, false) => "with different values",

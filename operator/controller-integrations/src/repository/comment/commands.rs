@@ -9,6 +9,7 @@ const MAX_NAMES_BYTES: usize = 60;
 /// If more Workspaces wait after the merge, the first one serves as an example.
 const MAX_WAITING: usize = 5;
 
+/// Formats the commands for one pull request.
 pub(super) struct Commands {
     namespace: String,
     number: i64,
@@ -27,19 +28,29 @@ impl Commands {
         format!("`{}`", self.for_previews("plan", entries))
     }
 
+    /// The commands with which users read and approve the previews of an open pull request.
     pub(super) fn before_merge(&self, entries: &[&WorkspacePreview]) -> Section {
         let mut plans = entries.to_vec();
         plans.retain(|entry| matches!(entry.phase, PreviewPhase::Planned | PreviewPhase::Denied));
-        let approvable = Vec::from_iter(plans.iter().copied().filter(|entry| is_approvable(entry)));
+        if plans.is_empty() {
+            return Section::empty();
+        }
+
+        let approvable: Vec<_> = plans
+            .iter()
+            .copied()
+            .filter(|entry| is_approvable(entry))
+            .collect();
         let plan = self.for_previews("plan", &plans);
-        let text = match approvable.is_empty() {
-            true => format!("```shell\n{plan}\n```\n"),
-            false => format!(
-                "```shell\n{plan}\n{}\n```\n\nAn approval counts after the merge if the plan is still the same.\n",
-                self.for_previews("approve", &approvable)
-            ),
+        let text = if approvable.is_empty() {
+            format!("```shell\n{plan}\n```\n")
+        } else {
+            let approve = self.for_previews("approve", &approvable);
+            format!(
+                "```shell\n{plan}\n{approve}\n```\n\nAn approval counts after the merge if the plan is still the same.\n"
+            )
         };
-        Section::new("#### Review\n\n", (!plans.is_empty()).then_some(text))
+        Section::new("#### Review\n\n", [text])
     }
 
     /// After the merge, users approve the Workspace's own plan.
@@ -47,12 +58,14 @@ impl Commands {
         let waiting = entries.iter().filter(|entry| {
             entry.outcome.as_ref().map(|outcome| outcome.phase) == Some(MergePhase::AwaitingApproval)
         });
-        let waiting = Vec::from_iter(waiting.map(|entry| entry.name.as_str()));
-        let (shown, others) = waiting.split_at(if waiting.len() > MAX_WAITING {
+        let waiting: Vec<_> = waiting.map(|entry| entry.name.as_str()).collect();
+        let shown_count = if waiting.len() > MAX_WAITING {
             1
         } else {
             waiting.len()
-        });
+        };
+        let (shown, others) = waiting.split_at(shown_count);
+
         let rest = (!others.is_empty()).then(|| format!("\nDo the same for {}.\n", repeats::names(others)));
         let items = shown.iter().map(|name| {
             let target = format!("{} -n {}", plain_name(name), self.namespace);
@@ -62,7 +75,10 @@ impl Commands {
     }
 
     fn for_previews(&self, verb: &str, entries: &[&WorkspacePreview]) -> String {
-        let mut names = String::from_iter(entries.iter().map(|entry| plain_name(&entry.name) + " "));
+        let mut names: String = entries
+            .iter()
+            .map(|entry| plain_name(&entry.name) + " ")
+            .collect();
         if entries.len() > 1 && names.len() > MAX_NAMES_BYTES {
             names.clear();
         }

@@ -19,7 +19,8 @@ const MIN_SHARE_BYTES: usize = 1500;
 /// Bytes reserved for the Markdown code fence and the note about omitted blocks, excluding the note's command.
 const OVERHEAD_BYTES: usize = 300;
 
-/// Returns at most `budget` bytes, if that is at least [`NOTICE_BYTES`].
+/// Renders one section for each set of Workspaces with the same diff. Returns at most `budget` bytes, if that is at least
+/// [`NOTICE_BYTES`].
 pub(super) fn render(
     entries: &[&WorkspacePreview],
     extracts: &Extracts,
@@ -28,21 +29,29 @@ pub(super) fn render(
     budget: usize,
 ) -> String {
     let budget = budget.saturating_sub(NOTICE_BYTES);
-    let planned = Vec::from_iter(entries.iter().copied().filter(|entry| entry.plan.is_some()));
+    let planned: Vec<_> = entries
+        .iter()
+        .copied()
+        .filter(|entry| entry.plan.is_some())
+        .collect();
     let available = planned
         .iter()
         .filter_map(|entry| Some((&extracts.get(&entry.name)?.fingerprint, *entry)));
-    let mut sets = Vec::from_iter(combine(available).into_iter().map(|(_, set)| set));
+    let mut sets: Vec<_> = combine(available).into_iter().map(|(_, set)| set).collect();
+
+    // The diffs with outliers come first, so that they are the last to be dropped.
     let outliers = rows.iter().filter(|row| row.is_outlier);
-    let unusual = BTreeSet::from_iter(outliers.flat_map(|row| row.workspaces.iter().copied()));
+    let unusual: BTreeSet<_> = outliers.flat_map(|row| row.workspaces.iter().copied()).collect();
     sets.sort_by_key(|set| !unusual.contains(set[0].name.as_str()));
     sets.truncate(budget / MIN_SHARE_BYTES);
+
     let mut sections = budget::share(
         &sets,
         budget,
         |set| extracts[&set[0].name].diff.size(),
         |set, share| section(set, &extracts[&set[0].name].diff, commands, share).unwrap_or_default(),
     );
+
     let shown = sets.iter().zip(&sections).filter(|(_, text)| !text.is_empty());
     let missing = planned.len() - shown.map(|(set, _)| set.len()).sum::<usize>();
     if missing > 0 {
@@ -61,7 +70,7 @@ fn section(
     commands: &Commands,
     budget: usize,
 ) -> Option<String> {
-    let others = Vec::from_iter(set[1..].iter().map(|entry| entry.name.as_str()));
+    let others: Vec<_> = set[1..].iter().map(|entry| entry.name.as_str()).collect();
     let mut text = format!(
         "\n<details><summary>Diff of <code>{}</code>",
         plain_name(&set[0].name)
@@ -73,11 +82,12 @@ fn section(
             names(&others)
         ),
     };
+
     let command = commands.plan(&set[..1]);
     let budget = budget.checked_sub(text.len() + command.len() + OVERHEAD_BYTES + CLOSING.len())?;
 
     let Selection { blocks, omitted } = diff.within(budget);
-    let shown = Vec::from_iter(blocks.into_iter().map(|block| block.text));
+    let shown: Vec<_> = blocks.into_iter().map(|block| block.text).collect();
     if !shown.is_empty() {
         text += &format!("\n```diff\n{}```\n", shown.join("\n"));
     }
@@ -91,6 +101,7 @@ fn section(
     Some(text)
 }
 
+/// Counts the omitted blocks in words.
 fn describe(omitted: &BTreeMap<Kind, usize>) -> String {
     let mut counts = BTreeMap::<Kind, usize>::new();
     for (kind, number) in omitted {
@@ -101,6 +112,7 @@ fn describe(omitted: &BTreeMap<Kind, usize>) -> String {
         };
         *counts.entry(group).or_default() += number;
     }
+
     let parts = counts.into_iter().map(|(kind, number)| match kind {
         Kind::Destruction => format!("{} to destroy or replace", count(number, "resource")),
         Kind::SideEffect if number == 1 => "1 provisioner or action".to_owned(),
@@ -109,5 +121,5 @@ fn describe(omitted: &BTreeMap<Kind, usize>) -> String {
         Kind::Change => count(number, "resource change"),
         Kind::Caption | Kind::Other => count(number, "other section"),
     });
-    Vec::from_iter(parts).join(", ")
+    parts.collect::<Vec<_>>().join(", ")
 }

@@ -1,4 +1,4 @@
-//! Reduces a Workspace's diff to the part that a comment can use.
+//! Reduces a Workspace's diff to an *extract*: the part, of bounded size, that a comment can use.
 
 use std::{
     collections::BTreeMap,
@@ -49,6 +49,7 @@ pub(super) struct Change {
     pub(super) is_masked: bool,
     pub(super) is_varying: bool,
     pub(super) is_outlier: bool,
+    /// The hashes of the [`Group`]: of its visible changes, and of those without the old values that become unknown.
     pub(super) fingerprint: [u8; 32],
     pub(super) outcome: [u8; 32],
     /// Equal for groups that change the same attributes of the same block.
@@ -63,7 +64,7 @@ pub(super) struct Change {
     pub(super) unusual: Vec<String>,
 }
 
-/// They only find outliers, and never show that changes are identical.
+/// Hashes of one changed line. They serve only to find outliers, and never prove that changes are identical.
 pub(super) struct LineHashes {
     pub(super) whole: u64,
     /// The sign and the attribute's name.
@@ -87,30 +88,27 @@ impl Extract {
     /// Returns `None` if the diff's JSON is invalid.
     pub(in crate::repository) fn of(diff: PlanDiff, is_detailed: bool) -> Option<Self> {
         let list = ChangeList::of(diff).ok()?;
-        let mut groups = Vec::from_iter(list.groups.iter().filter(|group| group.action != Action::Drift));
+        let mut groups: Vec<_> = list
+            .groups
+            .iter()
+            .filter(|group| group.action != Action::Drift)
+            .collect();
         groups.sort_by_key(|group| !group.is_outlier);
+        let first_groups = groups.iter().take(MAX_GROUPS);
+
         let side_effects = list.review.as_ref().map(blocks::side_effects).unwrap_or_default();
-        let members = list.groups.iter().map(|group| {
-            let entries = group.members.iter().map(|index| &list.entries[*index]);
-            // The fingerprint of similar changes does not say which member has which value.
-            let texts = entries.map(|entry| match group.varying.is_empty() {
-                true => entry.address.as_str(),
-                false => list.body(entry),
-            });
-            hash(&json!([hex::encode(group.fingerprint), Vec::from_iter(texts)]))
-        });
+        let group_hashes: Vec<_> = list.groups.iter().map(|group| hash_group(&list, group)).collect();
+        let diff = if is_detailed {
+            Selection::of(&list, &side_effects).within(MAX_BYTES)
+        } else {
+            Selection::default()
+        };
+
         Some(Self {
-            changes: groups
-                .iter()
-                .take(MAX_GROUPS)
-                .map(|group| Change::of(&list, group))
-                .collect(),
+            changes: first_groups.map(|group| Change::of(&list, group)).collect(),
             is_complete: groups.len() <= MAX_GROUPS,
-            fingerprint: hash(&json!([Vec::from_iter(members), list.notes, side_effects])),
-            diff: match is_detailed {
-                true => Selection::of(&list, &side_effects).within(MAX_BYTES),
-                false => Selection::default(),
-            },
+            fingerprint: hash(&json!([group_hashes, list.notes, side_effects])),
+            diff,
         })
     }
 
@@ -132,8 +130,20 @@ impl Extract {
 impl Change {
     fn of(list: &ChangeList, group: &Group) -> Self {
         let first = &list.entries[group.members[0]];
-        let label = Vec::from_iter(first.actions().map(Action::label)).join(" and ");
+        let label = first
+            .actions()
+            .map(Action::label)
+            .collect::<Vec<_>>()
+            .join(" and ");
+        let shape = hash(&json!([
+            label,
+            group.block,
+            group.attributes,
+            group.forces,
+            group.reason
+        ]));
         let addresses = group.members.iter().take(MAX_ADDRESSES);
+
         Self {
             action: group.action,
             block: code(&group.block),
@@ -146,13 +156,7 @@ impl Change {
             is_outlier: group.is_outlier,
             fingerprint: group.fingerprint,
             outcome: group.outcome,
-            shape: hash(&json!([
-                label,
-                group.block,
-                group.attributes,
-                group.forces,
-                group.reason
-            ])),
+            shape,
             label,
             detail: group.detail(),
             lines: first_lines(list.body(first)),
@@ -162,7 +166,19 @@ impl Change {
     }
 }
 
-/// Not shortened, because the author of a pull request could search for a collision.
+/// Identifies the changes of a group, and the objects that have them.
+fn hash_group(list: &ChangeList, group: &Group) -> String {
+    let entries = group.members.iter().map(|index| &list.entries[*index]);
+    // The fingerprint of similar changes does not say which member has which value.
+    let texts: Vec<_> = if group.varying.is_empty() {
+        entries.map(|entry| entry.address.as_str()).collect()
+    } else {
+        entries.map(|entry| list.body(entry)).collect()
+    };
+    hash(&json!([hex::encode(group.fingerprint), texts]))
+}
+
+/// The hash is not shortened, because the author of a pull request could search for a collision.
 fn hash(value: &Value) -> String {
     hex::encode(Sha256::digest(value.to_string()))
 }
@@ -172,14 +188,15 @@ fn changed_lines(text: &str) -> impl Iterator<Item = (&str, &str)> {
     let lines = text.lines().map(str::trim_start);
     let lines = lines.filter(|line| matches!(line.get(..2), Some("+ " | "- " | "~ ")));
     lines.map(|line| {
+        // An element of a list has no name, so its line is split after the sign.
         let (name, value) = line.split_at(line.find(" = ").unwrap_or(1));
         (name.trim_end(), value)
     })
 }
 
 fn first_lines(text: &str) -> Vec<String> {
-    let lines = changed_lines(text).take(MAX_LINES);
-    lines
+    changed_lines(text)
+        .take(MAX_LINES)
         .map(|(name, value)| truncate_to(&format!("{name}{value}"), MAX_LINE_BYTES))
         .collect()
 }

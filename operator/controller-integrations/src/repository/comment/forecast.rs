@@ -24,21 +24,26 @@ pub(super) fn notes(forecast: &Forecast) -> impl Iterator<Item = String> {
 }
 
 fn list(label: &str, changes: &ChangeSet) -> Option<String> {
-    let pairs = Vec::from_iter(change_set::pairs(changes));
+    if changes.is_empty() {
+        return None;
+    }
+
+    let pairs: Vec<_> = change_set::pairs(changes).collect();
     let list = markdown::list(&pairs, MAX_CHANGES, |(action, address)| {
         code(&format!("{action} {address}"))
     });
-    (!changes.is_empty()).then(|| format!("{label}: {list}."))
+    Some(format!("{label}: {list}."))
 }
 
 /// The table cell for one Workspace. It is empty if there is no plan and nothing is known to be in the way.
 pub(super) fn effect(entry: &WorkspacePreview) -> String {
     let obstacles = &entry.obstacles;
-    let first = |effect| {
+    let first_reason = |effect| {
         let obstacle = obstacles.iter().find(|obstacle| obstacle.effect == effect)?;
         Some(code(&obstacle.reason))
     };
-    if let Some(reason) = first(ObstacleEffect::Deny) {
+
+    if let Some(reason) = first_reason(ObstacleEffect::Deny) {
         return format!("Not applied ({reason})");
     }
     if entry.is_provisional() {
@@ -48,6 +53,7 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
     if obstacles.iter().any(is_unreadable) {
         return "Unknown".to_owned();
     }
+
     let approval = match approval_progress(obstacles) {
         Some(progress) => Some(format!(
             "Needs {} ({} of {})",
@@ -55,9 +61,11 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
             progress.present,
             progress.required
         )),
-        None => first(ObstacleEffect::NeedsApproval).map(|reason| format!("Needs approval ({reason})")),
+        None => {
+            first_reason(ObstacleEffect::NeedsApproval).map(|reason| format!("Needs approval ({reason})"))
+        }
     };
-    match (approval, first(ObstacleEffect::Delay)) {
+    match (approval, first_reason(ObstacleEffect::Delay)) {
         (Some(approval), Some(reason)) => format!("{approval}, and is delayed ({reason})"),
         (Some(approval), None) => approval,
         (None, Some(reason)) => format!("Delayed ({reason})"),
@@ -68,6 +76,7 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
 
 /// Whether approving is the remedy. The rules give no command if something else must happen first.
 pub(super) fn is_approvable(entry: &WorkspacePreview) -> bool {
-    let asks = |obstacle: &Obstacle| obstacle.approvals.is_some() && !obstacle.commands.is_empty();
-    !entry.is_provisional() && entry.obstacles.iter().any(asks)
+    let suggests_approval =
+        |obstacle: &Obstacle| obstacle.approvals.is_some() && !obstacle.commands.is_empty();
+    !entry.is_provisional() && entry.obstacles.iter().any(suggests_approval)
 }

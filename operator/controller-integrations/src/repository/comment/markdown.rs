@@ -24,6 +24,7 @@ pub(super) fn plain_name(text: &str) -> String {
     text.chars().take(MAX_NAME_CHARS).map(restrict).collect()
 }
 
+/// A Kubernetes name as a code span.
 pub(super) fn name(text: &str) -> String {
     code(&plain_name(text))
 }
@@ -33,6 +34,7 @@ pub(super) fn short_hash(hash: &str) -> String {
     code(&format!("{:.12}", hash.strip_prefix("sha256:").unwrap_or(hash)))
 }
 
+/// A number with its noun, in the singular or the plural.
 pub(super) fn count(number: impl Display, noun: &str) -> String {
     let number = number.to_string();
     format!("{number} {noun}{}", if number == "1" { "" } else { "s" })
@@ -40,7 +42,12 @@ pub(super) fn count(number: impl Display, noun: &str) -> String {
 
 /// Renders the first `limit` items, and counts the others.
 pub(super) fn list<T>(items: &[T], limit: usize, render: impl Fn(&T) -> String) -> String {
-    let shown = Vec::from_iter(items.iter().take(limit).map(render)).join(", ");
+    let shown = items
+        .iter()
+        .take(limit)
+        .map(render)
+        .collect::<Vec<_>>()
+        .join(", ");
     match items.len().saturating_sub(limit) {
         0 => shown,
         others => format!("{shown} and {others} more"),
@@ -59,7 +66,8 @@ pub(super) fn code(text: &str) -> String {
 /// A message on one line, in which everything but plain words is code. It must not start a line.
 pub(super) fn prose(text: &str) -> String {
     let text = truncate_to(text, MAX_PROSE_BYTES);
-    let (mut rest, mut words) = (text.trim(), Vec::new());
+    let mut rest = text.trim();
+    let mut words = Vec::new();
     while !rest.is_empty() {
         let (first, others) = rest.split_at(word_length(rest));
         words.push(word(first));
@@ -68,18 +76,19 @@ pub(super) fn prose(text: &str) -> String {
     words.join(" ")
 }
 
-/// A command, or text in backticks, counts as one word, so that it can be copied.
+/// The length of the first word. A command, or text in backticks, counts as one word, so that it can be copied.
 fn word_length(text: &str) -> usize {
     if text.starts_with("kubectl ") {
         return text.find(". ").map_or(text.len(), |end| end + 1);
     }
-    let quoted = text.strip_prefix('`').and_then(|rest| rest.find('`'));
-    let start = quoted.map_or(0, |length| length + 2);
+
+    let quoted_length = text.strip_prefix('`').and_then(|rest| rest.find('`'));
+    let start = quoted_length.map_or(0, |length| length + "``".len());
     let length = text[start..].find(char::is_whitespace);
     length.map_or(text.len(), |length| start + length)
 }
 
-/// Punctuation around the word stays outside its code span.
+/// Puts a word into a code span, unless it is plain. Punctuation around the word stays outside the span.
 fn word(text: &str) -> String {
     let rest = text.trim_start_matches('(');
     let is_call = rest.contains('(');
@@ -87,9 +96,11 @@ fn word(text: &str) -> String {
     if is_plain(core) {
         return text.to_owned();
     }
+
     let unquote = |quote: char| core.strip_prefix(quote)?.strip_suffix(quote);
     let span = code(unquote('`').or(unquote('"')).unwrap_or(core));
-    let (before, after) = (&text[..text.len() - rest.len()], &rest[core.len()..]);
+    let before = &text[..text.len() - rest.len()];
+    let after = &rest[core.len()..];
     format!("{before}{span}{after}")
 }
 
@@ -104,7 +115,7 @@ fn is_plain(word: &str) -> bool {
 
 /// A table row. A pipe ends a cell even in a code span.
 pub(super) fn row(cells: &[String]) -> String {
-    let cells = Vec::from_iter(cells.iter().map(|cell| cell.replace('|', r"\u007c")));
+    let cells: Vec<_> = cells.iter().map(|cell| cell.replace('|', r"\u007c")).collect();
     format!("| {} |\n", cells.join(" | "))
 }
 
@@ -119,6 +130,7 @@ pub(super) fn fenced_line(line: &str) -> String {
             line = line.replacen(&fence[..1], escape, 1);
         }
     }
+
     let is_markup = line.starts_with(|first: char| first.is_ascii_punctuation() && !"+-!.".contains(first));
     format!("{}{line}\n", if is_markup { " " } else { "" })
 }

@@ -5,11 +5,12 @@ use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
 use super::{
     budget::Section,
     markdown::{prose, short_hash},
-    table,
+    table::{self, TableRow},
 };
 
+/// The heading of the comment, which reports the most urgent outcome.
 pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -> String {
-    let phases = Vec::from_iter(entries.iter().filter_map(|entry| phase(entry)));
+    let phases: Vec<_> = entries.iter().filter_map(|entry| phase(entry)).collect();
     let headline = match phases.iter().copied().min_by_key(|phase| urgency(*phase)) {
         None => "merged without a plan to apply",
         Some(MergePhase::Failed) => "failed after the merge",
@@ -21,6 +22,7 @@ pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -
         Some(MergePhase::Applied) => "merged and applied",
         Some(MergePhase::UpToDate) => "merged, with nothing to apply",
     };
+
     match merge_commit {
         Some(commit) => format!(
             "### Ashlar: {headline}\n\nMerged as commit {}.\n",
@@ -30,9 +32,14 @@ pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -
     }
 }
 
+/// The table of outcomes, most urgent first, and its collapsed full form.
 pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> [Section; 2] {
-    let mut followed = Vec::from_iter(entries.iter().filter_map(|entry| Some((phase(entry)?, entry))));
+    let mut followed: Vec<_> = entries
+        .iter()
+        .filter_map(|entry| Some((phase(entry)?, entry)))
+        .collect();
     followed.sort_by_key(|(phase, _)| urgency(*phase));
+
     let rows = followed.into_iter().map(|(phase, entry)| {
         let (label, details) = match &entry.outcome {
             Some(outcome) => (label(phase), prose(&outcome.message)),
@@ -41,12 +48,15 @@ pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> [Section; 2] {
                 "The Workspace has not fetched the merge yet.".to_owned(),
             ),
         };
-        (entry.name.as_str(), vec![label.to_owned(), details])
+        TableRow {
+            workspace: &entry.name,
+            cells: vec![label.to_owned(), details],
+        }
     });
     table::sections(
         "",
         "| Workspace | Outcome | Details |\n|---|---|---|\n",
-        &Vec::from_iter(rows),
+        &rows.collect::<Vec<_>>(),
         None,
     )
 }

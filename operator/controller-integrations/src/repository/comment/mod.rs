@@ -1,6 +1,15 @@
 //! Renders a pull request's comment, as Markdown for GitHub, GitLab and Gitea, and the text of its commit status. Pure.
 //!
 //! Everyone who can push a branch controls the strings in a status and a diff, so each passes through `markdown`.
+//! Neither a comment nor a commit status approves anything.
+//!
+//! The modules use these terms:
+//!
+//! - An *entry* is the preview for one Workspace, in the status of the PullRequest.
+//! - A *group* is a set of equal or similar changes in one Workspace's plan, and a *row* combines groups across Workspaces.
+//! - An *outlier* is a change that is unlike the others of its resource block.
+//! - A *detailed* comment also shows attributes, diffs, error messages and the output of checks.
+//! - A *budget* is the number of bytes that a part of the comment may use.
 
 mod blocks;
 mod budget;
@@ -20,12 +29,13 @@ mod tally;
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{PullRequestState, PullRequestStatus};
+use ashlar_api::{PullRequestState, PullRequestStatus, WorkspacePreview};
 use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
 use self::{
     budget::{MAX_BYTES, Section},
     commands::Commands,
+    rows::Row,
 };
 pub(super) use self::{
     checks::{CheckOutputs, ranked_checks},
@@ -82,68 +92,23 @@ pub(super) fn render(report: &Report<'_>) -> String {
     let entries = affected(&status.workspaces);
     let commit = markdown::short_hash(&status.head_commit);
     let namespace = markdown::name(report.namespace);
+
+    if status.state == PullRequestState::Closed {
+        return format!(
+            "{marker}\n\n### Ashlar: closed without a merge\n\n\
+             This pull request was closed at commit {commit}. Its approvals in namespace {namespace} were withdrawn.\n"
+        );
+    }
+    if entries.is_empty() && report.omissions.is_empty() {
+        return format!(
+            "{marker}\n\n**Ashlar:** commit {commit} affects no Workspace in namespace {namespace}.\n"
+        );
+    }
+
     let commands = Commands::new(report.namespace, report.number);
-    let link = String::from_iter(
-        report
-            .link
-            .map(|link| format!(" [Review in the console]({link})")),
-    );
-    let scope = format!(
-        "Preview of commit {commit} for {} of {} in namespace {namespace}.{link}",
-        entries.len(),
-        markdown::count(status.workspaces.len(), "Workspace")
-    );
-    let (mut summary, next_steps) = match status.state {
-        PullRequestState::Closed => {
-            return format!(
-                "{marker}\n\n### Ashlar: closed without a merge\n\n\
-                 This pull request was closed at commit {commit}. Its approvals in namespace {namespace} were withdrawn.\n"
-            );
-        }
-        _ if entries.is_empty() && !report.omissions.is_empty() => {
-            let text = format!(
-                "**Ashlar:** commit {commit} changes no previewed Workspace in namespace {namespace}.\n"
-            );
-            (vec![Section::text(text)], Section::new("", Vec::new()))
-        }
-        _ if entries.is_empty() => {
-            return format!(
-                "{marker}\n\n**Ashlar:** commit {commit} affects no Workspace in namespace {namespace}.\n"
-            );
-        }
-        PullRequestState::Open => {
-            let title = format!("### Ashlar: {}\n\n{scope}\n", tally::headline(&entries));
-            (vec![Section::text(title)], commands.before_merge(&entries))
-        }
-        PullRequestState::Merged => {
-            let title = merge::title(&entries, status.merge_commit.as_deref());
-            let ([outcomes, each], next_steps) = (merge::outcomes(&entries), commands.after_merge(&entries));
-            let mut summary = match outcomes.height() {
-                0..=MAX_LEADING_LINES => vec![Section::text(title), outcomes, next_steps, each],
-                _ => vec![Section::text(title), next_steps, outcomes, each],
-            };
-            summary.push(Section::text(format!("### Before the merge\n\n{scope}\n")));
-            (summary, Section::new("", Vec::new()))
-        }
-    };
     let rows = rows::rows(&entries, report.extracts);
-    let changes = changes::sections(&entries, report.extracts, &rows, report.is_detailed);
-    summary.extend(match changes.destructions.height() {
-        0..=MAX_LEADING_LINES => [changes.destructions, changes.outliers, next_steps],
-        _ => [changes.outliers, next_steps, changes.destructions],
-    });
-    let is_open = status.state == PullRequestState::Open;
-    summary.push(sections::rules(&entries, is_open, report.is_detailed));
-    summary.push(match report.is_detailed {
-        true => sections::errors(&entries),
-        false => sections::failures(&entries, &commands),
-    });
-    summary.extend(changes.others);
-    summary.extend(sections::workspaces(&entries, is_open));
-    summary.extend([
-        sections::notes(&entries, report.forecasts),
-        sections::omissions(report.omissions),
-    ]);
+    let mut summary = opening(report, &entries, &commands);
+    summary.extend(findings(report, &entries, &rows, &commands));
 
     let mut text = format!("{marker}\n");
     let available = MAX_BYTES.saturating_sub(text.len() + budget::NOTICE_BYTES);
@@ -155,6 +120,76 @@ pub(super) fn render(report: &Report<'_>) -> String {
         text += &diffs::render(&entries, report.extracts, &rows, &commands, available);
     }
     text
+}
+
+/// The sections at the top: the title, and after a merge the outcomes and the commands that they call for.
+fn opening(report: &Report<'_>, entries: &[&WorkspacePreview], commands: &Commands) -> Vec<Section> {
+    let status = report.status;
+    let commit = markdown::short_hash(&status.head_commit);
+    let namespace = markdown::name(report.namespace);
+    if entries.is_empty() {
+        let text =
+            format!("**Ashlar:** commit {commit} changes no previewed Workspace in namespace {namespace}.\n");
+        return vec![Section::text(text)];
+    }
+
+    let link = match report.link {
+        Some(link) => format!(" [Review in the console]({link})"),
+        None => String::new(),
+    };
+    let scope = format!(
+        "Preview of commit {commit} for {} of {} in namespace {namespace}.{link}",
+        entries.len(),
+        markdown::count(status.workspaces.len(), "Workspace")
+    );
+    if status.state == PullRequestState::Open {
+        let title = format!("### Ashlar: {}\n\n{scope}\n", tally::headline(entries));
+        return vec![Section::text(title)];
+    }
+
+    let title = Section::text(merge::title(entries, status.merge_commit.as_deref()));
+    let [outcomes, each_outcome] = merge::outcomes(entries);
+    let next_steps = commands.after_merge(entries);
+    let preview_title = Section::text(format!("### Before the merge\n\n{scope}\n"));
+    if outcomes.height() <= MAX_LEADING_LINES {
+        vec![title, outcomes, next_steps, each_outcome, preview_title]
+    } else {
+        vec![title, next_steps, outcomes, each_outcome, preview_title]
+    }
+}
+
+/// The sections that report what the previews found, the most urgent first.
+fn findings(
+    report: &Report<'_>,
+    entries: &[&WorkspacePreview],
+    rows: &[Row<'_>],
+    commands: &Commands,
+) -> Vec<Section> {
+    let state = report.status.state;
+    let changes = changes::sections(entries, report.extracts, rows, report.is_detailed);
+    let next_steps = if state == PullRequestState::Open {
+        commands.before_merge(entries)
+    } else {
+        Section::empty()
+    };
+    let errors = if report.is_detailed {
+        sections::errors(entries)
+    } else {
+        sections::failures(entries, commands)
+    };
+
+    let mut findings = if changes.destructions.height() <= MAX_LEADING_LINES {
+        vec![changes.destructions, changes.outliers, next_steps]
+    } else {
+        vec![changes.outliers, next_steps, changes.destructions]
+    };
+    findings.push(sections::rules(entries, state, report.is_detailed));
+    findings.push(errors);
+    findings.extend(changes.others);
+    findings.extend(sections::workspaces(entries, state));
+    findings.push(sections::notes(entries, report.forecasts));
+    findings.push(sections::omissions(report.omissions));
+    findings
 }
 
 #[cfg(test)]

@@ -12,10 +12,12 @@ const EXAMPLES: usize = 3;
 pub(super) fn combine<K: Ord, V>(pairs: impl IntoIterator<Item = (K, V)>) -> Vec<(K, Vec<V>)> {
     let mut sets = BTreeMap::new();
     for (index, (key, value)) in pairs.into_iter().enumerate() {
-        sets.entry(key).or_insert((index, Vec::new())).1.push(value);
+        let (_first_index, values) = sets.entry(key).or_insert((index, Vec::new()));
+        values.push(value);
     }
-    let mut sets = Vec::from_iter(sets);
-    sets.sort_by_key(|(_, (index, _))| *index);
+
+    let mut sets: Vec<_> = sets.into_iter().collect();
+    sets.sort_by_key(|(_, (first_index, _))| *first_index);
     sets.into_iter().map(|(key, (_, values))| (key, values)).collect()
 }
 
@@ -23,6 +25,7 @@ pub(super) fn combine<K: Ord, V>(pairs: impl IntoIterator<Item = (K, V)>) -> Vec
 pub(super) fn names(workspaces: &[&str]) -> String {
     let mut workspaces = workspaces.to_vec();
     workspaces.dedup();
+
     let first = |limit| list(&workspaces, limit, |workspace| name(workspace));
     match workspaces.len() {
         0..=MAX_NAMES => first(MAX_NAMES),

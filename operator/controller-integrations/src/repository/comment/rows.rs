@@ -1,4 +1,4 @@
-//! Combines the groups of changes across Workspaces, and finds those that stand out.
+//! Combines the groups of changes across Workspaces into rows, and finds the outliers among them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,10 +15,17 @@ const MIN_SIMILAR: usize = 4;
 /// A row stands out if another row of its block has this many times as many Workspaces.
 const OUTLIER_RATIO: usize = 4;
 
-/// A Workspace's name, and one of its groups.
-type Part<'a> = (&'a str, &'a Change);
-/// The outcome of a group, with the count and the first addresses of the objects that it destroys.
-type Outcome<'a> = ([u8; 32], Option<(usize, &'a [String])>);
+/// One group of one Workspace.
+#[derive(Clone, Copy)]
+struct Part<'a> {
+    workspace: &'a str,
+    change: &'a Change,
+}
+
+/// The count and the first addresses of the objects that a group destroys.
+type DestroyedObjects<'a> = (usize, &'a [String]);
+/// The hash `Change::outcome` of a group, with the objects that it destroys.
+type GroupOutcome<'a> = ([u8; 32], Option<DestroyedObjects<'a>>);
 
 /// Groups that change the same attributes of one block. Destructions also have the same count and first addresses.
 pub(super) struct Row<'a> {
@@ -32,10 +39,11 @@ pub(super) struct Row<'a> {
 
 impl<'a> Row<'a> {
     fn new(parts: Vec<Part<'a>>) -> Self {
-        let first = parts[0].1;
-        let is_shared = |line: &&String| parts.iter().all(|(_, change)| change.unusual.contains(line));
+        let first = parts[0].change;
+        let workspaces: BTreeSet<_> = parts.iter().map(|part| part.workspace).collect();
+        let is_shared = |line: &&String| parts.iter().all(|part| part.change.unusual.contains(line));
         Self {
-            workspaces: Vec::from_iter(BTreeSet::from_iter(parts.iter().map(|(name, _)| *name))),
+            workspaces: workspaces.into_iter().collect(),
             is_outlier: first.is_outlier,
             unusual: first.unusual.iter().filter(is_shared).collect(),
             parts,
@@ -43,18 +51,18 @@ impl<'a> Row<'a> {
     }
 
     pub(super) fn first(&self) -> &'a Change {
-        self.parts[0].1
+        self.parts[0].change
     }
 
     pub(super) fn changes(&self) -> impl Iterator<Item = &Change> {
-        self.parts.iter().map(|(_, change)| *change)
+        self.parts.iter().map(|part| part.change)
     }
 
     /// Identifies each part without the old values that become unknown.
-    fn outcomes(&self) -> BTreeSet<Outcome<'a>> {
+    fn outcomes(&self) -> BTreeSet<GroupOutcome<'a>> {
         self.parts
             .iter()
-            .map(|&(_, change)| (change.outcome, destroyed_objects(change)))
+            .map(|part| (part.change.outcome, destroyed_objects(part.change)))
             .collect()
     }
 
@@ -72,66 +80,78 @@ impl<'a> Row<'a> {
 
 /// Each group is in one row. Destructions come first, then outliers, and then smaller rows.
 pub(super) fn rows<'a>(entries: &[&'a WorkspacePreview], extracts: &'a Extracts) -> Vec<Row<'a>> {
-    let parts = entries.iter().copied().flat_map(|entry| {
-        let changes = extracts
-            .get(&entry.name)
-            .into_iter()
-            .flat_map(|extract| &extract.changes);
-        changes.map(move |change| ((&change.block, change.action), (entry.name.as_str(), change)))
-    });
+    let mut parts = Vec::new();
+    for &entry in entries {
+        if let Some(extract) = extracts.get(&entry.name) {
+            let workspace = entry.name.as_str();
+            parts.extend(extract.changes.iter().map(|change| Part { workspace, change }));
+        }
+    }
+
     let mut rows = Vec::new();
-    for (_, block) in combine(parts) {
-        let families = combine(block.into_iter().map(|part @ (_, change)| {
-            (
-                (&change.shape, change.is_outlier, destroyed_objects(change)),
-                part,
-            )
-        }));
+    for block in group_by(parts, |change| (&change.block, change.action)) {
         let start = rows.len();
-        rows.extend(families.into_iter().flat_map(|(_, family)| split(family)));
+        for family in group_by(block, |change| {
+            (&change.shape, change.is_outlier, destroyed_objects(change))
+        }) {
+            rows.extend(split(family));
+        }
         mark_outliers(&mut rows[start..]);
     }
+
     rows.sort_by_cached_key(|row| {
-        (
-            row.first().action.section(),
-            !row.is_outlier,
-            row.count(),
-            row.first().action,
-        )
+        let action = row.first().action;
+        (action.section(), !row.is_outlier, row.count(), action)
     });
     rows
 }
 
-fn destroyed_objects(change: &Change) -> Option<(usize, &[String])> {
+/// The parts whose changes have the same key, in the order in which the keys first occur.
+fn group_by<'a, K: Ord>(parts: Vec<Part<'a>>, key: impl Fn(&'a Change) -> K) -> Vec<Vec<Part<'a>>> {
+    let keyed = parts.into_iter().map(|part| (key(part.change), part));
+    combine(keyed).into_iter().map(|(_, parts)| parts).collect()
+}
+
+fn destroyed_objects(change: &Change) -> Option<DestroyedObjects<'_>> {
     let is_destructive = change.action.section().is_destructive();
     is_destructive.then_some((change.count, change.addresses.as_slice()))
 }
 
+/// Divides a *family*, the parts that change the same attributes of one block, into rows.
+///
 /// Equal changes share a row. So do many unique ones that differ only where most of them do, as in an ID.
 fn split(family: Vec<Part<'_>>) -> Vec<Row<'_>> {
     // The row of a destroyed object says nothing about its values.
-    if family[0].1.action == Action::Destroy {
+    if family[0].change.action == Action::Destroy {
         return vec![Row::new(family)];
     }
+
     let usual = usual_values(&family);
-    let (mut rows, mut unique) = (Vec::new(), Vec::new());
-    for (_, parts) in combine(family.into_iter().map(|part| (part.1.fingerprint, part))) {
-        if let [part @ (_, change)] = parts[..] {
-            let values = Vec::from_iter(values(change).filter(|value| usual.contains(value)));
-            unique.push(((change.count, change.hashes.len(), values), part));
-        } else {
-            rows.push(Row::new(parts));
+    let mut rows = Vec::new();
+    let mut unique = Vec::new();
+    for parts in group_by(family, |change| change.fingerprint) {
+        match parts[..] {
+            [part] => unique.push(part),
+            _ => rows.push(Row::new(parts)),
         }
     }
-    for (_, parts) in combine(unique) {
-        match Row::new(parts) {
-            row if row.workspaces.len() >= MIN_SIMILAR => rows.push(row),
-            row => rows.extend(row.parts.into_iter().map(|part| Row::new(vec![part]))),
+
+    let similarity = |change: &Change| {
+        let shared_values: Vec<_> = values(change).filter(|value| usual.contains(value)).collect();
+        (change.count, change.hashes.len(), shared_values)
+    };
+    for parts in group_by(unique, similarity) {
+        let row = Row::new(parts);
+        if row.workspaces.len() >= MIN_SIMILAR {
+            rows.push(row);
+        } else {
+            rows.extend(row.parts.into_iter().map(|part| Row::new(vec![part])));
         }
     }
     rows
 }
 
+/// The hashes of a group's changed lines and of their new values.
 fn values(change: &Change) -> impl Iterator<Item = u64> {
     change.hashes.iter().flat_map(|line| [line.whole, line.result])
 }
@@ -139,47 +159,56 @@ fn values(change: &Change) -> impl Iterator<Item = u64> {
 /// The hashes of the lines and of the new values that many of the parts have.
 fn usual_values(parts: &[Part<'_>]) -> BTreeSet<u64> {
     let mut counts = BTreeMap::<u64, usize>::new();
-    for value in parts
-        .iter()
-        .flat_map(|(_, change)| BTreeSet::from_iter(values(change)))
-    {
-        *counts.entry(value).or_default() += 1;
+    for part in parts {
+        let distinct: BTreeSet<_> = values(part.change).collect();
+        for value in distinct {
+            *counts.entry(value).or_default() += 1;
+        }
     }
+
     counts.retain(|_, count| *count > 1 && *count * MIN_SIMILAR > parts.len());
     counts.into_keys().collect()
 }
 
-/// `rows` have the same block and action.
+/// Marks the few small rows whose outcome no large row has. All `rows` have the same block and action.
 fn mark_outliers(rows: &mut [Row<'_>]) {
     let Some(largest) = rows.iter().max_by_key(|row| row.workspaces.len()) else {
         return;
     };
-    let (size, usual) = (largest.workspaces.len(), usual_values(&largest.parts));
+    let largest_size = largest.workspaces.len();
+    let usual = usual_values(&largest.parts);
     // Each Workspace has its own value for these attributes, so another one is not unusual.
-    let own = largest
+    let individual_attributes: BTreeSet<_> = largest
         .first()
         .hashes
         .iter()
-        .filter(|line| !usual.contains(&line.result));
-    let own = BTreeSet::from_iter(own.map(|line| line.name));
-    let is_small = |row: &Row<'_>| row.workspaces.len() * OUTLIER_RATIO <= size;
-    let large = rows.iter().filter(|row| !is_small(row));
-    let outcomes = BTreeSet::from_iter(large.flat_map(Row::outcomes));
-    let rare = Vec::from_iter(
-        rows.iter_mut()
-            .filter(|row| !row.is_outlier && is_small(row) && !row.outcomes().is_subset(&outcomes)),
-    );
+        .filter(|line| !usual.contains(&line.result))
+        .map(|line| line.name)
+        .collect();
+
+    let is_small = |row: &Row<'_>| row.workspaces.len() * OUTLIER_RATIO <= largest_size;
+    let large_rows = rows.iter().filter(|row| !is_small(row));
+    let common_outcomes: BTreeSet<_> = large_rows.flat_map(Row::outcomes).collect();
+    let rare_rows: Vec<_> = rows
+        .iter_mut()
+        .filter(|row| !row.is_outlier && is_small(row) && !row.outcomes().is_subset(&common_outcomes))
+        .collect();
+
     // Among many small rows, none stands out.
-    if rare.iter().map(|row| row.workspaces.len()).sum::<usize>() >= size {
+    let rare_size: usize = rare_rows.iter().map(|row| row.workspaces.len()).sum();
+    if rare_size >= largest_size {
         return;
     }
-    for row in rare {
+
+    for row in rare_rows {
         row.is_outlier = true;
         let change = row.first();
         if !row.is_varying() && change.action != Action::Destroy {
             let lines = change.lines.iter().zip(&change.hashes);
-            let lines = lines.filter(|(_, line)| !usual.contains(&line.result) && !own.contains(&line.name));
-            row.unusual = lines.map(|(text, _)| text).collect();
+            let unusual = lines.filter(|(_, line)| {
+                !usual.contains(&line.result) && !individual_attributes.contains(&line.name)
+            });
+            row.unusual = unusual.map(|(text, _)| text).collect();
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{CheckPhase, PreviewPhase, RuleEffect, WorkspacePreview, escape_controls};
+use ashlar_api::{CheckPhase, PreviewPhase, PullRequestState, RuleEffect, WorkspacePreview, escape_controls};
 use ashlar_controller_model::message::truncate_to;
 use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
@@ -13,7 +13,8 @@ use super::{
     forecast,
     markdown::{code, count, fenced_line, list, name, prose, short_hash},
     repeats::{combine, names},
-    table, tally,
+    table::{self, TableRow},
+    tally,
 };
 use crate::{
     preview::{chain::MAX_DEPENDENTS, check_state::CheckState, entry::MAX_RULES},
@@ -23,79 +24,105 @@ use crate::{
 const MAX_OMISSIONS: usize = 20;
 const MAX_ERROR_BYTES: usize = 2000;
 
-pub(super) fn rules(entries: &[&WorkspacePreview], is_open: bool, is_detailed: bool) -> Section {
+/// The rules that matched, the strictest effect first, and the state of the checks.
+pub(super) fn rules(entries: &[&WorkspacePreview], state: PullRequestState, is_detailed: bool) -> Section {
     let mut items = Vec::new();
-    for (effect, singular, plural) in [
-        (RuleEffect::Deny, "**is denied**", "**are denied**"),
-        (RuleEffect::RequireApproval, "needs approval", "need approval"),
-        (RuleEffect::Warn, "has a warning", "have a warning"),
-    ] {
-        let results = entries.iter().flat_map(|entry| {
-            let rules = entry
-                .rules
-                .iter()
-                .take(MAX_RULES)
-                .map(|result| (result.effect, &result.message));
-            let matched = entry
-                .checks
-                .iter()
-                .filter(|check| check.phase == CheckPhase::Matched);
-            rules
-                .chain(matched.map(|check| (check.effect.unwrap_or_default(), &check.message)))
-                .filter(move |(found, message)| *found == effect && !message.is_empty())
-                .map(|(_, message)| (message, entry.name.as_str()))
-        });
-        for (message, workspaces) in combine(results) {
-            let label = if workspaces.len() == 1 { singular } else { plural };
+    for effect in [RuleEffect::Deny, RuleEffect::RequireApproval, RuleEffect::Warn] {
+        let matches = entries
+            .iter()
+            .flat_map(|entry| matched_rules(entry, effect).map(|message| (message, entry.name.as_str())));
+        for (message, workspaces) in combine(matches) {
+            let label = effect_label(effect, workspaces.len());
             items.push(format!("- {} {label}: {}\n", names(&workspaces), prose(message)));
         }
     }
-    items.extend(checks::items(entries, is_open, is_detailed));
+
+    items.extend(checks::items(entries, state, is_detailed));
     Section::new("#### Policy rules\n\n", items)
 }
 
-/// After the merge, the outcomes replace the last column.
-pub(super) fn workspaces(entries: &[&WorkspacePreview], is_open: bool) -> [Section; 2] {
+/// The messages of the rules and checks with this effect that match the entry's plan.
+fn matched_rules(entry: &WorkspacePreview, effect: RuleEffect) -> impl Iterator<Item = &String> {
+    let rules = entry
+        .rules
+        .iter()
+        .take(MAX_RULES)
+        .map(|result| (result.effect, &result.message));
+    let checks = entry
+        .checks
+        .iter()
+        .filter(|check| check.phase == CheckPhase::Matched)
+        .map(|check| (check.effect.unwrap_or_default(), &check.message));
+
+    rules
+        .chain(checks)
+        .filter(move |(found, message)| *found == effect && !message.is_empty())
+        .map(|(_, message)| message)
+}
+
+/// The words that follow the names of `workspace_count` Workspaces.
+fn effect_label(effect: RuleEffect, workspace_count: usize) -> &'static str {
+    match (effect, workspace_count) {
+        (RuleEffect::Deny, 1) => "**is denied**",
+        (RuleEffect::Deny, _) => "**are denied**",
+        (RuleEffect::RequireApproval, 1) => "needs approval",
+        (RuleEffect::RequireApproval, _) => "need approval",
+        (RuleEffect::Warn, 1) => "has a warning",
+        (RuleEffect::Warn, _) => "have a warning",
+    }
+}
+
+/// The table of Workspaces, and its collapsed full form. After the merge, the outcomes replace the last column.
+pub(super) fn workspaces(entries: &[&WorkspacePreview], state: PullRequestState) -> [Section; 2] {
     const DIGEST_CELL: usize = 2;
-    let rows = entries.iter().map(|entry| {
-        let phase = match entry.phase {
-            PreviewPhase::Pending | PreviewPhase::Waiting if !is_open => "Not previewed",
-            _ if !is_open && CheckState::of(entry) != CheckState::Decided => "Not checked",
-            _ => tally::result(entry).2,
-        };
-        let plan = entry.plan.as_ref();
-        let changes = plan.map(|plan| match plan.outputs {
-            0 => code(&plan.summary),
-            outputs => format!("{}, {}", code(&plan.summary), count(outputs, "output")),
-        });
-        let digest = plan
-            .filter(|plan| !plan.is_provisional())
-            .map(|plan| short_hash(&plan.digest));
-        let mut cells = vec![
-            phase.to_owned(),
-            changes.unwrap_or_default(),
-            digest.unwrap_or_default(),
-        ];
-        cells.extend(is_open.then(|| forecast::effect(entry)));
-        (entry.name.as_str(), cells)
-    });
-    let (title, header) = match is_open {
-        true => (
+
+    let rows: Vec<_> = entries.iter().map(|entry| workspace_row(entry, state)).collect();
+    let (title, header) = if state == PullRequestState::Open {
+        (
             "#### Workspaces\n\nThe last column is a forecast. Each Workspace plans again after the merge, and later changes can still stop its apply.\n\n",
             "| Workspace | Result | Changes | Digest | If merged |\n|---|---|---|---|---|\n",
-        ),
-        false => (
+        )
+    } else {
+        (
             "#### Workspaces\n\n",
             "| Workspace | Result | Changes | Digest |\n|---|---|---|---|\n",
-        ),
+        )
     };
-    table::sections(title, header, &Vec::from_iter(rows), Some(DIGEST_CELL))
+    table::sections(title, header, &rows, Some(DIGEST_CELL))
+}
+
+fn workspace_row(entry: &WorkspacePreview, state: PullRequestState) -> TableRow<'_> {
+    let is_open = state == PullRequestState::Open;
+    let result = match entry.phase {
+        PreviewPhase::Pending | PreviewPhase::Waiting if !is_open => "Not previewed",
+        _ if !is_open && CheckState::of(entry) != CheckState::Decided => "Not checked",
+        _ => tally::label(entry).in_table,
+    };
+    let changes = match &entry.plan {
+        Some(plan) if plan.outputs == 0 => code(&plan.summary),
+        Some(plan) => format!("{}, {}", code(&plan.summary), count(plan.outputs, "output")),
+        None => String::new(),
+    };
+    let digest = match &entry.plan {
+        Some(plan) if !plan.is_provisional() => short_hash(&plan.digest),
+        _ => String::new(),
+    };
+
+    let mut cells = vec![result.to_owned(), changes, digest];
+    if is_open {
+        cells.push(forecast::effect(entry));
+    }
+    TableRow {
+        workspace: &entry.name,
+        cells,
+    }
 }
 
 /// The failures with their diagnostics.
 pub(super) fn errors(entries: &[&WorkspacePreview]) -> Section {
     let failed = entries.iter().copied().filter(|entry| is_failed(entry));
     let sets = combine(failed.map(|entry| ((&entry.reason, &entry.message), entry)));
+
     let items = sets.into_iter().map(|((_, message), set)| {
         let mut text = format!("\n{}\n", failure(&set));
         if let Some(message) = message {
@@ -113,9 +140,10 @@ pub(super) fn errors(entries: &[&WorkspacePreview]) -> Section {
 pub(super) fn failures(entries: &[&WorkspacePreview], commands: &Commands) -> Section {
     let failed = entries.iter().copied().filter(|entry| is_failed(entry));
     let sets = combine(failed.map(|entry| (&entry.reason, entry)));
+
     let items = sets.into_iter().map(|(_, set)| {
         let messages = combine(set.iter().map(|entry| (&entry.message, *entry)));
-        let examples = Vec::from_iter(messages.iter().map(|(_, same)| same[0]));
+        let examples: Vec<_> = messages.iter().map(|(_, same)| same[0]).collect();
         let errors = match examples.len() {
             1 => "error".to_owned(),
             number => format!("{number} different errors"),
@@ -133,15 +161,17 @@ fn is_failed(entry: &WorkspacePreview) -> bool {
     entry.phase == PreviewPhase::Failed
 }
 
-/// The entries have the same reason.
+/// The sentence that reports the failure of entries with the same reason.
 fn failure(entries: &[&WorkspacePreview]) -> String {
-    let subject = names(&Vec::from_iter(entries.iter().map(|entry| entry.name.as_str())));
+    let workspaces: Vec<_> = entries.iter().map(|entry| entry.name.as_str()).collect();
+    let subject = names(&workspaces);
     match &entries[0].reason {
         Some(reason) => format!("{subject} failed with {}.", code(reason)),
         None => format!("{subject} failed."),
     }
 }
 
+/// The forecasts' notes, and the messages and notes of the previews. The message of a failure is in another section.
 pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, Forecast>) -> Section {
     let mut items = Vec::new();
     for entry in entries {
@@ -150,12 +180,14 @@ pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, 
         let predicted = forecasts.get(&entry.name).into_iter().flat_map(forecast::notes);
         items.extend(predicted.chain(notes).map(|note| (note, entry.name.as_str())));
     }
+
     let items = combine(items)
         .into_iter()
         .map(|(note, workspaces)| format!("- {}: {note}\n", names(&workspaces)));
     Section::new("#### Notes\n\n", items)
 }
 
+/// What the previews do not cover.
 pub(super) fn omissions(omissions: &Omissions) -> Section {
     let groups = [
         (
@@ -172,16 +204,18 @@ pub(super) fn omissions(omissions: &Omissions) -> Section {
             &omissions.namespaces,
         ),
     ];
-    let items = groups.into_iter().filter(|(_, names)| !names.is_empty());
-    let items = items.map(|(label, names)| {
-        format!(
-            "- {label}: {}.\n",
-            list(names, MAX_OMISSIONS, |other| name(other))
-        )
-    });
-    let limit = format!("- Previews with planned outputs stopped at {MAX_DEPENDENTS} dependents.\n");
-    Section::new(
-        "#### Not covered\n\n",
-        items.chain(omissions.exceeds_limit.then_some(limit)),
-    )
+
+    let mut items = Vec::new();
+    for (label, names) in groups {
+        if !names.is_empty() {
+            let names = list(names, MAX_OMISSIONS, |other| name(other));
+            items.push(format!("- {label}: {names}.\n"));
+        }
+    }
+    if omissions.exceeds_limit {
+        items.push(format!(
+            "- Previews with planned outputs stopped at {MAX_DEPENDENTS} dependents.\n"
+        ));
+    }
+    Section::new("#### Not covered\n\n", items)
 }

@@ -6,37 +6,50 @@ use super::{
     repeats::{MAX_NAMES, combine},
 };
 
-/// Each row is a Workspace's name and its other cells. Many equal rows become one, and the whole table then follows
-/// collapsed. Rows are compared without the cell at `unique`.
+pub(super) struct TableRow<'a> {
+    /// The name in the first cell.
+    pub(super) workspace: &'a str,
+    pub(super) cells: Vec<String>,
+}
+
+/// Returns the table, in which many equal rows become one, and a collapsed table with every row. The second is empty unless
+/// rows were combined.
+///
+/// Rows are compared without the cell at the index `ignored_cell`.
 pub(super) fn sections(
     title: &str,
     header: &str,
-    rows: &[(&str, Vec<String>)],
-    unique: Option<usize>,
+    rows: &[TableRow<'_>],
+    ignored_cell: Option<usize>,
 ) -> [Section; 2] {
     let render = |subject: String, cells: &[String]| row(&[&[subject], cells].concat());
-    let single = |index: usize| render(name(rows[index].0), &rows[index].1);
-    let keyed = rows.iter().enumerate().map(|(index, (_, cells))| {
-        let mut cells = cells.clone();
-        if let Some(unique) = unique {
-            cells[unique].clear();
+    let render_single = |index: usize| render(name(rows[index].workspace), &rows[index].cells);
+    let keyed = rows.iter().enumerate().map(|(index, row)| {
+        let mut cells = row.cells.clone();
+        if let Some(ignored) = ignored_cell {
+            cells[ignored].clear();
         }
         (cells, index)
     });
+
+    // The text of each visible row, after the index that restores the original order.
     let mut shown = Vec::new();
     for (cells, indexes) in combine(keyed) {
         match indexes.len() {
-            0..=MAX_NAMES => shown.extend(indexes.into_iter().map(|index| (index, single(index)))),
+            0..=MAX_NAMES => shown.extend(indexes.into_iter().map(|index| (index, render_single(index)))),
             count => shown.push((indexes[0], render(format!("{count} Workspaces"), &cells))),
         }
     }
     shown.sort();
-    let collapsed = if shown.len() < rows.len() { rows.len() } else { 0 };
-    [
-        Section::new(
-            &format!("{title}{header}"),
-            shown.into_iter().map(|(_, text)| text),
-        ),
-        Section::new(header, (0..collapsed).map(single)).collapsed("Each Workspace"),
-    ]
+
+    let full_table = if shown.len() < rows.len() {
+        Section::new(header, (0..rows.len()).map(render_single))
+    } else {
+        Section::new(header, [])
+    };
+    let table = Section::new(
+        &format!("{title}{header}"),
+        shown.into_iter().map(|(_, text)| text),
+    );
+    [table, full_table.collapsed("Each Workspace")]
 }

@@ -23,87 +23,123 @@ pub(in crate::repository) fn summarize(
     following: Following,
 ) -> String {
     let entries = affected(workspaces);
-    let nothing = match (following, omissions.is_empty()) {
+    let (named, counted) = if entries.is_empty() {
+        let text = without_entries(omissions, following);
+        (text.to_owned(), text.to_owned())
+    } else {
+        (describe(&entries, listed_names), headline(&entries))
+    };
+
+    let caveats = caveats(&entries, omissions);
+    let (long_ending, short_ending) = if omissions.is_empty() {
+        (caveats.clone(), caveats)
+    } else {
+        let long = format!("{caveats}; not covered ({})", omitted_names(omissions));
+        (long, format!("{caveats}; others not covered"))
+    };
+
+    let candidates = [
+        format!("{named}{long_ending}"),
+        format!("{counted}{long_ending}"),
+        format!("{named}{short_ending}"),
+    ];
+    if let Some(text) = candidates
+        .into_iter()
+        .find(|text| text.len() <= MAX_MESSAGE_CHARS)
+    {
+        return text;
+    }
+
+    let width = MAX_MESSAGE_CHARS.saturating_sub(short_ending.len());
+    format!("{counted:.width$}{short_ending}")
+}
+
+/// The start of the message if no preview is affected.
+fn without_entries(omissions: &Omissions, following: Following) -> &'static str {
+    match (following, omissions.is_empty()) {
         (Following::Target, true) => "No Workspace is affected",
         (Following::Target, false) => "No previewed Workspace changes",
         (Following::Others, true) => "No Workspace follows the target branch",
         (Following::Others, false) => "No previewed Workspace follows the target branch",
-    };
-    let named = describe(&entries, |group| {
-        let names = Vec::from_iter(group.iter().map(|entry| plain_name(&entry.name)));
-        format!(" ({})", names.join(", "))
-    });
-    let (named, counted) = match entries.is_empty() {
-        true => (nothing.to_owned(), nothing.to_owned()),
-        false => (named, headline(&entries)),
-    };
-    let caveats = CAVEATS
-        .into_iter()
-        .filter(|(caveat, _)| entries.iter().any(|entry| caveat.applies_to(entry)));
-    let mut long = String::from_iter(caveats.map(|(_, text)| text));
+    }
+}
+
+fn listed_names(entries: &[&WorkspacePreview]) -> String {
+    let names: Vec<_> = entries.iter().map(|entry| plain_name(&entry.name)).collect();
+    format!(" ({})", names.join(", "))
+}
+
+/// The clauses that qualify the result. Each starts with a semicolon.
+fn caveats(entries: &[&WorkspacePreview], omissions: &Omissions) -> String {
+    let mut text = String::new();
+    for (caveat, clause) in CAVEATS {
+        if entries.iter().any(|entry| caveat.applies_to(entry)) {
+            text += clause;
+        }
+    }
     if omissions.exceeds_limit {
-        long += &format!("; stopped at {MAX_DEPENDENTS} dependents");
+        text += &format!("; stopped at {MAX_DEPENDENTS} dependents");
     }
-    let mut short = long.clone();
-    if !omissions.is_empty() {
-        let workspaces = omissions
-            .unpreviewed
-            .iter()
-            .chain(&omissions.terminating)
-            .chain(&omissions.dependents);
-        let mut names = Vec::from_iter(workspaces.map(|name| plain_name(name)));
-        names.extend(
-            omissions
-                .namespaces
-                .iter()
-                .map(|name| format!("dependents in {}", plain_name(name))),
-        );
-        long += &format!("; not covered ({})", names.join(", "));
-        short += "; others not covered";
-    }
-    let candidates = [
-        format!("{named}{long}"),
-        format!("{counted}{long}"),
-        format!("{named}{short}"),
-    ];
-    let fitting = candidates
-        .into_iter()
-        .find(|text| text.len() <= MAX_MESSAGE_CHARS);
-    fitting.unwrap_or_else(|| {
-        format!(
-            "{counted:.width$}{short}",
-            width = MAX_MESSAGE_CHARS.saturating_sub(short.len())
-        )
-    })
+    text
+}
+
+/// The Workspaces and namespaces that the previews do not cover.
+fn omitted_names(omissions: &Omissions) -> String {
+    let workspaces = omissions
+        .unpreviewed
+        .iter()
+        .chain(&omissions.terminating)
+        .chain(&omissions.dependents)
+        .map(|name| plain_name(name));
+    let namespaces = omissions
+        .namespaces
+        .iter()
+        .map(|name| format!("dependents in {}", plain_name(name)));
+    workspaces.chain(namespaces).collect::<Vec<_>>().join(", ")
 }
 
 /// The affected Workspaces, in the order in which a reviewer should see them.
 pub(in crate::repository) fn affected<'a>(
     workspaces: impl IntoIterator<Item = &'a WorkspacePreview>,
 ) -> Vec<&'a WorkspacePreview> {
-    let mut entries = Vec::from_iter(workspaces);
+    let mut entries: Vec<_> = workspaces.into_iter().collect();
     entries.retain(|entry| entry.phase != PreviewPhase::Unaffected);
-    entries.sort_by_key(|entry| (result(entry).0, destroys(entry) == 0));
+    entries.sort_by_key(|entry| (label(entry).rank, destroys(entry) == 0));
     entries
 }
 
-/// The rank of a preview's result, the most urgent first, and its labels in a sentence and in the table.
-pub(super) fn result(entry: &WorkspacePreview) -> (u8, &'static str, &'static str) {
+/// How a comment presents the result of a preview.
+#[derive(PartialEq)]
+pub(super) struct ResultLabel {
+    /// Lower ranks are more urgent.
+    rank: u8,
+    in_sentence: &'static str,
+    pub(super) in_table: &'static str,
+}
+
+pub(super) fn label(entry: &WorkspacePreview) -> ResultLabel {
+    let label = |rank, in_sentence, in_table| ResultLabel {
+        rank,
+        in_sentence,
+        in_table,
+    };
     match entry.phase {
-        PreviewPhase::Denied => (0, "denied", "**Denied**"),
-        PreviewPhase::Failed => (1, "failed", "**Failed**"),
+        PreviewPhase::Denied => label(0, "denied", "**Denied**"),
+        PreviewPhase::Failed => label(1, "failed", "**Failed**"),
         PreviewPhase::Planned => match CheckState::of(entry) {
-            CheckState::Inconclusive => (2, "with an inconclusive check", "**Check inconclusive**"),
-            CheckState::Pending => (3, "being checked", "Being checked"),
-            CheckState::Decided if entry.is_provisional() => (5, "provisional", "Provisional"),
-            CheckState::Decided => (4, "with changes", "Planned"),
+            CheckState::Inconclusive => label(2, "with an inconclusive check", "**Check inconclusive**"),
+            CheckState::Pending => label(3, "being checked", "Being checked"),
+            CheckState::Decided if entry.is_provisional() => label(5, "provisional", "Provisional"),
+            CheckState::Decided => label(4, "with changes", "Planned"),
         },
-        PreviewPhase::Waiting if Caveat::NotPlanned.applies_to(entry) => (6, "not planned", "Not planned"),
-        PreviewPhase::Waiting => (7, "waiting", "Waiting"),
-        PreviewPhase::Pending => (8, "pending", "Pending"),
-        PreviewPhase::Skipped => (9, "skipped", "Skipped"),
-        PreviewPhase::NoChanges => (10, "without changes", "No changes"),
-        PreviewPhase::Unaffected => (11, "unaffected", "Unaffected"),
+        PreviewPhase::Waiting if Caveat::NotPlanned.applies_to(entry) => {
+            label(6, "not planned", "Not planned")
+        }
+        PreviewPhase::Waiting => label(7, "waiting", "Waiting"),
+        PreviewPhase::Pending => label(8, "pending", "Pending"),
+        PreviewPhase::Skipped => label(9, "skipped", "Skipped"),
+        PreviewPhase::NoChanges => label(10, "without changes", "No changes"),
+        PreviewPhase::Unaffected => label(11, "unaffected", "Unaffected"),
     }
 }
 
@@ -120,18 +156,25 @@ pub(super) fn headline(entries: &[&WorkspacePreview]) -> String {
     describe(entries, |_| String::new())
 }
 
+/// Counts the entries with each result, and their destructions. `detail` adds text after each count.
 fn describe(entries: &[&WorkspacePreview], detail: impl Fn(&[&WorkspacePreview]) -> String) -> String {
     let mut parts = Vec::new();
-    for group in entries.chunk_by(|first, second| result(first) == result(second)) {
-        let (_, label, _) = result(group[0]);
-        let subject = match (group.len(), parts.is_empty()) {
-            (length, true) => count(length, "Workspace"),
-            (length, false) => length.to_string(),
+    for group in entries.chunk_by(|first, second| label(first) == label(second)) {
+        // Only the first count has the noun.
+        let subject = if parts.is_empty() {
+            count(group.len(), "Workspace")
+        } else {
+            group.len().to_string()
         };
-        parts.push(format!("{subject} {label}{}", detail(group)));
+        parts.push(format!(
+            "{subject} {}{}",
+            label(group[0]).in_sentence,
+            detail(group)
+        ));
     }
-    let total = entries.iter().map(|entry| destroys(entry));
-    match total.fold(0, usize::saturating_add) {
+
+    let destructions = entries.iter().map(|entry| destroys(entry));
+    match destructions.fold(0, usize::saturating_add) {
         0 => parts.join(", "),
         total => format!("{}; {} to destroy", parts.join(", "), count(total, "resource")),
     }

@@ -5,9 +5,10 @@ use std::{collections::BTreeMap, time::Duration};
 use parking_lot::Mutex;
 use tokio::{task::JoinHandle, time::timeout};
 
-/// Above this number, the results that nobody has collected are dropped.
+/// Above this number of tasks, the finished ones whose results were never collected are dropped.
 const MAX_TASKS: usize = 200;
 
+/// The tasks whose results have not been collected, by key.
 pub(super) struct Background<T>(Mutex<BTreeMap<String, JoinHandle<T>>>);
 
 impl<T: Send + 'static> Background<T> {
@@ -27,6 +28,7 @@ impl<T: Send + 'static> Background<T> {
         if let Ok(result) = timeout(limit, &mut task).await {
             return result.ok();
         }
+
         let mut tasks = self.0.lock();
         if tasks.len() >= MAX_TASKS {
             tasks.retain(|_, task| !task.is_finished());

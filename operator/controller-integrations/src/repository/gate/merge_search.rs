@@ -1,4 +1,5 @@
-//! Searches the merges that a Workspace has not applied for one that another target's status may have allowed.
+//! Searches the merges that a Workspace has not applied for a *foreign merge*: one that the successful commit status of
+//! another target branch may have allowed.
 //!
 //! Hosts order pull requests by their last update, which is never before the merge, and which any comment moves. The search
 //! therefore ends only at an update that precedes a merge that the Workspace has applied.
@@ -9,7 +10,7 @@ use ashlar_githost::{HostError, Request};
 use async_trait::async_trait;
 use jiff::Timestamp;
 
-/// A longer listing is assumed to contain such a merge.
+/// A longer listing is assumed to contain a foreign merge.
 const MAX_PAGES: usize = 100;
 
 /// The closed pull requests into one branch.
@@ -39,10 +40,12 @@ pub(super) struct Search {
     newest_update: Option<Timestamp>,
     /// The earliest update on the current page.
     oldest_update: Option<Timestamp>,
+    /// Whether another page may follow the current one.
     has_more: bool,
     is_first_page_reread: bool,
 }
 
+/// Whether both times are known, and the first is earlier.
 fn precedes(first: Option<Timestamp>, second: Option<Timestamp>) -> bool {
     first.zip(second).is_some_and(|(first, second)| first < second)
 }
@@ -55,7 +58,7 @@ impl Search {
         }
     }
 
-    /// Returns whether such a merge exists, or `None` if the search is not finished at `pause_at`.
+    /// Returns whether a foreign merge exists, or `None` if the search is not finished at `pause_at`.
     pub(super) async fn run(
         &mut self,
         listing: &dyn Listing,
@@ -83,35 +86,47 @@ impl Search {
             self.unchecked.pop();
             return Ok(None);
         }
-        let continues =
+
+        let needs_next_page =
             self.has_applied_revision && self.has_more && !precedes(self.oldest_update, self.applied_until);
-        if self.is_first_page_reread || (self.pages_read == 1 && !continues) {
+        if self.is_first_page_reread || (self.pages_read == 1 && !needs_next_page) {
             return Ok(Some(false));
         }
-        if self.pages_read > 0 && !continues {
-            // An update moves a pull request to the first page, possibly from one that had not been read yet.
-            self.read(listing, 1).await?;
-            self.is_first_page_reread = true;
-            if self.has_more && precedes(self.newest_update, self.oldest_update) {
-                *self = Self::new(self.has_applied_revision);
-            }
-        } else if self.pages_read < MAX_PAGES {
-            let newest = self.read(listing, self.pages_read + 1).await?;
-            self.newest_update = self.newest_update.or(newest);
-            self.pages_read += 1;
-        } else {
+        if self.pages_read > 0 && !needs_next_page {
+            self.reread_first_page(listing).await?;
+            return Ok(None);
+        }
+        if self.pages_read >= MAX_PAGES {
             return Ok(Some(true));
         }
+
+        let newest = self.read(listing, self.pages_read + 1).await?;
+        self.newest_update = self.newest_update.or(newest);
+        self.pages_read += 1;
         Ok(None)
     }
 
-    /// Returns the latest update on the page.
+    /// An update moves a pull request to the first page, possibly from one that had not been read yet.
+    async fn reread_first_page(&mut self, listing: &dyn Listing) -> Result<(), HostError> {
+        self.read(listing, 1).await?;
+        self.is_first_page_reread = true;
+
+        // If the whole page is newer than the search, further updates may be on the next pages, so the search starts again.
+        if self.has_more && precedes(self.newest_update, self.oldest_update) {
+            *self = Self::new(self.has_applied_revision);
+        }
+        Ok(())
+    }
+
+    /// Makes a page the current one, and returns its latest update.
     async fn read(&mut self, listing: &dyn Listing, number: usize) -> Result<Option<Timestamp>, HostError> {
         let (mut requests, has_more) = listing.page(number).await?;
-        let updates = Vec::from_iter(requests.iter().filter_map(|request| request.updated_at));
+        let updates: Vec<_> = requests.iter().filter_map(|request| request.updated_at).collect();
         requests.retain(|request| request.state == PullRequestState::Merged);
         requests.sort_by_key(|request| request.merged_at);
-        (self.unchecked, self.has_more) = (requests, has_more);
+
+        self.unchecked = requests;
+        self.has_more = has_more;
         self.oldest_update = updates.iter().copied().min();
         Ok(updates.into_iter().max())
     }

@@ -1,4 +1,10 @@
 //! Answers the gate's questions about merged pull requests. Any replica can ask, so this does not use the Repository's task.
+//!
+//! This is the reconciler's only contact with a Git host. It asks only about a pending plan, for at most ten seconds each:
+//!
+//! - Which reviews does a pull request have?
+//! - Does a later commit revert its merge? The answer is a [`Restoration`].
+//! - Was a pull request merged without a preview of its deletions? See `merge_search`.
 
 mod background;
 mod merge_search;
@@ -40,6 +46,7 @@ const MAX_ANSWERS: usize = 2000;
 /// Answers by question. A question names commits, whose history cannot change.
 struct Answers<T>(Mutex<BTreeMap<String, T>>);
 
+/// Asks the Git hosts for the reconciler, and caches the answers that cannot change.
 pub struct GateReader {
     client: Client,
     http: ApiClient,
@@ -47,10 +54,22 @@ pub struct GateReader {
     /// A large pull request needs more requests than fit into the timeout.
     unfinished_restorations: Background<Result<Restoration, HostError>>,
     foreign_merges: Answers<bool>,
-    /// The unfinished search of each Workspace, by UID, and its question.
-    searches: Mutex<BTreeMap<String, (String, Search)>>,
-    /// The last failure of each Repository, by UID, and when to ask again.
-    outages: Mutex<BTreeMap<String, (String, Instant)>>,
+    /// By the UID of the Workspace.
+    searches: Mutex<BTreeMap<String, PausedSearch>>,
+    /// By the UID of the Repository.
+    outages: Mutex<BTreeMap<String, Outage>>,
+}
+
+/// A search that a later call with the same question continues.
+struct PausedSearch {
+    question: String,
+    search: Search,
+}
+
+/// The last failure of a host.
+struct Outage {
+    message: String,
+    retry_at: Instant,
 }
 
 impl<T: Copy> Answers<T> {
@@ -70,6 +89,7 @@ impl<T: Copy> Answers<T> {
         if let Some(answer) = self.get(&question) {
             return Ok(answer);
         }
+
         let answer = ask.await?;
         self.insert(question, answer);
         Ok(answer)
@@ -94,6 +114,7 @@ impl GateReader {
         repository.map_err(|error| format!("Failed to read the Repository: {}.", api_error(&error)))
     }
 
+    /// The Repository that created the PullRequest, and not a later one with the same name.
     async fn owner(&self, request: &PullRequest) -> Result<Repository, String> {
         let namespace = request.namespace().unwrap_or_default();
         let repository = self.repository(&namespace, &request.spec.repository).await?;
@@ -102,17 +123,22 @@ impl GateReader {
     }
 
     async fn host(&self, repository: &Repository) -> Result<Host, String> {
-        let (spec, namespace) = (&repository.spec, repository.namespace().unwrap_or_default());
+        let spec = &repository.spec;
         if spec.suspend {
             return Err("The Repository is suspended.".to_owned());
         }
+
         let reference = spec.secret_ref.as_ref().ok_or("The Repository has no Secret.")?;
-        let secret = objects::read(&self.client, InputKind::Secret, &namespace, &reference.name).await;
-        let secret =
-            (secret.map_err(|error| api_error(&error))?).ok_or("The Repository's Secret does not exist.")?;
+        let namespace = repository.namespace().unwrap_or_default();
+        let secret = objects::read(&self.client, InputKind::Secret, &namespace, &reference.name)
+            .await
+            .map_err(|error| api_error(&error))?
+            .ok_or("The Repository's Secret does not exist.")?;
         connect(&self.http, spec, &secret).map_err(|error| error.message)
     }
 
+    /// Runs `requests` within the timeout, and records an outage if they fail.
+    ///
     /// Sends no request while the host is known to be unavailable, which includes a rate limit.
     async fn ask<T>(
         &self,
@@ -123,23 +149,32 @@ impl GateReader {
         if conditions.any(|condition| condition.reason == Reason::HostUnavailable.as_str()) {
             return Err("The Git host is unavailable.".to_owned());
         }
+
         let uid = repository.uid().unwrap_or_default();
-        {
-            let mut outages = self.outages.lock();
-            outages.retain(|_, (_, until)| *until > Instant::now());
-            if let Some((message, _)) = outages.get(&uid) {
-                return Err(message.clone());
-            }
+        if let Some(message) = self.current_outage(&uid) {
+            return Err(message);
         }
+
         let (message, delay) = match timeout(TIMEOUT, requests).await {
             Ok(Ok(answer)) => return Ok(answer),
             Ok(Err(error)) if error.kind == HostErrorKind::Rejected => return Err(error.message),
             Ok(Err(error)) => (error.message, error.retry_after.unwrap_or(BACKOFF)),
             Err(_) => (NO_ANSWER.to_owned(), BACKOFF),
         };
-        let outage = (message.clone(), Instant::now() + delay);
+
+        let outage = Outage {
+            message: message.clone(),
+            retry_at: Instant::now() + delay,
+        };
         self.outages.lock().insert(uid, outage);
         Err(message)
+    }
+
+    /// The message of a Repository's outage, unless it is time to ask again.
+    fn current_outage(&self, repository_uid: &str) -> Option<String> {
+        let mut outages = self.outages.lock();
+        outages.retain(|_, outage| outage.retry_at > Instant::now());
+        outages.get(repository_uid).map(|outage| outage.message.clone())
     }
 }
 
@@ -164,8 +199,12 @@ impl HostReader for GateReader {
         let ask = async {
             let repository = self.owner(request).await?;
             let host = self.host(&repository).await?;
-            let (number, merge, commit) = (request.spec.number, merge.to_owned(), commit.to_owned());
+
+            let number = request.spec.number;
+            let merge = merge.to_owned();
+            let commit = commit.to_owned();
             let work = async move { host.restoration(number, &merge, &commit).await };
+
             let poll = self.unfinished_restorations.poll(&question, PAUSE_AFTER, work);
             let answer = self.ask(&repository, async { poll.await.transpose() }).await?;
             answer.ok_or_else(|| NO_ANSWER.to_owned())
@@ -182,22 +221,27 @@ impl HostReader for GateReader {
         let (Some(settings), Some(namespace)) = (&workspace.spec.pull_requests, workspace.namespace()) else {
             return Ok(Some(false));
         };
-        let synced = (workspace.status.as_ref()).and_then(|status| status.synced_revision.as_deref());
-        let (uid, generation) = (workspace.uid().unwrap_or_default(), workspace.metadata.generation);
+
+        let status = workspace.status.as_ref();
+        let synced = status.and_then(|status| status.synced_revision.as_deref());
+        let uid = workspace.uid().unwrap_or_default();
+        let generation = workspace.metadata.generation;
         let question = format!("{uid} {generation:?} {synced:?} {revision}");
         if let Some(answer) = self.foreign_merges.get(&question) {
             return Ok(Some(answer));
         }
+
         let repository = self.repository(&namespace, &settings.repository_ref.name).await?;
         // Without a token, no statuses are posted.
         let Some(repository) = repository.filter(|found| found.spec.secret_ref.is_some()) else {
             return Ok(Some(false));
         };
+
         let host = self.host(&repository).await?;
         let context = status_context(&repository.spec, &namespace);
         let paused = self.searches.lock().remove(&uid);
         let mut search = match paused {
-            Some((earlier, search)) if earlier == question => search,
+            Some(paused) if paused.question == question => paused.search,
             _ => Search::new(synced.is_some()),
         };
         let pause_at = Instant::now() + PAUSE_AFTER;
@@ -217,18 +261,23 @@ impl HostReader for GateReader {
             };
             search.run(&listing, pause_at).await
         };
+
         let result = self.ask(&repository, run).await;
         if let Ok(Some(answer)) = &result {
             self.foreign_merges.insert(question, *answer);
         } else {
-            self.searches.lock().insert(uid, (question, search));
+            self.searches
+                .lock()
+                .insert(uid, PausedSearch { question, search });
         }
         result
     }
 }
 
+/// The closed pull requests into a Workspace's branch, as its Git host reports them.
 struct HostListing<'a> {
     host: &'a Host,
+    /// The name of the Repository's commit status.
     context: &'a str,
     branch: &'a str,
     /// The commit that the Workspace has applied.
@@ -248,9 +297,13 @@ impl Listing for HostListing<'_> {
 
     async fn is_applied(&self, request: &Request) -> Result<bool, HostError> {
         let merge = request.merge_commit.as_deref().unwrap_or(&request.head_commit);
-        let Some(synced) = self.synced.filter(|synced| *synced != merge) else {
-            return Ok(self.synced.is_some());
+        let Some(synced) = self.synced else {
+            return Ok(false);
         };
+        if synced == merge {
+            return Ok(true);
+        }
+
         let question = format!("{} {synced} {merge}", self.repository_uid);
         self.known
             .get_or_ask(question, self.host.contains(synced, merge))
@@ -261,9 +314,12 @@ impl Listing for HostListing<'_> {
         if self.previewed.contains(&request.number) {
             return Ok(false);
         }
-        let (uid, context, branch) = (&self.repository_uid, self.context, self.branch);
+
         let question = format!(
-            "{uid} {context} {branch} {} {}",
+            "{} {} {} {} {}",
+            self.repository_uid,
+            self.context,
+            self.branch,
             request.number,
             self.synced.is_some()
         );
@@ -274,18 +330,21 @@ impl Listing for HostListing<'_> {
 }
 
 impl HostListing<'_> {
+    /// Whether the commit statuses of a merged pull request show a foreign merge.
     async fn check_statuses(&self, request: &Request) -> Result<bool, HostError> {
         let target = self
             .host
             .status_target(request.number, &request.head_commit)
             .await?;
         let mut states = self.host.statuses(&target, self.context).await?;
+
         // A new pipeline on GitLab allows the merge without any status, so only an earlier one can have the proof.
         let is_ungated = states.is_empty() && target.pipeline.is_some();
         if is_ungated {
             let commit = StatusTarget::commit(&request.head_commit);
             states = self.host.statuses(&commit, self.context).await?;
         }
+
         // Without an applied commit, the search includes merges from before the first status.
         let needs_proof = is_ungated && self.synced.is_some();
         Ok(is_foreign(&states, self.context, self.branch, needs_proof))
@@ -299,11 +358,15 @@ fn is_foreign(
     branch: &str,
     needs_proof: bool,
 ) -> bool {
+    if states.get(&target_context(context, branch)) == Some(&StatusState::Success) {
+        return false;
+    }
+
     let prefix = format!("{context}/");
-    let mut all = states.iter();
-    states.get(&target_context(context, branch)) != Some(&StatusState::Success)
-        && (needs_proof
-            || all.any(|(name, state)| name.starts_with(&prefix) && *state == StatusState::Success))
+    let has_other_success = states
+        .iter()
+        .any(|(name, state)| name.starts_with(&prefix) && *state == StatusState::Success);
+    needs_proof || has_other_success
 }
 
 #[cfg(test)]
