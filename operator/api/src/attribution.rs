@@ -40,8 +40,11 @@ impl Attribution {
 
     /// The changed inputs, such as `var.a, var.b and 3 more`.
     pub fn inputs_text(&self) -> String {
-        let more = self.omitted_inputs.map(|count| format!(" and {count} more"));
-        self.changed_inputs.join(", ") + &more.unwrap_or_default()
+        let names = self.changed_inputs.join(", ");
+        match self.omitted_inputs {
+            Some(count) => format!("{names} and {count} more"),
+            None => names,
+        }
     }
 }
 
@@ -52,6 +55,7 @@ impl Display for Attribution {
             "" => Ok(()),
             text => writeln!(f, "{label}{}", escape_line(text)),
         };
+
         line("Author: ", &self.authors.join(", "))?;
         if let Some(commit) = &self.commit {
             line("Commit (unverified): ", &commit.to_string())?;

@@ -6,6 +6,9 @@ use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
+const SHA1_DIGITS: usize = 40;
+const SHA256_DIGITS: usize = 64;
+const SSH_PORT: u16 = 22;
 const MAX_URL_BYTES: usize = 512;
 
 /// A Git commit. Its subject, author and link are not verified.
@@ -35,7 +38,8 @@ pub struct Commit {
 impl Commit {
     /// A commit of the repository with this URL. Returns `None` unless `id` is a full commit ID.
     pub fn new(repository: &str, id: &str) -> Option<Self> {
-        let is_valid = matches!(id.len(), 40 | 64) && id.bytes().all(|byte| byte.is_ascii_hexdigit());
+        let is_valid = matches!(id.len(), SHA1_DIGITS | SHA256_DIGITS)
+            && id.bytes().all(|byte| byte.is_ascii_hexdigit());
         is_valid.then(|| Self {
             id: id.to_owned(),
             url: web_url(repository, id).filter(|url| url.len() <= MAX_URL_BYTES),
@@ -47,16 +51,21 @@ impl Commit {
     pub fn link(&self) -> Option<&str> {
         let text = self.url.as_deref()?;
         let url = Url::parse(text).ok()?;
+
+        let is_web = matches!(url.scheme(), "http" | "https");
         let has_credentials = !url.username().is_empty() || url.password().is_some();
-        (matches!(url.scheme(), "http" | "https") && !has_credentials && url.as_str() == text).then_some(text)
+        let is_canonical = url.as_str() == text;
+        (is_web && !has_credentials && is_canonical).then_some(text)
     }
 
     /// Why the commit may not be the cause of a plan.
     pub fn caveat(&self) -> Option<&'static str> {
-        match (self.already_applied, self.changed_files) {
-            (true, _) => Some("Its files were already applied before this plan."),
-            (false, false) => Some("It was the newest commit. An earlier one may have made the change."),
-            (false, true) => None,
+        if self.already_applied {
+            Some("Its files were already applied before this plan.")
+        } else if !self.changed_files {
+            Some("It was the newest commit. An earlier one may have made the change.")
+        } else {
+            None
         }
     }
 }
@@ -65,31 +74,38 @@ impl Commit {
 impl Display for Commit {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{:.12}", self.id)?;
-        self.subject
-            .iter()
-            .try_for_each(|subject| write!(f, " {subject}"))?;
-        self.author.iter().try_for_each(|author| write!(f, " ({author})"))
+        if let Some(subject) = &self.subject {
+            write!(f, " {subject}")?;
+        }
+        if let Some(author) = &self.author {
+            write!(f, " ({author})")?;
+        }
+        Ok(())
     }
 }
 
-/// Uses only the host and the path, because the user, password and query can be credentials.
+/// The URL of a commit's web page. It uses only the repository's host and path, because the user, password and query can be
+/// credentials.
 fn web_url(repository: &str, id: &str) -> Option<String> {
     let repository = repository.trim_start_matches("git::");
-    let url = match repository.contains("://") {
-        true => Url::parse(repository),
-        false => Url::parse(&format!("ssh://{}", repository.replacen(':', "/", 1))),
+    let url = if repository.contains("://") {
+        Url::parse(repository).ok()?
+    } else {
+        // Git's short form of an SSH URL is `USER@HOST:PATH`.
+        Url::parse(&format!("ssh://{}", repository.replacen(':', "/", 1))).ok()?
     };
-    let url = url.ok()?;
-    let (host, path) = (
-        url.host_str()?,
-        url.path().trim_matches('/').trim_end_matches(".git"),
-    );
+
+    let host = url.host_str()?;
+    let path = url.path().trim_matches('/').trim_end_matches(".git");
+    // An unescaped slash in a password moves the rest of it into the path.
+    if path.contains('@') {
+        return None;
+    }
+
     let origin = match url.scheme() {
-        // An unescaped slash in a password moves the rest of it into the path.
-        _ if path.contains('@') => return None,
         "http" | "https" => url.origin().ascii_serialization(),
         // A host or port that is reserved for SSH does not show where the web pages are.
-        "ssh" if url.port().is_none_or(|port| port == 22) && !host.starts_with("ssh.") => {
+        "ssh" if url.port().is_none_or(|port| port == SSH_PORT) && !host.starts_with("ssh.") => {
             format!("https://{host}")
         }
         _ => return None,

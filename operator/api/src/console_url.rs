@@ -23,14 +23,16 @@ impl FromStr for ConsoleUrl {
             Some(Host::Ipv6(address)) => address.is_loopback(),
             None => false,
         };
-        if url.scheme() != "https" && !(url.scheme() == "http" && is_loopback) {
+        let is_secure = url.scheme() == "https" || (url.scheme() == "http" && is_loopback);
+        if !is_secure {
             return Err("expected an HTTPS URL; HTTP is allowed only for localhost");
         }
+
         let origin = url.origin().ascii_serialization();
-        match url.as_str().strip_suffix('/') == Some(&origin) {
-            true => Ok(Self(origin)),
-            false => Err("expected only a scheme, a host and a port; the console needs its own host name"),
+        if url.as_str().strip_suffix('/') != Some(&origin) {
+            return Err("expected only a scheme, a host and a port; the console needs its own host name");
         }
+        Ok(Self(origin))
     }
 }
 
@@ -71,7 +73,8 @@ impl ConsoleUrl {
     }
 
     fn object(&self, namespace: &str, kind: &str, name: &str) -> String {
-        let [namespace, name] = [namespace, name].map(|text| utf8_percent_encode(text, SEGMENT));
+        let namespace = utf8_percent_encode(namespace, SEGMENT);
+        let name = utf8_percent_encode(name, SEGMENT);
         format!("{}/namespaces/{namespace}/{kind}/{name}", self.0)
     }
 }

@@ -56,10 +56,12 @@ fn run() -> Json {
 fn workspace() -> Json {
     let mut definition = definition::<Workspace>();
     let schema = "/spec/versions/0/schema/openAPIV3Schema/properties";
+
     if let Some(Json::Object(status)) = definition.pointer_mut(&format!("{schema}/status")) {
         // Without this default, kstatus reports a new object as reconciled.
         status.insert("default".to_owned(), json!({ "observedGeneration": -1 }));
     }
+
     for list in ["variables", "pullRequests/properties/variables"] {
         let variable = format!("{schema}/spec/properties/{list}/items");
         if let Some(Json::Object(variable)) = definition.pointer_mut(&variable) {

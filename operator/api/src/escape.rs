@@ -4,14 +4,19 @@
 pub fn escape_controls(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
-        let is_bidi = matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if is_bidi || (character.is_control() && !matches!(character, '\n' | '\t')) {
+        let is_control = character.is_control() && !matches!(character, '\n' | '\t');
+        if is_control || affects_layout(character) {
             escaped += &format!("\\u{:04x}", u32::from(character));
         } else {
             escaped.push(character);
         }
     }
     escaped
+}
+
+/// Whether the character changes the direction of text, or is Unicode's line or paragraph separator.
+fn affects_layout(character: char) -> bool {
+    matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// Like [`escape_controls`], but also escapes line feeds and tabs, so that the text cannot imitate another line or column.
@@ -23,8 +28,12 @@ pub fn escape_line(text: &str) -> String {
 
 /// Like [`escape_line`], for sentences that a user wrote: line breaks and tabs become spaces.
 pub fn escape_prose(text: &str) -> String {
-    let lines = text.lines().map(str::trim_ascii).filter(|line| !line.is_empty());
-    escape_controls(&Vec::from_iter(lines).join(" ").replace('\t', " "))
+    let lines: Vec<_> = text
+        .lines()
+        .map(str::trim_ascii)
+        .filter(|line| !line.is_empty())
+        .collect();
+    escape_controls(&lines.join(" ").replace('\t', " "))
 }
 
 /// Like [`escape_controls`], but also indents every line after the first, so that the text cannot start a line of its own.

@@ -1,4 +1,7 @@
 //! Holds: changes that need approval in every plan, for example because a user has rejected them.
+//!
+//! A digest identifies one plan, but a user's decision must also apply to later plans. A rejection, a cancellation or a
+//! state edit therefore leaves a hold on actions and addresses.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +14,7 @@ use sha2::{Digest, Sha256};
 use crate::reason::Reason;
 
 /// Begins the entry of a rejected preview in `Hold::earlier_requests`.
-const PREVIEW: &str = "preview:";
+const PREVIEW_PREFIX: &str = "preview:";
 
 /// Addresses by action. An address that ends in `*` stands for every address with that prefix.
 pub type ChangeSet = BTreeMap<String, BTreeSet<String>>;
@@ -41,13 +44,14 @@ pub struct Hold {
 impl Hold {
     /// The entry of `earlier_requests` for a rejection on a pull request.
     pub fn preview_request(pull_request: &str, plan_approval: &str) -> String {
-        format!("{PREVIEW}{pull_request}/{plan_approval}")
+        format!("{PREVIEW_PREFIX}{pull_request}/{plan_approval}")
     }
 
     /// The names of the PullRequest and the PlanApproval of each rejected preview that caused the hold.
     pub fn rejected_previews(&self) -> impl Iterator<Item = (&str, &str)> {
-        let requests = self.earlier_requests.iter();
-        requests.filter_map(|request| request.strip_prefix(PREVIEW)?.split_once('/'))
+        self.earlier_requests
+            .iter()
+            .filter_map(|request| request.strip_prefix(PREVIEW_PREFIX)?.split_once('/'))
     }
 
     /// Whether a preview was rejected. Such a hold lasts even if a plan lacks its changes.

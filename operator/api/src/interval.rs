@@ -6,9 +6,11 @@ use std::time::Duration;
 ///
 /// Use this function for text from tenants, because kube's parser panics on large numbers.
 pub fn parse_duration(text: &str) -> Option<Duration> {
-    if text == "0" || text.contains(|c| !matches!(c, '0'..='9' | '.' | 'h' | 'm' | 's')) {
+    // The shared parser also accepts a sign, smaller units, and a zero without a unit.
+    if text == "0" || text.contains(|character| !matches!(character, '0'..='9' | '.' | 'h' | 'm' | 's')) {
         return None;
     }
+
     let nanoseconds = u128::try_from(ashlar_value::parse_duration(text)?).ok()?;
     (nanoseconds <= Duration::MAX.as_nanos()).then(|| Duration::from_nanos_u128(nanoseconds))
 }

@@ -1,9 +1,13 @@
 //! Obstacles: the reasons for which a plan is not applied, each with its remedy.
+//!
+//! An obstacle denies a plan, needs approval or delays it. Front ends render the list that the operator publishes.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::dependency::WorkspaceKey;
 
 /// Stands for the ID of an object in a suggested command. The plugin rejects it.
 pub const ID_PLACEHOLDER: &str = "<ID>";
@@ -91,25 +95,25 @@ pub fn approval_progress(obstacles: &[Obstacle]) -> Option<&ApprovalProgress> {
 }
 
 /// Formats `kubectl ashlar VERB NAME ARGUMENTS -n NAMESPACE` for a POSIX shell.
-pub fn plugin_command(verb: &str, workspace: &crate::dependency::WorkspaceKey, arguments: &[&str]) -> String {
-    let words = [&[&*workspace.name], arguments, &["-n", &workspace.namespace]].concat();
-    let words = Vec::from_iter(words.into_iter().map(shell_word));
+pub fn plugin_command(verb: &str, workspace: &WorkspaceKey, arguments: &[&str]) -> String {
+    let mut words = vec![shell_word(&workspace.name)];
+    words.extend(arguments.iter().copied().map(shell_word));
+    words.extend(["-n".to_owned(), shell_word(&workspace.namespace)]);
     format!("kubectl ashlar {verb} {}", words.join(" "))
 }
 
 /// Quotes `text` as one word for a POSIX shell, unless it needs no quotes.
 pub fn shell_word(text: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.:/@".contains(&byte);
-    match !text.is_empty() && text.bytes().all(is_plain) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
+    if !text.is_empty() && text.bytes().all(is_plain) {
+        return text.to_owned();
     }
+    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::dependency::WorkspaceKey;
 
     #[test]
     fn progress_is_that_of_the_requirement_with_the_most_missing_approvals() {

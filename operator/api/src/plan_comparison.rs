@@ -56,29 +56,40 @@ pub enum DifferenceKind {
 
 /// Lists the differences in the order of their addresses. Masked values are equal, so different plans can have none.
 pub fn compare_plans(earlier: &PlanDiff, later: &PlanDiff) -> serde_json::Result<Vec<PlanDifference>> {
-    let (earlier, later) = (changes(earlier)?, changes(later)?);
-    let addresses = BTreeSet::from_iter(earlier.keys().chain(later.keys()));
-    let differences = addresses.into_iter().filter_map(|address| {
-        let kind = match (earlier.get(address), later.get(address)) {
-            (Some((first, old)), Some((second, new))) if first == second => compare_values(old, new)?,
-            (Some((first, _)), Some((second, _))) => DifferenceKind::Action {
-                earlier: first.clone(),
-                later: second.clone(),
-            },
-            (Some((action, _)), None) => DifferenceKind::Dropped {
-                action: action.clone(),
-            },
-            (None, Some((action, _))) => DifferenceKind::Added {
-                action: action.clone(),
-            },
-            (None, None) => return None,
-        };
-        Some(PlanDifference {
-            address: address.clone(),
-            kind,
-        })
-    });
-    Ok(differences.collect())
+    let earlier = changes(earlier)?;
+    let later = changes(later)?;
+    let addresses: BTreeSet<_> = earlier.keys().chain(later.keys()).collect();
+
+    let mut differences = Vec::new();
+    for address in addresses {
+        if let Some(kind) = compare_changes(earlier.get(address), later.get(address)) {
+            differences.push(PlanDifference {
+                address: address.clone(),
+                kind,
+            });
+        }
+    }
+    Ok(differences)
+}
+
+/// How two plans differ for one address. An argument is `None` if that plan does not change the object.
+fn compare_changes(earlier: Option<&ObjectChange>, later: Option<&ObjectChange>) -> Option<DifferenceKind> {
+    match (earlier, later) {
+        (Some(earlier), Some(later)) if earlier.action == later.action => {
+            compare_values(&earlier.values, &later.values)
+        }
+        (Some(earlier), Some(later)) => Some(DifferenceKind::Action {
+            earlier: earlier.action.clone(),
+            later: later.action.clone(),
+        }),
+        (Some(earlier), None) => Some(DifferenceKind::Dropped {
+            action: earlier.action.clone(),
+        }),
+        (None, Some(later)) => Some(DifferenceKind::Added {
+            action: later.action.clone(),
+        }),
+        (None, None) => None,
+    }
 }
 
 impl Display for PlanDifference {
@@ -89,13 +100,14 @@ impl Display for PlanDifference {
             DifferenceKind::Action { earlier, later } => format!("{later} instead of {earlier}"),
             DifferenceKind::Values { planned, prior } => {
                 let parts = [list_paths("planned", planned), list_paths("current", prior)];
-                Vec::from_iter(parts.into_iter().flatten()).join("; ")
+                parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
             }
         };
         f.write_str(&escape_line(&format!("{}: {text}", self.address)))
     }
 }
 
+/// The clause that names the differing attributes. The empty path stands for the whole value.
 fn list_paths(label: &str, paths: &[String]) -> Option<String> {
     let (shown, others) = paths.split_at(paths.len().min(MAX_SHOWN_PATHS));
     let shown = shown.join(", ");
@@ -108,6 +120,7 @@ fn list_paths(label: &str, paths: &[String]) -> Option<String> {
     }
 }
 
+/// The part of a diff's JSON document that is compared.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Document<'a> {
@@ -146,6 +159,13 @@ impl Change<'_> {
     }
 }
 
+/// What a plan does to one resource instance or output.
+struct ObjectChange<'a> {
+    /// The result of [`describe_action`].
+    action: String,
+    values: Change<'a>,
+}
+
 /// A value that is nested too deeply to decode is compared as text.
 fn decode(value: Option<&RawValue>) -> Json {
     value.map_or(Json::Null, |value| {
@@ -153,9 +173,10 @@ fn decode(value: Option<&RawValue>) -> Json {
     })
 }
 
-/// The action and the values of each object that a plan changes, by address.
-fn changes(diff: &PlanDiff) -> serde_json::Result<BTreeMap<String, (String, Change<'_>)>> {
+/// The objects that a plan changes, by address.
+fn changes(diff: &PlanDiff) -> serde_json::Result<BTreeMap<String, ObjectChange<'_>>> {
     let document: Document = serde_json::from_str(&diff.json)?;
+
     let mut changes = BTreeMap::new();
     for resource in document.resource_changes {
         let address = match resource.deposed {
@@ -163,44 +184,55 @@ fn changes(diff: &PlanDiff) -> serde_json::Result<BTreeMap<String, (String, Chan
             None => resource.address,
         };
         let action = describe_action(&resource.change, resource.previous_address.as_deref());
-        changes.insert(address, (action, resource.change));
+        let values = resource.change;
+        changes.insert(address, ObjectChange { action, values });
     }
-    for (name, change) in document.output_changes {
-        changes.insert(format!("output.{name}"), (describe_action(&change, None), change));
+    for (name, values) in document.output_changes {
+        let action = describe_action(&values, None);
+        changes.insert(format!("output.{name}"), ObjectChange { action, values });
     }
-    changes.retain(|_, (action, _)| !action.is_empty());
+
+    changes.retain(|_, change| !change.action.is_empty());
     Ok(changes)
 }
 
-/// Empty for an object that does not change.
+/// The action in words, such as `import and update`. It is empty for an object that does not change.
 fn describe_action(change: &Change, moved_from: Option<&str>) -> String {
-    let action = match change.actions.join(" then ").as_str() {
-        "no-op" => None,
-        "delete then create" => Some("replace".to_owned()),
-        action => Some(action.to_owned()),
-    };
-    let parts = [
-        moved_from.map(|address| format!("move from {address}")),
-        (!change.importing.is_null()).then(|| "import".to_owned()),
-        action,
-    ];
-    Vec::from_iter(parts.into_iter().flatten()).join(" and ")
+    let mut parts = Vec::new();
+    if let Some(address) = moved_from {
+        parts.push(format!("move from {address}"));
+    }
+    if !change.importing.is_null() {
+        parts.push("import".to_owned());
+    }
+    match change.actions.join(" then ").as_str() {
+        "no-op" => {}
+        "delete then create" => parts.push("replace".to_owned()),
+        action => parts.push(action.to_owned()),
+    }
+    parts.join(" and ")
 }
 
 fn compare_values(old: &Change, new: &Change) -> Option<DifferenceKind> {
     if old.texts() == new.texts() {
         return None;
     }
-    let (mut planned, mut prior) = (BTreeSet::new(), BTreeSet::new());
+
+    let mut planned = BTreeSet::new();
+    let mut prior = BTreeSet::new();
     find_paths(&planned_value(old), &planned_value(new), "", &mut planned);
     find_paths(&decode(old.before), &decode(new.before), "", &mut prior);
-    (!planned.is_empty() || !prior.is_empty()).then(|| DifferenceKind::Values {
+    if planned.is_empty() && prior.is_empty() {
+        return None;
+    }
+
+    Some(DifferenceKind::Values {
         prior: prior.difference(&planned).cloned().collect(),
         planned: planned.into_iter().collect(),
     })
 }
 
-/// `after` omits unknown values, so they would be equal to null.
+/// The value after the change, with a placeholder for each unknown part. `after` omits those, so they would equal null.
 fn planned_value(change: &Change) -> Json {
     let mut value = decode(change.after);
     insert_unknowns(&mut value, &decode(change.after_unknown));
@@ -224,12 +256,15 @@ fn insert_unknowns(value: &mut Json, flags: &Json) {
     }
 }
 
+/// Adds the paths below `path` at which two values differ.
+///
 /// Lists of different lengths differ as a whole, because an insertion shifts every later element.
 fn find_paths(old: &Json, new: &Json, path: &str, paths: &mut BTreeSet<String>) {
     match (old, new) {
         _ if old == new => {}
         (Json::Object(first), Json::Object(second)) => {
-            for key in BTreeSet::from_iter(first.keys().chain(second.keys())) {
+            let keys: BTreeSet<_> = first.keys().chain(second.keys()).collect();
+            for key in keys {
                 find_paths(&old[key], &new[key], &member_path(path, key), paths);
             }
         }

@@ -51,13 +51,15 @@ impl PlanDiff {
         digest: &str,
         summary: &str,
     ) -> Result<(PlanRef, Vec<PlanSpec>), PlanDiffError> {
-        let (text, json) = (escape_controls(&self.text), escape_controls(&self.json));
+        let text = escape_controls(&self.text);
+        let json = escape_controls(&self.json);
         let header = PlanSpec {
             workspace: workspace.to_owned(),
             digest: digest.to_owned(),
             summary: summary.to_owned(),
             ..PlanSpec::default()
         };
+
         let parts = if text.len() + json.len() <= MAX_PLAIN_BYTES {
             vec![PlanSpec {
                 text,
@@ -75,6 +77,7 @@ impl PlanDiff {
             };
             compress(&json, &text)?.chunks(PART_BYTES).map(part).collect()
         };
+
         let checksum = checksum(&parts);
         let prefix: String = workspace.chars().take(MAX_NAME_PREFIX).collect();
         let reference = PlanRef {
@@ -100,40 +103,16 @@ impl PlanDiff {
         if checksum(parts) != reference.checksum || parts.iter().any(|part| part.digest != digest) {
             return Err(PlanDiffError::Modified);
         }
-        if let [
-            PlanSpec {
-                text,
-                json: Some(json),
-                ..
-            },
-        ] = parts
+
+        if let [part] = parts
+            && let Some(json) = &part.json
         {
             return Ok(Self {
-                text: text.clone(),
+                text: part.text.clone(),
                 json: json.clone(),
             });
         }
-        let mut compressed = Vec::new();
-        for part in parts.iter().filter_map(|part| part.compressed.as_ref()) {
-            BASE64_STANDARD
-                .decode_vec(part, &mut compressed)
-                .map_err(io::Error::other)?;
-        }
-        let mut content = String::new();
-        if GzDecoder::new(&*compressed)
-            .take((max_bytes as u64).saturating_add(1))
-            .read_to_string(&mut content)?
-            > max_bytes
-        {
-            return Err(PlanDiffError::TooLarge);
-        }
-        let end = content
-            .find('\n')
-            .ok_or(io::Error::from(io::ErrorKind::InvalidData))?;
-        let text = content.split_off(end + 1);
-        content.truncate(end);
-        content.shrink_to_fit();
-        Ok(Self { text, json: content })
+        decompress(parts, max_bytes)
     }
 }
 
@@ -142,7 +121,11 @@ impl PlanRef {
     /// its checksum.
     pub fn of(name: &str, parts: &[PlanSpec]) -> Option<Self> {
         let checksum = checksum(parts);
-        name.ends_with(&format!("-{checksum:.12}")).then_some(Self {
+        if !name.ends_with(&format!("-{checksum:.12}")) {
+            return None;
+        }
+
+        Some(Self {
             name: name.to_owned(),
             parts: parts.len().try_into().ok()?,
             checksum,
@@ -163,33 +146,65 @@ fn compress(json: &str, text: &str) -> Result<Vec<u8>, PlanDiffError> {
     if json.len() + text.len() >= MAX_DIFF_BYTES {
         return Err(PlanDiffError::TooLarge);
     }
+
     let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
     write!(encoder, "{json}\n{text}")?;
-    Some(encoder.finish()?)
-        .filter(|bytes| bytes.len() <= MAX_PARTS * PART_BYTES)
-        .ok_or(PlanDiffError::TooLarge)
+    let bytes = encoder.finish()?;
+    if bytes.len() > MAX_PARTS * PART_BYTES {
+        return Err(PlanDiffError::TooLarge);
+    }
+    Ok(bytes)
 }
 
+/// Reverses [`compress`] for content that is divided among `parts`. Fails if it exceeds `max_bytes`.
+fn decompress(parts: &[PlanSpec], max_bytes: usize) -> Result<PlanDiff, PlanDiffError> {
+    let mut compressed = Vec::new();
+    for part in parts.iter().filter_map(|part| part.compressed.as_ref()) {
+        BASE64_STANDARD
+            .decode_vec(part, &mut compressed)
+            .map_err(io::Error::other)?;
+    }
+
+    // Reading one more byte shows whether the limit is exceeded.
+    let mut decoder = GzDecoder::new(&*compressed).take((max_bytes as u64).saturating_add(1));
+    let mut content = String::new();
+    if decoder.read_to_string(&mut content)? > max_bytes {
+        return Err(PlanDiffError::TooLarge);
+    }
+
+    let end = content
+        .find('\n')
+        .ok_or(io::Error::from(io::ErrorKind::InvalidData))?;
+    let text = content.split_off(end + 1);
+    content.truncate(end);
+    content.shrink_to_fit();
+    Ok(PlanDiff { text, json: content })
+}
+
+/// Covers every field of every part. Each field follows its length, which is `u64::MAX` if the field is absent.
 fn checksum(parts: &[PlanSpec]) -> String {
     let mut hash = Sha256::new();
-    for PlanSpec {
-        workspace,
-        digest,
-        summary,
-        text,
-        json,
-        compressed,
-    } in parts
-    {
-        for field in [
+    for part in parts {
+        let PlanSpec {
+            workspace,
+            digest,
+            summary,
+            text,
+            json,
+            compressed,
+        } = part;
+        let fields = [
             Some(workspace),
             Some(digest),
             Some(summary),
             Some(text),
             json.as_ref(),
             compressed.as_ref(),
-        ] {
-            hash.update(field.map_or(u64::MAX, |field| field.len() as u64).to_be_bytes());
+        ];
+
+        for field in fields {
+            let length = field.map_or(u64::MAX, |field| field.len() as u64);
+            hash.update(length.to_be_bytes());
             hash.update(field.map_or("", String::as_str));
         }
     }

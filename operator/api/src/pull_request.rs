@@ -56,10 +56,12 @@ impl PullRequestSpec {
     /// The name of the PullRequest object.
     pub fn object_name(&self) -> String {
         const MAX_PREFIX: usize = 200;
+
         let Self { repository, number } = self;
         if repository.len() <= MAX_PREFIX {
             return format!("{repository}-{number}");
         }
+
         let prefix: String = repository.chars().take(MAX_PREFIX).collect();
         let hash = format!("{:x}", Sha256::digest(repository));
         format!("{}-{hash:.12}-{number}", prefix.trim_end_matches(['.', '-']))

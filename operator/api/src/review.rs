@@ -94,11 +94,10 @@ impl PlanReview {
         struct Document {
             review: PlanReview,
         }
+
+        let document = serde_json::from_str::<Document>(&diff.json);
         // The text of a review has no empty line.
-        match (
-            serde_json::from_str::<Document>(&diff.json),
-            diff.text.split_once("\n\n"),
-        ) {
+        match (document, diff.text.split_once("\n\n")) {
             (Ok(Document { review }), Some((_, changes))) => (Some(review), changes),
             _ => (None, &diff.text),
         }
@@ -107,60 +106,86 @@ impl PlanReview {
 
 impl Display for PlanReview {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let mut line = |text: &str| writeln!(f, "{}", escape_line(text));
+        self.write_context(f)?;
+        self.write_inputs(f)?;
+        for delay in &self.delays {
+            write_line(f, &format!("Delay: {delay}"))?;
+        }
+        for provisioner in &self.provisioners {
+            write_provisioner(f, provisioner)?;
+        }
+        for action in &self.actions {
+            write_line(f, &format!("Action {action} is invoked."))?;
+        }
+        Ok(())
+    }
+}
+
+impl PlanReview {
+    fn write_context(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if let Some(number) = self.pull_request {
-            line(&format!("Preview of pull request {number}"))?;
+            write_line(f, &format!("Preview of pull request {number}"))?;
         }
+
         if self.revision.is_some() || self.last_applied_revision.is_some() {
-            line(&format!(
-                "Revision: {}",
-                self.revision.as_deref().unwrap_or("none")
-            ))?;
-            let earlier = self.last_applied_revision.as_deref();
-            line(&format!(
-                "Last applied revision: {}",
-                earlier.unwrap_or("none recorded")
-            ))?;
+            let revision = self.revision.as_deref().unwrap_or("none");
+            let last_applied = self.last_applied_revision.as_deref().unwrap_or("none recorded");
+            write_line(f, &format!("Revision: {revision}"))?;
+            write_line(f, &format!("Last applied revision: {last_applied}"))?;
         }
-        line(&format!("Cause: {}", self.cause.as_deref().unwrap_or("unknown")))?;
+
+        let cause = self.cause.as_deref().unwrap_or("unknown");
+        write_line(f, &format!("Cause: {cause}"))?;
         if let Some(time) = &self.last_full_refresh_at {
-            line(&Self::minimal_refresh_notice(time))?;
+            write_line(f, &Self::minimal_refresh_notice(time))?;
         }
-        if !self.inputs.is_empty() {
-            line(match self.has_earlier_inputs {
-                true => "Inputs that changed since the last apply:",
-                false => "Inputs:",
-            })?;
+        Ok(())
+    }
+
+    fn write_inputs(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if self.inputs.is_empty() {
+            return Ok(());
         }
+
+        let heading = if self.has_earlier_inputs {
+            "Inputs that changed since the last apply:"
+        } else {
+            "Inputs:"
+        };
+        write_line(f, heading)?;
         for InputChange { name, before, after } in &self.inputs {
-            line(&match (before, after) {
+            let line = match (before, after) {
                 (Some(before), Some(after)) => format!("  ~ {name} = {before} -> {after}"),
                 (Some(before), None) => format!("  - {name} = {before}"),
                 (None, after) => format!("  + {name} = {}", after.as_deref().unwrap_or_default()),
-            })?;
-        }
-        for delay in &self.delays {
-            line(&format!("Delay: {delay}"))?;
-        }
-        for provisioner in &self.provisioners {
-            let PlannedProvisioner { ty, location, .. } = provisioner;
-            let when = if provisioner.on_destroy {
-                "before destroying"
-            } else {
-                "after creating"
             };
-            line(&format!("Provisioner {ty} ({location}) runs {when}:"))?;
-            for address in &provisioner.addresses {
-                line(&format!("  {address}"))?;
-            }
-            for text in provisioner.arguments.iter().flat_map(|argument| argument.lines()) {
-                line(&format!("  | {text}"))?;
-            }
+            write_line(f, &line)?;
         }
-        self.actions
-            .iter()
-            .try_for_each(|action| line(&format!("Action {action} is invoked.")))
+        Ok(())
     }
+}
+
+fn write_provisioner(f: &mut Formatter<'_>, provisioner: &PlannedProvisioner) -> fmt::Result {
+    let PlannedProvisioner { ty, location, .. } = provisioner;
+    let when = if provisioner.on_destroy {
+        "before destroying"
+    } else {
+        "after creating"
+    };
+    write_line(f, &format!("Provisioner {ty} ({location}) runs {when}:"))?;
+
+    for address in &provisioner.addresses {
+        write_line(f, &format!("  {address}"))?;
+    }
+    for text in provisioner.arguments.iter().flat_map(|argument| argument.lines()) {
+        write_line(f, &format!("  | {text}"))?;
+    }
+    Ok(())
+}
+
+/// Escapes the text, so that a user's value cannot imitate another line.
+fn write_line(f: &mut Formatter<'_>, text: &str) -> fmt::Result {
+    writeln!(f, "{}", escape_line(text))
 }
 
 #[cfg(test)]

@@ -223,6 +223,7 @@ pub(crate) fn operation_field(field: &str, required: &[&str], optional: &[&str])
             "{field} is required with the type {required}, optional with {optional}, and not allowed with others"
         ),
     };
+
     rule(
         &format!("has(self.{field}) ? self.type in {allowed:?} : !(self.type in {required:?})"),
         &message,

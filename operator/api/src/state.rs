@@ -1,4 +1,4 @@
-//! The settings, history and encryption of a Workspace's state.
+//! The encryption and history of a Workspace's state, and the continuation of an interrupted apply.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::KubeSchema;

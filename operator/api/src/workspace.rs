@@ -1,4 +1,5 @@
 //! The `Workspace`: a root module, its inputs and its approval policy.
+
 #![expect(
     clippy::duplicated_attributes,
     reason = "each printer column names its own type and path"
@@ -228,18 +229,20 @@ impl Workspace {
 
     /// `spec.deletionPolicy`, or `Retain` after a handover. A sync would revert an edit of that field.
     pub fn effective_deletion_policy(&self) -> DeletionPolicy {
-        match self.is_handed_over() {
-            true => DeletionPolicy::Retain,
-            false => self.spec.deletion_policy,
+        if self.is_handed_over() {
+            DeletionPolicy::Retain
+        } else {
+            self.spec.deletion_policy
         }
     }
 
     /// Who suspended the Workspace and why, while the `Suspended` condition is true. A sync cannot end such a suspension.
     pub fn recorded_suspension(&self) -> Option<&str> {
         let status = self.status.as_ref()?;
-        let mut conditions = status.conditions.iter();
-        let condition =
-            conditions.find(|condition| condition.type_ == "Suspended" && condition.status == "True")?;
+        let condition = status
+            .conditions
+            .iter()
+            .find(|condition| condition.type_ == "Suspended" && condition.status == "True")?;
 
         // After an earlier release, or with an older CRD, the condition has the only copy.
         let record = status
@@ -279,8 +282,10 @@ impl WorkspaceSpec {
             .depends_on
             .iter()
             .map(|entry| (&entry.name, &entry.namespace));
-        let all = listed.chain(self.output_refs().map(|entry| (&entry.name, &entry.namespace)));
-        all.map(|(name, other)| WorkspaceKey::new(name, other.as_deref(), namespace))
+        let referenced = self.output_refs().map(|entry| (&entry.name, &entry.namespace));
+        listed
+            .chain(referenced)
+            .map(|(name, own_namespace)| WorkspaceKey::new(name, own_namespace.as_deref(), namespace))
             .collect()
     }
 }
