@@ -12,6 +12,12 @@
 //! `kubectl explain` and the field references in `docs`, so write them for users. Comments on enum variants are not shown
 //! there, so a field's comment must explain its values. `cargo xtask gen` regenerates the CRD files and those pages.
 //!
+//! # Layout
+//!
+//! The modules are private, and the crate's root exports every type. `workspace` combines the `settings`, the `gate` and the
+//! `integrations`, and has a `status`. `plan`, `run` and `pull_request` record what was planned and applied. `rules` has the
+//! CEL validation, and `definition` assembles the CRDs.
+//!
 //! # Invariants
 //!
 //! - This crate does no I/O. Defaults and validation are in the schema, so the API server applies them to all clients.
@@ -23,112 +29,92 @@
     reason = "the schema derive repeats each type inside a function"
 )]
 
-mod approval;
-mod attribution;
-mod backend;
-mod check;
-mod check_result;
-mod commit;
-mod console_url;
-mod credentials;
 mod definition;
-mod dependency;
-mod drift;
-mod escape;
-mod execution;
-mod hold;
-mod interval;
-mod notifier;
-mod obstacle;
+mod gate;
+mod integrations;
 mod operation;
 mod plan;
-mod plan_comparison;
-mod plan_diff;
-mod policy;
-mod preview;
-mod provider_config;
 mod pull_request;
 mod reason;
-mod repository;
-mod review;
 mod rules;
 mod run;
-mod source;
-mod state;
+mod settings;
 mod status;
+mod text;
 mod validation;
-mod variable;
 mod workspace;
 
-pub use approval::{
+pub use definition::{crds, to_yaml};
+pub use gate::approval::{
     Approval, ApprovalDecision, ApprovalPolicy, ApprovalRequirement, ApprovalState, ApprovalStatus, Approver,
     AuthorshipStatus, IgnoredApproval, PlanApproval, PlanApprovalSpec,
 };
-pub use attribution::{Attribution, EditsStatus, SpecEdit};
-pub use backend::{
-    BackendSettings, BackendStatus, BackendType, HCP_CUTOVER_ADVICE, ReplicaPhase, ReplicaSettings,
-    ReplicaStatus, ReplicaType,
-};
-pub use check::{Check, CheckSource, CheckSourceRef, MaskedAttributes, RequiredChecks};
-pub use check_result::{CheckPhase, CheckResult};
-pub use commit::Commit;
-pub use console_url::ConsoleUrl;
-pub use credentials::{CredentialFile, ServiceAccountToken};
-pub use definition::{crds, to_yaml};
-pub use dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey};
-pub use drift::{DriftDetection, DriftIgnore, DriftMode, DriftStatus, DriftedResource};
-pub use escape::{escape_controls, escape_line, escape_message, escape_prose};
-pub use execution::{Execution, ExecutionMode, JobResources};
-pub use hold::{ChangeCause, ChangeSet, Hold, Safeguards, UnappliedPlan};
-pub use interval::parse_duration;
-pub use notifier::{
-    FailedNotification, Notification, NotifiedChanges, Notifier, NotifierEvent, NotifierSpec, NotifierStatus,
-    NotifierType,
-};
-pub use obstacle::{
+pub use gate::check::{Check, CheckSource, CheckSourceRef, MaskedAttributes, RequiredChecks};
+pub use gate::check_result::{CheckPhase, CheckResult};
+pub use gate::hold::{ChangeCause, ChangeSet, Hold, Safeguards, UnappliedPlan};
+pub use gate::obstacle::{
     ApprovalProgress, ID_PLACEHOLDER, Obstacle, ObstacleEffect, Remover, approval_progress, plugin_command,
     shell_word,
 };
-pub use operation::{Operation, OperationPhase, OperationRef, OperationSpec, OperationStatus, OperationType};
-pub use plan::{HistoryLimits, Plan, PlanRef, PlanSpec};
-pub use plan_comparison::{DifferenceKind, PlanDifference, compare_plans};
-pub use plan_diff::{PlanDiff, PlanDiffError};
-pub use policy::{
+pub use gate::policy::{
     ApplyWindow, ChangeAction, ChangeSelector, PlanPolicy, PlanPolicySpec, PolicyRule, RuleEffect,
     RuleResult, RulesStatus, WindowKind,
 };
-pub use preview::{PreviewSettings, RepositoryRef, ReviewRequirement, RunReviews, UpstreamOutputs};
-pub use provider_config::{
-    ClusterProviderConfig, ClusterProviderConfigSpec, ProviderConfig, ProviderConfigKind, ProviderConfigRef,
-    ProviderConfigSpec,
+pub use integrations::notifier::{
+    FailedNotification, Notification, NotifiedChanges, Notifier, NotifierEvent, NotifierSpec, NotifierStatus,
+    NotifierType,
 };
+pub use integrations::preview::{
+    PreviewSettings, RepositoryRef, ReviewRequirement, RunReviews, UpstreamOutputs,
+};
+pub use integrations::repository::{
+    CommentMode, ForkPolicy, GitProvider, HostUser, PullRequestSettings, Repository, RepositorySpec,
+    RepositoryStatus, RepositoryWebhook,
+};
+pub use operation::{Operation, OperationPhase, OperationRef, OperationSpec, OperationStatus, OperationType};
+pub use plan::attribution::{Attribution, EditsStatus, SpecEdit};
+pub use plan::commit::Commit;
+pub use plan::comparison::{DifferenceKind, PlanDifference, compare_plans};
+pub use plan::diff::{PlanDiff, PlanDiffError};
+pub use plan::object::{HistoryLimits, Plan, PlanRef, PlanSpec};
+pub use plan::review::{InputChange, PlanReview, PlannedProvisioner};
 pub use pull_request::{
     HostReview, MergeOutcome, MergePhase, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PreviewPhase, PreviewPlan,
     PreviewResult, PublishedReport, PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus,
     WorkspacePreview,
 };
 pub use reason::Reason;
-pub use repository::{
-    CommentMode, ForkPolicy, GitProvider, HostUser, PullRequestSettings, Repository, RepositorySpec,
-    RepositoryStatus, RepositoryWebhook,
-};
-pub use review::{InputChange, PlanReview, PlannedProvisioner};
 pub use run::{
     ApprovalMethod, Run, RunApproval, RunCheck, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunStep,
     RunType, SourceExcerpt,
 };
-pub use source::{
+pub use settings::backend::{
+    BackendSettings, BackendStatus, BackendType, HCP_CUTOVER_ADVICE, ReplicaPhase, ReplicaSettings,
+    ReplicaStatus, ReplicaType,
+};
+pub use settings::credentials::{CredentialFile, ServiceAccountToken};
+pub use settings::dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey};
+pub use settings::drift::{DriftDetection, DriftIgnore, DriftMode, DriftStatus, DriftedResource};
+pub use settings::execution::{Execution, ExecutionMode, JobResources};
+pub use settings::provider_config::{
+    ClusterProviderConfig, ClusterProviderConfigSpec, ProviderConfig, ProviderConfigKind, ProviderConfigRef,
+    ProviderConfigSpec,
+};
+pub use settings::source::{
     ConfigMapRef, FileText, GitRef, GitSource, Inline, ModuleCredential, OciRef, OciSource, SecretRef,
     Source, SourceKind, SourceRef,
 };
-pub use state::{ContinuationStatus, StateEncryption, StateVersion};
+pub use settings::state::{ContinuationStatus, StateEncryption, StateVersion};
+pub use settings::variable::{EnvVariable, Format, InputKind, KeyRef, ValueSource, Variable, VariablesFrom};
 pub use status::{
     Basis, ChangeStatus, DeferredStatus, FailureStatus, InputsStatus, LockStatus, ModulePin, ObservedInput,
     OutputStatus, PlanKind, PlanStatus, PlanSummary, ProgressStatus, ProviderVersion, RunPhase, RunStatus,
     SourceFailure, SourceStatus, Standing, StateStatus, UncertainChange, WorkspaceStatus,
 };
+pub use text::console_url::ConsoleUrl;
+pub use text::escape::{escape_controls, escape_line, escape_message, escape_prose};
+pub use text::interval::parse_duration;
 pub use validation::{PlanPolicyStatus, ValidationStatus};
-pub use variable::{EnvVariable, Format, InputKind, KeyRef, ValueSource, Variable, VariablesFrom};
 pub use workspace::{
     DeletionPolicy, Dialect, HANDOVER, Mode, Outputs, PlanSettings, ProviderSettings, RequiredVersion,
     StateSettings, Workspace, WorkspaceSpec,

@@ -14,8 +14,10 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    check_result::CheckResult, hold::ChangeSet, obstacle::Obstacle, plan::PlanRef, policy::RuleResult,
-    repository::HostUser, status::Basis,
+    gate::{check_result::CheckResult, hold::ChangeSet, obstacle::Obstacle, policy::RuleResult},
+    integrations::repository::HostUser,
+    plan::object::PlanRef,
+    status::Basis,
 };
 
 /// Starts the identifier that a provisional plan has instead of a digest. The API server rejects a PlanApproval for it.

@@ -11,13 +11,14 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    approval::Approver,
-    attribution::Attribution,
-    check::MaskedAttributes,
-    check_result::{CheckPhase, CheckResult},
-    plan::PlanRef,
-    policy::RuleEffect,
-    preview::RunReviews,
+    gate::{
+        approval::Approver,
+        check::MaskedAttributes,
+        check_result::{CheckPhase, CheckResult},
+        policy::RuleEffect,
+    },
+    integrations::preview::RunReviews,
+    plan::{attribution::Attribution, object::PlanRef},
     status::PlanKind,
 };
 

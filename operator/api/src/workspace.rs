@@ -12,21 +12,22 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    approval::Approval,
-    backend::{BackendSettings, ReplicaSettings},
-    credentials::CredentialFile,
-    dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey},
-    drift::DriftDetection,
-    execution::Execution,
-    plan::HistoryLimits,
-    policy::ApplyWindow,
-    preview::PreviewSettings,
-    provider_config::ProviderConfigRef,
+    gate::{approval::Approval, policy::ApplyWindow},
+    integrations::preview::PreviewSettings,
+    plan::object::HistoryLimits,
     rules,
-    source::{ConfigMapRef, ModuleCredential, SecretRef, Source},
-    state::StateEncryption,
+    settings::{
+        backend::{BackendSettings, ReplicaSettings},
+        credentials::CredentialFile,
+        dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey},
+        drift::DriftDetection,
+        execution::Execution,
+        provider_config::ProviderConfigRef,
+        source::{ConfigMapRef, ModuleCredential, SecretRef, Source},
+        state::StateEncryption,
+        variable::{EnvVariable, Variable, VariablesFrom},
+    },
     status::WorkspaceStatus,
-    variable::{EnvVariable, Variable, VariablesFrom},
 };
 
 /// Desired configuration of the Workspace: the root module, its inputs, and how plans are approved.

@@ -16,14 +16,18 @@ pub use self::{
     state::{LockStatus, OutputStatus, StateStatus},
 };
 use crate::{
-    approval::{ApprovalStatus, AuthorshipStatus},
-    attribution::EditsStatus,
-    backend::{BackendStatus, ReplicaStatus},
-    check_result::CheckResult,
-    hold::{Hold, UnappliedPlan},
-    obstacle::Obstacle,
+    gate::{
+        approval::{ApprovalStatus, AuthorshipStatus},
+        check_result::CheckResult,
+        hold::{Hold, UnappliedPlan},
+        obstacle::Obstacle,
+    },
     operation::OperationRef,
-    state::{ContinuationStatus, StateVersion},
+    plan::attribution::EditsStatus,
+    settings::{
+        backend::{BackendStatus, ReplicaStatus},
+        state::{ContinuationStatus, StateVersion},
+    },
 };
 
 /// Most recently observed status of the Workspace. It contains no sensitive values.
@@ -206,7 +210,7 @@ pub struct WorkspaceStatus {
     pub last_job: Option<String>,
     /// Facts that the operator records for its own later use. The format has a version, and can change in any release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(schema_with = "crate::variable::any_json")]
+    #[schemars(schema_with = "crate::settings::variable::any_json")]
     pub internal: Option<serde_json::Value>,
 }
 

@@ -6,8 +6,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    attribution::Attribution, drift::DriftStatus, hold::ChangeCause, operation::OperationRef, plan::PlanRef,
-    policy::RulesStatus,
+    gate::{hold::ChangeCause, policy::RulesStatus},
+    operation::OperationRef,
+    plan::{attribution::Attribution, object::PlanRef},
+    settings::drift::DriftStatus,
 };
 
 /// Description of a plan, without attribute values.

@@ -10,7 +10,9 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{hold::Safeguards, preview::ReviewRequirement, rules, validation::ValidationStatus};
+use crate::{
+    gate::hold::Safeguards, integrations::preview::ReviewRequirement, rules, validation::ValidationStatus,
+};
 
 /// Approval settings of a Workspace.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]

@@ -7,8 +7,8 @@ use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    escape::escape_controls,
-    plan::{PlanRef, PlanSpec},
+    plan::object::{PlanRef, PlanSpec},
+    text::escape::escape_controls,
 };
 
 /// The size limit of an uncompressed diff. JSON escaping can turn one byte into six, and etcd allows 1.5 MiB.

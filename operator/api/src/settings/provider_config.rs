@@ -10,7 +10,11 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{credentials::CredentialFile, rules, validation::ValidationStatus, variable::EnvVariable};
+use crate::{
+    rules,
+    settings::{credentials::CredentialFile, variable::EnvVariable},
+    validation::ValidationStatus,
+};
 
 /// A provider, with the environment variables and files that are passed only to that provider.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]

@@ -5,7 +5,7 @@ use std::fmt::{self, Display, Formatter};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
-use crate::{escape::escape_line, plan_diff::PlanDiff};
+use crate::{plan::diff::PlanDiff, text::escape::escape_line};
 
 /// The member of a diff's JSON document that holds the review.
 const MEMBER: &str = "review";

@@ -5,7 +5,10 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{check::MaskedAttributes, plan::PlanRef, policy::RuleEffect};
+use crate::{
+    gate::{check::MaskedAttributes, policy::RuleEffect},
+    plan::object::PlanRef,
+};
 
 /// The progress or result of one rule's check.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]

@@ -8,7 +8,7 @@ use std::{
 use serde::{Deserialize, Serialize};
 use serde_json::{Value as Json, value::RawValue};
 
-use crate::{escape::escape_line, plan_diff::PlanDiff};
+use crate::{plan::diff::PlanDiff, text::escape::escape_line};
 
 /// The number of attribute paths in one line of text.
 const MAX_SHOWN_PATHS: usize = 10;

@@ -7,7 +7,7 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::dependency::WorkspaceKey;
+use crate::settings::dependency::WorkspaceKey;
 
 /// Stands for the ID of an object in a suggested command. The plugin rejects it.
 pub const ID_PLACEHOLDER: &str = "<ID>";

@@ -5,7 +5,7 @@ use std::fmt::{self, Display, Formatter};
 use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{commit::Commit, escape::escape_line};
+use crate::{plan::commit::Commit, text::escape::escape_line};
 
 /// Who and what led to a plan. It contains no input values, and has no effect on approvals.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]

@@ -3,7 +3,7 @@
 use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{rules, variable::ValueSource};
+use crate::{rules, settings::variable::ValueSource};
 
 /// Each entry sets exactly one of `serviceAccountToken` and `valueFrom`.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]

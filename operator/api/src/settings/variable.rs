@@ -4,7 +4,7 @@ use kube::KubeSchema;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Serialize};
 
-use crate::{dependency::OutputRef, rules};
+use crate::{rules, settings::dependency::OutputRef};
 
 /// Each entry sets exactly one of `value`, `hcl` and `valueFrom`. To pass null, use `hcl: "null"`.
 #[derive(KubeSchema, Clone, Default, Deserialize, Serialize, PartialEq)]

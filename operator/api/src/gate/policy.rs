@@ -6,8 +6,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    approval::ApprovalRequirement,
-    check::{Check, RequiredChecks},
+    gate::{
+        approval::ApprovalRequirement,
+        check::{Check, RequiredChecks},
+    },
     rules,
     validation::PlanPolicyStatus,
 };

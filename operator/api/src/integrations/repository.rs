@@ -10,7 +10,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{rules, source::SecretRef};
+use crate::{rules, settings::source::SecretRef};
 
 /// Location and credentials of the repository, and how its pull requests are handled.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]

@@ -5,8 +5,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    execution::ExecutionMode, provider_config::ProviderConfigRef, repository::HostUser, rules,
-    variable::Variable,
+    integrations::repository::HostUser,
+    rules,
+    settings::{execution::ExecutionMode, provider_config::ProviderConfigRef, variable::Variable},
 };
 
 /// Preview settings of a Workspace.
