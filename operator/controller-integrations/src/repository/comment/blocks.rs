@@ -179,9 +179,14 @@ fn render(block: &str) -> String {
 
 /// The text of each provisioner and action, as `kubectl ashlar plan` shows it.
 pub(super) fn side_effects(review: &PlanReview) -> Vec<String> {
-    let text = review.to_string();
-    let is_context = |line: &&str| !line.starts_with("Provisioner ") && !line.starts_with("Action ");
-    let lines: Vec<_> = text.lines().skip_while(is_context).collect();
+    // Even an empty review has lines about its context, which precede the side effects.
+    let mut reduced = PlanReview::default();
+    let context_lines = reduced.to_string().lines().count();
+    reduced.provisioners.clone_from(&review.provisioners);
+    reduced.actions.clone_from(&review.actions);
+
+    let text = reduced.to_string();
+    let lines: Vec<_> = text.lines().skip(context_lines).collect();
 
     // An entry continues while its lines are indented.
     let entries = lines.chunk_by(|_, next| next.starts_with(' '));
