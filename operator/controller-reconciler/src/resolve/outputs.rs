@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{ObservedInput, OutputRef, WorkspaceKey, WorkspaceSpec, plugin_command};
+use ashlar_api::{ObservedInput, OutputRef, Workspace, WorkspaceKey, WorkspaceSpec, plugin_command};
 use ashlar_controller_model::{
     message::format_errors,
     sharing::{is_current, observed_state, shares_with},
@@ -10,6 +10,7 @@ use ashlar_controller_model::{
     withheld::{self, NamedSecret},
 };
 use ashlar_state::OutputState;
+use ashlar_store::Recovered;
 use kube::Client;
 
 use crate::cluster::dependencies::Dependencies;
@@ -28,82 +29,135 @@ pub enum OutputsError {
 pub(crate) type DependencyOutputs =
     BTreeMap<WorkspaceKey, Result<BTreeMap<std::sync::Arc<str>, OutputState>, OutputsError>>;
 
-/// A state is read with the Workspace's own permissions, `tenant`, unless its owner shares it with the namespace.
+/// What the states of a Workspace's dependencies supply.
+#[derive(Default)]
+pub(crate) struct ReferencedOutputs {
+    pub(crate) outputs: DependencyOutputs,
+    /// The strings in the referenced outputs that their Workspaces withhold.
+    pub(crate) withheld: Vec<NamedSecret>,
+    /// The states that were read of dependencies with the same source.
+    pub(crate) peer_states: Vec<ObservedInput>,
+}
+
+/// Reads the state of each *producer*, a Workspace whose outputs `spec` references.
 ///
-/// Also returns the strings in the referenced outputs that their Workspaces withhold, and which states of peers were read.
+/// A state is read with the Workspace's own permissions, `tenant`, unless its producer shares it with the namespace.
 pub(crate) async fn read(
     operator: &Client,
     tenant: &Client,
     namespace: &str,
     spec: &WorkspaceSpec,
     dependencies: &Dependencies,
-) -> (DependencyOutputs, Vec<NamedSecret>, Vec<ObservedInput>) {
-    let (mut outputs, mut secrets, mut observed) = (DependencyOutputs::new(), Vec::new(), Vec::new());
+) -> ReferencedOutputs {
     let key_of =
         |reference: &OutputRef| WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), namespace);
-    let unreadable = |cause: &str| Err(OutputsError::Unreadable(cause.to_owned()));
 
+    let mut found = ReferencedOutputs::default();
     for reference in spec.output_refs() {
         let key = key_of(reference);
-        let Some(producer) = dependencies
-            .workspaces
-            .get(&key)
-            .filter(|_| !outputs.contains_key(&key))
-        else {
+        let Some(producer) = dependencies.workspaces.get(&key) else {
             continue;
         };
-        let is_shared = shares_with(producer, namespace);
-        let account = spec.service_account_name.as_deref().filter(|_| !is_shared);
-        let client = if is_shared { operator } else { tenant };
-        let status = producer.status.as_ref();
-        let read = match dependencies.states.read(client, account, producer).await {
-            // Report an error, or an optional reference would silently fall back to the variable's default.
-            Ok(_) if status.is_some_and(|status| status.backend.is_some()) => unreadable(&format!(
-                "Its state is still in its backend. Run `{}` first.",
-                plugin_command("cutover", &key, &[])
-            )),
-            Ok(stored) if !is_current(producer, &stored) => {
-                unreadable("Its state is missing, or is not the one in its status.")
-            }
-            Ok(stored) if is_shared && stored.owner.is_none() && stored.state.lineage.is_empty() => {
-                Err(OutputsError::NoState)
-            }
-            // A Workspace can name any state in its namespace, but can share only its own.
-            Ok(stored) if is_shared && stored.owner.as_ref().is_none_or(|owner| owner.name != key.name) => {
-                unreadable("It does not own a state yet.")
-            }
-            Ok(stored) => {
-                let reported = status.map_or(&[][..], |status| &status.outputs);
-                let withheld =
-                    withheld::with_reported(StateRecord::read(&stored).baseline.withheld, reported);
-                for other in spec.output_refs().filter(|other| key_of(other) == key) {
-                    if let Some(output) = stored.state.outputs.get(&*other.output)
-                        && let Some(positions) = withheld.get(&other.output)
-                    {
-                        secrets.extend(withheld::secrets(&output.value, positions));
-                    }
-                }
-                if dependencies.peers.iter().any(|peer| peer.key == key) {
-                    observed.push(observed_state(&key, &stored));
-                }
-                Ok(stored.state.outputs.clone())
-            }
-            Err(_) if key.namespace != namespace => unreadable("Its state cannot be read."),
-            Err(diags) => unreadable(&explain(format_errors(&diags), account, namespace)),
+        if found.outputs.contains_key(&key) {
+            continue;
+        }
+
+        let (client, account) = if shares_with(producer, namespace) {
+            (operator, None)
+        } else {
+            (tenant, spec.service_account_name.as_deref())
         };
-        outputs.insert(key, read);
+        let stored = match dependencies.states.read(client, account, producer).await {
+            Ok(stored) => check_state(&key, producer, &stored, namespace).map(|()| stored),
+            Err(_) if key.namespace != namespace => Err(unreadable("Its state cannot be read.")),
+            Err(diags) => Err(unreadable(explain(format_errors(&diags), account, namespace))),
+        };
+
+        if let Ok(stored) = &stored {
+            let references = spec.output_refs().filter(|other| key_of(other) == key);
+            found
+                .withheld
+                .extend(withheld_secrets(producer, stored, references));
+            if dependencies.peers.iter().any(|peer| peer.key == key) {
+                found.peer_states.push(observed_state(&key, stored));
+            }
+        }
+        found
+            .outputs
+            .insert(key, stored.map(|stored| stored.state.outputs.clone()));
     }
-    (outputs, secrets, observed)
+    found
 }
 
-/// `account` is the ServiceAccount that failed to read the state. Sharing grants it less than access to the Secrets would.
+/// Checks that a Workspace in `namespace` can use the outputs in the producer's state.
+fn check_state(
+    key: &WorkspaceKey,
+    producer: &Workspace,
+    stored: &Recovered,
+    namespace: &str,
+) -> Result<(), OutputsError> {
+    // Report an error, or an optional reference would silently fall back to the variable's default.
+    if producer
+        .status
+        .as_ref()
+        .is_some_and(|status| status.backend.is_some())
+    {
+        let command = plugin_command("cutover", key, &[]);
+        return Err(unreadable(format!(
+            "Its state is still in its backend. Run `{command}` first."
+        )));
+    }
+    if !is_current(producer, stored) {
+        return Err(unreadable(
+            "Its state is missing, or is not the one in its status.",
+        ));
+    }
+    if !shares_with(producer, namespace) {
+        return Ok(());
+    }
+
+    // A Workspace can name any state in its namespace, but can share only its own.
+    match &stored.owner {
+        Some(owner) if owner.name == key.name => Ok(()),
+        None if stored.state.lineage.is_empty() => Err(OutputsError::NoState),
+        _ => Err(unreadable("It does not own a state yet.")),
+    }
+}
+
+/// The strings that the producer withholds in the outputs that `references` select.
+fn withheld_secrets<'a>(
+    producer: &Workspace,
+    stored: &Recovered,
+    references: impl Iterator<Item = &'a OutputRef>,
+) -> Vec<NamedSecret> {
+    let reported = producer.status.as_ref().map_or(&[][..], |status| &status.outputs);
+    let withheld = withheld::with_reported(StateRecord::read(stored).baseline.withheld, reported);
+
+    let mut secrets = Vec::new();
+    for reference in references {
+        if let Some(output) = stored.state.outputs.get(&*reference.output)
+            && let Some(positions) = withheld.get(&reference.output)
+        {
+            secrets.extend(withheld::secrets(&output.value, positions));
+        }
+    }
+    secrets
+}
+
+fn unreadable(cause: impl Into<String>) -> OutputsError {
+    OutputsError::Unreadable(cause.into())
+}
+
+/// Replaces a permission error with the advice to share the outputs, which grants less than access to the Secrets would.
+///
+/// `account` is the ServiceAccount that failed to read the state.
 fn explain(error: String, account: Option<&str>, namespace: &str) -> String {
     // These are the API server's words, which the store quotes.
-    match account.filter(|_| error.contains(" is forbidden: ")) {
-        Some(account) => format!(
+    match account {
+        Some(account) if error.contains(" is forbidden: ") => format!(
             "ServiceAccount {account:?} may not read its state. Add {namespace:?} to spec.outputs.shareWith of that Workspace."
         ),
-        None => error,
+        _ => error,
     }
 }
 

@@ -17,7 +17,7 @@ use ashlar_controller_model::{
 use ashlar_store::kube::{Holder, lock_holder};
 use kube::ResourceExt;
 
-use super::queue::{Step, phase};
+use super::queue::{Transition, phase};
 use crate::workspace::{
     context::Context,
     error::ReconcileError,
@@ -28,53 +28,92 @@ use crate::workspace::{
 const WAITING: &str = "No plan or apply is in progress, but a plan is waiting to be applied. To stop it, run `kubectl ashlar reject`.";
 const STOPPING: &str = "Waiting for the provider operations in progress to finish.";
 
-pub(super) async fn step(
+/// A run that is in progress and can be cancelled.
+struct ActiveRun {
+    stopped: Stopped,
+    /// `None` if the run is elsewhere, and the status does not name it.
+    name: Option<String>,
+}
+
+/// Records a new cancellation, or concludes one that is running. Returns `None` while the run is still stopping.
+pub(super) async fn carry_out(
     context: &Context,
     workspace: &mut Workspace,
     run: Option<&Run>,
     operation: &Operation,
-) -> Result<Option<Step>, ReconcileError> {
+) -> Result<Option<Transition>, ReconcileError> {
     let mut status = workspace.status.clone().unwrap_or_default();
     if phase(operation) == Some(Running) {
         return conclusion(context, workspace, &status, run).await;
     }
+
     let reference = OperationRef {
         name: operation.name_any(),
         requester: operation.spec.requester.clone(),
     };
     if status.cancellation.as_ref() == Some(&reference) {
-        return Ok(Some((Running, STOPPING.to_owned())));
+        return Ok(Some(Transition::new(Running, STOPPING)));
     }
-    let current = match run {
-        Some(run) => stopped_by(run.info.kind)
-            .filter(|_| run.result().is_none())
-            .map(|stopped| (stopped, Some(run.info.object_name()))),
-        None => other_holder(context, workspace).await?.map(|holder| {
-            let name = status.run.as_ref().and_then(|run| run.name.clone());
-            (stopped_elsewhere(&holder, &status), name)
-        }),
+
+    let active = active_run(context, workspace, &status, run).await?;
+    let wanted = &operation.spec.run;
+    let Some(stopped) = target(active, wanted, &status) else {
+        return Ok(Some(match wanted {
+            Some(wanted) => Transition::new(Failed, format!("Run {wanted:?} is not in progress.")),
+            None if has_passed_gate(&status) => Transition::new(Succeeded, WAITING),
+            None => Transition::new(Succeeded, "No plan or apply is in progress."),
+        }));
     };
-    let stopped = match (current, &operation.spec.run) {
-        // The apply failed before its first change, and awaits a retry.
-        (None | Some((Stopped::Other, _)), None)
-            if has_passed_gate(&status) && status.last_failure.is_some() =>
-        {
-            Stopped::Apply
-        }
-        (Some((stopped, name)), wanted) if wanted.is_none() || name == *wanted => stopped,
-        (_, Some(wanted)) => return Ok(Some((Failed, format!("Run {wanted:?} is not in progress.")))),
-        (_, None) if has_passed_gate(&status) => return Ok(Some((Succeeded, WAITING.to_owned()))),
-        (_, None) => return Ok(Some((Succeeded, "No plan or apply is in progress.".to_owned()))),
-    };
+
     let now = ashlar_clock::now();
     begin::cancellation(&mut status, workspace, stopped, &reference.requester, now);
     // Consume the approval here, because an apply that has not begun has not consumed it.
-    if let Some(plan) = status.plan.clone().filter(|_| stopped == Stopped::Apply) {
+    if stopped == Stopped::Apply
+        && let Some(plan) = status.plan.clone()
+    {
         consume_approval(&mut status, &plan.digest);
     }
     status.cancellation = Some(reference);
+
     *workspace = status::write(context, workspace, &status).await?;
-    Ok(Some((Running, STOPPING.to_owned())))
+    Ok(Some(Transition::new(Running, STOPPING)))
+}
+
+/// This replica's `run` if it can be cancelled. Without a `run`, the run of the replica or Job that holds the lock.
+async fn active_run(
+    context: &Context,
+    workspace: &Workspace,
+    status: &WorkspaceStatus,
+    run: Option<&Run>,
+) -> Result<Option<ActiveRun>, ReconcileError> {
+    match run {
+        Some(run) if run.result().is_some() => Ok(None),
+        Some(run) => Ok(stopped_by(run.info.kind).map(|stopped| ActiveRun {
+            stopped,
+            name: Some(run.info.object_name()),
+        })),
+        None => {
+            let holder = other_holder(context, workspace).await?;
+            Ok(holder.map(|holder| ActiveRun {
+                stopped: stopped_elsewhere(&holder, status),
+                name: status.run.as_ref().and_then(|run| run.name.clone()),
+            }))
+        }
+    }
+}
+
+/// What the cancellation stops, if anything. `wanted` is the name of the Run, if the Operation is only for that one.
+fn target(active: Option<ActiveRun>, wanted: &Option<String>, status: &WorkspaceStatus) -> Option<Stopped> {
+    if wanted.is_some() {
+        return active.filter(|run| run.name == *wanted).map(|run| run.stopped);
+    }
+
+    // The apply failed before its first change, and awaits a retry.
+    let awaits_retry = has_passed_gate(status) && status.last_failure.is_some();
+    match active.map(|run| run.stopped) {
+        None | Some(Stopped::Other) if awaits_retry => Some(Stopped::Apply),
+        stopped => stopped,
+    }
 }
 
 /// Whether the pending plan has all the approvals that it needs, and has not used them.
@@ -85,6 +124,7 @@ fn has_passed_gate(status: &WorkspaceStatus) -> bool {
         .filter(|plan| plan.kind != PlanKind::Operation);
     let is_unspent = plan
         .is_some_and(|plan| plan.standing == Standing::Pending && !status.spent_plans.contains(&plan.digest));
+
     let state = status.approval.as_ref().map(|approval| approval.state);
     let has_passed = matches!(state, Some(ApprovalState::Approved | ApprovalState::NotRequired));
     is_unspent && has_passed
@@ -96,32 +136,37 @@ async fn conclusion(
     workspace: &Workspace,
     status: &WorkspaceStatus,
     run: Option<&Run>,
-) -> Result<Option<Step>, ReconcileError> {
+) -> Result<Option<Transition>, ReconcileError> {
+    if let Some(run) = run {
+        let Some(result) = run.result() else {
+            return Ok(None);
+        };
+
+        // After a run that cannot be cancelled, continue: storing holds may change no status, so no reconcile may follow.
+        if let Some(stopped) = stopped_by(run.info.kind) {
+            let is_too_late = result.outcome.is_ok();
+            return Ok(is_too_late.then(|| too_late(stopped)));
+        }
+    }
+
     let failure = status.last_failure.as_ref();
     let is_recorded =
         failure.is_some_and(|failure| Reason::parse(&failure.reason) == Some(Reason::Cancelled));
-    Ok(
-        match run.and_then(|run| Some((stopped_by(run.info.kind)?, run.result()))) {
-            Some((stopped, Some(result))) if result.outcome.is_ok() => {
-                let message = match stopped {
-                    Stopped::Plan => {
-                        "The plan finished before it could be stopped. The Workspace's status.holds lists its changes."
-                    }
-                    Stopped::Apply | Stopped::Other => "The run finished before it could be stopped.",
-                };
-                Some((Failed, message.to_owned()))
-            }
-            // Conclude even with a finished run: storing holds may change no status, so no reconcile may follow.
-            None if run.is_none_or(|run| run.result().is_some())
-                && is_recorded
-                && status.cancellation.is_none()
-                && other_holder(context, workspace).await?.is_none() =>
-            {
-                Some((Succeeded, "The run was stopped.".to_owned()))
-            }
-            _ => None,
-        },
-    )
+    if !is_recorded || status.cancellation.is_some() || other_holder(context, workspace).await?.is_some() {
+        return Ok(None);
+    }
+    Ok(Some(Transition::new(Succeeded, "The run was stopped.")))
+}
+
+/// The result of a cancellation whose run has succeeded regardless.
+fn too_late(stopped: Stopped) -> Transition {
+    let message = match stopped {
+        Stopped::Plan => {
+            "The plan finished before it could be stopped. The Workspace's status.holds lists its changes."
+        }
+        Stopped::Apply | Stopped::Other => "The run finished before it could be stopped.",
+    };
+    Transition::new(Failed, message)
 }
 
 /// Returns `None` for a run that cannot be cancelled.
@@ -136,6 +181,7 @@ fn stopped_by(kind: RunKind) -> Option<Stopped> {
     }
 }
 
+/// The kind of run that another replica or a Job holds the lock for.
 fn stopped_elsewhere(holder: &Holder, status: &WorkspaceStatus) -> Stopped {
     let is_operation = status
         .plan

@@ -2,7 +2,7 @@
 
 use ashlar_api::{
     Operation,
-    OperationPhase::{Failed, Pending, Running, Skipped, Succeeded},
+    OperationPhase::{Failed, Pending, Skipped, Succeeded},
     OperationType, WORKSPACE_LABEL, Workspace,
 };
 use ashlar_controller_model::{message::format_errors, run_state::Run, workspace_ref::WorkspaceRef};
@@ -11,11 +11,11 @@ use kube::ResourceExt;
 
 use super::{
     advance, cancel,
-    queue::{Step, is_finished, phase},
+    queue::{Transition, is_finished, is_running_cancellation},
 };
 use crate::{
     cluster::operations::{self, ACCEPTED_BY, ORIGINAL_UID},
-    workspace::{context::Context, error::ReconcileError},
+    workspace::{context::Context, error::ReconcileError, read::owner::other_owner},
 };
 
 pub(crate) struct Intake {
@@ -40,19 +40,20 @@ pub(crate) async fn run(
     let mut is_cancelled = false;
     for operation in open {
         let mut operation = accept(context, workspace, operation).await?;
-        let step = match operation.spec.ty {
+        let transition = match operation.spec.ty {
             _ if is_finished(&operation) => None,
             OperationType::ForceUnlock => Some(unlock(context, &reference, &operation).await?),
             // The task of the Repository reads the permission from this result.
-            OperationType::Preview => Some((Succeeded, "The commit may be previewed.".to_owned())),
-            OperationType::Cancel => cancel::step(context, workspace, run, &operation).await?,
+            OperationType::Preview => Some(Transition::new(Succeeded, "The commit may be previewed.")),
+            OperationType::Cancel => cancel::carry_out(context, workspace, run, &operation).await?,
             _ => None,
         };
-        if let Some(step) = step {
-            operation = advance(context, workspace, &operation, step, None).await?;
+        if let Some(transition) = transition {
+            operation = advance(context, workspace, &operation, transition, None).await?;
         }
-        is_cancelled |= operation.spec.ty == OperationType::Cancel && phase(&operation) == Some(Running);
+        is_cancelled |= is_running_cancellation(&operation);
     }
+
     prune(context, workspace, &finished).await;
 
     let status = workspace.status.as_ref();
@@ -68,13 +69,16 @@ async fn accept(
     workspace: &Workspace,
     mut operation: Operation,
 ) -> Result<Operation, ReconcileError> {
-    let step = verify(context, &mut operation).await;
-    if let Some(step) = step.map_err(ReconcileError::api("verify an Operation"))? {
-        operation = advance(context, workspace, &operation, step, None).await?;
+    let transition = verify(context, &mut operation)
+        .await
+        .map_err(ReconcileError::api("verify an Operation"))?;
+    if let Some(transition) = transition {
+        operation = advance(context, workspace, &operation, transition, None).await?;
     }
     if is_finished(&operation) {
         return Ok(operation);
     }
+
     let uid = workspace.uid().unwrap_or_default();
     match operation.annotations().get(ACCEPTED_BY).cloned() {
         Some(accepted_by) if accepted_by == uid => Ok(operation),
@@ -86,68 +90,72 @@ async fn accept(
 }
 
 /// The result of an Operation that was accepted by a Workspace that no longer exists.
-pub(super) fn abandoned(operation: &Operation) -> Step {
+pub(super) fn abandoned(operation: &Operation) -> Transition {
     let message = format!(
         "Workspace {:?} was deleted before the Operation ended. For a new Workspace with that name, create another Operation.",
         operation.spec.workspace
     );
-    (Failed, message)
+    Transition::new(Failed, message)
 }
 
-/// Verifies a new or copied Operation, or returns `None`. A status proves verification: only the operator writes it.
-pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube::Result<Option<Step>> {
-    let step = match operation.annotations().get(ORIGINAL_UID) {
-        Some(uid) if Some(uid) != operation.metadata.uid.as_ref() => (
-            Skipped,
-            "This is a restored copy of an earlier Operation. To repeat it, create a new one.".to_owned(),
-        ),
-        Some(_) if operation.status.is_some() => return Ok(None),
-        _ => {
-            let error = context.operations.auth_error(&context.client, operation).await?;
-            let uid = operation.uid().unwrap_or_default();
-            *operation = operations::annotate(&context.client, operation, ORIGINAL_UID, &uid).await?;
-            error.map_or_else(
-                || (Pending, "The Operation was accepted.".to_owned()),
-                |error| (Failed, error),
-            )
+/// Verifies a new or copied Operation. Returns `None` for one that was verified before.
+pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube::Result<Option<Transition>> {
+    if let Some(original_uid) = operation.annotations().get(ORIGINAL_UID) {
+        if Some(original_uid) != operation.metadata.uid.as_ref() {
+            let message = "This is a restored copy of an earlier Operation. To repeat it, create a new one.";
+            return Ok(Some(Transition::new(Skipped, message)));
         }
-    };
-    Ok(Some(step))
+        // A status proves verification, because only the operator writes it.
+        if operation.status.is_some() {
+            return Ok(None);
+        }
+    }
+
+    let auth_error = context.operations.auth_error(&context.client, operation).await?;
+    let uid = operation.uid().unwrap_or_default();
+    *operation = operations::annotate(&context.client, operation, ORIGINAL_UID, &uid).await?;
+
+    Ok(Some(match auth_error {
+        Some(error) => Transition::new(Failed, error),
+        None => Transition::new(Pending, "The Operation was accepted."),
+    }))
 }
 
+/// Carries out a `ForceUnlock` Operation.
 async fn unlock(
     context: &Context,
     workspace: &WorkspaceRef,
     operation: &Operation,
-) -> Result<Step, ReconcileError> {
+) -> Result<Transition, ReconcileError> {
     let slot = match workspace.slot() {
         Ok(slot) => slot,
-        Err(diags) => return Ok((Failed, format_errors(&diags))),
+        Err(diags) => return Ok(Transition::new(Failed, format_errors(&diags))),
     };
     let failed = |diags| ReconcileError::Lock(format_errors(&diags));
+
     // The requester is authorized only for this Workspace, whose spec can name another Workspace's state.
     if let Some(owner) = owner_of(&context.client, &slot).await.map_err(failed)?
-        && let Some(error) =
-            crate::workspace::read::owner::other_owner(context, workspace, &slot, &owner).await
+        && let Some(other) = other_owner(context, workspace, &slot, &owner).await
     {
-        return Ok((Failed, error.message));
+        return Ok(Transition::new(Failed, other.message));
     }
+
     let id = operation.spec.lock_id.as_deref().unwrap_or_default();
     let outcome = force_unlock(&context.client, &slot, id).await;
     Ok(match outcome.map_err(failed)? {
         UnlockOutcome::Released(holder) => {
             context.memos.forget_lock(&workspace.uid);
-            (Succeeded, format!("Released the lock of {}.", holder.info))
+            Transition::new(Succeeded, format!("Released the lock of {}.", holder.info))
         }
-        UnlockOutcome::AlreadyFree => (Succeeded, "The state is not locked.".to_owned()),
-        UnlockOutcome::OtherLock(holder) => (
+        UnlockOutcome::AlreadyFree => Transition::new(Succeeded, "The state is not locked."),
+        UnlockOutcome::OtherLock(holder) => Transition::new(
             Failed,
             format!(
                 "The lock has the ID {:?}, not {id:?}. It is held by {}.",
                 holder.info.id, holder.info
             ),
         ),
-        UnlockOutcome::Active(_) => (
+        UnlockOutcome::Active(_) => Transition::new(
             Failed,
             format!(
                 "The lock belongs to a run of the operator. Stop the run with `{}`. If its process has ended, the lock is \

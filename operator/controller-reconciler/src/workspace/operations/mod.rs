@@ -2,6 +2,8 @@
 //!
 //! `intake` verifies new ones, and handles those that need no plan. One that edits the state waits in `queue`, and then passes
 //! through the same plan, gate and apply as any other change. `progress` derives its status. `orphans` reports those without a Workspace.
+//!
+//! An Operation counts only if the admission policy verified it, and only under the UID with which it was first seen.
 
 mod cancel;
 pub(super) mod intake;
@@ -13,7 +15,7 @@ use ashlar_api::{Operation, OperationPhase, OperationStatus, Reason, Workspace, 
 use ashlar_controller_model::{message::truncate, time::status_time};
 use kube::ResourceExt;
 
-use self::queue::Step;
+use self::queue::Transition;
 use super::{context::Context, decision::Decision, error::ReconcileError, observe::Observed};
 use crate::cluster::{events::Notice, operations::set_status};
 
@@ -23,23 +25,26 @@ pub(super) async fn report(
     observed: &Observed,
     decision: &Decision,
 ) -> Result<(), ReconcileError> {
-    let (queue, workspace) = (&observed.operations, &observed.workspace);
-    for (operation, step) in &queue.concluded {
-        advance(context, workspace, operation, step.clone(), None).await?;
+    let queue = &observed.operations;
+    let workspace = &observed.workspace;
+    for (operation, transition) in &queue.concluded {
+        advance(context, workspace, operation, transition.clone(), None).await?;
     }
+
     let Some((current, waiting)) = queue.pending.split_first() else {
         return Ok(());
     };
-    if let Some(step) = progress::of_current(observed, decision) {
+    if let Some(transition) = progress::of_current(observed, decision) {
         let plan = observed.status.plan.as_ref();
         let plan = plan.filter(|plan| queue::is_for(current, &plan.basis.inputs));
         let digest = plan.map(|plan| plan.digest.clone());
-        advance(context, workspace, current, step, digest).await?;
+        advance(context, workspace, current, transition, digest).await?;
     }
+
     for operation in waiting {
         let message = format!("Waiting for Operation {}.", current.name_any());
-        let step = (OperationPhase::Pending, message);
-        advance(context, workspace, operation, step, None).await?;
+        let transition = Transition::new(OperationPhase::Pending, message);
+        advance(context, workspace, operation, transition, None).await?;
     }
     Ok(())
 }
@@ -49,15 +54,17 @@ async fn advance(
     context: &Context,
     workspace: &Workspace,
     operation: &Operation,
-    step: Step,
+    transition: Transition,
     digest: Option<String>,
 ) -> Result<Operation, ReconcileError> {
-    let status = new_status(operation, step, digest);
+    let status = new_status(operation, transition, digest);
     if operation.status.as_ref() == Some(&status) {
         return Ok(operation.clone());
     }
+
     let updated = set_status(&context.client, operation, &status).await;
     let updated = updated.map_err(ReconcileError::api("update an Operation"))?;
+
     let spec = &operation.spec;
     let event = format!(
         "Operation {} ({:?}, requested by {:?}): {}",
@@ -75,7 +82,9 @@ async fn advance(
     Ok(updated)
 }
 
-fn new_status(operation: &Operation, (phase, message): Step, digest: Option<String>) -> OperationStatus {
+/// Without a `digest`, the status keeps the one that it has.
+fn new_status(operation: &Operation, transition: Transition, digest: Option<String>) -> OperationStatus {
+    let Transition { phase, message } = transition;
     OperationStatus {
         phase,
         message: truncate(&escape_controls(&message)),

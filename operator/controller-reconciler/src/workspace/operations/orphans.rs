@@ -6,7 +6,7 @@ use kube::{Resource, ResourceExt};
 use super::{
     intake::{abandoned, verify},
     new_status,
-    queue::phase,
+    queue::{Transition, phase},
 };
 use crate::{
     cluster::{
@@ -26,24 +26,27 @@ pub async fn report_orphaned_operation(
 ) -> kube::Result<()> {
     let rejection = verify(context, &mut operation)
         .await?
-        .filter(|step| step.0 != Pending);
+        .filter(|transition| transition.phase != Pending);
     let is_verified = rejection.is_none();
+
     // Earlier releases did not set the annotation.
     let was_accepted = operation.annotations().contains_key(ACCEPTED_BY)
         || phase(&operation).is_some_and(|phase| phase != Pending);
-    let step = match rejection {
-        Some(step) => step,
+    let transition = match rejection {
+        Some(rejection) => rejection,
         None if was_accepted => abandoned(&operation),
-        None => (
+        None => Transition::new(
             Pending,
             format!("{problem} The Operation runs if that Workspace is created. To withdraw it, delete it."),
         ),
     };
-    let status = new_status(&operation, step, None);
+
+    let status = new_status(&operation, transition, None);
     if operation.status.as_ref() == Some(&status) {
         return Ok(());
     }
     set_status(&context.client, &operation, &status).await?;
+
     if is_verified {
         let notice = Notice::warning(Reason::WorkspaceNotFound, status.message);
         context

@@ -9,43 +9,51 @@ use ashlar_controller_model::{
     request::RunKind,
 };
 
-use super::queue::Step;
-use crate::workspace::{decision::Decision, observation::Observation, observe::Observed, obstacles::assess};
+use super::queue::Transition;
+use crate::workspace::{
+    decision::Decision,
+    observation::Observation,
+    observe::Observed,
+    obstacles::{assess, obstacle::Obstacle},
+};
 
 /// Returns `None` if the decision does not affect the Operation.
-pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Step> {
-    let obstacle = match (decision, decision.subject()) {
-        (Decision::Wait(obstacle), _) => obstacle,
-        (_, Some(RunKind::Apply(PlanKind::Operation))) => {
-            return Some((Running, "Updating the state.".to_owned()));
+pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Transition> {
+    if let Decision::Wait(obstacle) = decision {
+        return Some(of_wait(observed, obstacle));
+    }
+
+    match decision.subject()? {
+        RunKind::Apply(PlanKind::Operation) => Some(Transition::new(Running, "Updating the state.")),
+        RunKind::Fetch(PlanKind::Operation) | RunKind::Plan(PlanKind::Operation, _) => {
+            Some(Transition::new(Running, "Creating a plan."))
         }
-        (_, Some(RunKind::Fetch(PlanKind::Operation) | RunKind::Plan(PlanKind::Operation, _))) => {
-            return Some((Running, "Creating a plan.".to_owned()));
-        }
-        (_, Some(RunKind::StoreHolds | RunKind::Replicate) | None) => return None,
-        (_, Some(_)) => return Some((Pending, "Waiting for the run in progress.".to_owned())),
-    };
-    Some(match obstacle.reason {
-        _ if obstacle.awaits_approval() => (
+        RunKind::StoreHolds | RunKind::Replicate => None,
+        _ => Some(Transition::new(Pending, "Waiting for the run in progress.")),
+    }
+}
+
+fn of_wait(observed: &Observed, obstacle: &Obstacle) -> Transition {
+    let observation = &observed.observation;
+    if obstacle.awaits_approval() {
+        let command = observation.command("approve", &[]);
+        return Transition::new(
             AwaitingApproval,
-            format!(
-                "The plan needs approval. Run: {}",
-                observed.observation.command("approve", &[])
-            ),
-        ),
-        // Otherwise the Operation would block its Workspace indefinitely.
-        Reason::PolicyDenied => (
-            Failed,
-            with_output_command(obstacle.text(), &observed.observation),
-        ),
-        Reason::PolicyInconclusive if has_denial(observed) => (Failed, obstacle.text()),
+            format!("The plan needs approval. Run: {command}"),
+        );
+    }
+
+    // A denial or a rejection fails the Operation, which would otherwise block its Workspace indefinitely.
+    match obstacle.reason {
+        Reason::PolicyDenied => Transition::new(Failed, with_output_command(obstacle.text(), observation)),
+        Reason::PolicyInconclusive if has_denial(observed) => Transition::new(Failed, obstacle.text()),
         Reason::ApprovalRejected => {
-            let users = assess(&observed.observation).approvals.tally.rejected_by;
-            let users = Vec::from_iter(users.into_iter().map(|user| user.username));
-            (Failed, format!("The plan was rejected by {}.", users.join(", ")))
+            let users = assess(observation).approvals.tally.rejected_by;
+            let names: Vec<_> = users.into_iter().map(|user| user.username).collect();
+            Transition::new(Failed, format!("The plan was rejected by {}.", names.join(", ")))
         }
-        _ => (Pending, obstacle.text()),
-    })
+        _ => Transition::new(Pending, obstacle.text()),
+    }
 }
 
 /// Names the output of the first check that denies the plan. `kubectl ashlar plan` does not show a failed Operation's plan.
@@ -54,6 +62,7 @@ fn with_output_command(message: String, observed: &Observation) -> String {
     let Some(output) = denials.find_map(|check| check.result.output.as_ref()) else {
         return message;
     };
+
     let advice = format!(
         " Run: kubectl get plans.ashlar.dev {} -n {} -o jsonpath='{{.spec.text}}'",
         shell_word(&output.name),

@@ -12,12 +12,26 @@ use kube::ResourceExt;
 use crate::cluster::operations::ORIGINAL_UID;
 
 /// The next phase of an Operation, and its message.
-pub(super) type Step = (OperationPhase, String);
+#[derive(Clone)]
+pub(super) struct Transition {
+    pub(super) phase: OperationPhase,
+    pub(super) message: String,
+}
 
+impl Transition {
+    pub(super) fn new(phase: OperationPhase, message: impl Into<String>) -> Self {
+        Self {
+            phase,
+            message: message.into(),
+        }
+    }
+}
+
+/// The accepted Operations that edit the state.
 #[derive(Default)]
 pub(crate) struct Queue {
     /// The Operations whose status does not show their result yet.
-    pub(super) concluded: Vec<(Operation, Step)>,
+    pub(super) concluded: Vec<(Operation, Transition)>,
     /// The Operations that have yet to edit the state, in order.
     pub(super) pending: Vec<Operation>,
     /// Whether a user has cancelled the run.
@@ -36,16 +50,15 @@ impl Queue {
         let accepted = operations.into_iter().filter(is_accepted);
         let (edits, others): (Vec<_>, Vec<_>) =
             accepted.partition(|operation| operation.spec.ty.edits_state());
+        let is_cancelling = others.iter().any(is_running_cancellation);
+
         let mut queue = Self {
-            is_cancelled: is_cancelled
-                || others.iter().any(|operation| {
-                    operation.spec.ty == OperationType::Cancel && phase(operation) == Some(Running)
-                }),
+            is_cancelled: is_cancelled || is_cancelling,
             ..Self::default()
         };
         for operation in edits {
-            if let Some(step) = queue.conclusion(&operation, completed, run, mode) {
-                queue.concluded.push((operation, step));
+            if let Some(transition) = queue.conclusion(&operation, completed, run, mode) {
+                queue.concluded.push((operation, transition));
             } else {
                 queue.pending.push(operation);
             }
@@ -53,36 +66,42 @@ impl Queue {
         queue
     }
 
+    /// The result of an edit, or `None` if it is still pending.
     fn conclusion(
         &self,
         operation: &Operation,
         completed: &[CompletedOperation],
         run: Option<&Run>,
         mode: Mode,
-    ) -> Option<Step> {
-        let own_run =
-            run.filter(|run| is_for(operation, run.info.inputs_digest.as_deref().unwrap_or_default()));
-        let outcome = own_run.and_then(Run::result).map(|result| &result.outcome);
+    ) -> Option<Transition> {
         let recorded = completed
             .iter()
             .find(|completed| completed.name == operation.name_any());
-        Some(match (recorded, outcome) {
-        (Some(recorded), _) if Some(&recorded.uid) != operation.metadata.uid.as_ref() => (
-            Skipped,
-            "An Operation with this name has already changed the state. To repeat it, use another name.".to_owned(),
-        ),
-        (Some(_), _) | (_, Some(Ok(Outcome::StateEdited { .. }))) => (Succeeded, "The state was updated.".to_owned()),
-        (_, Some(Ok(Outcome::OperationFailed(message)))) => (Failed, message.clone()),
-        (_, Some(Err(_))) if self.is_cancelled => (Failed, "A user cancelled its run.".to_owned()),
-        _ if mode == Mode::PlanOnly && own_run.is_none() && !operation.spec.ty.copies_state() => (
-            Failed,
-            "PlanOnly mode does not change the state. Suspend the Workspace, set spec.mode to Manage, and try again.".to_owned(),
-        ),
-        _ => return None,
-    })
+        if recorded.is_some_and(|recorded| Some(&recorded.uid) != operation.metadata.uid.as_ref()) {
+            let message =
+                "An Operation with this name has already changed the state. To repeat it, use another name.";
+            return Some(Transition::new(Skipped, message));
+        }
+
+        let own_run =
+            run.filter(|run| is_for(operation, run.info.inputs_digest.as_deref().unwrap_or_default()));
+        let outcome = own_run.and_then(Run::result).map(|result| &result.outcome);
+        if recorded.is_some() || matches!(outcome, Some(Ok(Outcome::StateEdited { .. }))) {
+            return Some(Transition::new(Succeeded, "The state was updated."));
+        }
+
+        let failure = match outcome {
+            Some(Ok(Outcome::OperationFailed(message))) => message.as_str(),
+            Some(Err(_)) if self.is_cancelled => "A user cancelled its run.",
+            _ if mode == Mode::PlanOnly && own_run.is_none() && !operation.spec.ty.copies_state() => {
+                "PlanOnly mode does not change the state. Suspend the Workspace, set spec.mode to Manage, and try again."
+            }
+            _ => return None,
+        };
+        Some(Transition::new(Failed, failure))
     }
 
-    /// No other Operation can run while the state conflicts with the expected one.
+    /// Moves the Operations that restore the state to the front. No other can run while the state conflicts with the expected one.
     pub(crate) fn prefer_restore(&mut self) {
         self.pending
             .sort_by_key(|operation| !operation.spec.ty.restores_state());
@@ -90,9 +109,9 @@ impl Queue {
 
     /// Whether a `Recover` Operation has just replaced the state.
     pub(crate) fn has_recovered(&self) -> bool {
-        let mut concluded = self.concluded.iter();
-        concluded
-            .any(|(operation, (phase, _))| operation.spec.ty == OperationType::Recover && *phase == Succeeded)
+        self.concluded.iter().any(|(operation, transition)| {
+            operation.spec.ty == OperationType::Recover && transition.phase == Succeeded
+        })
     }
 
     pub(crate) fn current(&self) -> Option<&Operation> {
@@ -108,6 +127,11 @@ pub(super) fn is_finished(operation: &Operation) -> bool {
     phase(operation).is_some_and(OperationPhase::is_final)
 }
 
+pub(super) fn is_running_cancellation(operation: &Operation) -> bool {
+    operation.spec.ty == OperationType::Cancel && phase(operation) == Some(Running)
+}
+
+/// Whether the Operation is verified and unfinished, and is not a restored copy.
 fn is_accepted(operation: &Operation) -> bool {
     phase(operation).is_some_and(|phase| !phase.is_final())
         && operation.annotations().get(ORIGINAL_UID) == operation.metadata.uid.as_ref()

@@ -1,4 +1,6 @@
-//! Decides when to ask the tools that track a Workspace, and what to ask them.
+//! Decides when to ask the GitOps tools that track a Workspace, and what to ask them.
+//!
+//! [`crate::cluster::gitops`] asks them, and defines *tracker*, *intent* and *evidence*.
 
 use std::collections::BTreeSet;
 
@@ -37,11 +39,23 @@ const MAX_CONFIRMATION_AGE: SignedDuration = SignedDuration::from_secs(60);
 /// The name under which the warning about an unreadable Application is dismissed.
 pub(crate) const APPLICATION_UNREADABLE: &str = "ApplicationUnreadable";
 
+/// Why the tools are asked.
+#[derive(Clone, Copy)]
+pub(super) enum Purpose {
+    Decision,
+    /// A run holds the lock and waits to apply, so the shared lists must be recent.
+    Confirmation,
+}
+
+/// The time until which the destroy of a deleted, tracked Workspace waits.
+///
 /// Argo CD prunes before it applies, and every tool reports a prune in its own status only afterwards.
 pub(crate) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
-    let deleted = workspace.metadata.deletion_timestamp.as_ref()?.0;
-    let deadline = deleted.checked_add(SUCCESSOR_DELAY).ok();
-    deadline.filter(|_| tracker::is_tracked(&workspace.metadata))
+    let deleted_at = workspace.metadata.deletion_timestamp.as_ref()?.0;
+    if !tracker::is_tracked(&workspace.metadata) {
+        return None;
+    }
+    deleted_at.checked_add(SUCCESSOR_DELAY).ok()
 }
 
 /// Adds the intent of a deletion that would destroy resources. Before the deletion, checks that the intent will be readable.
@@ -51,32 +65,19 @@ pub(super) async fn complete(
     neighbors: &mut Neighbors,
     memo: &Memo,
     now: Timestamp,
-    is_confirmation: bool,
+    purpose: Purpose,
 ) {
-    let (spec, client) = (&workspace.spec, &context.client);
-    let is_safeguarded = workspace.effective_deletion_policy() == DeletionPolicy::Destroy
-        && spec.mode.changes_infrastructure()
-        && spec.approval.safeguards != Some(Safeguards::Disabled);
     if workspace.metadata.deletion_timestamp.is_none() {
-        let is_exposed = is_safeguarded
-            && spec.approval.policy != ApprovalPolicy::Manual
-            && !spec.deletion_protection
-            && !is_dismissed(workspace, APPLICATION_UNREADABLE);
-        let instance = tracker::known_application(&workspace.metadata);
-        neighbors.is_exposed = match instance.filter(|_| is_exposed) {
-            Some(instance) => {
-                let is_readable = context.gitops.can_read(client, &instance).await;
-                is_readable.map(|is_readable| !is_readable)
-            }
-            None => Some(false),
-        };
+        neighbors.is_exposed = is_exposed(context, workspace).await;
         return;
     }
+
     // Until the deadline, an owner's status may not show an ordinary prune yet.
     let deadline = successor_deadline(workspace).unwrap_or(now);
-    if !is_safeguarded || deadline > now {
+    if !is_safeguarded(workspace) || deadline > now {
         return;
     }
+
     let namespace = match read_terminating_namespace(context, workspace).await {
         Ok(namespace) => namespace,
         Err(error) => {
@@ -84,6 +85,7 @@ pub(super) async fn complete(
             return;
         }
     };
+
     // A successor in a terminating namespace is about to be deleted too.
     if neighbors.successor.is_none() || namespace.is_some() {
         let deletion = Deletion {
@@ -93,13 +95,37 @@ pub(super) async fn complete(
             earlier_trackers: &memo.trackers,
             is_recent: false,
             now,
-            listed_since: match is_confirmation {
-                true => deadline.max(now - MAX_CONFIRMATION_AGE),
-                false => deadline,
+            listed_since: match purpose {
+                Purpose::Decision => deadline,
+                Purpose::Confirmation => deadline.max(now - MAX_CONFIRMATION_AGE),
             },
         };
-        neighbors.intent = context.gitops.intent(client, &deletion).await;
+        neighbors.intent = context.gitops.intent(&context.client, &deletion).await;
     }
+}
+
+/// Whether a deletion would destroy resources, and the safeguards apply to it.
+fn is_safeguarded(workspace: &Workspace) -> bool {
+    workspace.effective_deletion_policy() == DeletionPolicy::Destroy
+        && workspace.spec.mode.changes_infrastructure()
+        && workspace.spec.approval.safeguards != Some(Safeguards::Disabled)
+}
+
+/// The value of [`Neighbors::is_exposed`].
+async fn is_exposed(context: &Context, workspace: &Workspace) -> Option<bool> {
+    let spec = &workspace.spec;
+    let destroys_unasked = is_safeguarded(workspace)
+        && spec.approval.policy != ApprovalPolicy::Manual
+        && !spec.deletion_protection;
+    if !destroys_unasked || is_dismissed(workspace, APPLICATION_UNREADABLE) {
+        return Some(false);
+    }
+    let Some(instance) = tracker::known_application(&workspace.metadata) else {
+        return Some(false);
+    };
+
+    let is_readable = context.gitops.can_read(&context.client, &instance).await?;
+    Some(!is_readable)
 }
 
 /// Returns `None` unless a tool tracks the Workspace, and the states are leaving its namespace.
@@ -107,10 +133,12 @@ async fn read_terminating_namespace(
     context: &Context,
     workspace: &Workspace,
 ) -> Result<Option<TerminatingNamespace>, String> {
-    let (options, name) = (&context.options, workspace.namespace().unwrap_or_default());
+    let options = &context.options;
     if !options.protects_namespaces || !tracker::is_tracked(&workspace.metadata) {
         return Ok(None);
     }
+
+    let name = workspace.namespace().unwrap_or_default();
     let api = Api::<Namespace>::all(context.client.clone());
     let found = api
         .get_metadata_opt(&name)
@@ -119,6 +147,7 @@ async fn read_terminating_namespace(
     let Some(found) = found.filter(|found| found.metadata.deletion_timestamp.is_some()) else {
         return Ok(None);
     };
+
     let states = list_states(&context.client, &options.operator_namespace).await?;
     let uid = found.uid().unwrap_or_default();
     let moved = states
@@ -126,7 +155,7 @@ async fn read_terminating_namespace(
         .filter(|state| Relocation::is_from(&uid, state));
     Ok(Some(TerminatingNamespace {
         metadata: found.metadata,
-        state_owners: Vec::from_iter(moved.filter_map(|state| Some(state.owner?.name))),
+        state_owners: moved.filter_map(|state| Some(state.owner?.name)).collect(),
     }))
 }
 
@@ -142,6 +171,7 @@ pub(crate) async fn expects_successor(
     if tracker::application(&workspace.metadata).is_none() {
         return Ok(false);
     }
+
     let deleted = workspace.metadata.deletion_timestamp.as_ref();
     let deletion = Deletion {
         workspace,
@@ -152,6 +182,7 @@ pub(crate) async fn expects_successor(
         now,
         listed_since: deleted.map_or(now, |time| time.0),
     };
+
     match context.gitops.intent(&context.client, &deletion).await {
         Intent::Failed(error) => Err(error),
         // A Kustomization updates its inventory only after a prune.
@@ -177,6 +208,7 @@ pub(crate) async fn read_sync_wait(
     let Some(instance) = tracker::known_application(&workspace.metadata) else {
         return SyncWait::default();
     };
+
     let awaited = match obstacle.reason {
         Reason::DependentsExist => Awaited::Dependents(live_dependents(context, observed).await),
         Reason::DependencyNotReady => Awaited::Inputs(awaited_dependencies.iter().map(watch_key).collect()),
@@ -190,8 +222,11 @@ pub(crate) async fn read_sync_wait(
         _ if obstacle.awaits_approval() && observed.intent.evidence().is_none() => Awaited::Approval,
         _ => return SyncWait::default(),
     };
-    let (gitops, client) = (&context.gitops, &context.client);
-    gitops.sync_wait(client, workspace, &instance, &awaited).await
+
+    context
+        .gitops
+        .sync_wait(&context.client, workspace, &instance, &awaited)
+        .await
 }
 
 /// The dependents that are not known to be deleted.

@@ -1,6 +1,8 @@
 //! Reads the objects that a Workspace references. A deleted Workspace uses stored copies of missing objects.
+//!
+//! A Workspace with a ServiceAccount reads its references only as that account.
 
-use ashlar_api::{ALLOW_WORKSPACES, Workspace, shell_word};
+use ashlar_api::{ALLOW_WORKSPACES, Workspace, WorkspaceSpec, shell_word};
 use ashlar_controller_model::{
     inputs::InputError,
     workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
@@ -26,14 +28,17 @@ pub(crate) async fn read_objects(
     Workspace { metadata, spec, .. }: &Workspace,
     dependencies: Option<&Dependencies>,
 ) -> Result<(ReferencedObjects, SharedConfigs), ReadError> {
-    let (options, namespace) = (&context.options, &workspace.namespace);
-    let watch = |object| context.index.add(namespace, &workspace.name, object);
+    let options = &context.options;
+    let namespace = &workspace.namespace;
+    let is_deleted = metadata.deletion_timestamp.is_some();
+
     let mut retained = None;
-    if metadata.deletion_timestamp.is_some() {
+    if is_deleted {
         let store = context.retained_store(client, workspace);
         let stored = store.load(RETAINED_INPUTS).await.ok().flatten();
         retained = stored.and_then(|bytes| RetainedInputs::decode(&bytes));
     }
+
     let read = ReferencedObjects::read(
         client,
         &options.service_accounts,
@@ -43,63 +48,90 @@ pub(crate) async fn read_objects(
         spec,
     )
     .await;
-    // After access is lost, use the retained inputs only if the same ServiceAccount read them. Otherwise another
-    // account could obtain them.
-    let account = spec.service_account_name.as_ref();
-    let retained_by = retained.as_ref().and_then(|copy| copy.account.as_ref());
-    let has_copy = retained_by == account;
-    let mut objects = match account.filter(|_| metadata.deletion_timestamp.is_some()) {
-        Some(account) => without_access(client, namespace, account, has_copy, read).await?,
-        None => read?,
-    };
-    if let Some(dependencies) = dependencies.filter(|_| spec.output_refs().next().is_some())
-        && let Ok(Ok(tenant)) = options
-            .service_accounts
-            .client(client, namespace, spec.service_account_name.as_deref())
-            .await
-    {
-        // The event for a dependency's status can arrive before the one for its state.
-        for dependency in dependencies.workspaces.values() {
-            if let Ok(slot) = WorkspaceRef::of(dependency).slot() {
-                watch(ObjectKey::new("Secret", slot.namespace(), &slot.secret()));
-            }
+    let mut objects = match &spec.service_account_name {
+        Some(account) if is_deleted => {
+            without_access(client, namespace, account, retained.as_ref(), read).await?
         }
-        let _permit = context.state_reads.acquire().await;
-        (objects.outputs, objects.withheld, objects.peer_states) =
-            outputs::read(client, &tenant, namespace, spec, dependencies).await;
+        _ => read?,
+    };
+
+    if let Some(dependencies) = dependencies
+        && spec.output_refs().next().is_some()
+    {
+        add_outputs(context, client, workspace, spec, dependencies, &mut objects).await;
     }
-    let configs = ConfigReader {
+
+    let config_reader = ConfigReader {
         client,
         namespace,
         operator_namespace: &options.operator_namespace,
-        watch: &watch,
+        watch: &|object| context.index.add(namespace, &workspace.name, object),
     };
-    let mut configs = configs.read_all(spec).await?;
+    let mut configs = config_reader.read_all(spec).await?;
+
     if let Some(retained) = retained {
         retained.fill(spec, &mut objects, &mut configs);
     }
     Ok((objects, configs))
 }
 
-/// With a retained copy, treats the objects as missing if the account or its permissions are gone. An account's opt-out remains an error.
+/// Adds the outputs of the dependencies to `objects`, unless the Workspace's ServiceAccount cannot be used.
+async fn add_outputs(
+    context: &Context,
+    client: &Client,
+    workspace: &WorkspaceRef,
+    spec: &WorkspaceSpec,
+    dependencies: &Dependencies,
+    objects: &mut ReferencedObjects,
+) {
+    let namespace = &workspace.namespace;
+    let accounts = &context.options.service_accounts;
+    let account = spec.service_account_name.as_deref();
+    let Ok(Ok(tenant)) = accounts.client(client, namespace, account).await else {
+        return;
+    };
+
+    // The event for a dependency's status can arrive before the one for its state.
+    for dependency in dependencies.workspaces.values() {
+        if let Ok(slot) = WorkspaceRef::of(dependency).slot() {
+            let secret = ObjectKey::new("Secret", slot.namespace(), &slot.secret());
+            context.index.add(namespace, &workspace.name, secret);
+        }
+    }
+
+    let _permit = context.state_reads.acquire().await;
+    let read = outputs::read(client, &tenant, namespace, spec, dependencies).await;
+    objects.outputs = read.outputs;
+    objects.withheld = read.withheld;
+    objects.peer_states = read.peer_states;
+}
+
+/// Adjusts the result of `read` for a deleted Workspace whose ServiceAccount or permissions are gone.
+///
+/// With a retained copy, the objects count as missing, so that the copy replaces them. An account's opt-out remains an error.
 async fn without_access(
     client: &Client,
     namespace: &str,
     account: &str,
-    has_copy: bool,
+    retained: Option<&RetainedInputs>,
     read: Result<ReferencedObjects, ReadError>,
 ) -> Result<ReferencedObjects, ReadError> {
-    let gone = |error: InputError| ReferencedObjects {
+    // Use the retained inputs only if the same ServiceAccount read them. Otherwise another account could obtain them.
+    let has_copy = retained.and_then(|copy| copy.account.as_deref()) == Some(account);
+    let unreadable = |error: InputError| ReferencedObjects {
         artifact: Some(Err(error)),
         is_forbidden: true,
         ..ReferencedObjects::empty(namespace)
     };
+
     let objects = match read {
         Err(error) if has_copy && error.is_forbidden() => {
-            return Ok(gone(error.to_missing_input()));
+            return Ok(unreadable(error.to_missing_input()));
         }
         read => read?,
     };
+
+    // The same kind of error reports an account that has opted out, so check that the account is gone.
     let Some(error) = objects.identity_error.clone().filter(InputError::is_missing) else {
         return Ok(objects);
     };
@@ -107,23 +139,25 @@ async fn without_access(
     if !matches!(api.get_metadata_opt(account).await, Ok(None)) {
         return Ok(objects);
     }
+
     let missing = Some(InputError::missing_from(
         ObjectKey::new("ServiceAccount", namespace, account),
         format!("{error} {}", account_advice(namespace, account)),
     ));
-    Ok(match has_copy {
-        true => ReferencedObjects {
+    if has_copy {
+        Ok(ReferencedObjects {
             missing_account: missing,
-            ..gone(error)
-        },
-        false => ReferencedObjects {
+            ..unreadable(error)
+        })
+    } else {
+        Ok(ReferencedObjects {
             identity_error: missing,
             ..objects
-        },
-    })
+        })
+    }
 }
 
-/// It does not name `onboard`, whose output would overwrite a Role that still exists.
+/// How to create the account again. The advice does not name `onboard`, whose output would overwrite a Role that still exists.
 fn account_advice(namespace: &str, account: &str) -> String {
     let object = format!("serviceaccount {} -n {namespace}", shell_word(account));
     format!(

@@ -1,4 +1,7 @@
-//! Reads everything that a decision depends on. Nothing is written.
+//! Reads everything that a decision depends on into a [`Snapshot`]. Taking a snapshot writes nothing.
+//!
+//! Reads go through the [cache](crate::cluster::cache), except as [`Uncached`] selects. A deletion and the confirmation of an
+//! apply bypass it.
 
 pub(super) mod gitops;
 pub(super) mod inputs;
@@ -28,6 +31,7 @@ use jiff::Timestamp;
 use kube::{Client, ResourceExt};
 
 use self::{
+    gitops::Purpose,
     inputs::read_objects,
     neighbors::Neighbors,
     owner::{OtherOwner, other_owner},
@@ -62,12 +66,14 @@ pub(crate) struct Subject<'a> {
     pub(super) reference: WorkspaceRef,
     pub(super) run: Option<Run>,
     pub(super) memo: Memo,
+    /// Whether this replica starts no more runs, because it is shutting down or has lost the Workspace.
     pub(super) draining: bool,
     pub(super) keys: WorkspaceKeys,
     pub(super) capabilities: &'a Capabilities,
     pub(super) admission: &'a crate::policy::Admission,
 }
 
+/// The state of a Workspace and the objects that it depends on.
 #[expect(clippy::large_enum_variant, reason = "one value exists per reconcile")]
 pub(crate) enum Contents {
     /// Nothing was read, because a run is active or the Workspace is already finalized.
@@ -91,6 +97,7 @@ pub(crate) struct Decisions {
     pub(super) merged: MergedRequests,
 }
 
+/// A state that was read and decrypted.
 pub(crate) struct StoredState {
     pub(super) slot: Slot,
     pub(super) keys: StateKeys,
@@ -120,6 +127,31 @@ pub(super) enum Uncached {
     },
 }
 
+impl Uncached {
+    /// The client for most reads.
+    fn client(self, context: &Context) -> &Client {
+        match self {
+            Self::Nothing => &context.cached_client,
+            Self::All | Self::Confirmation { .. } => &context.client,
+        }
+    }
+
+    /// The client for the state of a Workspace that is not being deleted.
+    fn state_client(self, context: &Context) -> &Client {
+        match self {
+            Self::Nothing | Self::Confirmation { is_job: false } => &context.cached_client,
+            Self::All | Self::Confirmation { is_job: true } => &context.client,
+        }
+    }
+
+    fn purpose(self) -> Purpose {
+        match self {
+            Self::Nothing | Self::All => Purpose::Decision,
+            Self::Confirmation { .. } => Purpose::Confirmation,
+        }
+    }
+}
+
 pub(super) async fn read_snapshot<'a>(
     context: &'a Context,
     uncached: Uncached,
@@ -129,99 +161,51 @@ pub(super) async fn read_snapshot<'a>(
     now: Timestamp,
 ) -> Snapshot<'a> {
     let mut reference = WorkspaceRef::of(&workspace);
-    let select = |is_cached| match is_cached {
-        true => &context.cached_client,
-        false => &context.client,
-    };
-    let client = select(uncached == Uncached::Nothing);
-    let state_client = select(matches!(
-        uncached,
-        Uncached::Nothing | Uncached::Confirmation { is_job: false }
-    ));
     let is_running = run.as_ref().is_some_and(|run| run.result().is_none());
     let is_finalized = workspace.metadata.deletion_timestamp.is_some() && !has_finalizer(&workspace);
-    let contents = match reference.slot() {
-        _ if is_running || is_finalized => Contents::Skipped,
-        Err(diags) => Contents::InvalidStateName(format_errors(&diags)),
-        Ok(slot) => {
-            let dependencies = dependencies::read(client, &workspace, &memo.branches).await;
-            // Bypass the cache before removing a dependency, because its cached outputs can be older than its status.
-            let may_release = dependencies.as_ref().is_ok_and(|read| {
-                let mut applied = workspace.status.iter().flat_map(|status| &status.dependencies);
-                applied.any(|name| !read.used.contains(name))
-            });
-            let client = if may_release { &context.client } else { client };
-            let objects = read_objects(
-                context,
-                client,
-                &reference,
-                &workspace,
-                dependencies.as_ref().ok(),
-            )
-            .await;
-            let referenced = objects
-                .as_ref()
-                .map(|(objects, _)| objects)
-                .map_err(ToString::to_string);
-            let keys = state_keys::read(context, client, &workspace, &slot, referenced).await;
-            let state = match (keys, &workspace.metadata.deletion_timestamp) {
-                (Err(message), _) => Err(message),
-                (Ok(keys), Some(_)) => read_state_for_deletion(context, &mut reference, &slot, keys).await,
-                (Ok(keys), None) => read_state(context, state_client, &reference, keys).await,
-            };
-            let (reviews, merged) = match read_decisions(context, client, &workspace, run.as_ref()).await {
-                Ok((reviews, merged)) => (Ok(reviews), merged),
-                Err(error) => (Err(error), MergedRequests::default()),
-            };
-            let stored = state.as_ref().ok().map(|state| &state.stored);
-            let owner = state.as_ref().ok().and_then(|state| state.other_owner.as_ref());
-            let mut neighbors = neighbors::read(context, &workspace, dependencies, stored, owner).await;
-            if let Ok(found) = &mut neighbors {
-                let is_confirmation = matches!(uncached, Uncached::Confirmation { .. });
-                let read = gitops::complete(context, &workspace, found, memo, now, is_confirmation);
-                Box::pin(read).await;
-            }
-            Contents::Read {
-                state,
-                objects: objects.map(|(mut objects, configs)| {
-                    objects.is_namespace_terminating = reference.relocation.is_some();
-                    (objects, configs)
-                }),
-                neighbors,
-                decisions: Decisions {
-                    policies: context.policies.read(client, &reference.namespace).await,
-                    reviews,
-                    merged: MergedRequests {
-                        unconfirmed_until: memo.unconfirmed_reviews.filter(|until| *until > now),
-                        ..merged
-                    },
-                },
-                missing_repository: pull_requests::missing_repository(context, &workspace).await,
-            }
-        }
+    let contents = if is_running || is_finalized {
+        Contents::Skipped
+    } else {
+        read_contents(
+            context,
+            uncached,
+            &workspace,
+            &mut reference,
+            run.as_ref(),
+            memo,
+            now,
+        )
+        .await
     };
+
     // Deleting an Operation withdraws it, so its apply is not confirmed from the cache.
     let is_operation =
         pending_plan(&workspace, run.as_ref()).is_some_and(|plan| plan.kind == PlanKind::Operation);
-    let operations = context
-        .operations
-        .list(select(uncached == Uncached::Nothing || !is_operation), &reference)
-        .await;
+    let client = if is_operation {
+        uncached.client(context)
+    } else {
+        &context.cached_client
+    };
+    let operations = context.operations.list(client, &reference).await;
+
     // A replica that has lost a Workspace completes its run and reports the result, but starts nothing more.
     let is_lost =
         !is_running && run.is_some() && !context.ownership.owns(&reference.namespace, &reference.name);
     let is_running_as_job = is_running && run.as_ref().is_some_and(|run| run.is_job);
+    let draining = is_lost || (context.draining.load(Ordering::SeqCst) && !is_running_as_job);
+
     let mut schedule = Schedule::of(&workspace);
     if context.options.capabilities.shares_providers(&workspace.spec) {
         schedule = schedule.aligned(&workspace);
     }
+
     let subject = Subject {
         schedule,
         now,
         workspace,
         run,
         memo: memo.clone(),
-        draining: is_lost || (context.draining.load(Ordering::SeqCst) && !is_running_as_job),
+        draining,
         keys: context.key.workspace(&reference.uid),
         capabilities: &context.options.capabilities,
         admission: &context.options.admission,
@@ -234,6 +218,79 @@ pub(super) async fn read_snapshot<'a>(
     }
 }
 
+/// Reads the contents of a snapshot. If the state has left a terminating namespace, `reference` receives its new location.
+async fn read_contents(
+    context: &Context,
+    uncached: Uncached,
+    workspace: &Workspace,
+    reference: &mut WorkspaceRef,
+    run: Option<&Run>,
+    memo: &Memo,
+    now: Timestamp,
+) -> Contents {
+    let slot = match reference.slot() {
+        Ok(slot) => slot,
+        Err(diags) => return Contents::InvalidStateName(format_errors(&diags)),
+    };
+
+    let dependencies = dependencies::read(uncached.client(context), workspace, &memo.branches).await;
+    // Bypass the cache before removing a dependency, because its cached outputs can be older than its status.
+    let may_release = dependencies.as_ref().is_ok_and(|read| {
+        let mut applied = workspace.status.iter().flat_map(|status| &status.dependencies);
+        applied.any(|name| !read.used.contains(name))
+    });
+    let client = if may_release {
+        &context.client
+    } else {
+        uncached.client(context)
+    };
+    let mut objects = read_objects(context, client, reference, workspace, dependencies.as_ref().ok()).await;
+
+    let referenced = objects
+        .as_ref()
+        .map(|(objects, _)| objects)
+        .map_err(ToString::to_string);
+    let state = match state_keys::read(context, client, workspace, &slot, referenced).await {
+        Err(message) => Err(message),
+        Ok(keys) if workspace.metadata.deletion_timestamp.is_some() => {
+            read_state_for_deletion(context, reference, &slot, keys).await
+        }
+        Ok(keys) => read_state(context, uncached.state_client(context), reference, keys).await,
+    };
+    if let Ok((objects, _)) = &mut objects {
+        objects.is_namespace_terminating = reference.relocation.is_some();
+    }
+
+    let (reviews, mut merged) = match read_decisions(context, client, workspace, run).await {
+        Ok((reviews, merged)) => (Ok(reviews), merged),
+        Err(error) => (Err(error), MergedRequests::default()),
+    };
+    merged.unconfirmed_until = memo.unconfirmed_reviews.filter(|until| *until > now);
+
+    let stored = state.as_ref().ok().map(|state| &state.stored);
+    let owner = state.as_ref().ok().and_then(|state| state.other_owner.as_ref());
+    let mut neighbors = neighbors::read(context, workspace, dependencies, stored, owner).await;
+    if let Ok(neighbors) = &mut neighbors {
+        let read = gitops::complete(context, workspace, neighbors, memo, now, uncached.purpose());
+        Box::pin(read).await;
+    }
+
+    let policies = context.policies.read(client, &reference.namespace).await;
+    let missing_repository = pull_requests::missing_repository(context, workspace).await;
+    Contents::Read {
+        state,
+        objects,
+        neighbors,
+        decisions: Decisions {
+            policies,
+            reviews,
+            merged,
+        },
+        missing_repository,
+    }
+}
+
+/// Reads the PlanApprovals and the merged pull requests that can matter.
 async fn read_decisions(
     context: &Context,
     client: &Client,
@@ -243,13 +300,15 @@ async fn read_decisions(
     if !has_decisions(workspace, run) {
         return Ok(Default::default());
     }
-    let dismissals = Vec::from_iter(preview_holds(workspace).map(Hold::digest));
+
+    let dismissals: Vec<_> = preview_holds(workspace).map(Hold::digest).collect();
     let mut digests = reviewable_plans(workspace, run);
     digests.extend(dismissals.iter().map(String::as_str));
     let mut reviews = context
         .approvals
         .read(client, &WorkspaceRef::of(workspace), &digests)
         .await?;
+
     let plan = pending_plan(workspace, run);
     let merged = pull_requests::read(context, client, workspace, plan, &mut reviews).await?;
     Ok((reviews, merged))
@@ -279,20 +338,18 @@ fn pending_plan<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Option<&'
 
 /// The digests of the plans whose PlanApprovals matter. A rejection of an earlier plan holds its changes.
 fn reviewable_plans<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Vec<&'a str> {
-    let statuses = workspace.status.iter();
-    let unapplied = statuses
-        .clone()
-        .flat_map(|status| &status.unapplied_plans)
-        .map(|plan| &plan.digest);
-    let continued = statuses
-        .flat_map(|status| &status.continuation)
-        .flat_map(|continuation| &continuation.plans);
-    let pending = pending_plan(workspace, run).into_iter().map(|plan| &plan.digest);
-    pending
-        .chain(unapplied)
-        .chain(continued)
-        .map(String::as_str)
-        .collect()
+    let mut digests = Vec::new();
+    if let Some(plan) = pending_plan(workspace, run) {
+        digests.push(plan.digest.as_str());
+    }
+
+    if let Some(status) = &workspace.status {
+        digests.extend(status.unapplied_plans.iter().map(|plan| plan.digest.as_str()));
+        if let Some(continuation) = &status.continuation {
+            digests.extend(continuation.plans.iter().map(String::as_str));
+        }
+    }
+    digests
 }
 
 /// In a terminating namespace, points `workspace` to the new location of its state once that has been moved.
@@ -302,20 +359,26 @@ async fn read_state_for_deletion(
     slot: &Slot,
     keys: StateKeys,
 ) -> Result<Box<StoredState>, String> {
-    let (client, options) = (&context.client, &context.options);
+    let client = &context.client;
+    let options = &context.options;
+
     // The namespace is read second, so that a state that has just been moved does not look missing.
     let mut original = read_state(context, client, workspace, keys.clone()).await?;
     if !options.protects_namespaces || workspace.namespace == options.operator_namespace {
         return Ok(original);
     }
+
     let uid = terminating_uid(client, &workspace.namespace).await;
     let Some(uid) = uid.map_err(failed_to("read the namespace"))? else {
         return Ok(original);
     };
-    if original.stored.owner.is_some() || !original.stored.state.lineage.is_empty() {
+
+    let is_unmoved = original.stored.owner.is_some() || !original.stored.state.lineage.is_empty();
+    if is_unmoved {
         original.awaits_move = true;
         return Ok(original);
     }
+
     workspace.relocation = Some(Relocation::of(&options.operator_namespace, &uid, slot));
     read_state(context, client, workspace, keys).await
 }
@@ -329,9 +392,11 @@ pub(super) async fn read_state(
     let slot = workspace
         .keyed_slot(&keys.keyring)
         .map_err(|diags| format_errors(&diags))?;
+
     let permit = context.state_reads.acquire().await;
     let stored = peek(client, &slot).await.map_err(|diags| format_errors(&diags))?;
     drop(permit);
+
     let other_owner = match &stored.owner {
         Some(owner) => other_owner(context, workspace, &slot, owner).await,
         None => None,
@@ -348,28 +413,34 @@ pub(super) async fn read_state(
 /// The objects whose changes trigger a reconcile.
 pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     let reference = WorkspaceRef::of(workspace);
-    let (namespace, name, spec) = (&reference.namespace, &reference.name, &workspace.spec);
+    let WorkspaceRef { namespace, name, .. } = &reference;
+    let spec = &workspace.spec;
     let secret = |name: &str| ObjectKey::new("Secret", namespace, name);
+
     let mut objects = referenced_keys(namespace, spec);
     objects.insert(secret(&job::secret_name(name)));
     objects.insert(operations::watch_key(namespace, name));
     objects.extend(spec.dependencies(namespace).iter().map(dependencies::watch_key));
+
     if let Some(outputs) = &spec.outputs {
         let config_map = |name| ObjectKey::new("ConfigMap", namespace, name);
         objects.extend(outputs.secret_ref.iter().map(|target| secret(&target.name)));
         objects.extend(outputs.config_map_ref.iter().map(|map| config_map(&map.name)));
     }
-    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+
     // Watch the state: restoring, migrating or adopting it unblocks the Workspace, or invalidates its first plan.
-    let lacks_state = workspace
-        .status
-        .as_ref()
-        .is_some_and(|status| status.state.is_none() && status.plan.is_some());
-    if (lacks_state || conditions.any(|condition| condition.type_ == STALLED))
-        && let Ok(slot) = reference.slot()
-    {
+    let awaits_state = workspace.status.as_ref().is_some_and(|status| {
+        let has_first_plan = status.state.is_none() && status.plan.is_some();
+        has_first_plan
+            || status
+                .conditions
+                .iter()
+                .any(|condition| condition.type_ == STALLED)
+    });
+    if awaits_state && let Ok(slot) = reference.slot() {
         objects.insert(secret(&slot.secret()));
     }
+
     // A freeze or a window is also listed beside other obstacles, before a plan exists.
     let has_obstacles = workspace.status.iter().any(|status| !status.obstacles.is_empty());
     if has_obstacles || pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {

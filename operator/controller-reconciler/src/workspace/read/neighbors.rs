@@ -18,6 +18,7 @@ use crate::{
     workspace::context::Context,
 };
 
+/// What a reconcile knows about the Workspaces and the GitOps tools that are related to its Workspace.
 #[derive(Default)]
 pub(crate) struct Neighbors {
     pub(crate) blocker: Option<Blocker>,
@@ -26,6 +27,7 @@ pub(crate) struct Neighbors {
     pub(crate) missing_dependencies: Vec<WorkspaceKey>,
     /// What `status.dependencies` would be after an apply of the current spec. `None` if nothing was read.
     pub(crate) used: Option<BTreeSet<String>>,
+    /// This field and the next two are those of [`Dependencies`].
     pub(crate) peers: Vec<Peer>,
     pub(crate) possible_aliases: BTreeSet<Branch>,
     pub(crate) possible_peers: BTreeSet<WorkspaceKey>,
@@ -58,6 +60,7 @@ pub(crate) async fn read(
     let own = dependencies::key_of(workspace);
     let watch = |object| context.index.add(&own.namespace, &own.name, object);
     let found = dependencies?;
+
     let cycle = match &found.blocker {
         Some(Blocker::Cycle(path)) => path.clone(),
         _ => Vec::new(),
@@ -65,6 +68,7 @@ pub(crate) async fn read(
     for key in cycle.iter().chain(found.peers.iter().map(|peer| &peer.key)) {
         watch(dependencies::watch_key(key));
     }
+
     let awaited_prune = Box::pin(awaited_prune(context, workspace, owner, &found)).await;
     let mut neighbors = Neighbors {
         awaited_prune,
@@ -77,52 +81,74 @@ pub(crate) async fn read(
         possible_peers: found.possible_peers,
         ..Neighbors::default()
     };
+
     if dependents::is_destroyed(workspace) {
-        watch(dependencies::new_workspace_key(&own.namespace));
-        let local = outline::list(&context.client, &own.namespace).await;
-        let local = local.map_err(failed_to("list the Workspaces"))?;
-        let sharers = state_sharers(workspace, &local);
-        for sharer in &sharers {
-            watch(dependencies::watch_key(&dependencies::key_of(sharer)));
-            neighbors.state_sharers.push(sharer.name_any());
-        }
-        neighbors.successor = successor(workspace, &sharers);
-        let options = &context.options;
-        let rescue_namespace = options
-            .protects_namespaces
-            .then_some(&*options.operator_namespace);
-        let users = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
-        (neighbors.dependents, neighbors.handed_over_dependents) = (users.workspaces, users.handed_over);
-        if workspace.spec.approval.safeguards == Some(Safeguards::Disabled) {
-            neighbors.dependents.retain(|key| !cycle.contains(key));
-        } else if let Some(record) = stored.map(StateRecord::read) {
-            neighbors.unshared_dependents =
-                dependents::find_unshared(&context.client, workspace, &local, &record).await?;
-        }
-        neighbors.local = local;
+        read_for_destroy(context, workspace, stored, &cycle, &mut neighbors).await?;
     }
     Ok(neighbors)
+}
+
+/// Adds the Workspaces and states that a destroy would affect. `cycle` is the dependency cycle of the Workspace, if it has one.
+async fn read_for_destroy(
+    context: &Context,
+    workspace: &Workspace,
+    stored: Option<&Recovered>,
+    cycle: &[WorkspaceKey],
+    neighbors: &mut Neighbors,
+) -> Result<(), String> {
+    let own = dependencies::key_of(workspace);
+    let watch = |object| context.index.add(&own.namespace, &own.name, object);
+
+    watch(dependencies::new_workspace_key(&own.namespace));
+    let local = outline::list(&context.client, &own.namespace)
+        .await
+        .map_err(failed_to("list the Workspaces"))?;
+
+    let sharers = state_sharers(workspace, &local);
+    for sharer in &sharers {
+        watch(dependencies::watch_key(&dependencies::key_of(sharer)));
+        neighbors.state_sharers.push(sharer.name_any());
+    }
+    neighbors.successor = successor(workspace, &sharers);
+
+    let options = &context.options;
+    let rescue_namespace = options
+        .protects_namespaces
+        .then_some(&*options.operator_namespace);
+    let users = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
+    neighbors.dependents = users.workspaces;
+    neighbors.handed_over_dependents = users.handed_over;
+
+    if workspace.spec.approval.safeguards == Some(Safeguards::Disabled) {
+        neighbors.dependents.retain(|key| !cycle.contains(key));
+    } else if let Some(record) = stored.map(StateRecord::read) {
+        neighbors.unshared_dependents =
+            dependents::find_unshared(&context.client, workspace, &local, &record).await?;
+    }
+
+    neighbors.local = local;
+    Ok(())
 }
 
 /// The Workspaces in `local` that name the state of `workspace`, in any mode. One that is being deleted has no claim to it.
 pub(crate) fn state_sharers<'a>(workspace: &Workspace, local: &'a [Workspace]) -> Vec<&'a Workspace> {
     let own = dependents::secret_of(workspace);
-    Vec::from_iter(local.iter().filter(|other| {
+    let is_sharer = |other: &&Workspace| {
         other.metadata.name != workspace.metadata.name
             && other.metadata.deletion_timestamp.is_none()
             && own.is_some()
             && dependents::secret_of(other) == own
-    }))
+    };
+    local.iter().filter(is_sharer).collect()
 }
 
+/// The first of the `sharers` that can take over the state. Only a deleted Workspace has a successor.
 fn successor(workspace: &Workspace, sharers: &[&Workspace]) -> Option<StateOwner> {
     workspace.metadata.deletion_timestamp.as_ref()?;
-    let found = sharers
-        .iter()
-        .copied()
-        .find(|other| other.spec.mode == Mode::Manage);
-    found.map(|other| StateOwner {
-        name: other.name_any(),
-        uid: other.uid().unwrap_or_default(),
+
+    let successor = sharers.iter().find(|other| other.spec.mode == Mode::Manage)?;
+    Some(StateOwner {
+        name: successor.name_any(),
+        uid: successor.uid().unwrap_or_default(),
     })
 }

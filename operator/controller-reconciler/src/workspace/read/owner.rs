@@ -1,4 +1,7 @@
 //! Reads the Workspace that owns a state, for those that wait until it is deleted.
+//!
+//! An Argo CD sync can postpone the prune of such an owner until its successor is healthy. This module therefore finds the
+//! Workspaces that wait for a prune by their own Application, and the health check counts them as healthy.
 
 use ashlar_api::{Mode, Workspace, WorkspaceKey, WorkspaceSpec};
 use ashlar_controller_model::{message::api_error, workspace_ref::WorkspaceRef};
@@ -17,6 +20,7 @@ use crate::{
     workspace::context::Context,
 };
 
+/// Another Workspace that owns a state.
 pub(crate) struct OtherOwner {
     pub(crate) message: String,
     /// `None` if the owner could not be read.
@@ -32,29 +36,35 @@ pub(crate) async fn other_owner(
     slot: &Slot,
     owner: &StateOwner,
 ) -> Option<OtherOwner> {
-    let owner = Some(&owner.name).filter(|name| **name != workspace.name)?;
+    let owner = &owner.name;
+    if *owner == workspace.name {
+        return None;
+    }
+
     let key = ObjectKey::new("Workspace", &workspace.namespace, owner);
     context
         .index
         .add(&workspace.namespace, &workspace.name, key.clone());
-    Some(match read_metadata(context, &key).await.transpose()? {
-        Ok(metadata) => OtherOwner {
+
+    match read_metadata(context, &key).await {
+        Ok(None) => None,
+        Ok(Some(metadata)) => Some(OtherOwner {
             message: format!(
                 "The state in Secret {:?} belongs to Workspace {owner:?}.",
                 slot.secret()
             ),
             metadata: Some(metadata),
             spec: Box::pin(read_spec(context, &key)).await,
-        },
-        Err(error) => OtherOwner {
+        }),
+        Err(error) => Some(OtherOwner {
             message: format!(
                 "Failed to read Workspace {owner:?}, which owns the state: {}.",
                 api_error(&error)
             ),
             metadata: None,
             spec: None,
-        },
-    })
+        }),
+    }
 }
 
 /// Describes the wait if the Workspace or a dependency takes over a state that this Workspace's own Application must release.
@@ -66,16 +76,22 @@ pub(super) async fn awaited_prune(
     owner: Option<&OtherOwner>,
     dependencies: &Dependencies,
 ) -> Option<String> {
-    let (own, metadata) = (key_of(workspace), &workspace.metadata);
-    let instance = application(metadata).filter(|_| metadata.deletion_timestamp.is_none())?;
+    let metadata = &workspace.metadata;
+    if metadata.deletion_timestamp.is_some() {
+        return None;
+    }
+    let instance = application(metadata)?;
+    let own = key_of(workspace);
     let describe = |successor: &WorkspaceKey| {
         format!("Workspace {successor} waits until Application \"{instance}\" prunes the owner of its state.")
     };
+
     let owner = owner.and_then(|owner| owner.metadata.as_ref());
     if workspace.spec.mode == Mode::Manage && owner.is_some_and(|owner| has_same_application(metadata, owner))
     {
         return Some(describe(&own));
     }
+
     let watch = |object| context.index.add(&own.namespace, &own.name, object);
     for (key, successor) in &dependencies.successors {
         watch(watch_key(key));

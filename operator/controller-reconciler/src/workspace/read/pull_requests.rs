@@ -36,97 +36,138 @@ pub(crate) async fn read(
     plan: Option<&PlanStatus>,
     reviews: &mut [Review],
 ) -> Result<MergedRequests, String> {
-    let (spec, reference) = (&workspace.spec, WorkspaceRef::of(workspace));
+    let spec = &workspace.spec;
+    let reference = WorkspaceRef::of(workspace);
     let mut merged = MergedRequests {
         workspace: reference.name.clone(),
         ..MergedRequests::default()
     };
-    let names = Vec::from_iter(reviews.iter().flat_map(|review| review.spec.pull_request.clone()));
-    // A hold outlasts the deletion of its PlanApproval.
-    let holds = workspace.status.as_ref().map_or(&[][..], |status| &status.holds);
-    let held = Vec::from_iter(
-        holds
-            .iter()
-            .flat_map(Hold::rejected_previews)
-            .map(|(name, _)| name.to_owned()),
-    );
-    let deleting_plan = plan.filter(|plan| {
-        plan.kind == PlanKind::Apply
-            && plan.summary.deletes + plan.summary.replaces > 0
-            && spec.pull_requests.is_some()
-            && spec.approval.safeguards != Some(Safeguards::Disabled)
-    });
+
+    // The names of the PullRequests that PlanApprovals or holds refer to.
+    let reviewed: Vec<_> = reviews
+        .iter()
+        .filter_map(|review| review.spec.pull_request.clone())
+        .collect();
+    let held = held_requests(workspace);
+    let guards_deletions = plan.is_some_and(|plan| has_guarded_deletions(plan, workspace));
     let counts_reviews = plan.is_some() && spec.approval.pull_request_reviews.is_some();
-    if names.is_empty() && held.is_empty() && deleting_plan.is_none() && !counts_reviews {
+    if reviewed.is_empty() && held.is_empty() && !guards_deletions && !counts_reviews {
         return Ok(merged);
     }
+
     let key = pull_requests::watch_key(&reference.namespace);
     context.index.add(&reference.namespace, &reference.name, key);
-    let is_merged = |object: &PullRequest| {
-        let status = object.status.as_ref();
-        status.is_some_and(|status| {
-            status.state == PullRequestState::Merged && entry(status, &reference.name).is_some()
-        })
-    };
     let is_relevant = |object: &PullRequest| {
         let name = object.name_any();
-        is_merged(object) || names.contains(&name) || held.contains(&name)
+        is_merged_for(object, &reference.name) || reviewed.contains(&name) || held.contains(&name)
     };
     let keys = context.pull_request_keys();
     if let Some(objects) = pull_requests::list(client, &reference.namespace, &keys, is_relevant).await? {
         merged.progress = MergeProgress::new(&objects, &reference.name);
         merged.objects = objects;
     }
-    let listed = match reviews
-        .iter()
-        .any(|review| review.spec.decision == ApprovalDecision::Reject)
-    {
-        true => context.approvals.rejected_changes(client, &reference).await?,
-        false => BTreeMap::new(),
-    };
-    merged.decisions = PreviewDecisions::new(&merged.objects, &reference.name, reviews, &listed);
-    merged.objects.retain(is_merged);
 
-    let source = workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.source.as_ref());
-    let revision = source.and_then(|source| source.revision.as_deref());
-    if let (Some(host), Some(plan), Some(revision)) = (context.options.host_reader.as_deref(), plan, revision)
+    let has_rejection = reviews
+        .iter()
+        .any(|review| review.spec.decision == ApprovalDecision::Reject);
+    let rejected_changes = if has_rejection {
+        context.approvals.rejected_changes(client, &reference).await?
+    } else {
+        BTreeMap::new()
+    };
+    merged.decisions = PreviewDecisions::new(&merged.objects, &reference.name, reviews, &rejected_changes);
+    merged
+        .objects
+        .retain(|object| is_merged_for(object, &reference.name));
+
+    if let Some(host) = context.options.host_reader.as_deref()
+        && let Some(plan) = plan
+        && let Some(revision) = fetched_revision(workspace)
     {
-        let is_needed = |name: &String| counts_reviews || names.contains(name);
+        let is_needed = |name: &String| counts_reviews || reviewed.contains(name);
         check_history(host, &mut merged, &plan.digest, commit_of(revision), is_needed).await;
-        let changes = change_set::of_status(plan);
+
         // A replacement without a new commit, such as a rotation, cannot come from a merge.
-        let synced = (workspace.status.as_ref()).and_then(|status| status.synced_revision.as_deref());
-        let is_new = deleting_plan.is_some() && synced != Some(revision);
-        if is_new && !merged.unpreviewed_deletions(&plan.digest, &changes).is_empty() {
-            let previewed = previewed_requests(&merged.objects, workspace);
-            merged.foreign_merge = match host.foreign_merge(workspace, revision, &previewed).await {
-                Ok(Some(false)) => ForeignMerge::Absent,
-                Ok(Some(true)) => ForeignMerge::Found,
-                Ok(None) => ForeignMerge::Unknown("The search for such a merge has not finished.".to_owned()),
-                Err(error) if has_other_targets(context, client, workspace).await? => {
-                    ForeignMerge::Unknown(error)
-                }
-                Err(_) => ForeignMerge::Absent,
-            };
+        let is_new_revision = synced_revision(workspace) != Some(revision);
+        let changes = change_set::of_status(plan);
+        if guards_deletions
+            && is_new_revision
+            && !merged.unpreviewed_deletions(&plan.digest, &changes).is_empty()
+        {
+            merged.foreign_merge =
+                find_foreign_merge(context, client, host, workspace, revision, &merged.objects).await?;
         }
     }
+
     merged.require_merge(reviews);
     Ok(merged)
+}
+
+/// The names of the PullRequests whose rejected previews are held. A hold outlasts the deletion of its PlanApproval.
+fn held_requests(workspace: &Workspace) -> Vec<String> {
+    let holds = workspace.status.iter().flat_map(|status| &status.holds);
+    holds
+        .flat_map(Hold::rejected_previews)
+        .map(|(name, _)| name.to_owned())
+        .collect()
+}
+
+/// Whether the plan deletes or replaces objects, and the safeguards require that a preview has shown this.
+fn has_guarded_deletions(plan: &PlanStatus, workspace: &Workspace) -> bool {
+    plan.kind == PlanKind::Apply
+        && plan.summary.deletes + plan.summary.replaces > 0
+        && workspace.spec.pull_requests.is_some()
+        && workspace.spec.approval.safeguards != Some(Safeguards::Disabled)
+}
+
+/// Whether the pull request is merged, and has an entry for the Workspace with this name.
+fn is_merged_for(object: &PullRequest, workspace: &str) -> bool {
+    let status = object.status.as_ref();
+    status
+        .is_some_and(|status| status.state == PullRequestState::Merged && entry(status, workspace).is_some())
+}
+
+fn fetched_revision(workspace: &Workspace) -> Option<&str> {
+    workspace.status.as_ref()?.source.as_ref()?.revision.as_deref()
+}
+
+fn synced_revision(workspace: &Workspace) -> Option<&str> {
+    workspace.status.as_ref()?.synced_revision.as_deref()
+}
+
+/// Asks the host whether `revision` contains a merge that this Workspace has not previewed.
+async fn find_foreign_merge(
+    context: &Context,
+    client: &Client,
+    host: &dyn HostReader,
+    workspace: &Workspace,
+    revision: &str,
+    merged: &[PullRequest],
+) -> Result<ForeignMerge, String> {
+    let previewed = previewed_requests(merged, workspace);
+    Ok(match host.foreign_merge(workspace, revision, &previewed).await {
+        Ok(Some(false)) => ForeignMerge::Absent,
+        Ok(Some(true)) => ForeignMerge::Found,
+        Ok(None) => ForeignMerge::Unknown("The search for such a merge has not finished.".to_owned()),
+        // Without an answer, only the cluster can rule out such a merge.
+        Err(error) if has_other_targets(context, client, workspace).await? => ForeignMerge::Unknown(error),
+        Err(_) => ForeignMerge::Absent,
+    })
 }
 
 /// The numbers of the `merged` pull requests that succeeded with the Workspace's preview of their last commit and target.
 fn previewed_requests(merged: &[PullRequest], workspace: &Workspace) -> Vec<i64> {
     use PreviewPhase::{NoChanges, Planned, Unaffected};
-    let (name, settings) = (workspace.name_any(), workspace.spec.pull_requests.as_ref());
+
+    let name = workspace.name_any();
+    let settings = workspace.spec.pull_requests.as_ref();
     // The result is not updated at the merge, but an entry becomes pending if the commit or the target was new.
     let is_previewed = |status: &PullRequestStatus| {
         status.result == PreviewResult::Succeeded
             && entry(status, &name)
                 .is_some_and(|entry| matches!(entry.phase, Unaffected | NoChanges | Planned))
     };
+
     let previewed = merged.iter().filter(|object| {
         settings.is_some_and(|settings| settings.repository_ref.name == object.spec.repository)
             && object.status.as_ref().is_some_and(is_previewed)
@@ -134,6 +175,8 @@ fn previewed_requests(merged: &[PullRequest], workspace: &Workspace) -> Vec<i64>
     previewed.map(|object| object.spec.number).collect()
 }
 
+/// Marks the approvals of a pull request as lapsed, unless the host confirms that its merge was not reverted before `commit`.
+///
 /// A digest recurs if a merge is reverted and its change is repeated, and the Workspace may have fetched neither step.
 async fn check_history(
     host: &dyn HostReader,
@@ -143,9 +186,8 @@ async fn check_history(
     is_needed: impl Fn(&String) -> bool,
 ) {
     for object in &merged.objects {
-        let (name, Some(status)) = (object.name_any(), &object.status) else {
-            continue;
-        };
+        let Some(status) = &object.status else { continue };
+        let name = object.name_any();
         let merge = status.merge_commit.as_ref().unwrap_or(&status.head_commit);
         let mut previews = entry(status, &merged.workspace)
             .into_iter()
@@ -153,6 +195,7 @@ async fn check_history(
         if merge == commit || !is_needed(&name) || !previews.any(|preview| preview.digest == digest) {
             continue;
         }
+
         let cause = match host.restoration(object, merge, commit).await {
             Ok(Restoration::No) => continue,
             Ok(Restoration::Yes) => "its change was reverted after the merge".to_owned(),
@@ -190,28 +233,40 @@ async fn has_other_targets(
         }
     };
     let unseen = pull_requests::read(client, &namespace, &context.pull_request_keys(), is_unseen).await?;
-    let own = followed(workspace);
-    let is_own = |object: &PullRequest| own.as_ref().is_some_and(|own| own.0 == object.spec.repository);
-    let differs = |other: Workspace| {
-        let other = followed(&other).zip(own.clone());
-        other
-            .filter(|(other, own)| other.0 == own.0 && other.1 != own.1)
-            .map(drop)
+
+    let own = followed_branch(workspace);
+    let follows_other_branch = |other: Workspace| {
+        let other = followed_branch(&other)?;
+        let own = own.as_ref()?;
+        (other.repository == own.repository && other.branch != own.branch).then_some(())
     };
-    let others = custom::scan(client, &namespace, None, differs).await;
-    Ok(unseen.iter().any(is_own) || !others.map_err(failed_to("list Workspaces"))?.is_empty())
+    let others = custom::scan(client, &namespace, None, follows_other_branch).await;
+
+    let is_in_own_repository = |object: &PullRequest| {
+        own.as_ref()
+            .is_some_and(|own| own.repository == object.spec.repository)
+    };
+    if unseen.iter().any(is_in_own_repository) {
+        return Ok(true);
+    }
+    let others = others.map_err(failed_to("list Workspaces"))?;
+    Ok(!others.is_empty())
 }
 
-/// The names of a Workspace's Repository and branch. The branch is `None` for the default one.
-fn followed(workspace: &Workspace) -> Option<(String, Option<String>)> {
+struct FollowedBranch {
+    /// The name of the Repository.
+    repository: String,
+    /// `None` for the default branch.
+    branch: Option<String>,
+}
+
+fn followed_branch(workspace: &Workspace) -> Option<FollowedBranch> {
     let repository = &workspace.spec.pull_requests.as_ref()?.repository_ref.name;
-    let source = workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.source.as_ref());
-    let revision = source.and_then(|source| source.revision.as_deref());
-    let branch = named_branch(workspace, revision.unwrap_or_default());
-    Some((repository.clone(), branch.map(str::to_owned)))
+    let branch = named_branch(workspace, fetched_revision(workspace).unwrap_or_default());
+    Some(FollowedBranch {
+        repository: repository.clone(),
+        branch: branch.map(str::to_owned),
+    })
 }
 
 /// The name in `spec.pullRequests.repositoryRef`, if that Repository is known not to exist.
@@ -220,17 +275,22 @@ pub(crate) async fn missing_repository(context: &Context, workspace: &Workspace)
     let namespace = workspace.namespace()?;
     let key = ObjectKey::new("Repository", &namespace, name);
     context.index.add(&namespace, &workspace.name_any(), key);
+
     let api = Api::<Identity<Repository>>::namespaced(context.cached_client.clone(), &namespace);
     matches!(api.get_opt(name).await, Ok(None)).then(|| name.clone())
 }
 
 /// Replaces the recorded reviews with the host's current ones. If the host does not answer, none remain.
 pub(crate) async fn read_again(context: &Context, merged: &mut MergedRequests, counted: &RunReviews) {
+    let Some(reader) = &context.options.host_reader else {
+        return;
+    };
+
     for object in &mut merged.objects {
-        let reader = context.options.host_reader.as_ref();
-        let Some(reader) = reader.filter(|_| object.name_any() == counted.pull_request) else {
+        if object.name_any() != counted.pull_request {
             continue;
-        };
+        }
+
         let reviews = reader.reviews(object).await;
         if let Err(error) = &reviews {
             tracing::warn!(error, "failed to confirm the reviews of a pull request");

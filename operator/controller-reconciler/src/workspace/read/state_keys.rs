@@ -1,4 +1,7 @@
 //! Reads the keys of an encrypted state from the Secret in the spec, and from the operator's copy.
+//!
+//! The reconciler and its runs encrypt with the keys in the spec, and use the copy to decrypt with earlier ones. Only a destroy
+//! writes with a key whose Secret is gone. A reader of another Workspace's outputs instead uses the keys that the state names.
 
 use std::collections::BTreeMap;
 
@@ -16,12 +19,15 @@ use crate::{
     workspace::context::Context,
 };
 
+/// The keys of a Workspace's state.
+///
 /// Without `spec.state.encryption`, the keyring is empty, so that an encrypted state is an error instead of being decrypted by accident.
 #[derive(Clone, Default)]
 pub(crate) struct StateKeys {
     pub(crate) keyring: Keyring,
     /// The keys in the Secret of the spec, if they are usable.
     pub(crate) current: Option<KeySet>,
+    /// The operator's copy of the keys, if this Workspace may use it.
     pub(crate) copy: Option<KeySet>,
 }
 
@@ -36,20 +42,23 @@ pub(crate) async fn read(
         return Ok(StateKeys::default());
     };
     let uid = workspace.uid().unwrap_or_default();
+
     // The API server reports that a Secret is absent only to a client that may read it.
     let is_permitted = objects
         .as_ref()
         .is_ok_and(|objects| objects.identity_error.is_none() && !objects.is_forbidden);
-    let permitted = is_permitted.then_some(&*encryption.secret_ref.name);
+    let readable_secret = is_permitted.then_some(&*encryption.secret_ref.name);
     let current = KeySet::of(encryption, &uid, objects);
     let is_deleted = workspace.metadata.deletion_timestamp.is_some();
+
     // A copy from another installation cannot be opened, and is replaced.
     let copy = match KeyCopy::new(client, &context.key, slot).load().await {
         Ok(None) if is_deleted && context.options.protects_namespaces => load_moved(context, slot).await,
         loaded => loaded.ok().flatten(),
     };
     let copy = copy.and_then(|bytes| KeySet::decode(&bytes));
-    let copy = copy.filter(|copy| copy.is_for(&uid, permitted));
+    let copy = copy.filter(|copy| copy.is_for(&uid, readable_secret));
+
     let keys = match (current.clone(), &copy) {
         (Ok(current), Some(copy)) => current.with_retired(copy),
         (Ok(current), None) => current,
@@ -63,15 +72,16 @@ pub(crate) async fn read(
         }
         // Do not continue with the copy alone: no backup would have the key that decrypts the state.
         (Err(cause), copy) => {
-            let remedy = copy.as_ref().map_or(
-                "",
-                |_| " The operator has a copy of the earlier keys, so a new key also works.",
-            );
+            let remedy = match copy {
+                Some(_) => " The operator has a copy of the earlier keys, so a new key also works.",
+                None => "",
+            };
             return Err(format!(
                 "The keys of spec.state.encryption are unavailable, so the state is neither read nor written. {cause}{remedy}"
             ));
         }
     };
+
     Ok(StateKeys {
         keyring: keys.keyring()?,
         current: current.ok(),

@@ -20,6 +20,9 @@ use crate::{
     workspace::status::conditions::Conditions,
 };
 
+/// The decoder allows 127 levels of nesting. This many of them count for the objects around a variable's value, with a margin.
+const ENCLOSING_LEVELS: usize = 27;
+
 /// The parts of a Workspace that can be read whatever else it contains.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -78,11 +81,10 @@ fn decode<T: DeserializeOwned>(text: &str) -> kube::Result<T> {
 
 /// Reads a Workspace from the API server.
 pub(crate) async fn read(client: &Client, namespace: &str, name: &str) -> kube::Result<Read> {
-    let request = requests(client, namespace).get(name, &GetParams::default());
-    match client
-        .request_text(request.map_err(kube::Error::BuildRequest)?)
-        .await
-    {
+    let request = requests(client, namespace)
+        .get(name, &GetParams::default())
+        .map_err(kube::Error::BuildRequest)?;
+    match client.request_text(request).await {
         Ok(text) => decode(&text)
             .map(Read::Decoded)
             .or_else(|_| decode(&text).map(Read::Undecodable)),
@@ -109,35 +111,37 @@ impl Undecodable {
     }
 
     /// Sets the Stalled condition, or completes a deletion that retains the resources.
-    pub(crate) async fn reconcile(mut self, client: &Client, events: &Events) -> kube::Result<()> {
-        let Metadata {
-            name,
-            namespace,
-            resource_version,
-            generation,
-            ..
-        } = &self.metadata;
+    pub(crate) async fn reconcile(self, client: &Client, events: &Events) -> kube::Result<()> {
         if self.is_deleted_with_retention() {
-            let others: Vec<_> = self
-                .metadata
-                .finalizers
-                .iter()
-                .filter(|finalizer| *finalizer != FINALIZER)
-                .collect();
-            let patch = json!({"metadata": {"resourceVersion": resource_version, "finalizers": others}});
-            let api = Api::<Identity<Workspace>>::namespaced(client.clone(), namespace);
-            return api
-                .patch(name, &patch_params(), &Patch::Merge(patch))
-                .await
-                .map(drop);
+            self.remove_finalizer(client).await
+        } else {
+            self.report(client, events).await
         }
+    }
+
+    async fn remove_finalizer(&self, client: &Client) -> kube::Result<()> {
+        let metadata = &self.metadata;
+        let finalizers = metadata.finalizers.iter();
+        let others: Vec<_> = finalizers.filter(|finalizer| *finalizer != FINALIZER).collect();
+        let patch = json!({"metadata": {"resourceVersion": metadata.resource_version, "finalizers": others}});
+
+        let api = Api::<Identity<Workspace>>::namespaced(client.clone(), &metadata.namespace);
+        api.patch(&metadata.name, &patch_params(), &Patch::Merge(patch))
+            .await?;
+        Ok(())
+    }
+
+    /// Publishes an event and sets the conditions, unless they already report the same.
+    async fn report(mut self, client: &Client, events: &Events) -> kube::Result<()> {
+        let generation = self.metadata.generation;
         let before = self
             .status
             .get("conditions")
             .and_then(|list| Vec::deserialize(list).ok())
             .unwrap_or_default();
         let message = format!("The operator cannot decode this Workspace: {}.", self.cause());
-        let mut conditions = Conditions::new(&before, *generation, ashlar_clock::now());
+
+        let mut conditions = Conditions::new(&before, generation, ashlar_clock::now());
         conditions.stalled(Reason::InvalidConfiguration, &message);
         conditions.actions_unsafe(Some(
             "An Argo CD action could change variables that the operator cannot check. Use kubectl instead.",
@@ -146,44 +150,49 @@ impl Undecodable {
         if conditions == before {
             return Ok(());
         }
-        let mut subject = Workspace::new(name, Default::default());
-        subject.metadata.namespace = Some(namespace.clone());
-        subject.metadata.uid = Some(self.uid().to_owned());
-        events
-            .publish(&subject, Notice::warning(Reason::InvalidConfiguration, message))
-            .await;
+
+        let notice = Notice::warning(Reason::InvalidConfiguration, message);
+        events.publish(&self.event_subject(), notice).await;
+
         self.status.insert("conditions".to_owned(), json!(conditions));
         self.status
             .insert("observedGeneration".to_owned(), json!(generation));
+        self.write_status(client).await
+    }
+
+    /// An empty Workspace with the same identity.
+    fn event_subject(&self) -> Workspace {
+        let mut subject = Workspace::new(&self.metadata.name, Default::default());
+        subject.metadata.namespace = Some(self.metadata.namespace.clone());
+        subject.metadata.uid = Some(self.uid().to_owned());
+        subject
+    }
+
+    /// Uses an untyped request, because the response cannot be decoded either.
+    async fn write_status(&self, client: &Client) -> kube::Result<()> {
+        let metadata = &self.metadata;
         let body = json!({
             "apiVersion": self.api_version, "kind": self.kind, "status": self.status,
-            "metadata": {"name": name, "resourceVersion": resource_version},
+            "metadata": {"name": metadata.name, "resourceVersion": metadata.resource_version},
         });
-        let request = requests(client, namespace).replace_subresource(
-            "status",
-            name,
-            &post_params(),
-            body.to_string().into(),
-        );
-        client
-            .request_text(request.map_err(kube::Error::BuildRequest)?)
-            .await
-            .map(drop)
+        let request = requests(client, &metadata.namespace)
+            .replace_subresource("status", &metadata.name, &post_params(), body.to_string().into())
+            .map_err(kube::Error::BuildRequest)?;
+
+        client.request_text(request).await?;
+        Ok(())
     }
 
     /// Names the invalid field. The decoder's own message is not used, because it can quote a value.
     fn cause(&self) -> String {
-        // The decoder allows 127 levels of nesting. These brackets simulate the enclosing object, with a margin.
-        let (open, close) = ("[".repeat(27), "]".repeat(27));
+        let open = "[".repeat(ENCLOSING_LEVELS);
+        let close = "]".repeat(ENCLOSING_LEVELS);
         let is_invalid = |value: &RawValue| decode::<Value>(&format!("{open}{value}{close}")).is_err();
+        let is_invalid_variable = |variable: &&Variable| variable.value.as_deref().is_some_and(is_invalid);
         let is_invalid_status =
             |(key, value): &(&String, &Value)| WorkspaceStatus::deserialize(json!({*key: value})).is_err();
-        if let Some(Variable { name, .. }) = self
-            .spec
-            .variables
-            .iter()
-            .find(|variable| variable.value.as_deref().is_some_and(is_invalid))
-        {
+
+        if let Some(Variable { name, .. }) = self.spec.variables.iter().find(is_invalid_variable) {
             format!(
                 "the value of {name:?} in spec.variables is nested more than 100 levels deep or has a key that starts with \
                  \"$serde_json\". Simplify the value"

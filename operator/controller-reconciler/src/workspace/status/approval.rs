@@ -30,34 +30,39 @@ pub(super) fn after(
         }
         stops => matches!(stops, Stops::Gate | Stops::Apply),
     };
-    Some(match (decision, decision.subject()) {
+
+    match (decision, decision.subject()) {
         // The destroy is not at the gate until no successor can take over the state.
-        _ if decision.waits_for(Reason::Progressing) => return None,
+        _ if decision.waits_for(Reason::Progressing) => None,
         (Decision::Wait(obstacle), _) if is_at_gate(obstacle.stops) => {
-            at_gate(assessment, obstacle.awaits_approval())
+            // An approval of another digest is reported only while the plan waits for an approval.
+            let refused = if obstacle.awaits_approval() {
+                assessment.approvals.refused.clone()
+            } else {
+                None
+            };
+            Some(at_gate(assessment, refused))
         }
-        (Decision::Apply { .. } | Decision::Idle(Idle::Drifted), _) => at_gate(assessment, false),
-        (Decision::Idle(Idle::Gone | Idle::Suspended { .. } | Idle::Draining), _) => return None,
+        (Decision::Apply { .. } | Decision::Idle(Idle::Drifted), _) => Some(at_gate(assessment, None)),
+        (Decision::Idle(Idle::Gone | Idle::Suspended { .. } | Idle::Draining), _) => None,
         // The status continues to show how the applied plan passed the gate.
-        (Decision::Idle(_), _) if standing == Some(Standing::Applied) => return None,
-        (Decision::Idle(_), _) => ApprovalState::NotRequired.into(),
+        (Decision::Idle(_), _) if standing == Some(Standing::Applied) => None,
+        (Decision::Idle(_), _) => Some(ApprovalState::NotRequired.into()),
         _ if decision.waits_for(Reason::UncertainChanges) && standing != Some(Standing::Applied) => {
-            ApprovalState::NotRequired.into()
+            Some(ApprovalState::NotRequired.into())
         }
         (Decision::Cancel(_), _)
-        | (_, Some(RunKind::Plan(_, Cause::Interval | Cause::Deferred | Cause::PolicyChanged))) => {
-            return None;
-        }
+        | (_, Some(RunKind::Plan(_, Cause::Interval | Cause::Deferred | Cause::PolicyChanged))) => None,
         (_, Some(RunKind::Plan(..))) if standing == Some(Standing::Pending) => {
-            ApprovalState::Superseded.into()
+            Some(ApprovalState::Superseded.into())
         }
-        _ => return None,
-    })
+        _ => None,
+    }
 }
 
-fn at_gate(assessment: &Assessment, reports_refusal: bool) -> ApprovalStatus {
+/// The approval status of the plan at the gate. `refused` is the digest of an approval that was ignored.
+fn at_gate(assessment: &Assessment, refused: Option<String>) -> ApprovalStatus {
     let approvals = &assessment.approvals;
-    let refused = approvals.refused.clone().filter(|_| reports_refusal);
     let first_obstacle = assessment.at_gate();
     let can_be_approved = first_obstacle.is_some_and(Obstacle::awaits_approval);
     let state = match first_obstacle.map(|obstacle| obstacle.reason) {
@@ -69,10 +74,11 @@ fn at_gate(assessment: &Assessment, reports_refusal: bool) -> ApprovalStatus {
         Some(_) if refused.is_some() => ApprovalState::Refused,
         Some(_) => ApprovalState::Pending,
     };
+
     ApprovalStatus {
-        approvers: first(&approvals.tally.approvers),
-        rejected_by: first(&approvals.tally.rejected_by),
-        ignored: first(&approvals.tally.ignored),
+        approvers: truncated(&approvals.tally.approvers),
+        rejected_by: truncated(&approvals.tally.rejected_by),
+        ignored: truncated(&approvals.tally.ignored),
         refused,
         ..state.into()
     }
@@ -81,7 +87,7 @@ fn at_gate(assessment: &Assessment, reports_refusal: bool) -> ApprovalStatus {
 /// The approval status once an apply has been confirmed.
 pub(super) fn of_apply(approval: &RunApproval) -> ApprovalStatus {
     ApprovalStatus {
-        approvers: first(&approval.approvers),
+        approvers: truncated(&approval.approvers),
         ..passed(approval.method.is_reviewed()).into()
     }
 }
@@ -94,6 +100,6 @@ fn passed(is_reviewed: bool) -> ApprovalState {
     }
 }
 
-fn first<T: Clone>(entries: &[T]) -> Vec<T> {
+fn truncated<T: Clone>(entries: &[T]) -> Vec<T> {
     entries.iter().take(MAX_ENTRIES).cloned().collect()
 }

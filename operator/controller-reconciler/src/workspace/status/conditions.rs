@@ -22,6 +22,8 @@ pub(super) const AWAITING_PRUNE: &str = "AwaitingPrune";
 pub(crate) const SUSPENDED: &str = "Suspended";
 const ACTIONS_UNSAFE: &str = "ActionsUnsafe";
 pub(super) const OUTDATED_CRD: &str = "OutdatedCRD";
+
+/// The order of the conditions in the status.
 const ORDER: [&str; 14] = [
     READY,
     RECONCILING,
@@ -56,6 +58,7 @@ impl Status {
     }
 }
 
+/// An edit of a list of conditions. One that ends with its earlier status keeps its `lastTransitionTime`.
 pub(crate) struct Conditions<'a> {
     before: &'a [Condition],
     current: Vec<Condition>,
@@ -98,6 +101,7 @@ impl<'a> Conditions<'a> {
         let since = self
             .previous(type_, status)
             .map(|previous| previous.last_transition_time.clone());
+
         self.remove(&[type_]);
         self.current.push(Condition {
             type_: type_.to_owned(),
@@ -120,6 +124,7 @@ impl<'a> Conditions<'a> {
         self.set(READY, status, reason, message);
     }
 
+    /// Reports that the controller is working on the Workspace.
     pub(super) fn progressing(&mut self, reason: Reason, message: &str) {
         self.remove(&[STALLED]);
         self.set(READY, Status::Unknown, reason, message);

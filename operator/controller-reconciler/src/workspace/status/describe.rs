@@ -45,18 +45,9 @@ pub(super) fn describe(
     generation: i64,
 ) {
     let assessment = assess(observed);
+
     let mut conditions = Conditions::new(&status.conditions, generation, observed.now);
-    match decision {
-        Decision::Idle(idle) => describe_idle(&mut conditions, *idle, status, observed, &assessment),
-        Decision::Wait(obstacle)
-            if obstacle.awaits_approval() && !has_only_uncertain_changes(&assessment) =>
-        {
-            describe_approval(&mut conditions, status, observed, &assessment);
-        }
-        Decision::Wait(obstacle) => describe_wait(&mut conditions, obstacle, observed, &assessment),
-        _ if is_routine(observed, decision) && conditions.is_generation_reported() => {}
-        _ => describe_work(&mut conditions, decision, status),
-    }
+    describe_ready(&mut conditions, decision, status, observed, &assessment);
     // The source and the other Workspaces are not read during a run.
     let is_read = !matches!(decision, Decision::Watch(_) | Decision::Cancel(_));
     if is_read && observed.unreadable.is_none() {
@@ -71,10 +62,40 @@ pub(super) fn describe(
     describe_replica(&mut conditions, status);
     describe_intent(&mut conditions, observed);
     status.conditions = conditions.finish();
+
     record_evidence(status, observed);
     if let Some(approval) = approval::after(status, observed, &assessment, decision) {
         status.approval = Some(approval);
     }
+    update_obstacles(status, observed, &assessment, decision);
+}
+
+/// Sets `Ready`, and the conditions that accompany it: `Reconciling`, `Stalled` and `AwaitingApproval`.
+fn describe_ready(
+    conditions: &mut Conditions<'_>,
+    decision: &Decision,
+    status: &WorkspaceStatus,
+    observed: &Observation,
+    assessment: &Assessment,
+) {
+    match decision {
+        Decision::Idle(idle) => describe_idle(conditions, *idle, status, observed, assessment),
+        Decision::Wait(obstacle) if obstacle.awaits_approval() && !has_only_uncertain_changes(assessment) => {
+            describe_approval(conditions, status, observed, assessment);
+        }
+        Decision::Wait(obstacle) => describe_wait(conditions, obstacle, observed, assessment),
+        _ if is_routine(observed, decision) && conditions.is_generation_reported() => {}
+        _ => describe_work(conditions, decision, status),
+    }
+}
+
+/// Updates `status.obstacles` and `status.delays`.
+fn update_obstacles(
+    status: &mut WorkspaceStatus,
+    observed: &Observation,
+    assessment: &Assessment,
+    decision: &Decision,
+) {
     match (decision, decision.subject()) {
         (_, Some(RunKind::Plan(_, cause))) if cause != Cause::Interval => status.obstacles.clear(),
         (_, Some(RunKind::Apply(_))) | (Decision::Idle(Idle::Gone), _) => status.obstacles.clear(),
@@ -82,6 +103,7 @@ pub(super) fn describe(
         (Decision::Watch(_) | Decision::Cancel(_), _) => {}
         _ => status.obstacles = assessment.to_status(observed, decision.obstacle()),
     }
+
     if observed.pending_plan().is_none() {
         status.delays.clear();
     } else if observed.run.is_none() {
@@ -124,6 +146,7 @@ fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &
         )
         | None => (Reason::Progressing, "Updating the stored state."),
     };
+
     if matches!(reason, Reason::Planning | Reason::Applying) {
         conditions.remove(&[AWAITING_APPROVAL]);
     }
@@ -131,15 +154,13 @@ fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &
 }
 
 fn drift_advice(observed: &Observation, assessment: &Assessment) -> String {
-    match assessment
-        .at_gate()
-        .filter(|obstacle| !obstacle.awaits_approval())
-    {
-        Some(obstacle) => obstacle.text(),
-        None if observed.mode == Mode::Observe => {
+    let first_obstacle = assessment.at_gate();
+    match first_obstacle {
+        Some(obstacle) if !obstacle.awaits_approval() => obstacle.text(),
+        _ if observed.mode == Mode::Observe => {
             "To record this in the state, approve the pending plan.".to_owned()
         }
-        None => "To correct this, approve the pending plan.".to_owned(),
+        _ => "To correct this, approve the pending plan.".to_owned(),
     }
 }
 
@@ -152,6 +173,7 @@ fn describe_idle(
 ) {
     let changes = changes(status);
     let is_partial = status.plan.as_ref().is_some_and(|plan| plan.partial);
+
     let (ready, reason, message) = match idle {
         Idle::Gone | Idle::Draining => return,
         Idle::Deferred => {
@@ -197,6 +219,7 @@ fn describe_idle(
             &*format!("The plan ({changes}) is not applied, because spec.mode is PlanOnly."),
         ),
     };
+
     conditions.ready(ready, reason, &with_limits(message, status, observed));
 }
 
@@ -211,14 +234,20 @@ fn suspension_message(observed: &Observation, assessment: &Assessment) -> String
             "Set spec.suspend to false to resume.".to_owned(),
         ),
     };
+
     if observed.deleting {
-        let mut obstacles = assessment.obstacles.iter();
-        let evidence = obstacles.find(|obstacle| obstacle.reason == Reason::StillDesired);
-        let alternative = evidence.map_or_else(|| RETAIN_ADVICE.to_owned(), Obstacle::text);
+        let alternative = still_desired(assessment).map_or_else(|| RETAIN_ADVICE.to_owned(), Obstacle::text);
         advice = format!("{RESUMING_DESTROYS} {alternative} {advice}");
     }
+
     let room = MAX_MESSAGE_BYTES.saturating_sub(advice.len() + 1);
     format!("{} {advice}", truncate_to(&cause, room.max(MIN_CAUSE_BYTES)))
+}
+
+/// The obstacle that reports evidence that a GitOps tool still wants the deleted Workspace.
+fn still_desired(assessment: &Assessment) -> Option<&Obstacle> {
+    let mut obstacles = assessment.obstacles.iter();
+    obstacles.find(|obstacle| obstacle.reason == Reason::StillDesired)
 }
 
 /// Uncertain changes alone have their own reason, because a user should resolve them instead of approving.
@@ -234,23 +263,35 @@ fn describe_approval(
     observed: &Observation,
     assessment: &Assessment,
 ) {
-    let waiting = assessment
-        .obstacles
-        .iter()
-        .filter(|obstacle| obstacle.awaits_approval());
-    let ordinary = waiting
-        .map(|obstacle| obstacle.reason)
-        .find(|reason| is_ordinary(*reason));
-    let rules = &observed.findings.rules;
-    let reason = match (&assessment.approvals.refused, assessment.at_gate()) {
-        // A rule remains the reason after its own requirement is met.
-        (None, _) if rules.iter().any(|rule| rule.requirement.is_some()) => Reason::PolicyRequiresApproval,
-        (None, Some(first)) => ordinary.unwrap_or(first.reason),
-        _ => Reason::DigestRefused,
-    };
+    let reason = approval_reason(observed, assessment);
+
     let message = messages::awaiting_approval(status, observed, &assessment.approvals);
     conditions.ready(False, Reason::AwaitingApproval, &message);
     conditions.set(AWAITING_APPROVAL, True, reason, &message);
+}
+
+/// The reason of the condition `AwaitingApproval`.
+fn approval_reason(observed: &Observation, assessment: &Assessment) -> Reason {
+    if assessment.approvals.refused.is_some() {
+        return Reason::DigestRefused;
+    }
+
+    // A rule remains the reason after its own requirement is met.
+    let rules = &observed.findings.rules;
+    if rules.iter().any(|rule| rule.requirement.is_some()) {
+        return Reason::PolicyRequiresApproval;
+    }
+
+    let Some(first) = assessment.at_gate() else {
+        return Reason::DigestRefused;
+    };
+    let ordinary = assessment
+        .obstacles
+        .iter()
+        .filter(|obstacle| obstacle.awaits_approval())
+        .map(|obstacle| obstacle.reason)
+        .find(|reason| is_ordinary(*reason));
+    ordinary.unwrap_or(first.reason)
 }
 
 fn describe_wait(
@@ -259,31 +300,12 @@ fn describe_wait(
     observed: &Observation,
     assessment: &Assessment,
 ) {
-    let (reason, mut message) = (obstacle.reason, obstacle.text());
-    match &obstacle.commands[..] {
-        [command] if !obstacle.is_complete => message += &format!(" Run `{command}`."),
-        [_, ..] if !obstacle.is_complete => {
-            message += &format!(" For the commands, run `{}`.", observed.command("explain", &[]));
-        }
-        _ => {}
-    }
-    let blocks_destroy = observed.deleting
-        && observed.deletion_policy == DeletionPolicy::Destroy
-        && !observed.state.awaits_move
-        && !observed.deletion_protection
-        && obstacle.stops != Stops::Gate;
-    let mut advice = String::new();
-    if let Some(way_out) = &observed.sync_wait.advice {
-        advice += &format!(" {way_out}");
-    }
-    let mut obstacles = assessment.obstacles.iter();
-    if let Some(evidence) = obstacles.find(|other| other.reason == Reason::StillDesired) {
-        advice = format!(" {}{advice}", evidence.text());
-    } else if blocks_destroy && matches!(obstacle.report, Report::Stalled | Report::Retrying) {
-        advice += &format!("\n{RETAIN_ADVICE}");
-    }
+    let cause = text_with_command(obstacle, observed);
+    let advice = wait_advice(obstacle, observed, assessment);
     let room = MAX_MESSAGE_BYTES.saturating_sub(advice.len());
-    let message = truncate_to(&message, room.max(MIN_CAUSE_BYTES)) + &advice;
+    let message = truncate_to(&cause, room.max(MIN_CAUSE_BYTES)) + &advice;
+
+    let reason = obstacle.reason;
     if reason == Reason::CheckPending {
         conditions.remove(&[AWAITING_APPROVAL]);
     }
@@ -295,34 +317,71 @@ fn describe_wait(
     }
 }
 
-fn describe_source(conditions: &mut Conditions<'_>, observed: &Observation, status: &WorkspaceStatus) {
-    match observed.source.as_ref().map(|source| &source.error) {
-        None => conditions.remove(&[SOURCE_READY]),
-        Some(Some(error)) => conditions.set(SOURCE_READY, False, error.reason(), &error.to_string()),
-        Some(None) => {
-            let revision = status
-                .source
-                .as_ref()
-                .and_then(|source| source.revision.as_deref());
-            let message = format!("Fetched revision {}.", revision.unwrap_or_default());
-            conditions.set(SOURCE_READY, True, Reason::Succeeded, &message);
-        }
+/// The obstacle's text, and the command that removes the obstacle if the text does not name it.
+fn text_with_command(obstacle: &Obstacle, observed: &Observation) -> String {
+    let text = obstacle.text();
+    if obstacle.is_complete {
+        return text;
     }
+
+    match &obstacle.commands[..] {
+        [] => text,
+        [command] => format!("{text} Run `{command}`."),
+        _ => format!(
+            "{text} For the commands, run `{}`.",
+            observed.command("explain", &[])
+        ),
+    }
+}
+
+/// The sentences that follow an obstacle's text, each with a leading separator. They are about GitOps tools and deletions.
+fn wait_advice(obstacle: &Obstacle, observed: &Observation, assessment: &Assessment) -> String {
+    let sync_advice = match &observed.sync_wait.advice {
+        Some(advice) => format!(" {advice}"),
+        None => String::new(),
+    };
+    if let Some(evidence) = still_desired(assessment) {
+        return format!(" {}{sync_advice}", evidence.text());
+    }
+
+    let blocks_destroy = observed.deleting
+        && observed.deletion_policy == DeletionPolicy::Destroy
+        && !observed.state.awaits_move
+        && !observed.deletion_protection
+        && obstacle.stops != Stops::Gate;
+    if blocks_destroy && matches!(obstacle.report, Report::Stalled | Report::Retrying) {
+        return format!("{sync_advice}\n{RETAIN_ADVICE}");
+    }
+    sync_advice
+}
+
+fn describe_source(conditions: &mut Conditions<'_>, observed: &Observation, status: &WorkspaceStatus) {
+    let Some(source) = &observed.source else {
+        return conditions.remove(&[SOURCE_READY]);
+    };
+    if let Some(error) = &source.error {
+        return conditions.set(SOURCE_READY, False, error.reason(), &error.to_string());
+    }
+
+    let revision = status
+        .source
+        .as_ref()
+        .and_then(|source| source.revision.as_deref());
+    let message = format!("Fetched revision {}.", revision.unwrap_or_default());
+    conditions.set(SOURCE_READY, True, Reason::Succeeded, &message);
 }
 
 fn describe_plan(conditions: &mut Conditions<'_>, status: &WorkspaceStatus, observed: &Observation) {
     if let Some((reason, message)) = last_failure(status)
-        && (is_permanent(reason)
-            || matches!(
-                reason,
-                Reason::PlanFailed | Reason::SourceFailed | Reason::BackendFailed
-            ))
+        && is_plan_failure(reason)
     {
         return conditions.set(PLANNED, False, reason, message);
     }
+
     let Some(plan) = &status.plan else {
         return conditions.remove(&[PLANNED]);
     };
+
     let (reason, message) = match plan.standing {
         Standing::Pending => (
             Reason::ChangesPending,
@@ -336,7 +395,15 @@ fn describe_plan(conditions: &mut Conditions<'_>, status: &WorkspaceStatus, obse
     conditions.set(PLANNED, True, reason, &with_limits(message, status, observed));
 }
 
-/// `applied` has made the condition false if the last apply did not succeed.
+fn is_plan_failure(reason: Reason) -> bool {
+    is_permanent(reason)
+        || matches!(
+            reason,
+            Reason::PlanFailed | Reason::SourceFailed | Reason::BackendFailed
+        )
+}
+
+/// Sets `Applied`. The module `applied` has already made it false if the last apply did not succeed.
 fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: &WorkspaceStatus) {
     // Only an apply has this reason. The others in `status.lastFailure` can also be those of a plan.
     if let Some((Reason::ApplyFailed, message)) = last_failure(status) {
@@ -353,6 +420,7 @@ fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: 
     if still_failed || matches!(decision.subject(), Some(RunKind::Apply(_))) {
         return;
     }
+
     match &status.last_applied_plan {
         Some(digest) => conditions.set(APPLIED, True, Reason::Succeeded, &format!("Applied {digest}.")),
         None => conditions.remove(&[APPLIED]),
@@ -360,11 +428,12 @@ fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: 
 }
 
 fn describe_drift(conditions: &mut Conditions<'_>, observed: &Observation, status: &WorkspaceStatus) {
-    match (
-        status.plan.as_ref().map(|plan| plan.kind),
-        drift::reported(status),
-    ) {
-        _ if !observed.detects_drift => conditions.remove(&[DRIFTED]),
+    if !observed.detects_drift {
+        return conditions.remove(&[DRIFTED]);
+    }
+
+    let kind = status.plan.as_ref().map(|plan| plan.kind);
+    match (kind, drift::reported(status)) {
         (_, Some(found)) => conditions.set(DRIFTED, True, Reason::DriftDetected, &drift::message(found)),
         (Some(PlanKind::Apply | PlanKind::Refresh), None) => {
             let message = with_refresh_notice("No drift was detected.", status);
@@ -419,10 +488,8 @@ fn standing(status: &WorkspaceStatus) -> Option<Standing> {
 
 fn last_failure(status: &WorkspaceStatus) -> Option<(Reason, &str)> {
     let failure = status.last_failure.as_ref()?;
-    Some((
-        Reason::parse(&failure.reason).unwrap_or(Reason::PlanFailed),
-        &failure.message,
-    ))
+    let reason = Reason::parse(&failure.reason).unwrap_or(Reason::PlanFailed);
+    Some((reason, &failure.message))
 }
 
 #[cfg(test)]

@@ -16,14 +16,16 @@ pub(crate) fn reported(status: &WorkspaceStatus) -> Option<&DriftStatus> {
 }
 
 pub(crate) fn message(drift: &DriftStatus) -> String {
-    let resources = drift.resources.iter().map(|resource| match resource.deleted {
-        true => format!("{} (deleted)", resource.address),
-        false => format!("{} ({})", resource.address, resource.attributes.join(", ")),
-    });
+    let mut resources = Vec::new();
+    for resource in &drift.resources {
+        resources.push(if resource.deleted {
+            format!("{} (deleted)", resource.address)
+        } else {
+            format!("{} ({})", resource.address, resource.attributes.join(", "))
+        });
+    }
+
+    let list = truncate_to(&resources.join("; "), MAX_LIST_BYTES);
     let noun = if drift.count == 1 { "resource" } else { "resources" };
-    format!(
-        "{} {noun} changed outside Ashlar: {}.",
-        drift.count,
-        truncate_to(&Vec::from_iter(resources).join("; "), MAX_LIST_BYTES)
-    )
+    format!("{} {noun} changed outside Ashlar: {list}.", drift.count)
 }

@@ -1,7 +1,8 @@
 //! Chooses the events for a status change. Pure.
 
 use ashlar_api::{
-    ApprovalMethod, CheckPhase, DeletionPolicy, Reason, RuleEffect, RunApproval, Standing, WorkspaceStatus,
+    ApprovalMethod, CheckPhase, CheckResult, DeletionPolicy, Reason, RuleEffect, RunApproval, Standing,
+    WorkspaceStatus,
 };
 use ashlar_controller_model::{
     request::{RunInfo, RunKind},
@@ -32,12 +33,11 @@ pub(crate) fn result_notice(
         _ if run.kind == RunKind::Replicate => None,
         Ok(Outcome::Planned { plan, .. }) => {
             let is_new = old.plan.as_ref().is_none_or(|old| old.digest != plan.digest);
-            (is_new && plan.standing == Standing::Pending).then(|| {
-                Notice::normal(
-                    Reason::Planned,
-                    format!("Plan {}: {}.", plan.digest, plan.summary.text),
-                )
-            })
+            if !is_new || plan.standing != Standing::Pending {
+                return None;
+            }
+            let message = format!("Plan {}: {}.", plan.digest, plan.summary.text);
+            Some(Notice::normal(Reason::Planned, message))
         }
         Ok(Outcome::Applied { digest, summary, .. }) => Some(Notice::normal(
             Reason::Applied,
@@ -86,25 +86,25 @@ fn fetch_error(status: &WorkspaceStatus) -> Option<&str> {
 /// Names the approvers, because an unsuccessful apply may have changed infrastructure too.
 fn failure_notice(reason: Reason, message: &str, approval: Option<&RunApproval>) -> Notice {
     let approvers = approval.map(approved_by).unwrap_or_default();
-    let stop = if approvers.is_empty() || message.ends_with('.') {
+    let period = if approvers.is_empty() || message.ends_with('.') {
         ""
     } else {
         "."
     };
-    Notice::warning(reason, format!("{message}{stop}{approvers}"))
+    Notice::warning(reason, format!("{message}{period}{approvers}"))
 }
 
+/// A sentence with a leading space that names the approvers. It is empty if the approval method names none.
 fn approved_by(approval: &RunApproval) -> String {
-    let names: Vec<_> = approval
-        .approvers
-        .iter()
-        .map(|approver| &*approver.username)
-        .collect();
     match approval.method {
-        ApprovalMethod::PlanApproval => format!(" Approved by {}.", names.join(", ")),
+        ApprovalMethod::PlanApproval => {
+            let approvers = approval.approvers.iter();
+            let names: Vec<_> = approvers.map(|approver| &*approver.username).collect();
+            format!(" Approved by {}.", names.join(", "))
+        }
         ApprovalMethod::PullRequestReviews => {
             let reviewers = approval.reviews.iter().flat_map(|reviews| &reviews.reviewers);
-            let names = Vec::from_iter(reviewers.map(|user| &*user.name));
+            let names: Vec<_> = reviewers.map(|user| &*user.name).collect();
             format!(" Approved on the Git host by {}.", names.join(", "))
         }
         _ => String::new(),
@@ -113,32 +113,43 @@ fn approved_by(approval: &RunApproval) -> String {
 
 /// The event for drift that is new.
 pub(crate) fn drift_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
-    let found = drift::reported(new).filter(|found| Some(*found) != drift::reported(old))?;
+    let found = drift::reported(new)?;
+    if Some(found) == drift::reported(old) {
+        return None;
+    }
     Some(Notice::warning(Reason::DriftDetected, drift::message(found)))
 }
 
 /// The event for a problem with the replica that has begun or ended.
 pub(crate) fn replica_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
-    let (before, after) = (old.replica.as_ref(), new.replica.as_ref()?);
-    let condition = replica::condition(after);
+    let before = old.replica.as_ref();
+    let after = new.replica.as_ref()?;
     if before.is_some_and(|before| before.phase == after.phase) {
-        None
-    } else if replica::has_problem(after) {
+        return None;
+    }
+
+    let condition = replica::condition(after);
+    if replica::has_problem(after) {
         Some(Notice::warning(condition.reason, condition.message))
+    } else if condition.reason == Reason::Replicated && before.is_some_and(replica::has_problem) {
+        Some(Notice::normal(condition.reason, condition.message))
     } else {
-        (condition.reason == Reason::Replicated && before.is_some_and(replica::has_problem))
-            .then(|| Notice::normal(condition.reason, condition.message))
+        None
     }
 }
 
 /// The event for a Workspace that is deleted before its replica has the latest state.
 pub(crate) fn outdated_replica_notice(status: &WorkspaceStatus) -> Option<Notice> {
     let condition = replica::condition(status.replica.as_ref()?);
+    if condition.reason == Reason::Replicated {
+        return None;
+    }
+
     let message = format!(
         "The Workspace is deleted, but its replica was not updated. {}",
         condition.message
     );
-    (condition.reason != Reason::Replicated).then(|| Notice::warning(condition.reason, message))
+    Some(Notice::warning(condition.reason, message))
 }
 
 /// The event for the `Warn` rules that match a new plan, or newly match the same plan.
@@ -148,36 +159,40 @@ pub(crate) fn warning_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Op
     if old.plan.as_ref().is_some_and(|old| old.rules == plan.rules) {
         return None;
     }
+
     let warnings = rules
         .results
         .iter()
         .filter(|result| result.effect == RuleEffect::Warn && !result.inconclusive);
     let messages: Vec<_> = warnings.map(|result| &*result.message).collect();
-    (!messages.is_empty()).then(|| {
-        Notice::warning(
-            Reason::PolicyWarning,
-            format!("Plan {}: {}", plan.digest, messages.join(" ")),
-        )
-    })
+    if messages.is_empty() {
+        return None;
+    }
+
+    let message = format!("Plan {}: {}", plan.digest, messages.join(" "));
+    Some(Notice::warning(Reason::PolicyWarning, message))
 }
 
 /// The event for the `Warn` checks that have just matched or become inconclusive.
 pub(crate) fn check_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
-    let warnings = Vec::from_iter(new.checks.iter().filter(|check| {
-        let identity = (&check.rule, &check.digest, check.phase);
+    let is_warning = |check: &CheckResult| {
         check.effect == Some(RuleEffect::Warn)
             && matches!(check.phase, CheckPhase::Matched | CheckPhase::Inconclusive)
-            && old
-                .checks
-                .iter()
-                .all(|old| (&old.rule, &old.digest, old.phase) != identity)
-    }));
+    };
+    let was_reported = |check: &CheckResult| {
+        let mut reported = old.checks.iter();
+        reported.any(|old| old.rule == check.rule && old.digest == check.digest && old.phase == check.phase)
+    };
+    let warnings: Vec<_> = new
+        .checks
+        .iter()
+        .filter(|check| is_warning(check) && !was_reported(check))
+        .collect();
+
     let digest = &warnings.first()?.digest;
-    let messages = Vec::from_iter(warnings.iter().map(|check| &*check.message));
-    Some(Notice::warning(
-        Reason::PolicyWarning,
-        format!("Plan {digest}: {}", messages.join(" ")),
-    ))
+    let messages: Vec<_> = warnings.iter().map(|check| &*check.message).collect();
+    let message = format!("Plan {digest}: {}", messages.join(" "));
+    Some(Notice::warning(Reason::PolicyWarning, message))
 }
 
 /// The event for the entries of `status.warnings` that are new.
@@ -193,16 +208,21 @@ pub(crate) fn wait_notice(
     old: &WorkspaceStatus,
     new: &WorkspaceStatus,
 ) -> Option<Notice> {
-    let (reason, message) = ready(new).filter(|ready_now| Some(*ready_now) != ready(old))?;
+    let (reason, message) = ready(new)?;
+    if ready(old) == Some((reason, message)) {
+        return None;
+    }
     if is_deleted && matches!(decision, Decision::Idle(Idle::Suspended { .. })) {
         return Some(Notice::warning(reason, message));
     }
+
     let obstacle = decision.obstacle()?;
     let refused = new
         .approval
         .as_ref()
         .and_then(|approval| approval.refused.as_ref());
-    if let (Some(refused), Some(plan)) = (refused, &new.plan)
+    if let Some(refused) = refused
+        && let Some(plan) = &new.plan
         && obstacle.awaits_approval()
     {
         let message = format!(
@@ -211,6 +231,7 @@ pub(crate) fn wait_notice(
         );
         return Some(Notice::warning(Reason::ApprovalRefused, message));
     }
+
     match obstacle.event {
         Event::None => None,
         Event::Normal => Some(Notice::normal(reason, message)),
@@ -219,6 +240,7 @@ pub(crate) fn wait_notice(
     }
 }
 
+/// The reason and the message of the condition `Ready`.
 fn ready(status: &WorkspaceStatus) -> Option<(Reason, &str)> {
     let ready = status
         .conditions
@@ -230,17 +252,22 @@ fn ready(status: &WorkspaceStatus) -> Option<(Reason, &str)> {
 /// The event for a handover, or for a deletion that retained resources although the policy is `Destroy`.
 pub(crate) fn retention_notice(observed: &Observation) -> Option<Notice> {
     if observed.is_handed_over && observed.state.is_own() && observed.state.entry_count > 0 {
-        let message = match observed.is_namespace_terminating {
-            true => "The state is kept in the operator's namespace until a Workspace adopts it.",
-            false => "The state and the outputs are kept for the next Workspace that names the state.",
+        let message = if observed.is_namespace_terminating {
+            "The state is kept in the operator's namespace until a Workspace adopts it."
+        } else {
+            "The state and the outputs are kept for the next Workspace that names the state."
         };
         return Some(Notice::normal(Reason::StateHandedOver, message));
     }
+
     if observed.deletion_policy != DeletionPolicy::Destroy || observed.state.entry_count == 0 {
         return None;
     }
+
+    // A finalization can make the successor the owner, so a state that is foreign afterwards may have been this one's.
+    let was_foreign = observed.state.foreign && observed.finalization.is_none();
     if let Some(successor) = &observed.successor
-        && (!observed.state.foreign || observed.finalization.is_some())
+        && !was_foreign
     {
         let message = format!(
             "Nothing was destroyed, because Workspace {} names the same state and takes it over.",
@@ -248,9 +275,10 @@ pub(crate) fn retention_notice(observed: &Observation) -> Option<Notice> {
         );
         return Some(Notice::normal(Reason::StateHandedOver, message));
     }
+
     let cause = if !observed.mode.changes_infrastructure() {
         format!("spec.mode is {:?}", observed.mode)
-    } else if observed.state.foreign && observed.finalization.is_none() {
+    } else if was_foreign {
         "the Workspace does not own the state".to_owned()
     } else {
         return None;

@@ -26,13 +26,17 @@ pub(super) fn with_refresh_notice(message: &str, status: &WorkspaceStatus) -> St
 pub(super) fn with_limits(message: &str, status: &WorkspaceStatus, observed: &Observation) -> String {
     let mut message = with_refresh_notice(message, status);
     let Some(plan) = &status.plan else { return message };
-    if let Some(backend) = status.backend.as_ref().filter(|_| plan.operation.is_none()) {
+
+    if let Some(backend) = &status.backend
+        && plan.operation.is_none()
+    {
         message += &format!(
             " The state was read from {}; `{}` takes it over.",
             backend.location,
             observed.command("cutover", &[])
         );
     }
+
     if !plan.invokes.is_empty() {
         message += " This plan only invokes the actions in spec.plan.invoke; other changes are planned next.";
     } else if plan.partial {
@@ -55,6 +59,7 @@ fn deferral_notice(listed: &[DeferredStatus], total: i64) -> Option<String> {
     ))
 }
 
+/// The message for a plan that needs approval. If it is too long, the details are shortened and the instruction remains.
 pub(super) fn awaiting_approval(
     status: &WorkspaceStatus,
     observed: &Observation,
@@ -70,13 +75,16 @@ pub(super) fn awaiting_approval(
         ),
         Some(PlanKind::Apply) | None => "plan",
     };
-    let lead = with_limits(
-        &format!("The {plan} ({}) needs approval.", changes(status)),
-        status,
-        observed,
-    );
-    let sentences = approvals.explanation.iter().chain(&observed.sync_wait.advice);
-    let details = format!("{lead} {}", Vec::from_iter(sentences.cloned()).join(" "));
+    let request = format!("The {plan} ({}) needs approval.", changes(status));
+    let lead = with_limits(&request, status, observed);
+    let sentences: Vec<_> = approvals
+        .explanation
+        .iter()
+        .chain(&observed.sync_wait.advice)
+        .cloned()
+        .collect();
+    let details = format!("{lead} {}", sentences.join(" "));
+
     let room = MAX_MESSAGE_BYTES.saturating_sub(approvals.instruction.len() + 1);
     format!("{} {}", truncate_to(&details, room), approvals.instruction)
 }

@@ -1,4 +1,7 @@
-//! Completes and writes the status. The submodules are pure.
+//! Completes and writes the status of a Workspace, and publishes its events.
+//!
+//! `observe` drafts the status with `state`, `run_result` and `applied`. This module adds the parts that depend on the decision,
+//! most of them with `describe`. `history` writes the Run objects; the other submodules are pure.
 
 pub(super) mod applied;
 mod approval;
@@ -39,6 +42,7 @@ use super::{
     error::ReconcileError,
     observe::{Observed, lossy_variables, replica::move_notice},
 };
+use crate::cluster::events::Notice;
 
 /// How soon a Workspace is reconciled again while another replica runs it.
 const OTHER_REPLICA_POLL: Duration = Duration::from_secs(5);
@@ -57,67 +61,107 @@ pub(super) async fn publish(
     if let Some(delay) = reporting_delay(observed) {
         return Ok(Some(delay));
     }
+
     history::record(context, observed).await?;
     Box::pin(history::record_checks(context, observed)).await;
+
     if should_report(observed, decision) {
-        let workspace = &observed.workspace;
-        let old = workspace.status.clone().unwrap_or_default();
+        let old = observed.workspace.status.clone().unwrap_or_default();
         let mut new = complete(observed, decision, &context.options.replica);
-        // The request of a push never returns to an earlier value, so clearing the last check is not worth a write.
-        if let (Decision::Fetch(_), None, Some(old), Some(new)) =
-            (decision, &observed.run, &old.source, &mut new.source)
-            && old.checked_for.is_some()
-            && context
-                .memos
-                .with(&observed.reference.uid, |memo| memo.lookups.is_for_push())
-                == Some(true)
-        {
-            new.checked_for.clone_from(&old.checked_for);
-        }
-        let mut mistakes = None;
+        keep_source_check(context, observed, decision, &old, &mut new);
+
+        let mut spec_warnings = None;
         if old != new {
             if is_running_elsewhere(context, observed).await {
                 return Ok(Some(OTHER_REPLICA_POLL));
             }
-            // An older CRD drops the warnings, which would then be new in every reconcile.
-            let stored = write(context, workspace, &new).await?;
+
+            let stored = write(context, &observed.workspace, &new).await?;
             if *decision == Decision::Idle(Idle::InSync) && differs_only_in_source(&old, &new) {
-                context.metrics().workspaces.observe(&stored, ashlar_clock::now());
-                let (namespace, name) = (&observed.reference.namespace, &observed.reference.name);
-                context
-                    .own_writes
-                    .record(namespace, name, stored.resource_version());
+                skip_next_reconcile(context, observed, &stored);
             }
-            mistakes = stored.status.and_then(|stored| spec_notice(&old, &stored));
+
+            // Use the stored status: an older CRD drops the warnings, which would then be new in every reconcile.
+            spec_warnings = stored.status.and_then(|stored| spec_notice(&old, &stored));
             context.validation.count_matches(&old, &new);
             context.metrics().runs.record_veto(&old, &new);
             history::close_lost_apply(context, observed, &new).await;
         }
-        // A failed finalization is retried every few seconds, so it gets one event, for its condition.
-        let finished = observed
-            .run
-            .as_ref()
-            .filter(|_| observed.observation.finalization.is_none())
-            .and_then(|run| result_notice(&run.info, run.result()?, &old, &new));
-        let notices = [
-            finished,
-            drift_notice(&old, &new),
-            replica_notice(&old, &new),
-            move_notice(&old, &new),
-            warning_notice(&old, &new),
-            check_notice(&old, &new),
-            mistakes,
-            wait_notice(decision, observed.observation.deleting, &old, &new),
-        ];
-        for notice in notices.into_iter().flatten() {
-            context.events.publish(workspace, notice).await;
+
+        for notice in notices(observed, decision, &old, &new, spec_warnings) {
+            context.events.publish(&observed.workspace, notice).await;
         }
     }
+
     if let Some(run) = observed.run.as_ref().filter(|run| run.result().is_some()) {
         context.metrics().runs.record(run);
         context.executor.remove(&run.info).await?;
     }
     Ok(None)
+}
+
+/// Keeps `status.source.checkedFor` when a fetch starts for a push.
+///
+/// The request of a push never returns to an earlier value, so clearing the last check is not worth a write.
+fn keep_source_check(
+    context: &Context,
+    observed: &Observed,
+    decision: &Decision,
+    old: &WorkspaceStatus,
+    new: &mut WorkspaceStatus,
+) {
+    let starts_fetch = matches!(decision, Decision::Fetch(_)) && observed.run.is_none();
+    let is_for_push = || {
+        let uid = &observed.reference.uid;
+        context.memos.with(uid, |memo| memo.lookups.is_for_push()) == Some(true)
+    };
+
+    if starts_fetch
+        && let Some(old) = &old.source
+        && let Some(new) = &mut new.source
+        && old.checked_for.is_some()
+        && is_for_push()
+    {
+        new.checked_for.clone_from(&old.checked_for);
+    }
+}
+
+/// Prevents the write that returned `stored` from causing a reconcile, and updates the metrics in its place.
+fn skip_next_reconcile(context: &Context, observed: &Observed, stored: &Workspace) {
+    context.metrics().workspaces.observe(stored, ashlar_clock::now());
+
+    let reference = &observed.reference;
+    context
+        .own_writes
+        .record(&reference.namespace, &reference.name, stored.resource_version());
+}
+
+/// The events for the change from `old` to `new`, in the order in which they are published.
+fn notices(
+    observed: &Observed,
+    decision: &Decision,
+    old: &WorkspaceStatus,
+    new: &WorkspaceStatus,
+    spec_warnings: Option<Notice>,
+) -> impl Iterator<Item = Notice> + use<> {
+    // A failed finalization is retried every few seconds, so it gets one event, for its condition.
+    let finished = observed
+        .run
+        .as_ref()
+        .filter(|_| observed.observation.finalization.is_none())
+        .and_then(|run| result_notice(&run.info, run.result()?, old, new));
+
+    let notices = [
+        finished,
+        drift_notice(old, new),
+        replica_notice(old, new),
+        move_notice(old, new),
+        warning_notice(old, new),
+        check_notice(old, new),
+        spec_warnings,
+        wait_notice(decision, observed.observation.deleting, old, new),
+    ];
+    notices.into_iter().flatten()
 }
 
 fn differs_only_in_source(old: &WorkspaceStatus, new: &WorkspaceStatus) -> bool {
@@ -131,16 +175,15 @@ fn differs_only_in_source(old: &WorkspaceStatus, new: &WorkspaceStatus) -> bool 
     expected == *new
 }
 
+/// The time until an active run is old enough to be reported.
 fn reporting_delay(observed: &Observed) -> Option<Duration> {
     let run = observed.run.as_ref().filter(|run| run.result().is_none())?;
-    let elapsed = observed
-        .observation
-        .now
-        .duration_since(run.transcript.started_at?);
+    let started_at = run.transcript.started_at?;
+    let elapsed = observed.observation.now.duration_since(started_at);
     REPORT_AFTER.checked_sub(elapsed.unsigned_abs())
 }
 
-/// Returns the updated Workspace.
+/// Replaces the status, and returns the updated Workspace. If an older CRD drops fields, a second write reports that.
 pub(super) async fn write(
     context: &Context,
     workspace: &Workspace,
@@ -149,12 +192,14 @@ pub(super) async fn write(
     let mut updated = workspace.clone();
     updated.status = Some(status.clone());
     updated.metadata.managed_fields = None;
+
     let api: Api<Workspace> =
         Api::namespaced(context.client.clone(), &workspace.namespace().unwrap_or_default());
     let mut stored = api
         .replace_status(&workspace.name_any(), &post_params(), &updated)
         .await
         .map_err(ReconcileError::api("update the status"))?;
+
     if let Some(pruned) = &mut stored.status
         && outdated_crd::was_pruned(status, pruned)
         && !outdated_crd::is_crd_outdated(pruned)
@@ -168,6 +213,8 @@ pub(super) async fn write(
     Ok(stored)
 }
 
+/// Whether this replica writes the status.
+///
 /// Two replicas that reported on one Workspace would keep overwriting each other, so only the lock holder reports a run.
 /// A queued run is reported once if Argo CD actions wait for the status.
 fn should_report(observed: &Observed, decision: &Decision) -> bool {
@@ -188,19 +235,29 @@ fn should_report(observed: &Observed, decision: &Decision) -> bool {
 
 /// Whether the Argo CD actions fail until the status describes the current generation. See `examples/argocd/actions/guard.lua`.
 pub(super) fn blocks_actions(observed: &Observed) -> bool {
-    let (workspace, spec) = (&observed.workspace, &observed.workspace.spec);
-    let of_previews = spec.pull_requests.iter().flat_map(|previews| &previews.variables);
-    let variables = spec.variables.iter().chain(of_previews);
-    let mut values = variables.filter_map(|variable| variable.value.as_ref());
+    let workspace = &observed.workspace;
+    let observed_generation = workspace.status.as_ref().map(|status| status.observed_generation);
+    if observed_generation == workspace.metadata.generation {
+        return false;
+    }
+
     let mut managers = workspace
         .managed_fields()
         .iter()
         .filter_map(|entry| entry.manager.as_deref());
-    workspace.status.as_ref().map(|status| status.observed_generation) != workspace.metadata.generation
-        && managers.any(|manager| manager.starts_with("argocd"))
-        && values.any(|value| value.is_array() || value.is_object())
+    if !managers.any(|manager| manager.starts_with("argocd")) {
+        return false;
+    }
+
+    // An action can change only lists and maps by accident.
+    let spec = &workspace.spec;
+    let preview_variables = spec.pull_requests.iter().flat_map(|previews| &previews.variables);
+    let variables = spec.variables.iter().chain(preview_variables);
+    let mut values = variables.filter_map(|variable| variable.value.as_ref());
+    values.any(|value| value.is_array() || value.is_object())
 }
 
+/// The lock that the decision waits for.
 fn awaited_lock<'a>(observed: &'a Observed, decision: &Decision) -> Option<&'a HeldLock> {
     let wait = observed.observation.lock.as_ref()?;
     decision.waits_for(Reason::LockHeld).then_some(&*wait.lock)
@@ -221,6 +278,7 @@ async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
     if has_result || has_lock(observed) {
         return false;
     }
+
     let Ok(slot) = observed.reference.slot() else {
         return false;
     };
@@ -247,6 +305,7 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
         .as_ref()
         .filter(|plan| plan.standing != Standing::Applied);
     status.pending_changes = unapplied.map(|plan| plan.summary.text.clone());
+
     // A replica that is shutting down leaves the current spec to its successor.
     if *decision != Decision::Idle(Idle::Draining) {
         status.observed_generation = generation;
@@ -255,10 +314,12 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     if !matches!(decision.subject(), Some(RunKind::Fetch(_))) {
         status.lock = awaited_lock(observed, decision).map(|lock| lock.status.clone());
     }
+
     let run = observed.run.as_ref();
     if let Some(run) = run {
-        report_progress(&mut status, run, matches!(decision, Decision::Cancel(_)), replica);
+        report_progress(&mut status, run, decision, replica);
     }
+
     let mut conditions = Conditions::new(&status.conditions, generation, observed.observation.now);
     if let Some((reason, message)) = run.and_then(|run| delay_of(run, decision)) {
         conditions.progressing(reason, message);
@@ -273,6 +334,7 @@ fn delay_of<'a>(run: &'a Run, decision: &Decision) -> Option<(Reason, &'a str)> 
     if let Some(message) = stop_message(run, decision) {
         return Some((Reason::Stopping, message));
     }
+
     let message = run.pending.as_deref()?;
     match run.info.kind {
         RunKind::Plan(_, Cause::Interval) => None,
@@ -300,7 +362,8 @@ fn stop_message(run: &Run, decision: &Decision) -> Option<&'static str> {
     }
 }
 
-fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, replica: &str) {
+/// Shows a running plan or apply in `status.run`, `status.lock` and `status.approval`.
+fn report_progress(status: &mut WorkspaceStatus, run: &Run, decision: &Decision, replica: &str) {
     let RunState::Running {
         lock_id,
         progress,
@@ -321,6 +384,7 @@ fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, rep
         RunKind::Plan(..) => (RunPhase::Planning, "OperationTypePlan"),
         RunKind::Apply(_) => (RunPhase::Applying, "OperationTypeApply"),
     };
+
     let started_at = status_time(run.info.id.requested_at);
     status.lock = lock_id.clone().map(|id| LockStatus {
         id,
@@ -332,16 +396,15 @@ fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, rep
         operation: operation.to_owned(),
         acquired_at: started_at.0.to_string(),
     });
+
     if let Some(approval) = run.info.approval() {
         status.approval = Some(approval::of_apply(approval));
     }
+
+    let is_stopping = stopping.is_some() || matches!(decision, Decision::Cancel(_));
     status.run = Some(RunStatus {
         name: run.info.approval().map(|_| run.info.object_name()),
-        phase: if stopping.is_some() || cancelled {
-            RunPhase::Stopping
-        } else {
-            phase
-        },
+        phase: if is_stopping { RunPhase::Stopping } else { phase },
         started_at: Some(started_at),
         progress: Some(progress.clone()),
         uncertain: status.run.take().map(|run| run.uncertain).unwrap_or_default(),

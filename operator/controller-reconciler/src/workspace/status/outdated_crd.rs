@@ -13,6 +13,7 @@ use crate::workspace::schedule::MAX_BACKOFF;
 pub(crate) const MESSAGE: &str = "The Workspace CRD lacks status.plan.rules, status.checks, status.holds, status.requesters or status.lastHandledProviderUpgrade. \
     Upgrade the CRDs to the operator's version.";
 
+/// Whether the API server dropped fields of the `written` status.
 pub(super) fn was_pruned(written: &WorkspaceStatus, stored: &WorkspaceStatus) -> bool {
     let rules = |status: &WorkspaceStatus| status.plan.as_ref()?.rules.clone();
     rules(written) != rules(stored)
@@ -22,15 +23,13 @@ pub(super) fn was_pruned(written: &WorkspaceStatus, stored: &WorkspaceStatus) ->
         || written.last_handled_provider_upgrade != stored.last_handled_provider_upgrade
 }
 
+/// Discards the plan, and records a failure for its inputs.
 pub(super) fn report(status: &mut WorkspaceStatus, now: Timestamp) {
+    let plan = status.plan.take();
     status.last_failure = Some(FailureStatus {
         reason: Reason::PlanFailed.as_str().to_owned(),
         message: MESSAGE.to_owned(),
-        inputs: status
-            .plan
-            .take()
-            .map(|plan| plan.basis.inputs)
-            .unwrap_or_default(),
+        inputs: plan.map(|plan| plan.basis.inputs).unwrap_or_default(),
     });
     status.next_run_at = Some(status_time_after(now, MAX_BACKOFF));
 

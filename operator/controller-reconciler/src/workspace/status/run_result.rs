@@ -38,26 +38,17 @@ pub(crate) fn merge_result(
     ) {
         return;
     }
-    // A recovery can change the lineage. No other result hides a conflict, or replaces a newer state that another
-    // replica has reported.
-    let is_pending_edit = status.plan.as_ref().is_some_and(|plan| {
-        plan.standing == Standing::Pending
-            && matches!(&result.outcome, Ok(Outcome::StateEdited { digest, .. }) if *digest == plan.digest)
-    });
-    if let Some(state) = &result.state
-        && (is_pending_edit || expected(status).is_none_or(|known| divergence(known, state).is_none()))
-    {
-        status.state = Some(state.clone());
-    }
+
+    merge_state_version(status, result);
     if matches!(run.kind, RunKind::Plan(PlanKind::Apply, _)) && completes_request(result) {
         status.backend.clone_from(&result.backend);
     }
-    let uncertain = result
-        .uncertain
-        .clone()
-        .or(status.run.take().map(|run| run.uncertain));
+
+    let reported_uncertain = status.run.take().map(|run| run.uncertain);
+    let uncertain = result.uncertain.clone().or(reported_uncertain);
     status.run = ended_run(uncertain.unwrap_or_default());
     status.lock = None;
+
     if completes_request(result) {
         complete_request(status, run);
     }
@@ -71,10 +62,14 @@ pub(crate) fn merge_result(
             .clone_from(&run.annotations.provider_upgrade);
         status.providers.clear();
     }
+
     // A short apply can finish before the status has reported its start.
-    if let Some(approval) = run.approval().filter(|_| passed_gate(result)) {
+    if let Some(approval) = run.approval()
+        && passed_gate(result)
+    {
         status.approval = Some(approval::of_apply(approval));
     }
+
     let mut merge = Merge {
         status,
         run,
@@ -89,24 +84,40 @@ pub(crate) fn merge_result(
     }
 }
 
+/// Updates `status.state`, unless that would hide a conflict or replace a newer state that another replica has reported.
+fn merge_state_version(status: &mut WorkspaceStatus, result: &RunResult) {
+    let Some(state) = &result.state else { return };
+
+    // The pending state edit is the exception, because a recovery can change the lineage.
+    let is_pending_edit = status.plan.as_ref().is_some_and(|plan| {
+        plan.standing == Standing::Pending
+            && matches!(&result.outcome, Ok(Outcome::StateEdited { digest, .. }) if *digest == plan.digest)
+    });
+    if is_pending_edit || expected(status).is_none_or(|known| divergence(known, state).is_none()) {
+        status.state = Some(state.clone());
+    }
+}
+
 /// Delays the retry of a cancelled run. `run` is set if this replica has its result.
 pub(crate) fn merge_cancellation(status: &mut WorkspaceStatus, run: Option<&RunInfo>, now: Timestamp) {
     if let Some(run) = run {
         complete_request(status, run);
     }
-    let inputs = run.and_then(|run| run.inputs_digest.clone());
-    let current = status.inputs.as_ref().map(|inputs| inputs.digest.clone());
+
+    let run_inputs = run.and_then(|run| run.inputs_digest.clone());
+    let current_inputs = status.inputs.as_ref().map(|inputs| inputs.digest.clone());
     status.last_failure = Some(FailureStatus {
         reason: Reason::Cancelled.as_str().to_owned(),
         message: "A user cancelled the run. Completed changes are in the state, and status.holds lists any that wait. The next \
                   plan starts when an input changes, or in one hour."
             .to_owned(),
-        inputs: inputs.or(current).unwrap_or_default(),
+inputs: run_inputs.or(current_inputs).unwrap_or_default(),
     });
     status.next_run_at = Some(status_time_after(now, MAX_BACKOFF));
     status.continuation = None;
 }
 
+/// Marks the request to reconcile that the run has served as handled.
 fn complete_request(status: &mut WorkspaceStatus, RunInfo { annotations, .. }: &RunInfo) {
     if annotations.requested_at.is_some() {
         status
@@ -136,6 +147,7 @@ fn completes_request(result: &RunResult) -> bool {
     }
 }
 
+/// Merges the outcome or the error of one run into `status`.
 struct Merge<'a> {
     status: &'a mut WorkspaceStatus,
     run: &'a RunInfo,
@@ -150,23 +162,7 @@ impl Merge<'_> {
         match outcome {
             Outcome::Fetched {
                 source, previous_mac, ..
-            } if self.is_latest_fetch(previous_mac) => {
-                let commit = attribution::commit_after_fetch(self.status.source.as_ref(), source);
-                // A fetch does not load an unchanged revision again.
-                let unchanged = self
-                    .status
-                    .source
-                    .take()
-                    .filter(|known| known.seal == source.seal && source.destroy_settings.is_empty());
-                self.status.source = Some(SourceStatus {
-                    destroy_settings: unchanged
-                        .map_or_else(|| source.destroy_settings.clone(), |known| known.destroy_settings),
-                    checked_for: self.run.annotations.source_check.clone(),
-                    commit,
-                    ..(**source).clone()
-                });
-                self.complete_source_request();
-            }
+            } if self.is_latest_fetch(previous_mac) => self.fetched(source),
             Outcome::Planned { plan, .. } if plan.kind == PlanKind::Operation => {
                 self.status.plan = Some(PlanStatus {
                     cause: self.run.cause.clone(),
@@ -184,12 +180,12 @@ impl Merge<'_> {
             }
             Outcome::Rechecked { drift, contents } => {
                 // A shared check has no contents. It repeats the latest plan.
-                let was_full = self.status.last_full_refresh_at.is_some();
-                self.refreshed(
-                    contents
-                        .as_ref()
-                        .map_or(was_full, |contents| contents.is_exhaustive),
-                );
+                let is_full = match contents {
+                    Some(contents) => contents.is_exhaustive,
+                    None => self.status.last_full_refresh_at.is_some(),
+                };
+                self.refreshed(is_full);
+
                 if let Some(plan) = &mut self.status.plan {
                     plan.drift.clone_from(drift);
                 }
@@ -211,9 +207,11 @@ impl Merge<'_> {
                     .planned_dependencies
                     .clone_from(&self.run.annotations.dependencies);
                 self.status.providers.clone_from(providers);
+
                 if !plan.minimal_refresh {
                     self.refreshed(contents.as_ref().is_some_and(|contents| contents.is_exhaustive));
                 }
+
                 self.planned((**plan).clone());
                 if let Some(outputs) = outputs {
                     self.status.outputs.clone_from(outputs);
@@ -239,9 +237,29 @@ impl Merge<'_> {
                     .clone_from(&self.run.annotations.settled);
                 self.status.last_failure = None;
             }
+            // This fetch is outdated, and the other outcomes change nothing in the status.
             Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::ReplicaChecked | Outcome::Finalized => {
             }
         }
+    }
+
+    fn fetched(&mut self, source: &SourceStatus) {
+        let commit = attribution::commit_after_fetch(self.status.source.as_ref(), source);
+        // A fetch does not load an unchanged revision again, so its result lacks the destroy settings.
+        let destroy_settings = match self.status.source.take() {
+            Some(known) if known.seal == source.seal && source.destroy_settings.is_empty() => {
+                known.destroy_settings
+            }
+            _ => source.destroy_settings.clone(),
+        };
+
+        self.status.source = Some(SourceStatus {
+            destroy_settings,
+            checked_for: self.run.annotations.source_check.clone(),
+            commit,
+            ..source.clone()
+        });
+        self.complete_source_request();
     }
 
     fn applied(&mut self, digest: &str, basis: &Basis) {
@@ -255,6 +273,7 @@ impl Merge<'_> {
     /// Updates `status.syncedInputs`. Changes after an Operation, invocation or deferral must not look like drift.
     fn note_synced(&mut self) {
         attribution::note_applied(self.status, self.run.generation);
+
         if let Some(plan) = &self.status.plan
             && plan.standing != Standing::Pending
         {
@@ -298,10 +317,10 @@ impl Merge<'_> {
                 plan.cause = old.cause.or(plan.cause);
             }
         }
-        let done = plan.standing != Standing::Pending;
+
         status.last_failure = None;
         // A pending plan does not reset the backoff, because its apply may fail again.
-        if done {
+        if plan.standing != Standing::Pending {
             status.failures = 0;
         }
         if self.spec.plan.invoke.is_empty() {
@@ -309,6 +328,7 @@ impl Merge<'_> {
         }
         status.replaced.retain(|entry| plan.replaced.contains(entry));
         status.plan = Some(plan);
+
         self.schedule_check();
         self.note_synced();
     }
@@ -330,14 +350,19 @@ impl Merge<'_> {
     /// `timestamp()` would otherwise be applied in a loop.
     fn next_plan(&self) -> Time {
         let interval = self.schedule.until_check(self.now);
-        let deferring = self.status.plan.as_ref().filter(|plan| !plan.deferred.is_empty());
-        match deferring.map(|plan| (plan.standing, plan.deferred_again)) {
-            Some((Standing::Applied, false)) => status_time(self.now),
-            Some((Standing::Empty, _)) => status_time_after(self.now, self.schedule.retry.min(interval)),
+        let Some(deferring) = self.status.plan.as_ref().filter(|plan| !plan.deferred.is_empty()) else {
+            return status_time_after(self.now, interval);
+        };
+
+        match deferring.standing {
+            Standing::Applied if !deferring.deferred_again => status_time(self.now),
+            Standing::Empty => status_time_after(self.now, self.schedule.retry.min(interval)),
             _ => status_time_after(self.now, interval),
         }
     }
 
+    /// Discards a plan that its apply found outdated.
+    ///
     /// The reconciler considered the plan valid, so this counts as a failure to prevent a tight loop.
     fn superseded(&mut self, digest: &str, cause: &str) {
         if self.status.plan.take_if(|plan| plan.digest == digest).is_some() {
@@ -348,23 +373,28 @@ impl Merge<'_> {
     }
 
     fn failed(&mut self, reason: Reason, message: &str) {
+        let delay = self.retry_delay(reason);
+        self.status.failures = self.status.failures.saturating_add(1);
+        self.retry_after(delay, reason, message);
+    }
+
+    fn retry_delay(&self, reason: Reason) -> Duration {
         // Even a permanent failure is retried eventually, in case it was misclassified.
-        let delay = if is_permanent(reason) {
-            MAX_BACKOFF
-        } else if self.run.kind == RunKind::Apply(PlanKind::Operation)
-            && matches!(reason, Reason::BackendLocked | Reason::PlanFailed)
-        {
-            // The source of a copy is locked or has changed, which is normal, and a user is waiting for the Operation.
-            let prompt = Schedule {
+        if is_permanent(reason) {
+            return MAX_BACKOFF;
+        }
+
+        // The state that an Operation copies is locked or has changed. That is normal, and a user is waiting for the Operation.
+        let is_operation = self.run.kind == RunKind::Apply(PlanKind::Operation);
+        if is_operation && matches!(reason, Reason::BackendLocked | Reason::PlanFailed) {
+            let fast = Schedule {
                 retry: Duration::from_secs(1),
                 ..self.schedule
             };
-            prompt.backoff(self.status.failures).min(self.schedule.retry)
-        } else {
-            self.schedule.backoff(self.status.failures)
-        };
-        self.status.failures = self.status.failures.saturating_add(1);
-        self.retry_after(delay, reason, message);
+            return fast.backoff(self.status.failures).min(self.schedule.retry);
+        }
+
+        self.schedule.backoff(self.status.failures)
     }
 
     fn retry_after(&mut self, delay: Duration, reason: Reason, message: &str) {
@@ -392,6 +422,7 @@ impl Merge<'_> {
             .as_ref()
             .filter(|previous| previous.attempt == failure.attempt);
         let count = previous.map_or(0, |previous| previous.count);
+
         source.failure = Some(SourceFailure {
             message: truncate(&failure.message),
             revision: failure.revision.clone(),
@@ -404,7 +435,8 @@ impl Merge<'_> {
     }
 
     fn complete_source_request(&mut self) {
-        if let (Some(source), Some(requested)) = (&mut self.status.source, &self.run.annotations.requested_at)
+        if let Some(source) = &mut self.status.source
+            && let Some(requested) = &self.run.annotations.requested_at
         {
             source.last_handled_reconcile_at = Some(requested.clone());
         }
@@ -413,9 +445,10 @@ impl Merge<'_> {
 
 /// Whether applying `old` left the deferred changes exactly as they were.
 fn defers_again(old: &PlanStatus, new: &PlanStatus) -> bool {
-    let same = (&old.deferred, old.summary.deferred, &old.basis.inputs)
-        == (&new.deferred, new.summary.deferred, &new.basis.inputs);
-    same && !new.deferred.is_empty() && old.standing == Standing::Applied
+    let is_same = old.deferred == new.deferred
+        && old.summary.deferred == new.summary.deferred
+        && old.basis.inputs == new.basis.inputs;
+    is_same && !new.deferred.is_empty() && old.standing == Standing::Applied
 }
 
 #[cfg(test)]

@@ -27,43 +27,68 @@ pub(crate) fn merge_state(
     if let Some(digest) = &stored.begun {
         record_started_apply(status, digest);
     }
+
     let recorded = status.state.as_ref().map(|state| (&state.lineage, state.serial));
     if recorded != Some((&stored.state.lineage, api_int(stored.state.serial))) {
         status.state = state_status(slot, stored);
     }
-    let versions = stored
-        .history
-        .iter()
-        .filter(|version| version.lineage == stored.state.lineage);
-    let versions = versions.filter_map(|version| {
-        Some(StateVersion {
-            serial: api_int(version.serial),
-            resource_count: api_int(version.resource_count),
-            archived_at: status_time(version.archived_at.parse().ok()?),
-        })
-    });
-    status.state_history = versions.take(MAX_STATE_VERSIONS).collect();
+
+    status.state_history = state_history(stored);
     if !stored.needs_reencryption {
         status.state_encryption_key.clone_from(&stored.encryption_key);
     }
     status.run = ended_run(uncertain_changes(stored));
-    // Migrating the state or disabling the check resolves StateElsewhere without changing the input digest.
+
+    end_state_elsewhere(status, spec, stored, now);
+}
+
+/// The archived versions of the state's current lineage.
+fn state_history(stored: &Recovered) -> Vec<StateVersion> {
+    stored
+        .history
+        .iter()
+        .filter(|version| version.lineage == stored.state.lineage)
+        .filter_map(|version| {
+            Some(StateVersion {
+                serial: api_int(version.serial),
+                resource_count: api_int(version.resource_count),
+                archived_at: status_time(version.archived_at.parse().ok()?),
+            })
+        })
+        .take(MAX_STATE_VERSIONS)
+        .collect()
+}
+
+/// Clears a `StateElsewhere` failure, and makes a plan due, once the state was migrated or the check was disabled.
+///
+/// Neither changes the input digest, which ends other failures.
+fn end_state_elsewhere(
+    status: &mut WorkspaceStatus,
+    spec: &WorkspaceSpec,
+    stored: &Recovered,
+    now: Timestamp,
+) {
     let settings = RunSettings::of(spec);
     let is_checked = settings.check_external_state || (settings.requires_vacancy() && is_absent(stored));
-    let resolved = !is_checked || has_managed_resources(stored);
-    if resolved
-        && status
-            .last_failure
-            .take_if(|failure| Reason::parse(&failure.reason) == Some(Reason::StateElsewhere))
-            .is_some()
-    {
+    if is_checked && !has_managed_resources(stored) {
+        return;
+    }
+
+    let ended = status
+        .last_failure
+        .take_if(|failure| Reason::parse(&failure.reason) == Some(Reason::StateElsewhere));
+    if ended.is_some() {
         status.next_run_at = Some(status_time(now));
     }
 }
 
 /// `status.run` remains after a run only to list its uncertain changes.
 pub(super) fn ended_run(uncertain: Vec<UncertainChange>) -> Option<RunStatus> {
-    (!uncertain.is_empty()).then_some(RunStatus {
+    if uncertain.is_empty() {
+        return None;
+    }
+
+    Some(RunStatus {
         phase: RunPhase::Ended,
         name: None,
         started_at: None,
@@ -85,6 +110,7 @@ pub(crate) fn record_started_apply(status: &mut WorkspaceStatus, digest: &String
             status.fallback_plan = Some(digest.clone());
         }
     }
+
     consume_approval(status, digest);
 }
 
@@ -106,16 +132,18 @@ pub(crate) fn take_settled(
     if annotation == status.last_handled_settled {
         return None;
     }
+
     let uncertain = published
         .and_then(|status| status.run.as_ref())
         .map_or(&[][..], |run| &run.uncertain);
     let is_uncertain = |address: &str| uncertain.iter().any(|change| change.address == address);
-    if annotation
+    let names_uncertain_change = annotation
         .as_ref()
-        .is_some_and(|list| split_addresses(list).any(is_uncertain))
-    {
+        .is_some_and(|list| split_addresses(list).any(is_uncertain));
+    if names_uncertain_change {
         return annotation;
     }
+
     status.last_handled_settled = annotation;
     None
 }

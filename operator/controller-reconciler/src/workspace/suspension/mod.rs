@@ -1,4 +1,11 @@
-//! Keeps a suspension that a user has requested until a user ends it. This is the only code that writes a Workspace's spec.
+//! Keeps a suspension that a user has requested until a user ends it.
+//!
+//! A suspension's *record* is an annotation that says who suspended the Workspace and why. The operator copies it to a
+//! condition, which outlasts a replacement of the object, and at a deletion to the state. `verdict` uses `managedFields` to
+//! determine whether a user or a GitOps sync has changed `spec.suspend`, and defines the *marker* that helps with that.
+//!
+//! Restoring `spec.suspend` is the operator's only write to a spec. A sync can leave the field false, so other code must call
+//! `Workspace::is_suspended` instead of reading it.
 //!
 //! Every write is conditional on the resource version. Their order ensures that an interruption leaves the Workspace suspended.
 
@@ -37,15 +44,12 @@ pub(super) async fn update(
         Verdict::Suspended(suspension) => retain(context, workspace, &suspension).await,
         Verdict::Resumed => {
             set_condition(context, workspace, None).await?;
-            let marker = verdict::marker_key(&workspace.metadata);
+
+            let marker_key = verdict::marker_key(&workspace.metadata);
             // Resuming fetches the source, even if removing the record is the only edit and the generation is the same.
-            let annotations = json!({SUSPENSION: null, marker: null, CHECK_SOURCE: ashlar_clock::now()});
-            patch(
-                context,
-                workspace,
-                json!({"metadata": {"annotations": annotations}}),
-            )
-            .await?;
+            let annotations = json!({SUSPENSION: null, marker_key: null, CHECK_SOURCE: ashlar_clock::now()});
+            let edit = json!({"metadata": {"annotations": annotations}});
+            patch(context, workspace, edit).await?;
             Ok(None)
         }
     }
@@ -57,16 +61,17 @@ pub(super) async fn retain(
     workspace: &mut Workspace,
     suspension: &Suspension,
 ) -> Result<Option<Duration>, ReconcileError> {
-    let (record, marker) = (&suspension.record, verdict::marker(&workspace.metadata));
-    let (key, provisional) = (
-        verdict::marker_key(&workspace.metadata),
-        verdict::provisional(&marker),
-    );
+    let record = &suspension.record;
+    let marker = verdict::marker(&workspace.metadata);
+    let key = verdict::marker_key(&workspace.metadata);
+    let provisional = verdict::provisional(&marker);
+
     let stored_marker = workspace.annotations().get(&key);
     let lacks_marker = stored_marker != Some(&marker) && stored_marker != Some(&provisional);
     let lacks_record = !workspace.annotations().contains_key(SUSPENSION);
     // Overwriting a `false` would compete with self-heal. A field that the manifest omits is no drift.
     let lacks_field = !workspace.spec.suspend && !suspension.is_overridden;
+
     if lacks_record || lacks_field || lacks_marker {
         let mut edit = json!({"metadata": {"annotations": {key.as_str(): provisional}}});
         if lacks_record {
@@ -78,22 +83,29 @@ pub(super) async fn retain(
         patch(context, workspace, edit).await?;
     }
     if lacks_record || lacks_field {
-        let (reason, cause) = match suspension.is_inherited {
-            true => (
-                Reason::SuspensionInherited,
-                "The suspension was inherited from the previous Workspace of the state.",
-            ),
-            false => (
-                Reason::SuspensionRestored,
-                "A sync removed the suspension, and the operator restored it.",
-            ),
-        };
-        let advice = suspension.advice(&WorkspaceRef::of(workspace).command("resume", &[]));
-        let notice = Notice::warning(reason, format!("{} {cause} {advice}", suspension.message()));
+        let notice = restoration_notice(workspace, suspension);
         context.events.publish(workspace, notice).await;
     }
+
     set_condition(context, workspace, Some(record.as_str())).await?;
     complete_marker(context, workspace, &key, &marker).await
+}
+
+/// The event for a suspension that the operator has written to the Workspace.
+fn restoration_notice(workspace: &Workspace, suspension: &Suspension) -> Notice {
+    let (reason, cause) = if suspension.is_inherited {
+        (
+            Reason::SuspensionInherited,
+            "The suspension was inherited from the previous Workspace of the state.",
+        )
+    } else {
+        (
+            Reason::SuspensionRestored,
+            "A sync removed the suspension, and the operator restored it.",
+        )
+    };
+    let advice = suspension.advice(&WorkspaceRef::of(workspace).command("resume", &[]));
+    Notice::warning(reason, format!("{} {cause} {advice}", suspension.message()))
 }
 
 /// Replaces a provisional marker once the traces in it are a second old, so that the next sync has a later time.
@@ -105,11 +117,8 @@ async fn complete_marker(
     key: &str,
     marker: &str,
 ) -> Result<Option<Duration>, ReconcileError> {
-    if workspace
-        .annotations()
-        .get(key)
-        .is_some_and(|stored| stored == marker)
-    {
+    let stored_marker = workspace.annotations().get(key);
+    if stored_marker.is_some_and(|stored| stored == marker) {
         return Ok(None);
     }
 
@@ -119,15 +128,12 @@ async fn complete_marker(
         return Ok(Some(remaining));
     }
 
-    patch(
-        context,
-        workspace,
-        json!({"metadata": {"annotations": {key: marker}}}),
-    )
-    .await?;
+    let edit = json!({"metadata": {"annotations": {key: marker}}});
+    patch(context, workspace, edit).await?;
     Ok(None)
 }
 
+/// Copies the record to the status, or marks the suspension as ended. Writes only if that changes the status.
 async fn set_condition(
     context: &Context,
     workspace: &mut Workspace,
@@ -138,6 +144,7 @@ async fn set_condition(
     let mut conditions = Conditions::new(&status.conditions, generation, ashlar_clock::now());
     conditions.suspended(record);
     let conditions = conditions.finish();
+
     if conditions != status.conditions || workspace.recorded_suspension() != record {
         status.conditions = conditions;
         Bookkeeping::update(&mut status, |facts| facts.suspension = record.map(str::to_owned));

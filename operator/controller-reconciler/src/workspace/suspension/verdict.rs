@@ -1,13 +1,16 @@
 //! Determines whether a user or a sync has changed a suspension. Pure.
 //!
+//! A *sync* is a write by a GitOps tool, which `managedFields` identifies. Its *traces* are the time of that write and, after a
+//! client-side apply, the hash of the manifest. A suspension is stored in three places:
+//!
 //! | Part | Writer | Content |
 //! |---|---|---|
 //! | The *record*, `ashlar.dev/suspension` | The plugin, the console or the Argo CD action | Who, when and why |
 //! | The *marker*, `ashlar.dev/last-sync` | The operator | The traces of the syncs that it has seen |
 //! | The condition `Suspended`, and `status.internal` | The operator | A copy of the record, which outlasts a replacement |
 //!
-//! A removal has no field manager. It is attributed to a sync if there is a trace that the marker lacks. A user who resumes
-//! leaves the marker in place, whereas a replacement removes it.
+//! `managedFields` does not show who removed a field. A removal of `spec.suspend` is therefore attributed to a sync if there is a
+//! trace that the marker lacks. A user who resumes leaves the marker in place, whereas a replacement of the object removes it.
 
 use ashlar_api::{SUSPENSION, Workspace, escape_prose};
 use ashlar_controller_model::message::truncate_to;
@@ -21,8 +24,10 @@ use crate::{
     workspace::status::conditions::SUSPENDED,
 };
 
+/// The name of the marker.
 const LAST_SYNC: &str = "ashlar.dev/last-sync";
-const FIELD: &str = "/f:spec/f:suspend";
+/// The position of `spec.suspend` in an entry of `managedFields`.
+const SUSPEND_FIELD: &str = "/f:spec/f:suspend";
 /// In the marker: only syncs own `spec.suspend`, and they can remove it without a new trace.
 const SYNCED_FIELD: &str = "synced-field";
 /// In the marker: only syncs own `spec.suspend`, and their next server-side apply will have a later time.
@@ -30,6 +35,7 @@ const APPLIED_FIELD: &str = "applied-field";
 /// Leaves room for the command in a message.
 const MAX_RECORD_BYTES: usize = 400;
 
+/// The state of a Workspace's recorded suspension.
 #[derive(Debug, PartialEq)]
 pub(crate) enum Verdict {
     /// There is no record, so only `spec.suspend` counts.
@@ -39,6 +45,7 @@ pub(crate) enum Verdict {
     Resumed,
 }
 
+/// A suspension that a user has requested and has not ended.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Suspension {
     /// Such as `by alice at 2027-01-05T10:00:00Z: database migration`. It is escaped and bounded.
@@ -53,59 +60,70 @@ pub(crate) struct Suspension {
 
 impl Suspension {
     pub(crate) fn message(&self) -> String {
-        let message = format!(
-            "The Workspace was suspended {}.",
-            self.record.trim_end_matches('.')
-        );
-        match self.is_overridden {
-            true => message + " A sync set spec.suspend to false, which does not resume it.",
-            false => message,
+        let record = self.record.trim_end_matches('.');
+        let mut message = format!("The Workspace was suspended {record}.");
+        if self.is_overridden {
+            message += " A sync set spec.suspend to false, which does not resume it.";
         }
+        message
     }
 
     pub(crate) fn advice(&self, command: &str) -> String {
-        match self.is_overridden {
-            true => format!("To resume, run `{command}`, or remove the annotation {SUSPENSION}."),
-            false => format!("To resume, run `{command}`."),
+        if self.is_overridden {
+            format!("To resume, run `{command}`, or remove the annotation {SUSPENSION}.")
+        } else {
+            format!("To resume, run `{command}`.")
         }
     }
 }
 
-/// `inherited` is the record that the previous Workspace of the state has left.
+/// Determines whether the recorded suspension still applies. `inherited` is the record that the state's previous Workspace left.
 pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict {
-    let (metadata, copy) = (&workspace.metadata, workspace.recorded_suspension());
-    let value = |key: &str| workspace.annotations().get(key).map(String::as_str);
-    // A record that was exported to Git would otherwise return after every resume.
-    let record = value(SUSPENSION).filter(|_| copy.is_some() || !is_synced(metadata, SUSPENSION));
-    let marker = value(&marker_key(metadata));
-    let is_tracked = has_certain_tracker(metadata) || argo_syncs(metadata).next().is_some();
-    // The spec decodes an absent field as false, but only a field that is present has an owner.
-    let field = owners(metadata, FIELD);
-    let suspended = |record: &str, is_inherited| {
-        Verdict::Suspended(Suspension {
-            // Messages put commands in backticks.
-            record: truncate_to(&escape_prose(record).replace('`', "'"), MAX_RECORD_BYTES),
-            is_overridden: !workspace.spec.suspend && !field.is_empty(),
-            is_inherited,
-            is_tracked,
-        })
-    };
+    let metadata = &workspace.metadata;
+    let annotation = |key: &str| workspace.annotations().get(key).map(String::as_str);
+    let copy = workspace.recorded_suspension();
+    // Ignore a record that only a sync has written. One that was exported to Git would otherwise return after every resume.
+    let record = annotation(SUSPENSION).filter(|_| copy.is_some() || !is_synced(metadata, SUSPENSION));
+    let marker = annotation(&marker_key(metadata));
+
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
     let condition = conditions.find(|condition| condition.type_ == SUSPENDED);
-    let since = condition.map(|condition| condition.last_transition_time.0);
+    let suspended_since = condition.map(|condition| condition.last_transition_time.0);
+
+    let is_tracked = has_certain_tracker(metadata) || argo_syncs(metadata).next().is_some();
+    // The spec decodes an absent field as false, but only a field that is present has an owner.
+    let field_owners = owners(metadata, SUSPEND_FIELD);
+    let is_field_absent = field_owners.is_empty();
+    let suspension = |record: &str| Suspension {
+        // Messages put commands in backticks.
+        record: truncate_to(&escape_prose(record).replace('`', "'"), MAX_RECORD_BYTES),
+        is_overridden: !workspace.spec.suspend && !is_field_absent,
+        is_inherited: false,
+        is_tracked,
+    };
+
     match (record, marker, copy) {
-        (Some(record), ..) if workspace.spec.suspend || are_syncs(metadata, &field) => {
-            suspended(record, false)
+        // The field is still true, or a sync has set it to false.
+        (Some(record), ..) if workspace.spec.suspend || are_syncs(metadata, &field_owners) => {
+            Verdict::Suspended(suspension(record))
         }
-        (Some(record), ..) if field.is_empty() && may_have_synced(metadata, marker) => {
-            suspended(record, false)
+        // A sync may have removed the field.
+        (Some(record), ..) if is_field_absent && may_have_synced(metadata, marker) => {
+            Verdict::Suspended(suspension(record))
         }
-        (None, None, Some(copy)) if is_still_tracked(metadata) && !is_replaced_by_user(metadata, since) => {
-            suspended(copy, false)
+        // A sync has replaced the object, which removed both annotations.
+        (None, None, Some(copy))
+            if is_still_tracked(metadata) && !is_replaced_by_user(metadata, suspended_since) =>
+        {
+            Verdict::Suspended(suspension(copy))
         }
-        (None, None, None) => match inherited.filter(|_| condition.is_none() && is_tracked) {
-            Some(record) => suspended(record, true),
-            None => Verdict::Inactive,
+        // Only a Workspace that has never had the condition inherits a record.
+        (None, None, None) => match inherited {
+            Some(record) if condition.is_none() && is_tracked => Verdict::Suspended(Suspension {
+                is_inherited: true,
+                ..suspension(record)
+            }),
+            _ => Verdict::Inactive,
         },
         _ => Verdict::Resumed,
     }
@@ -114,29 +132,32 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict 
 /// The name of the marker. It avoids the markers that were exported to Git, because self-heal reverts every change to them.
 pub(super) fn marker_key(metadata: &ObjectMeta) -> String {
     let keys = metadata.annotations.iter().flat_map(|all| all.keys());
-    let markers = Vec::from_iter(keys.filter(|key| key.starts_with(LAST_SYNC)).cloned());
-    let own = markers.iter().find(|key| !is_synced(metadata, key));
-    match (own, markers.last()) {
-        (Some(own), _) => own.clone(),
-        (None, Some(last)) => format!("{last}-2"),
-        (None, None) => LAST_SYNC.to_owned(),
+    let markers: Vec<_> = keys.filter(|key| key.starts_with(LAST_SYNC)).cloned().collect();
+    if let Some(own) = markers.iter().find(|key| !is_synced(metadata, key)) {
+        return own.clone();
+    }
+
+    match markers.last() {
+        Some(exported) => format!("{exported}-2"),
+        None => LAST_SYNC.to_owned(),
     }
 }
 
-/// The value that the marker must have.
+/// The value that the marker must have: the traces, and a word for the way in which a sync could remove `spec.suspend`.
 ///
 /// A replacement removes the marker, and a client-side apply changes the hash of the manifest. Any other sync removes only a
 /// field that syncs own alone. A server-side apply then changes its time, but Helm's client-side upgrade leaves no trace.
 pub(super) fn marker(metadata: &ObjectMeta) -> String {
-    let (field, mut words) = (owners(metadata, FIELD), traces(metadata));
     let is_apply = |entry: &ManagedFieldsEntry| entry.operation.as_deref() == Some("Apply");
-    if are_syncs(metadata, &field) {
-        if field
-            .iter()
-            .any(|entry| manager(entry).starts_with("helm") && !is_apply(entry))
-        {
+    let is_client_side_helm =
+        |entry: &ManagedFieldsEntry| manager(entry).starts_with("helm") && !is_apply(entry);
+
+    let field_owners = owners(metadata, SUSPEND_FIELD);
+    let mut words = traces(metadata);
+    if are_syncs(metadata, &field_owners) {
+        if field_owners.iter().copied().any(is_client_side_helm) {
             words.push(SYNCED_FIELD.to_owned());
-        } else if field.iter().any(|entry| is_apply(entry)) {
+        } else if field_owners.iter().copied().any(is_apply) {
             words.push(APPLIED_FIELD.to_owned());
         }
     }
@@ -164,27 +185,29 @@ fn traces(metadata: &ObjectMeta) -> Vec<String> {
 /// Whether a sync may have removed `spec.suspend`.
 fn may_have_synced(metadata: &ObjectMeta, marker: Option<&str>) -> bool {
     let Some(marker) = marker else {
-        let requested = owners(metadata, &annotation_pointer(SUSPENSION))
-            .into_iter()
-            .filter_map(time)
-            .min();
-        return syncs(metadata).any(|entry| time(entry) >= requested);
+        // Without a marker, every sync since the record was written counts.
+        let record_owners = owners(metadata, &annotation_pointer(SUSPENSION));
+        let recorded_at = record_owners.into_iter().filter_map(time).min();
+        return syncs(metadata).any(|entry| time(entry) >= recorded_at);
     };
-    let seen = Vec::from_iter(marker.split(' '));
-    seen.contains(&SYNCED_FIELD)
-        || traces(metadata)
-            .iter()
-            .any(|trace| !seen.contains(&trace.as_str()))
+
+    let seen: Vec<_> = marker.split(' ').collect();
+    let is_new = |trace: &String| !seen.contains(&trace.as_str());
+    seen.contains(&SYNCED_FIELD) || traces(metadata).iter().any(is_new)
 }
 
-/// Manifests without any GitOps tool also have the label `app.kubernetes.io/instance`.
+/// Whether the metadata proves that a tool tracks the Workspace.
+///
+/// The label `app.kubernetes.io/instance` is no proof, because manifests without any GitOps tool have it too.
 fn has_certain_tracker(metadata: &ObjectMeta) -> bool {
     let is_uncertain =
         |tracker: &Tracker| matches!(tracker, Tracker::Application(instance) if !instance.is_certain);
     !trackers(metadata).iter().all(is_uncertain)
 }
 
-/// A user's replacement removes the tracker. Argo CD's can be a label with any key, which its manager retains if it is unchanged.
+/// Whether a tool still tracks the Workspace after a replacement. A user's replacement removes the tracker.
+///
+/// Argo CD can track by a label with any key. Its field manager continues to own such a label if the label is unchanged.
 fn is_still_tracked(metadata: &ObjectMeta) -> bool {
     has_certain_tracker(metadata)
         || argo_syncs(metadata)
@@ -193,9 +216,10 @@ fn is_still_tracked(metadata: &ObjectMeta) -> bool {
 
 /// Whether `kubectl replace` has set a field since this time, and after every sync.
 fn is_replaced_by_user(metadata: &ObjectMeta, since: Option<Timestamp>) -> bool {
-    let synced = syncs(metadata).filter_map(time).max();
+    let last_sync = syncs(metadata).filter_map(time).max();
     let mut entries = metadata.managed_fields.iter().flatten();
-    entries.any(|entry| manager(entry) == "kubectl-replace" && time(entry) >= since && time(entry) > synced)
+    entries
+        .any(|entry| manager(entry) == "kubectl-replace" && time(entry) >= since && time(entry) > last_sync)
 }
 
 /// Whether only syncs own this annotation.
@@ -212,6 +236,7 @@ fn syncs(metadata: &ObjectMeta) -> impl Iterator<Item = &ManagedFieldsEntry> {
     entries.filter(move |entry| is_sync_manager(metadata, entry))
 }
 
+/// Whether there are entries, and all of them belong to syncs.
 fn are_syncs(metadata: &ObjectMeta, entries: &[&ManagedFieldsEntry]) -> bool {
     !entries.is_empty() && entries.iter().all(|entry| is_sync_manager(metadata, entry))
 }
