@@ -19,6 +19,7 @@ const KUBECONFIG: &str = ".kubeconfig";
 /// The size limit of secret files. Redaction searches every message for each of their lines.
 const MAX_SECRET_BYTES: usize = 64 * 1024;
 
+/// Adds the Workspace's credential files and kubeconfig to `inputs`. Add the provider configurations first, so that the hash covers them.
 pub(super) fn add(
     inputs: &mut RunInputs,
     spec: &WorkspaceSpec,
@@ -27,6 +28,7 @@ pub(super) fn add(
 ) -> Result<(), InputError> {
     let account = spec.service_account_name.as_ref();
     inputs.files = files(&spec.credential_files, &spec.env, account, objects)?;
+
     // Without tokens there is no kubeconfig by default, so that a destroy can still succeed.
     let has_tokens = !objects.is_namespace_terminating && objects.missing_account.is_none();
     if wants_kubeconfig(spec, has_tokens) {
@@ -42,7 +44,8 @@ pub(super) fn add(
             content: FileContent::Kubeconfig { token_file },
         });
     }
-    // As part of the environment, this causes a new plan and new provider processes when the identity or a file changes.
+
+    // This hash is part of the environment, so a changed identity or file causes a new plan and new provider processes.
     let mut covered = vec![json!(account), json!(inputs.files)];
     covered.extend(inputs.providers.iter().map(|provider| json!(provider)));
     if account.is_some() || !inputs.files.is_empty() || !inputs.providers.is_empty() {
@@ -55,34 +58,40 @@ pub(super) fn add(
     Ok(())
 }
 
+/// Resolves the `credentialFiles` of a Workspace or a provider configuration. `env` is the environment of the same object.
 pub(super) fn files(
     specs: &[CredentialFile],
     env: &[EnvVariable],
     account: Option<&String>,
     objects: &ReferencedObjects,
 ) -> Result<Vec<FileRequest>, InputError> {
-    let (mut files, mut taken) = (Vec::new(), BTreeSet::new());
+    let mut files = Vec::new();
+    let mut token_variables = BTreeSet::new();
     for file in specs {
         let field = format!("spec.credentialFiles[{}]", file.name);
-        let names = [
-            file.env.as_ref(),
-            file.service_account_token
-                .as_ref()
-                .and_then(|token| token.env.as_ref()),
-        ];
-        if let Some(name) = names[1].filter(|name| {
-            !taken.insert(*name) || specs.iter().any(|other| other.env.as_ref() == Some(*name))
-        }) {
-            return Err(InputError::Invalid(format!(
-                "{field} sets {name}, which spec.credentialFiles already sets. Remove one of them."
-            )));
+
+        // A file can set one variable to its path and one to its token. Nothing else may set them.
+        let path_variable = file.env.as_ref();
+        let token_variable = file
+            .service_account_token
+            .as_ref()
+            .and_then(|token| token.env.as_ref());
+        if let Some(name) = token_variable {
+            let is_repeated = !token_variables.insert(name);
+            if is_repeated || specs.iter().any(|other| other.env.as_ref() == Some(name)) {
+                return Err(InputError::Invalid(format!(
+                    "{field} sets {name}, which spec.credentialFiles already sets. Remove one of them."
+                )));
+            }
         }
+        let names = [path_variable, token_variable];
         if let Some(variable) = env.iter().find(|variable| names.contains(&Some(&variable.name))) {
             return Err(InputError::Invalid(format!(
                 "{field} and spec.env both set {}. Remove one of them.",
                 variable.name
             )));
         }
+
         let reference = file.value_from.as_ref().and_then(key_reference);
         let content = match (&file.service_account_token, reference) {
             (Some(settings), _) => Some(token(&field, account, settings.clone())?),
@@ -98,6 +107,7 @@ pub(super) fn files(
             content,
         }));
     }
+
     check_secret_size(&files)?;
     Ok(files)
 }
@@ -120,13 +130,14 @@ fn check_secret_size(files: &[FileRequest]) -> Result<(), InputError> {
         FileContent::Secret(text) => text.len(),
         _ => 0,
     });
-    match sizes.sum::<usize>() {
-        total if total > MAX_SECRET_BYTES => Err(InputError::Invalid(format!(
+    let total: usize = sizes.sum();
+    if total > MAX_SECRET_BYTES {
+        return Err(InputError::Invalid(format!(
             "spec.credentialFiles: the files from Secrets total {total} bytes, but the limit is {MAX_SECRET_BYTES}. \
              Move public content, such as CA certificates, to a ConfigMap."
-        ))),
-        _ => Ok(()),
+        )));
     }
+    Ok(())
 }
 
 #[cfg(test)]

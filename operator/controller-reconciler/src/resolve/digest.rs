@@ -1,7 +1,8 @@
 //! The input digest, which covers everything in a spec that can change a plan.
 //!
 //! The encoding is a stored format: changing it invalidates pending plans. Optional settings contribute nothing at their
-//! defaults, so that adding one leaves existing digests unchanged.
+//! defaults, so that adding one leaves existing digests unchanged. A label that starts with a null byte cannot be the name of a
+//! variable or a file.
 
 use ashlar_api::{Dialect, PlanSettings, RequiredVersion, WorkspaceSpec};
 use ashlar_controller_model::{
@@ -21,7 +22,8 @@ pub(super) fn inputs_digest(
     let backend = spec.backend();
     let backend_type = backend.and_then(|backend| backend.ty);
     let backend = backend.map(|backend| json!([backend.config_files, backend.config]).to_string());
-    let mut values = Vec::from_iter(value_parts(&inputs.variables));
+
+    let mut values: Vec<_> = value_parts(&inputs.variables).collect();
     values.push((b"env", b""));
     values.extend(inputs.env_parts());
     values.extend(backend.iter().map(|text| (&b"\0backend"[..], text.as_bytes())));
@@ -41,25 +43,23 @@ pub(super) fn edits_digest(
 ) -> String {
     let mut variables = inputs.variables.clone();
     for variable in &spec.variables {
-        if variable
-            .value_from
-            .as_ref()
-            .is_some_and(|source| source.output_ref.is_some())
-        {
+        let source = variable.value_from.as_ref();
+        if source.is_some_and(|source| source.output_ref.is_some()) {
             variables.remove(&variable.name);
         }
     }
-    let references = json!(Vec::from_iter(spec.output_refs())).to_string();
-    let mut values = Vec::from_iter(value_parts(&variables));
+    let references = json!(spec.output_refs().collect::<Vec<_>>()).to_string();
+    let env_variables = inputs
+        .env_parts()
+        .filter(|(name, _)| name.starts_with(b"TF_VAR_"));
+
+    let mut values: Vec<_> = value_parts(&variables).collect();
     values.push((b"outputs", references.as_bytes()));
-    values.extend(
-        inputs
-            .env_parts()
-            .filter(|(name, _)| name.starts_with(b"TF_VAR_")),
-    );
+    values.extend(env_variables);
     format!("{:.16}", digest(spec, files, values, keys))
 }
 
+/// Hashes the settings of the spec, the files and `values`.
 fn digest(
     spec: &WorkspaceSpec,
     files: &SourceFiles,
@@ -72,6 +72,7 @@ fn digest(
         (b"dialect", dialect_tag(spec.dialect)),
         (b"plan", settings.as_bytes()),
     ];
+
     // The sidecars that the operator offers are not an input: a plan pins the providers that created it.
     let sidecars = requested(spec).ok().flatten();
     let sidecars: Option<Vec<String>> =
@@ -80,38 +81,37 @@ fn digest(
         parts.push((b"sidecars", b""));
         parts.extend(sidecars.iter().map(|provider| (provider.as_bytes(), &b""[..])));
     }
-    if let Some(image) = spec
-        .execution
-        .as_ref()
-        .and_then(|execution| execution.image.as_ref())
+
+    if let Some(execution) = &spec.execution
+        && let Some(image) = &execution.image
     {
         parts.push((b"image", image.as_bytes()));
     }
-    let ignored = spec
+
+    let preserved: Vec<_> = spec
         .drift_detection
         .iter()
-        .flat_map(|detection| &detection.ignore);
-    let preserved = Vec::from_iter(
-        ignored
-            .filter(|rule| rule.preserve)
-            .map(|rule| json!(rule).to_string()),
-    );
-    parts.extend(preserved.iter().map(|rule| (&b"preserve"[..], rule.as_bytes())));
-    parts.extend(
-        spec.variable_files
-            .iter()
-            .map(|name| (&b"variable file"[..], name.as_bytes())),
-    );
+        .flat_map(|detection| &detection.ignore)
+        .filter(|rule| rule.preserve)
+        .map(|rule| json!(rule).to_string())
+        .collect();
+    for rule in &preserved {
+        parts.push((b"preserve", rule.as_bytes()));
+    }
+    for name in &spec.variable_files {
+        parts.push((b"variable file", name.as_bytes()));
+    }
+
     parts.push((b"files", b""));
     match files {
-        SourceFiles::Inline(bundle) => parts.extend(
-            bundle
-                .files
-                .iter()
-                .map(|(name, bytes)| (name.as_bytes(), &**bytes)),
-        ),
+        SourceFiles::Inline(bundle) => {
+            for (name, bytes) in &bundle.files {
+                parts.push((name.as_bytes(), bytes));
+            }
+        }
         SourceFiles::Fetched(_, fetched) => parts.push((b"\0fetched", fetched.config_digest.as_bytes())),
     }
+
     parts.push((b"values", b""));
     parts.extend(values);
     keys.keyed_hash(&canonical(parts))

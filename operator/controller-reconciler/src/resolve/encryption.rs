@@ -21,15 +21,18 @@ pub struct KeySet {
 }
 
 impl KeySet {
+    /// Reads and validates the keys in the Secret that `encryption` names. `reader` is the UID of the Workspace.
     pub fn of(
         encryption: &StateEncryption,
         reader: &str,
         objects: Result<&ReferencedObjects, String>,
     ) -> Result<Self, String> {
-        let (objects, name) = (objects?, &encryption.secret_ref.name);
+        let objects = objects?;
         if let Some(error) = &objects.identity_error {
             return Err(error.to_string());
         }
+
+        let name = &encryption.secret_ref.name;
         let data = objects
             .get(InputKind::Secret, name)
             .map_err(|error| error.to_string())?;
@@ -42,6 +45,7 @@ impl KeySet {
                 .map(|(name, key)| (name.clone(), key.clone().into()))
                 .collect(),
         };
+
         set.keyring()
             .map_err(|problem| format!("{} {problem}.", objects.describe(InputKind::Secret, name)))?;
         Ok(set)

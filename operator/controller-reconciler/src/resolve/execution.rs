@@ -18,6 +18,7 @@ pub enum JobMode {
     Required,
 }
 
+/// The administrator's settings for Jobs.
 #[derive(Default)]
 pub struct JobPolicy {
     pub mode: JobMode,
@@ -32,35 +33,41 @@ impl JobPolicy {
         spec: &WorkspaceSpec,
         is_namespace_terminating: bool,
     ) -> Result<Option<Execution>, InputError> {
-        let invalid = |message: &str| Err(InputError::Invalid(message.to_owned()));
         let execution = spec.execution.clone().unwrap_or_default();
-        match (self.mode, execution.mode) {
-            (JobMode::Disabled, Some(ExecutionMode::Job)) => {
-                return invalid(
-                    "spec.execution.mode is Job, but Jobs are disabled. Remove the field, or ask an administrator to set the chart value jobs.mode.",
-                );
-            }
-            (JobMode::Required, Some(ExecutionMode::InProcess)) => {
-                return invalid(
-                    "This installation requires Jobs. Remove spec.execution.mode, or set it to Job.",
-                );
-            }
-            (JobMode::Disabled | JobMode::Optional, None) if execution != Execution::default() => {
-                return invalid(
-                    "The settings in spec.execution apply only to Jobs. Set spec.execution.mode to Job, or remove them.",
-                );
-            }
-            (JobMode::Disabled | JobMode::Optional, None) | (_, Some(ExecutionMode::InProcess)) => {
-                return Ok(None);
-            }
-            // Do not fall back to in-process execution, which could give providers a different identity.
-            _ if is_namespace_terminating => {
-                return invalid(
-                    "Jobs cannot be created in a terminating namespace. If the installation allows it and the providers do not depend on the Job's Pod, set spec.execution.mode to InProcess.",
-                );
-            }
-            _ => {}
+        if !self.uses_jobs(&execution)? {
+            return Ok(None);
         }
+
+        // Do not fall back to in-process execution, which could give providers a different identity.
+        if is_namespace_terminating {
+            return invalid(
+                "Jobs cannot be created in a terminating namespace. If the installation allows it and the providers do not depend on the Job's Pod, set spec.execution.mode to InProcess.",
+            );
+        }
+
+        self.validate(spec, &execution)?;
+        Ok(Some(execution))
+    }
+
+    /// Combines the Workspace's mode with the installation's, and fails if they conflict.
+    fn uses_jobs(&self, execution: &Execution) -> Result<bool, InputError> {
+        match (self.mode, execution.mode) {
+            (JobMode::Disabled, Some(ExecutionMode::Job)) => invalid(
+                "spec.execution.mode is Job, but Jobs are disabled. Remove the field, or ask an administrator to set the chart value jobs.mode.",
+            ),
+            (JobMode::Required, Some(ExecutionMode::InProcess)) => {
+                invalid("This installation requires Jobs. Remove spec.execution.mode, or set it to Job.")
+            }
+            (JobMode::Disabled | JobMode::Optional, None) if *execution != Execution::default() => invalid(
+                "The settings in spec.execution apply only to Jobs. Set spec.execution.mode to Job, or remove them.",
+            ),
+            (JobMode::Disabled | JobMode::Optional, None) | (_, Some(ExecutionMode::InProcess)) => Ok(false),
+            _ => Ok(true),
+        }
+    }
+
+    /// Checks the settings of a Workspace that uses Jobs.
+    fn validate(&self, spec: &WorkspaceSpec, execution: &Execution) -> Result<(), InputError> {
         if let Some(image) = &execution.image
             && !matches_any(&self.allowed_images, image)
         {
@@ -68,6 +75,7 @@ impl JobPolicy {
                 "spec.execution.image {image:?} is not allowed. Remove the field, or ask an administrator to add the image to the chart value jobs.allowedImages."
             ));
         }
+
         let sidecars = spec
             .providers
             .as_ref()
@@ -75,14 +83,19 @@ impl JobPolicy {
         if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) {
             return invalid("A Job cannot use the operator's sidecars. Remove spec.providers.sidecars.");
         }
+
         // A tiny limit is an error, because no container can run within it. A tiny request is only a warning.
         if let Some(resources) = &execution.resources
             && let Some(message) = tiny_sizes("limits", &resources.limits).first()
         {
             return invalid(message.as_str());
         }
-        Ok(Some(execution))
+        Ok(())
     }
+}
+
+fn invalid<T>(message: &str) -> Result<T, InputError> {
+    Err(InputError::Invalid(message.to_owned()))
 }
 
 #[cfg(test)]

@@ -11,17 +11,16 @@ use ashlar_controller_model::{
 
 use super::objects::ReferencedObjects;
 
+/// Collects the files, and checks that they form a configuration.
 pub fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Bundle, InputError> {
     let dialect = engine_dialect(spec.dialect);
     let is_root_file = |name: &str| !name.contains('/') && ashlar_config::is_config(name, dialect);
+
     let mut files = BTreeMap::<String, Arc<[u8]>>::new();
     if let Some(inline) = &spec.source.inline {
-        files.extend(
-            inline
-                .files
-                .iter()
-                .map(|(name, text)| (name.clone(), Arc::from(text.0.as_bytes()))),
-        );
+        for (name, text) in &inline.files {
+            files.insert(name.clone(), Arc::from(text.0.as_bytes()));
+        }
     }
     if let Some(map) = &spec.source.config_map_ref {
         for (key, bytes) in objects.get(InputKind::ConfigMap, &map.name)? {
@@ -32,6 +31,7 @@ pub fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Bundl
             files.insert(key.clone(), Arc::from(bytes.as_slice()));
         }
     }
+
     if !files.keys().any(|name| is_root_file(name)) {
         return Err(InputError::Invalid(no_configuration(dialect)));
     }
@@ -40,6 +40,7 @@ pub fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Bundl
             "The source file name {name:?} is invalid. Use a relative path without \".\" or \"..\" segments."
         )));
     }
+
     for name in &spec.variable_files {
         let path = variable_file_path(".", name)?;
         let bytes = files
@@ -49,6 +50,7 @@ pub fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Bundl
             objects.utf8(InputKind::ConfigMap, &map.name, &path, bytes)?;
         }
     }
+
     Ok(Bundle {
         variable_files: spec.variable_files.clone(),
         ..Bundle::of_files(files)

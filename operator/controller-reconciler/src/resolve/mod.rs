@@ -2,6 +2,9 @@
 //!
 //! `objects` reads from the cluster; everything else is pure. Inputs are resolved in every reconcile, so a changed Secret
 //! takes effect immediately. The status records only keyed hashes of them.
+//!
+//! The *input digest* is such a hash of the files, variables, environment and plan settings. A new digest invalidates the
+//! current plan.
 
 mod credentials;
 mod digest;
@@ -44,6 +47,7 @@ pub(crate) struct ResolvedInputs {
     pub(crate) edits: String,
 }
 
+/// The result of [`resolve`].
 pub(crate) struct Resolution {
     pub(crate) current: Result<ResolvedInputs, InputError>,
     /// `None` if neither the source nor any module needs to be fetched.
@@ -98,22 +102,10 @@ pub(crate) fn resolve(
             remaining: destroys.then(|| Err(error.clone())),
         };
     }
+
     let complete = |inputs| complete(inputs, spec, objects, configs, capabilities, keys);
     let inputs = variables::resolve(spec, objects, OnError::Fail);
-    let fetch = |bundle| {
-        let variables = inputs.clone().map(|inputs| inputs.variables);
-        let source = source::resolve(workspace, history, objects, bundle, variables, keys);
-        let files = source
-            .as_ref()
-            .map_err(Clone::clone)
-            .and_then(ResolvedSource::files);
-        (files, Some(source))
-    };
-    let (files, source) = match (!spec.source.is_fetched()).then(|| inline::bundle(spec, objects)) {
-        None => fetch(None),
-        Some(Ok(bundle)) if inline::needs_fetch(spec, &bundle) => fetch(Some(Arc::new(bundle))),
-        Some(bundle) => (bundle.map(SourceFiles::Inline), None),
-    };
+    let (files, source) = resolve_files(workspace, history, objects, &inputs, keys);
     let current = files.and_then(|files| {
         let inputs = complete(inputs)?;
         let status = InputsStatus {
@@ -127,14 +119,50 @@ pub(crate) fn resolve(
             status,
         })
     });
+
     let remaining = destroys.then(|| complete(variables::resolve(spec, objects, OnError::SkipVariable)));
     let is_unplanned = destroys && current.is_err() && !spec.source.is_fetched();
+    let unplanned_files = if is_unplanned {
+        inline::bundle(spec, objects).ok()
+    } else {
+        None
+    };
     Resolution {
-        unplanned_files: is_unplanned.then(|| inline::bundle(spec, objects).ok()).flatten(),
         current,
         source,
         remaining,
+        unplanned_files,
     }
+}
+
+/// Returns the files to plan, and the value of [`Resolution::source`].
+fn resolve_files(
+    workspace: &Workspace,
+    history: source::History<'_>,
+    objects: &ReferencedObjects,
+    inputs: &Result<RunInputs, InputError>,
+    keys: &WorkspaceKeys,
+) -> (
+    Result<SourceFiles, InputError>,
+    Option<Result<ResolvedSource, InputError>>,
+) {
+    let spec = &workspace.spec;
+    let inline = if spec.source.is_fetched() {
+        None
+    } else {
+        match inline::bundle(spec, objects) {
+            Ok(bundle) if inline::needs_fetch(spec, &bundle) => Some(Arc::new(bundle)),
+            bundle => return (bundle.map(SourceFiles::Inline), None),
+        }
+    };
+
+    let variables = inputs.clone().map(|inputs| inputs.variables);
+    let source = source::resolve(workspace, history, objects, inline, variables, keys);
+    let files = source
+        .as_ref()
+        .map_err(Clone::clone)
+        .and_then(ResolvedSource::files);
+    (files, Some(source))
 }
 
 /// Adds the execution settings and the credentials to the variables and the environment in `inputs`.
@@ -156,6 +184,7 @@ fn complete(
         job,
         ..inputs?
     };
+
     provider_configs::add(&mut inputs, spec, configs)?;
     credentials::add(&mut inputs, spec, objects, keys)?;
     if let Some(error) = &objects.missing_account
@@ -163,6 +192,7 @@ fn complete(
     {
         return Err(error.clone());
     }
+
     inputs.settings = settings::list(spec, objects, configs);
     Ok(inputs)
 }
@@ -175,7 +205,10 @@ pub(crate) fn run_inputs(
     capabilities: &Capabilities,
     keys: &WorkspaceKeys,
 ) -> Result<RunInputs, InputError> {
-    objects.identity_error.clone().map_or(Ok(()), Err)?;
+    if let Some(error) = &objects.identity_error {
+        return Err(error.clone());
+    }
+
     let inputs = variables::resolve(spec, objects, OnError::Fail);
     complete(inputs, spec, objects, configs, capabilities, keys)
 }
@@ -187,7 +220,10 @@ pub(crate) fn fetch_request(
     objects: &ReferencedObjects,
     keys: &WorkspaceKeys,
 ) -> Result<FetchRequest, InputError> {
-    objects.identity_error.clone().map_or(Ok(()), Err)?;
+    if let Some(error) = &objects.identity_error {
+        return Err(error.clone());
+    }
+
     let variables =
         variables::resolve(&workspace.spec, objects, OnError::Fail).map(|inputs| inputs.variables);
     source::resolve(workspace, history, objects, None, variables, keys).map(|source| source.request)

@@ -38,6 +38,7 @@ pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
         key: None,
         optional: false,
     });
+
     let bulk = spec
         .variables_from
         .iter()
@@ -49,6 +50,7 @@ pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
             key: from.key.as_deref(),
             optional: from.optional,
         });
+
     let variables = spec
         .variables
         .iter()
@@ -67,6 +69,7 @@ pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
             optional: key.optional,
         })
     });
+
     source.chain(bulk).chain(single).collect()
 }
 
@@ -89,29 +92,30 @@ pub(crate) fn state_encryption(spec: &WorkspaceSpec) -> Option<&StateEncryption>
 }
 
 fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> {
-    let credentials = spec
+    let mut objects = BTreeSet::new();
+    for reference in input_references(spec) {
+        objects.insert((reference.kind, reference.name));
+    }
+    for file in &spec.credential_files {
+        if let Some((kind, key)) = file.value_from.as_ref().and_then(key_reference) {
+            objects.insert((kind, &*key.name));
+        }
+    }
+
+    let secrets = spec
         .module_credentials
         .iter()
         .map(|entry| &*entry.secret_ref.name)
         .chain(source_secret(spec))
         .chain(state_encryption(spec).map(|encryption| &*encryption.secret_ref.name));
-    let inputs = input_references(spec)
-        .into_iter()
-        .map(|reference| (reference.kind, reference.name));
-    let files = spec
-        .credential_files
-        .iter()
-        .filter_map(|file| key_reference(file.value_from.as_ref()?));
-    inputs
-        .chain(files.map(|(kind, key)| (kind, &*key.name)))
-        .chain(credentials.map(|name| (InputKind::Secret, name)))
-        .collect()
+    objects.extend(secrets.map(|name| (InputKind::Secret, name)));
+    objects
 }
 
 /// Every referenced object, whether it exists or not.
 pub(crate) fn referenced_keys(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<ObjectKey> {
     let key = |(kind, name): (InputKind, &str)| ObjectKey::new(kind.as_str(), namespace, name);
-    let mut keys = BTreeSet::from_iter(secrets_and_config_maps(spec).into_iter().map(key));
+    let mut keys: BTreeSet<_> = secrets_and_config_maps(spec).into_iter().map(key).collect();
     keys.extend(flux_source_key(namespace, spec));
     if let Some(name) = &spec.service_account_name {
         keys.insert(ObjectKey::new("ServiceAccount", namespace, name));
@@ -182,6 +186,7 @@ pub struct ReferencedObjects {
 }
 
 impl ReferencedObjects {
+    /// Reads the Secrets, ConfigMaps and Flux source of a spec, as its ServiceAccount if it names one.
     pub async fn read(
         client: &Client,
         accounts: &ServiceAccounts,
@@ -190,34 +195,38 @@ impl ReferencedObjects {
         namespace: &str,
         spec: &WorkspaceSpec,
     ) -> Result<Self, ReadError> {
-        let failed = |kind, namespace, name| ReadError::of(&ObjectKey::new(kind, namespace, name));
         let account = spec.service_account_name.as_deref();
-        let client = accounts.client(client, namespace, account).await;
-        let client =
-            &match client.map_err(failed("ServiceAccount", namespace, account.unwrap_or_default()))? {
-                Ok(client) => client,
-                Err(error) => {
-                    return Ok(Self {
-                        identity_error: Some(error),
-                        ..Self::empty(namespace)
-                    });
-                }
-            };
-        let objects = Self::read_data(client, namespace, secrets_and_config_maps(spec)).await?;
-        let mut artifact = None;
-        if let Some(source) = &spec.source.source_ref {
-            let target = source.namespace.as_deref().unwrap_or(namespace);
-            artifact = Some(if target == namespace || allow_cross_namespace {
-                let read = flux.artifact(client, source, target).await;
-                read.map_err(failed(source.kind.as_str(), target, &source.name))?
-            } else {
-                Err(InputError::Invalid(format!(
-                    "spec.source.sourceRef.namespace is {target:?}, but cross-namespace references are disabled. Use a \
-     source in namespace {namespace:?}, or ask an administrator to set --allow-cross-namespace-refs."
-                )))
-            });
-        }
-        Ok(Self { artifact, ..objects })
+        let account_key = ObjectKey::new("ServiceAccount", namespace, account.unwrap_or_default());
+        let tenant = accounts.client(client, namespace, account).await;
+        let tenant = match tenant.map_err(ReadError::of(&account_key))? {
+            Ok(tenant) => tenant,
+            Err(error) => {
+                return Ok(Self {
+                    identity_error: Some(error),
+                    ..Self::empty(namespace)
+                });
+            }
+        };
+
+        let mut objects = Self::read_data(&tenant, namespace, secrets_and_config_maps(spec)).await?;
+        let Some(source) = &spec.source.source_ref else {
+            return Ok(objects);
+        };
+
+        let target = source.namespace.as_deref().unwrap_or(namespace);
+        let artifact = if target == namespace || allow_cross_namespace {
+            let key = ObjectKey::new(source.kind.as_str(), target, &source.name);
+            flux.artifact(&tenant, source, target)
+                .await
+                .map_err(ReadError::of(&key))?
+        } else {
+            Err(InputError::Invalid(format!(
+                "spec.source.sourceRef.namespace is {target:?}, but cross-namespace references are disabled. Use a \
+                 source in namespace {namespace:?}, or ask an administrator to set --allow-cross-namespace-refs."
+            )))
+        };
+        objects.artifact = Some(artifact);
+        Ok(objects)
     }
 
     pub(super) async fn read_data(
@@ -230,8 +239,9 @@ impl ReferencedObjects {
             let object = objects::read(client, kind, namespace, name)
                 .await
                 .map_err(ReadError::of(&read.describe(kind, name)))?;
-            read.data
-                .extend(object.map(|object| ((kind, name.to_owned()), object)));
+            if let Some(object) = object {
+                read.data.insert((kind, name.to_owned()), object);
+            }
         }
         Ok(read)
     }
@@ -243,6 +253,7 @@ impl ReferencedObjects {
         }
     }
 
+    /// Uses objects from local manifests instead of the cluster's.
     pub fn of_manifests(namespace: &str, config_maps: &[ConfigMap], secrets: &[Secret]) -> Self {
         let mut found = Self::empty(namespace);
         for map in config_maps {
@@ -281,22 +292,29 @@ impl ReferencedObjects {
         key: Option<&str>,
         optional: bool,
     ) -> Result<Vec<(&String, &Vec<u8>)>, InputError> {
-        let earlier = || self.earlier.get(&(kind, name.to_owned())).filter(|_| !optional);
-        let entries = self.get(kind, name).and_then(|data| match key {
-            None => Ok(data.iter().collect()),
-            Some(key) => data
-                .get_key_value(key)
-                .or_else(|| earlier()?.get_key_value(key))
-                .map(|entry| vec![entry])
-                .ok_or_else(|| self.missing(kind, name, &format!("has no key {key:?}"))),
-        });
+        let data = match self.get(kind, name) {
+            Err(_) if optional => return Ok(Vec::new()),
+            data => data?,
+        };
+
+        let Some(key) = key else {
+            return Ok(data.iter().collect());
+        };
+        if let Some(entry) = data.get_key_value(key) {
+            return Ok(vec![entry]);
+        }
         if optional {
-            Ok(entries.unwrap_or_default())
-        } else {
-            entries
+            return Ok(Vec::new());
+        }
+
+        let earlier = self.earlier.get(&(kind, name.to_owned()));
+        match earlier.and_then(|earlier| earlier.get_key_value(key)) {
+            Some(entry) => Ok(vec![entry]),
+            None => Err(self.missing(kind, name, &format!("has no key {key:?}"))),
         }
     }
 
+    /// The text of one key. Returns `None` if an optional reference is missing.
     pub(super) fn text(&self, kind: InputKind, key: &KeyRef) -> Result<Option<String>, InputError> {
         let entry = self.select(kind, &key.name, Some(&key.key), key.optional)?.pop();
         entry

@@ -22,30 +22,34 @@ pub(crate) fn spec(
     (policy, jobs): (PreviewPolicy, &JobPolicy),
     is_fork: bool,
 ) -> Result<WorkspaceSpec, InputError> {
-    let invalid = |message: String| Err(InputError::Invalid(message));
-    let subject = match is_fork {
-        true => "The preview of a fork",
-        false => "In this installation, a preview",
+    let subject = if is_fork {
+        "The preview of a fork"
+    } else {
+        "In this installation, a preview"
     };
-    if (is_fork || policy.requires_identity) && !settings.has_own_identity() {
-        return invalid(format!(
+    let needs_identity = is_fork || policy.requires_identity;
+    if needs_identity && !settings.has_own_identity() {
+        return Err(InputError::Invalid(format!(
             "{subject} needs its own credentials. Set spec.pullRequests.serviceAccountName or configRefs."
-        ));
+        )));
     }
+
     let needs_job = is_fork || policy.requires_jobs;
     let mode = match settings.execution_mode {
         Some(ExecutionMode::InProcess) if needs_job || jobs.mode == JobMode::Required => {
-            return invalid(format!(
+            return Err(InputError::Invalid(format!(
                 "{subject} needs a Job. Remove spec.pullRequests.executionMode."
-            ));
+            )));
         }
-        mode => mode.or(needs_job.then_some(ExecutionMode::Job)),
+        None if needs_job => Some(ExecutionMode::Job),
+        mode => mode,
     };
     if mode == Some(ExecutionMode::Job) && jobs.mode == JobMode::Disabled {
-        return invalid(
-            "The preview needs a Job, but Jobs are disabled. Ask an administrator to set the chart value jobs.mode.".to_owned(),
-        );
+        return Err(InputError::Invalid(
+                "The preview needs a Job, but Jobs are disabled. Ask an administrator to set the chart value jobs.mode.".to_owned(),
+));
     }
+
     let mut spec = WorkspaceSpec {
         source: Source::default(),
         module_credentials: Vec::new(),
@@ -57,40 +61,59 @@ pub(crate) fn spec(
         spec.execution = Some(Execution { mode, ..execution });
     }
     // A sidecar has the Workspace's credentials, and serves one run at a time.
-    let providers = spec.providers.get_or_insert_default();
-    providers.sidecars = Some(Vec::new());
+    spec.providers.get_or_insert_default().sidecars = Some(Vec::new());
     if settings.has_own_identity() {
-        if own.service_account_name.is_some() && settings.service_account_name.is_none() {
-            return invalid(
-                "The Workspace has a ServiceAccount, so also set spec.pullRequests.serviceAccountName."
-                    .to_owned(),
-            );
-        }
-        providers.config_refs.clone_from(&settings.config_refs);
-        spec.service_account_name
-            .clone_from(&settings.service_account_name);
-        spec.credential_files.clear();
-        spec.env.retain(|variable| variable.name.starts_with("TF_VAR_"));
+        replace_identity(&mut spec, settings)?;
     }
+
+    remove_replaced_variables(&mut spec, settings);
+    // Without a ServiceAccount, no RBAC rule has given the remaining values to the preview.
+    if needs_identity && spec.service_account_name.is_none() {
+        reject_secrets(&spec, subject)?;
+    }
+    spec.variables.extend(settings.variables.iter().cloned());
+    Ok(spec)
+}
+
+/// Replaces the Workspace's credentials with those for previews. Of the environment, only Terraform variables remain.
+fn replace_identity(spec: &mut WorkspaceSpec, settings: &PreviewSettings) -> Result<(), InputError> {
+    if spec.service_account_name.is_some() && settings.service_account_name.is_none() {
+        return Err(InputError::Invalid(
+            "The Workspace has a ServiceAccount, so also set spec.pullRequests.serviceAccountName."
+                .to_owned(),
+        ));
+    }
+
+    let providers = spec.providers.get_or_insert_default();
+    providers.config_refs.clone_from(&settings.config_refs);
+    spec.service_account_name
+        .clone_from(&settings.service_account_name);
+    spec.credential_files.clear();
+    spec.env.retain(|variable| variable.name.starts_with("TF_VAR_"));
+    Ok(())
+}
+
+fn remove_replaced_variables(spec: &mut WorkspaceSpec, settings: &PreviewSettings) {
     let is_replaced = |name: &str| settings.variables.iter().any(|variable| variable.name == name);
     spec.variables.retain(|variable| !is_replaced(&variable.name));
     spec.env
         .retain(|variable| !variable.name.strip_prefix("TF_VAR_").is_some_and(is_replaced));
-    // Without a ServiceAccount, no RBAC rule has given these values to the preview.
-    if (is_fork || policy.requires_identity) && spec.service_account_name.is_none() {
-        let references = input_references(&spec);
-        if let Some(secret) = references
-            .iter()
-            .find(|reference| reference.kind == InputKind::Secret)
-        {
-            return invalid(format!(
-                "{subject} does not receive the Secret in {}. Set spec.pullRequests.serviceAccountName to an account that may read it, or replace the variable in spec.pullRequests.variables.",
-                secret.field
-            ));
-        }
-    }
-    spec.variables.extend(settings.variables.iter().cloned());
-    Ok(spec)
+}
+
+/// Fails if an input of the spec comes from a Secret. `subject` begins the message.
+fn reject_secrets(spec: &WorkspaceSpec, subject: &str) -> Result<(), InputError> {
+    let references = input_references(spec);
+    let Some(secret) = references
+        .iter()
+        .find(|reference| reference.kind == InputKind::Secret)
+    else {
+        return Ok(());
+    };
+
+    Err(InputError::Invalid(format!(
+        "{subject} does not receive the Secret in {}. Set spec.pullRequests.serviceAccountName to an account that may read it, or replace the variable in spec.pullRequests.variables.",
+        secret.field
+    )))
 }
 
 #[cfg(test)]

@@ -40,6 +40,7 @@ impl SharedConfig {
     }
 }
 
+/// One result for each entry of `spec.providers.configRefs`, in order.
 pub(crate) type SharedConfigs = Vec<Result<SharedConfig, InputError>>;
 
 pub(crate) struct ConfigReader<'a> {
@@ -59,6 +60,7 @@ impl ConfigReader<'_> {
         Ok(configs)
     }
 
+    /// The inner error explains why the Workspace cannot use the configuration. The outer one is a failed request.
     async fn read(
         &self,
         ProviderConfigRef { kind, name }: &ProviderConfigRef,
@@ -66,48 +68,61 @@ impl ConfigReader<'_> {
         let is_local = *kind == ProviderConfigKind::ProviderConfig;
         let key = ObjectKey::new(kind.as_str(), if is_local { self.namespace } else { "" }, name);
         (self.watch)(key.clone());
-        let missing = |problem: &str| {
-            Ok(Err(InputError::missing_from(
-                key.clone(),
-                format!("{key} {problem}."),
-            )))
-        };
-        let (spec, namespace, allows_jobs) = if is_local {
-            let api = Api::<ProviderConfig>::namespaced(self.client.clone(), self.namespace);
-            let Some(config) = api.get_opt(name).await.map_err(ReadError::of(&key))? else {
-                return missing("does not exist");
-            };
-            (config.spec, self.namespace, true)
+
+        if is_local {
+            self.read_local(key).await
         } else {
-            let api = Api::<ClusterProviderConfig>::all(self.client.clone());
-            let Some(config) = api.get_opt(name).await.map_err(ReadError::of(&key))? else {
-                return missing("does not exist");
-            };
-            let namespace_key = namespace_key(self.namespace);
-            (self.watch)(namespace_key.clone());
-            let namespace = Api::<Namespace>::all(self.client.clone())
-                .get_metadata(self.namespace)
-                .await;
-            let namespace = namespace.map_err(ReadError::of(&namespace_key))?;
-            if selects(&config.spec.namespace_selector, namespace.labels()) != Ok(true) {
-                return missing(
-                    "does not select this namespace. An administrator must label the namespace or change spec.namespaceSelector",
-                );
-            }
-            (
-                config.spec.config,
-                self.operator_namespace,
-                config.spec.allow_jobs,
-            )
+            self.read_cluster_wide(key).await
+        }
+    }
+
+    async fn read_local(&self, key: ObjectKey) -> Result<Result<SharedConfig, InputError>, ReadError> {
+        let api = Api::<ProviderConfig>::namespaced(self.client.clone(), self.namespace);
+        let Some(config) = api.get_opt(&key.name).await.map_err(ReadError::of(&key))? else {
+            return Ok(Err(unavailable(key, "does not exist")));
         };
-        let objects = read_objects(self.client, namespace, &spec, self.watch).await?;
+
+        let objects = read_objects(self.client, self.namespace, &config.spec, self.watch).await?;
+        Ok(Ok(SharedConfig {
+            key,
+            spec: config.spec,
+            objects,
+            allows_jobs: true,
+        }))
+    }
+
+    /// The objects that a ClusterProviderConfig references are in the operator's namespace.
+    async fn read_cluster_wide(&self, key: ObjectKey) -> Result<Result<SharedConfig, InputError>, ReadError> {
+        let api = Api::<ClusterProviderConfig>::all(self.client.clone());
+        let Some(config) = api.get_opt(&key.name).await.map_err(ReadError::of(&key))? else {
+            return Ok(Err(unavailable(key, "does not exist")));
+        };
+
+        let namespace_key = namespace_key(self.namespace);
+        (self.watch)(namespace_key.clone());
+        let namespace = Api::<Namespace>::all(self.client.clone())
+            .get_metadata(self.namespace)
+            .await
+            .map_err(ReadError::of(&namespace_key))?;
+        if selects(&config.spec.namespace_selector, namespace.labels()) != Ok(true) {
+            let problem = "does not select this namespace. An administrator must label the namespace or change spec.namespaceSelector";
+            return Ok(Err(unavailable(key, problem)));
+        }
+
+        let spec = config.spec.config;
+        let objects = read_objects(self.client, self.operator_namespace, &spec, self.watch).await?;
         Ok(Ok(SharedConfig {
             key,
             spec,
             objects,
-            allows_jobs,
+            allows_jobs: config.spec.allow_jobs,
         }))
     }
+}
+
+fn unavailable(key: ObjectKey, problem: &str) -> InputError {
+    let message = format!("{key} {problem}.");
+    InputError::missing_from(key, message)
 }
 
 fn key_references(spec: &ProviderConfigSpec) -> Vec<(InputKind, &KeyRef)> {
@@ -138,13 +153,19 @@ pub async fn check(
     watch: &(dyn Fn(ObjectKey) + Sync),
 ) -> Result<Option<InputError>, ReadError> {
     let objects = read_objects(client, namespace, spec, watch).await?;
-    let mut references = key_references(spec).into_iter();
-    // Whether there is a ServiceAccount for tokens depends on the Workspace.
+    Ok(validate(spec, &objects).err())
+}
+
+fn validate(spec: &ProviderConfigSpec, objects: &ReferencedObjects) -> Result<(), InputError> {
+    provider_address(spec)?;
+    for (kind, key) in key_references(spec) {
+        objects.text(kind, key)?;
+    }
+
+    // Whether there is a ServiceAccount for tokens depends on the Workspace, so assume that there is one.
     let account = String::new();
-    Ok(provider_address(spec)
-        .err()
-        .or_else(|| references.find_map(|(kind, key)| objects.text(kind, key).err()))
-        .or_else(|| credentials::files(&spec.credential_files, &spec.env, Some(&account), &objects).err()))
+    credentials::files(&spec.credential_files, &spec.env, Some(&account), objects)?;
+    Ok(())
 }
 
 fn provider_address(spec: &ProviderConfigSpec) -> Result<String, InputError> {
@@ -156,6 +177,7 @@ fn provider_address(spec: &ProviderConfigSpec) -> Result<String, InputError> {
     }
 }
 
+/// Adds the environment and the credential files of each configuration to `inputs`.
 pub(super) fn add(
     inputs: &mut RunInputs,
     workspace: &WorkspaceSpec,
@@ -177,6 +199,7 @@ fn resolve(
 ) -> Result<ProviderInputs, InputError> {
     let SharedConfig { spec, objects, .. } = config;
     let invalid = |message: &str| InputError::Invalid(message.to_owned());
+
     let provider = provider_address(spec)?;
     if inputs.providers.iter().any(|other| other.provider == provider) {
         return Err(invalid(
@@ -193,6 +216,7 @@ fn resolve(
             "It does not allow Jobs. Ask an administrator to set its spec.allowJobs, or set spec.execution.mode to InProcess.",
         ));
     }
+
     let mut env = Vec::new();
     for variable in &spec.env {
         env.extend(env_var(&mut inputs.redactor, variable, objects)?);

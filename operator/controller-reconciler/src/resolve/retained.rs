@@ -22,44 +22,52 @@ pub(crate) struct RetainedInputs {
     pub(crate) account: Option<String>,
 }
 
+/// The kind, name and data of each object, sorted by kind and name.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Objects(Vec<(InputKind, String, BTreeMap<String, ByteBuf>)>);
 
 impl Objects {
     fn of(objects: &ReferencedObjects) -> Self {
-        let copies = objects.data.iter().map(|((kind, name), data)| {
-            (
-                *kind,
-                name.clone(),
-                data.iter()
-                    .map(|(key, value)| (key.clone(), value.clone().into()))
-                    .collect(),
-            )
-        });
-        Self(copies.collect())
+        let mut copies = Vec::new();
+        for ((kind, name), data) in &objects.data {
+            let data = data
+                .iter()
+                .map(|(key, value)| (key.clone(), value.clone().into()));
+            copies.push((*kind, name.clone(), data.collect()));
+        }
+        Self(copies)
     }
 
+    /// Adds the objects and keys that only `earlier` has.
     fn add_missing(&mut self, earlier: Self) {
         for (kind, name, mut data) in earlier.0 {
-            match self.0.iter_mut().find(|own| (own.0, &own.1) == (kind, &name)) {
+            let own = self
+                .0
+                .iter_mut()
+                .find(|(own_kind, own_name, _)| *own_kind == kind && *own_name == name);
+            match own {
                 Some((.., current)) => {
+                    // The current values overwrite the earlier ones.
                     data.append(current);
                     *current = data;
                 }
                 None => self.0.push((kind, name, data)),
             }
         }
-        self.0
-            .sort_by(|one, other| (one.0, &one.1).cmp(&(other.0, &other.1)));
+        self.0.sort_by(|(kind, name, _), (other_kind, other_name, _)| {
+            (kind, name).cmp(&(other_kind, other_name))
+        });
     }
 
+    /// Uses each copy in place of its object if that is gone, and otherwise as the source of keys that were removed.
     fn fill(self, objects: &mut ReferencedObjects) {
         for (kind, name, data) in self.0 {
             let data = data.into_iter().map(|(key, value)| (key, value.into_vec()));
             let key = (kind, name);
-            let target = match objects.data.contains_key(&key) {
-                true => &mut objects.earlier,
-                false => &mut objects.data,
+            let target = if objects.data.contains_key(&key) {
+                &mut objects.earlier
+            } else {
+                &mut objects.data
             };
             target.insert(key, data.collect());
         }
@@ -100,20 +108,18 @@ impl RetainedInputs {
     fn merge(mut self, earlier: Self) -> Self {
         self.objects.add_missing(earlier.objects);
         for (name, (spec, objects)) in earlier.configs {
-            self.configs
-                .entry(name)
-                .or_insert((spec, Objects::default()))
-                .1
-                .add_missing(objects);
+            let (_, own) = self.configs.entry(name).or_insert((spec, Objects::default()));
+            own.add_missing(objects);
         }
         self
     }
 
     /// Returns `None` if there is nothing to store.
     pub(crate) fn encode(&self) -> Option<Vec<u8>> {
-        rmp_serde::to_vec_named(self)
-            .ok()
-            .filter(|_| *self != Self::default())
+        if *self == Self::default() {
+            return None;
+        }
+        rmp_serde::to_vec_named(self).ok()
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Option<Self> {
@@ -128,10 +134,12 @@ impl RetainedInputs {
         configs: &mut SharedConfigs,
     ) {
         self.objects.fill(objects);
+
         for (name, config) in local_names(spec).zip(configs) {
             let Some((name, (spec, retained))) = name.and_then(|name| self.configs.remove_entry(name)) else {
                 continue;
             };
+
             if config.is_err() {
                 *config = Ok(SharedConfig::without_objects(&objects.namespace, &name, spec));
             }

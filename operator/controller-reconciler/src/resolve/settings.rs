@@ -15,27 +15,36 @@ pub(super) fn list(
     objects: &ReferencedObjects,
     configs: &SharedConfigs,
 ) -> ProviderSettings {
-    let mut settings = ProviderSettings::from_iter(of_spec(&spec.env, &spec.credential_files, objects));
+    let mut settings: ProviderSettings = of_spec(&spec.env, &spec.credential_files, objects)
+        .into_iter()
+        .collect();
     if let Some(providers) = &spec.providers {
         let fields = [
             ("providers.kubeconfig", json!(providers.kubeconfig)),
             ("providers.sidecars", json!(providers.sidecars)),
         ];
-        let set = fields.into_iter().filter(|(_, value)| !value.is_null());
-        settings.extend(set.map(|(field, value)| (field.to_owned(), Setting::Value(value.to_string()))));
+        for (field, value) in fields {
+            if !value.is_null() {
+                settings.insert(field.to_owned(), Setting::Value(value.to_string()));
+            }
+        }
     }
+
+    // The settings of a provider configuration are qualified with its name.
     for config in configs.iter().flatten() {
-        let own = of_spec(&config.spec.env, &config.spec.credential_files, &config.objects);
-        let provider = (
+        let mut own = of_spec(&config.spec.env, &config.spec.credential_files, &config.objects);
+        own.push((
             "provider".to_owned(),
             Setting::Value(config.spec.provider.clone()),
-        );
-        let qualify = |(field, setting)| (format!("{} {field}", config.key), setting);
-        settings.extend(own.into_iter().chain([provider]).map(qualify));
+        ));
+        for (field, setting) in own {
+            settings.insert(format!("{} {field}", config.key), setting);
+        }
     }
     settings
 }
 
+/// The settings that have a value, by the path of their field.
 fn of_spec(
     env: &[EnvVariable],
     files: &[CredentialFile],
@@ -48,28 +57,32 @@ fn of_spec(
         }),
         (kind, key) => objects.text(kind, key).ok()?.map(Setting::Value),
     };
+
     let mut settings = Vec::new();
+    let mut add = |field: String, setting: Option<Setting>| {
+        if let Some(setting) = setting {
+            settings.push((field, setting));
+        }
+    };
+
     for variable in env {
         let literal = variable.value.clone().map(Setting::Value);
         let setting = literal.or_else(|| referenced(&variable.value_from));
-        settings.push((format!("env.{}", variable.name), setting));
+        add(format!("env.{}", variable.name), setting);
     }
     for file in files {
         let field = format!("credentialFiles.{}", file.name);
         let token = file.service_account_token.as_ref();
+        let token_env = token.and_then(|token| token.env.clone());
         let audience = token.map(|token| token.audience.clone().unwrap_or_default());
-        settings.extend([
-            (format!("{field}.env"), file.env.clone().map(Setting::Value)),
-            (
-                format!("{field}.serviceAccountToken.env"),
-                token.and_then(|token| token.env.clone()).map(Setting::Value),
-            ),
-            (format!("{field}.audience"), audience.map(Setting::Value)),
-            (format!("{field}.content"), referenced(&file.value_from)),
-        ]);
+
+        add(format!("{field}.env"), file.env.clone().map(Setting::Value));
+        add(
+            format!("{field}.serviceAccountToken.env"),
+            token_env.map(Setting::Value),
+        );
+        add(format!("{field}.audience"), audience.map(Setting::Value));
+        add(format!("{field}.content"), referenced(&file.value_from));
     }
-    let set = settings
-        .into_iter()
-        .filter_map(|(field, setting)| Some((field, setting?)));
-    set.collect()
+    settings
 }

@@ -18,12 +18,22 @@ pub(super) fn requested(spec: &WorkspaceSpec) -> Result<Option<BTreeSet<Provider
         .providers
         .as_ref()
         .and_then(|providers| providers.sidecars.as_ref());
-    let parse = |name: &String| {
-        name.parse().map_err(|_| InputError::Invalid(format!(
-    "spec.providers.sidecars contains {name:?}, which is not a provider source address. Use an address such \
-     as hashicorp/random or registry.example.com/acme/cloud.")))
-    };
-    names.map(|names| names.iter().map(parse).collect()).transpose()
+    let Some(names) = names else { return Ok(None) };
+
+    let providers = names
+        .iter()
+        .map(|name| parse_address(name))
+        .collect::<Result<_, _>>()?;
+    Ok(Some(providers))
+}
+
+fn parse_address(name: &str) -> Result<Provider, InputError> {
+    name.parse().map_err(|_| {
+InputError::Invalid(format!(
+            "spec.providers.sidecars contains {name:?}, which is not a provider source address. Use an address such \
+             as hashicorp/random or registry.example.com/acme/cloud."
+))
+})
 }
 
 /// The addresses of the providers that the Workspace reaches as sidecars.
@@ -37,14 +47,16 @@ pub(super) fn select(
     let Some(requested) = requested(spec)? else {
         return Ok(offered);
     };
+
     let requested: BTreeSet<String> = requested.iter().map(ToString::to_string).collect();
     let Some(provider) = requested.difference(&offered).next().cloned() else {
         return Ok(requested);
     };
+
     let available = if offered.is_empty() {
         "none".to_owned()
     } else {
-        Vec::from_iter(offered).join(", ")
+        offered.into_iter().collect::<Vec<_>>().join(", ")
     };
     Err(InputError::Invalid(format!(
         "spec.providers.sidecars contains {provider}, which is not offered to this namespace as a sidecar (available: \

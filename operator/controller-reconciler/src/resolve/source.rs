@@ -24,6 +24,10 @@ use super::{
     objects::{ReferencedObjects, source_secret},
 };
 
+const DEFAULT_POLL_SECONDS: u64 = 300;
+const MIN_POLL_SECONDS: u64 = 30;
+
+/// The source of a Workspace, compared with what was last fetched.
 pub(crate) struct ResolvedSource {
     pub(crate) request: FetchRequest,
     /// Whether the wanted revision has not been fetched. Nothing is planned or applied until it is.
@@ -36,9 +40,13 @@ pub(crate) struct ResolvedSource {
 
 impl ResolvedSource {
     pub(super) fn files(&self) -> Result<SourceFiles, InputError> {
-        let fetched = self.request.fetched.clone().filter(|_| !self.outdated);
-        let fetched = fetched.ok_or_else(|| self.unfetched())?;
-        Ok(SourceFiles::Fetched(Box::new(self.request.clone()), fetched))
+        match &self.request.fetched {
+            Some(fetched) if !self.outdated => Ok(SourceFiles::Fetched(
+                Box::new(self.request.clone()),
+                fetched.clone(),
+            )),
+            _ => Err(self.unfetched()),
+        }
     }
 
     /// Whether another controller looks for new revisions.
@@ -53,8 +61,11 @@ impl ResolvedSource {
 
     /// The error for the `SourceReady` condition.
     pub(crate) fn error(&self) -> Option<InputError> {
+        if self.outdated || self.failure.is_some() {
+            return Some(self.unfetched());
+        }
+
         match &self.request.location {
-            _ if self.outdated || self.failure.is_some() => Some(self.unfetched()),
             SourceLocation::Artifact(artifact) => {
                 artifact.source_error.clone().map(InputError::SourceNotReady)
             }
@@ -80,6 +91,41 @@ pub(crate) struct History<'a> {
     pub(crate) record: &'a StateRecord,
 }
 
+/// The Secrets that a fetch uses.
+struct Credentials {
+    source: Option<CredentialSecret>,
+    /// By host.
+    modules: Vec<(String, CredentialSecret)>,
+    /// The contents of all of them, for a hash.
+    bytes: Vec<u8>,
+}
+
+impl Credentials {
+    fn read(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Self, InputError> {
+        let mut bytes = Vec::new();
+        let mut read_secret = |name: &str| -> Result<CredentialSecret, InputError> {
+            let secret = CredentialSecret {
+                name: name.to_owned(),
+                data: objects.get(InputKind::Secret, name)?.clone(),
+            };
+            bytes.extend(object_bytes(&secret.data));
+            secret.parse()?;
+            Ok(secret)
+        };
+
+        let source = source_secret(spec).map(&mut read_secret).transpose()?;
+        let mut modules = Vec::new();
+        for entry in &spec.module_credentials {
+            modules.push((entry.host.clone(), read_secret(&entry.secret_ref.name)?));
+        }
+        Ok(Self {
+            source,
+            modules,
+            bytes,
+        })
+    }
+}
+
 /// `inline` holds the files of an inline or ConfigMap source.
 pub(super) fn resolve(
     workspace: &Workspace,
@@ -90,21 +136,7 @@ pub(super) fn resolve(
     keys: &WorkspaceKeys,
 ) -> Result<ResolvedSource, InputError> {
     let spec = &workspace.spec;
-    let mut secret_bytes = Vec::new();
-    let mut read_secret = |name: &str| {
-        let secret = CredentialSecret {
-            name: name.to_owned(),
-            data: objects.get(InputKind::Secret, name)?.clone(),
-        };
-        secret_bytes.extend(object_bytes(&secret.data));
-        secret.parse().map(|_| secret)
-    };
-    let credentials = source_secret(spec).map(&mut read_secret).transpose()?;
-    let module_credentials = spec
-        .module_credentials
-        .iter()
-        .map(|entry| Ok((entry.host.clone(), read_secret(&entry.secret_ref.name)?)))
-        .collect::<Result<_, InputError>>()?;
+    let credentials = Credentials::read(spec, objects)?;
 
     let (location, poll_interval) = match inline {
         Some(bundle) => (SourceLocation::Inline(bundle), None),
@@ -131,40 +163,43 @@ pub(super) fn resolve(
     let pinned = status.filter(|_| new_upgrade.is_none());
     let fetched = pinned.and_then(|status| key.verify(status, keys));
 
+    // This hash identifies the request, so that a failure counts only for an identical one.
+    let artifact_digest = artifact.map_or("", |artifact| &artifact.digest);
     let attempt = keys.keyed_hash(&canonical([
         (&b"part"[..], &*key.selector),
-        (
-            b"artifact",
-            artifact.map_or("", |artifact| &artifact.digest).as_bytes(),
-        ),
-        (b"secrets", &secret_bytes),
+        (b"artifact", artifact_digest.as_bytes()),
+        (b"secrets", &credentials.bytes),
         (b"values", key.variables_hash()),
         (b"upgrade", new_upgrade.map_or("", String::as_str).as_bytes()),
     ]));
     let failure = status
         .and_then(|status| status.failure.clone())
         .filter(|failure| failure.attempt == attempt);
+
+    // A failed fetch may have found a newer revision before it failed.
     let latest = failure.as_ref().and_then(|failure| failure.revision.as_ref());
     let outdated = match (&fetched, artifact) {
         (None, _) => true,
         (Some(fetched), Some(artifact)) => {
-            (&fetched.revision, &fetched.digest) != (&artifact.revision, &artifact.digest)
+            fetched.revision != artifact.revision || fetched.digest != artifact.digest
         }
         (Some(fetched), None) => {
             poll_interval.is_some() && latest.is_some_and(|latest| *latest != fetched.revision)
         }
     };
 
+    // Without verified pins in the status, fall back to those that are stored with the state.
     let pins = pinned
         .map(|status| verified_pins(status, keys))
         .unwrap_or_default();
     let has_untrusted_pins = pins.is_empty() && fetched.is_none() && new_upgrade.is_none();
+
     let request = FetchRequest {
         location,
         path: ashlar_config::source::clean(spec.source.path.as_deref().unwrap_or(".")),
         dialect: spec.dialect,
-        credentials,
-        module_credentials,
+        credentials: credentials.source,
+        module_credentials: credentials.modules,
         variables,
         pins: if has_untrusted_pins {
             record.modules.clone()
@@ -203,11 +238,17 @@ fn remote_location(
     spec: &WorkspaceSpec,
     objects: &ReferencedObjects,
 ) -> Result<(SourceLocation, Option<Duration>), InputError> {
-    let poll = |pin: &Option<String>, interval| pin.is_none().then(|| spec_duration(interval, 300, 30));
+    // A source that is pinned to a commit or a digest is not polled.
+    let poll = |pin: &Option<String>, interval| match pin {
+        Some(_) => None,
+        None => Some(spec_duration(interval, DEFAULT_POLL_SECONDS, MIN_POLL_SECONDS)),
+    };
+
     if let Some(artifact) = &objects.artifact {
         Ok((SourceLocation::Artifact(artifact.clone()?), None))
     } else if let Some(git) = &spec.source.git {
-        let (url, reference) = (git.url.clone(), git.reference.clone().unwrap_or_default());
+        let url = git.url.clone();
+        let reference = git.reference.clone().unwrap_or_default();
         let interval = poll(&reference.commit, &git.interval);
         let location = SourceLocation::Git {
             url,
@@ -216,7 +257,8 @@ fn remote_location(
         };
         Ok((location, interval))
     } else if let Some(oci) = &spec.source.oci {
-        let (url, reference) = (oci.url.clone(), oci.reference.clone().unwrap_or_default());
+        let url = oci.url.clone();
+        let reference = oci.reference.clone().unwrap_or_default();
         let interval = poll(&reference.digest, &oci.interval);
         Ok((SourceLocation::Oci { url, reference }, interval))
     } else {
@@ -234,13 +276,10 @@ fn selector(spec: &WorkspaceSpec, location: &SourceLocation) -> Vec<u8> {
             .backend
             .iter()
             .map(|name| (&b"\0backend"[..], name.as_bytes()));
-        return canonical(
-            bundle
-                .parts()
-                .chain(backend)
-                .chain([(&b"\0dialect"[..], dialect_tag(spec.dialect))]),
-        );
+        let dialect = (&b"\0dialect"[..], dialect_tag(spec.dialect));
+        return canonical(bundle.parts().chain(backend).chain([dialect]));
     }
+
     let source = &spec.source;
     let git = source.git.as_ref().map(|git| (&git.url, &git.reference));
     let oci = source.oci.as_ref().map(|oci| (&oci.url, &oci.reference));
@@ -251,6 +290,7 @@ fn selector(spec: &WorkspaceSpec, location: &SourceLocation) -> Vec<u8> {
         json!(source.path),
         json!(spec.dialect),
     ];
+
     // Appended only when set, so that the MACs in existing statuses stay valid.
     if matches!(location, SourceLocation::Git { submodules: true, .. }) {
         fields.push(json!("submodules"));

@@ -14,6 +14,9 @@ use ashlar_state::OutputState;
 use super::objects::{ReferencedObjects, key_reference};
 use crate::cluster::dependencies::watch_key;
 
+/// In `RunInputs::unavailable`, this stands for all variables of a Secret or ConfigMap.
+const WHOLE_OBJECT: &str = "";
+
 /// What to do if a variable cannot be resolved. An unresolved environment variable is always an error.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum OnError {
@@ -37,9 +40,10 @@ pub fn resolve(
         }
         result => result,
     };
+
     for (index, from) in spec.variables_from.iter().enumerate() {
         let added = add_object(&mut inputs, index, from, objects);
-        check(&mut inputs, "", added)?;
+        check(&mut inputs, WHOLE_OBJECT, added)?;
     }
     for variable in &spec.variables {
         let added = add_variable(&mut inputs, variable, objects);
@@ -51,6 +55,7 @@ pub fn resolve(
     Ok(inputs)
 }
 
+/// Adds the variables of the entry of `spec.variablesFrom` with this index.
 fn add_object(
     inputs: &mut RunInputs,
     index: usize,
@@ -61,18 +66,20 @@ fn add_object(
     for (key, bytes) in objects.select(from.kind, &from.name, from.key.as_deref(), from.optional)? {
         // An object often has further keys, such as a keystore, that are not meant as variables.
         let is_binary = from.key.is_none() && str::from_utf8(bytes).is_err();
-        let text = match is_binary {
-            true => String::new(),
-            false => objects.utf8(from.kind, &from.name, key, bytes)?,
+        let text = if is_binary {
+            String::new()
+        } else {
+            objects.utf8(from.kind, &from.name, key, bytes)?
         };
         if sensitive {
             inputs.redactor.add(&text);
         }
+
         let (name, syntax) = match from.format {
             Format::Keys if is_binary => (key.clone(), Syntax::Binary),
             Format::Keys => (key.clone(), Syntax::Text),
-            Format::TFVars => (format!("\0{index:02}"), Syntax::Tfvars),
-            Format::JSON => (format!("\0{index:02}"), Syntax::JsonObject),
+            Format::TFVars => (file_name(index), Syntax::Tfvars),
+            Format::JSON => (file_name(index), Syntax::JsonObject),
         };
         let value = RawValue {
             text,
@@ -88,13 +95,21 @@ fn add_object(
     Ok(())
 }
 
+/// The name under which a file of several variables is stored among the single ones. No variable's name starts with a null byte.
+fn file_name(index: usize) -> String {
+    format!("\0{index:02}")
+}
+
+/// Adds an entry of `spec.variables`, unless it is an optional reference to something that is missing.
 fn add_variable(
     inputs: &mut RunInputs,
     variable: &Variable,
     objects: &ReferencedObjects,
 ) -> Result<(), InputError> {
-    let (mut sensitive, mut is_from_secret) = (variable.sensitive, false);
+    let mut sensitive = variable.sensitive;
+    let mut is_from_secret = false;
     let mut location = format!("spec.variables[{}]", variable.name);
+
     let source = variable.value_from.as_ref();
     let (syntax, text) = match (&variable.value, &variable.hcl, source.and_then(key_reference)) {
         (Some(json), _, _) => (Syntax::Json, json.to_string()),
@@ -123,10 +138,12 @@ fn add_variable(
             encode_output(&output.value).ok_or_else(invalid)?
         }
     };
+
     if sensitive {
         let unquoted = variable.value.as_ref().and_then(|json| json.as_str());
         inputs.redactor.add(unquoted.unwrap_or(&text));
     }
+
     let value = RawValue {
         text,
         syntax,
@@ -163,12 +180,14 @@ fn output<'a>(
         }
         None => "is not available.".to_owned(),
     };
+
     Err(InputError::missing_from(
         watch_key(&key),
         format!("Workspace {key} {problem}"),
     ))
 }
 
+/// Adds an entry of `spec.env`. One named `TF_VAR_name` also sets that variable, unless another field sets it.
 fn add_env(
     inputs: &mut RunInputs,
     variable: &EnvVariable,
@@ -177,6 +196,7 @@ fn add_env(
     let Some(resolved) = env_var(&mut inputs.redactor, variable, objects)? else {
         return Ok(());
     };
+
     let EnvVar { name, value, .. } = &resolved;
     let from_secret = variable
         .value_from
@@ -196,6 +216,7 @@ fn add_env(
                 is_selected: false,
             });
     }
+
     inputs.env.push(resolved);
     Ok(())
 }
@@ -213,15 +234,19 @@ pub(super) fn env_var(
         (literal, _) => literal.clone(),
     };
     let Some(value) = value else { return Ok(None) };
+
     let is_credential = looks_like_credential(&name, &value);
     match reference {
         // Redact credentials from a ConfigMap too, because logs have more readers than the ConfigMap.
-        Some((InputKind::ConfigMap, _)) => credential_fields(&value)
-            .iter()
-            .for_each(|field| redactor.add_with_parts(field)),
+        Some((InputKind::ConfigMap, _)) => {
+            for field in &credential_fields(&value) {
+                redactor.add_with_parts(field);
+            }
+        }
         None if !is_credential => {}
         _ => redactor.add_with_parts(&value),
     }
+
     Ok(Some(EnvVar {
         name,
         value,
