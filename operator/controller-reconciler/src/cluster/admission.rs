@@ -11,7 +11,6 @@ use kube::{
     api::{ObjectMeta, PostParams},
     core::NamespaceResourceScope,
 };
-
 use serde::{Serialize, de::DeserializeOwned};
 
 /// An API server loads policies once a second, and timestamps are whole seconds.
@@ -23,6 +22,7 @@ const TRUSTED_GENERATIONS: &str = "ashlar.dev/trusted-generations";
 /// An annotation of the test object, which makes the policies of other shards ignore it.
 const TESTED_POLICY: &str = "ashlar.dev/tested-policy";
 
+/// Whether an admission policy is enforced.
 pub(super) enum Enforcement {
     Since(Timestamp),
     /// Holds what is wrong with the policy.
@@ -65,6 +65,7 @@ where
         }
         Err(error) => return Err(error),
     };
+
     let mut forged = forged.clone();
     forged
         .annotations_mut()
@@ -74,6 +75,8 @@ where
         ..PostParams::default()
     };
     let api = Api::<K>::namespaced(client.clone(), namespace);
+
+    // The API server names the policy that denies a request.
     let policy = format!("ValidatingAdmissionPolicy '{name}'");
     Ok(match api.create(&options, &forged).await {
         Ok(_) => Enforcement::Absent("does not deny a forged username in this namespace"),
@@ -89,13 +92,14 @@ where
 
 /// The time of the policy's creation or last untrusted edit. It may not have been enforced before then.
 fn last_change(metadata: &ObjectMeta) -> Timestamp {
-    let writes = metadata.managed_fields.iter().flatten();
-    let trusted = metadata
+    let annotation = metadata
         .annotations
         .as_ref()
         .and_then(|all| all.get(TRUSTED_GENERATIONS));
-    let trusted: i64 = trusted.and_then(|text| text.parse().ok()).unwrap_or(1);
+    let trusted: i64 = annotation.and_then(|text| text.parse().ok()).unwrap_or(1);
     let is_edited = metadata.generation.is_none_or(|generation| generation > trusted);
+
+    let writes = metadata.managed_fields.iter().flatten();
     let edits = writes.filter(|write| is_edited && write.subresource.is_none());
     let times = edits
         .filter_map(|write| write.time.as_ref())

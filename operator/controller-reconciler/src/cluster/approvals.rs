@@ -84,22 +84,24 @@ impl Approvals {
         if stored.is_empty() {
             return Ok(Vec::new());
         }
-        let (policy, forged) = (&self.admission_policy, forged_approval());
-        let enforcement = admission::check(client, policy, &workspace.namespace, &forged)
+
+        let policy = &self.admission_policy;
+        let enforcement = admission::check(client, policy, &workspace.namespace, &forged_approval())
             .await
             .map_err(failed_to("check the admission policy for approvals"))?;
+
         let review = |approval: StoredApproval| {
             let created = approval
                 .creation_timestamp()
                 .map_or(Timestamp::MIN, |time| time.0);
-            let unverified = match approval.is_copy() {
-                true => Some("it is a restored copy; approve again".to_owned()),
-                false => enforcement.problem(created).map(|problem| {
-                    format!(
-                        "the approver is not verified, because ValidatingAdmissionPolicy {policy} {problem}"
-                    )
-                }),
-            };
+            let unverified =
+                if approval.is_copy() {
+                    Some("it is a restored copy; approve again".to_owned())
+                } else {
+                    enforcement.problem(created).map(|problem| {
+format!("the approver is not verified, because ValidatingAdmissionPolicy {policy} {problem}")
+})
+                };
             Review {
                 name: approval.name_any(),
                 created,
@@ -126,12 +128,8 @@ impl Approvals {
             let changes = serde_json::from_str(approval.annotations().get(REJECTED_CHANGES)?).ok()?;
             Some((approval.name_any(), changes))
         };
-        Ok(self
-            .list(client, workspace)
-            .await?
-            .into_iter()
-            .filter_map(listed)
-            .collect())
+        let stored = self.list(client, workspace).await?;
+        Ok(stored.into_iter().filter_map(listed).collect())
     }
 
     pub async fn exist(&self, client: &Client, workspace: &WorkspaceRef) -> bool {
@@ -150,8 +148,9 @@ impl Approvals {
     ) -> Result<(), String> {
         for approval in self.list(client, workspace).await? {
             let is_owned = approval.labels().get(WORKSPACE_LABEL) == Some(&workspace.uid);
-            if is_owned && approval.spec.pull_request.is_none() && !retained.contains(&&*approval.spec.digest)
-            {
+            let is_retained =
+                approval.spec.pull_request.is_some() || retained.contains(&&*approval.spec.digest);
+            if is_owned && !is_retained {
                 let deleted = delete(client, workspace, &approval.name_any()).await;
                 deleted.map_err(|error| api_error(&error))?;
             }
@@ -159,6 +158,7 @@ impl Approvals {
         Ok(())
     }
 
+    /// The PlanApprovals that name the Workspace, and the rejections of previews for its state.
     async fn list(&self, client: &Client, workspace: &WorkspaceRef) -> Result<Vec<StoredApproval>, String> {
         let mut stored = self.kind.list(&api(client, workspace)).await?;
         let secret = workspace.slot().ok().map(|slot| slot.secret());
@@ -171,11 +171,8 @@ impl Approvals {
 
 /// Deletes a PlanApproval, unless it is already gone.
 pub(crate) async fn delete(client: &Client, workspace: &WorkspaceRef, name: &str) -> kube::Result<()> {
-    ignore_not_found(
-        api(client, workspace)
-            .delete(name, &DeleteParams::default())
-            .await,
-    )
+    let api = api(client, workspace);
+    ignore_not_found(api.delete(name, &DeleteParams::default()).await)
 }
 
 /// Annotates the PlanApprovals of a Workspace with their UIDs, so that a restored copy can be recognized.
@@ -185,6 +182,7 @@ pub async fn record_uids(client: &Client, namespace: &str, workspace: &str) -> k
         if approval.spec.workspace != workspace || !approval.lacks_original_uid() {
             continue;
         }
+
         let metadata = json!({"resourceVersion": approval.resource_version(), "annotations": {ORIGINAL_UID: approval.uid()}});
         let patch = Patch::Merge(json!({"metadata": metadata}));
         ignore_not_found(api.patch(&approval.name_any(), &patch_params(), &patch).await)?;

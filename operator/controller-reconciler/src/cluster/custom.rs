@@ -72,10 +72,12 @@ pub async fn scan_text<K: Resource<DynamicType = ()>, T>(
     select: impl Fn(&str) -> Option<T>,
 ) -> kube::Result<Vec<T>> {
     params.limit = Some(PAGE_SIZE);
+
     let mut selected = Vec::new();
     loop {
         let page = read_page::<K>(client, Some(namespace), &params).await?;
         selected.extend(page.items.iter().filter_map(|item| select(item.get())));
+
         params.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());
         if params.continue_token.is_none() {
             return Ok(selected);
@@ -117,6 +119,7 @@ where
     let request = Request::new(K::url_path(&(), object.namespace().as_deref()))
         .replace_subresource("status", &object.name_any(), &post_params(), body)
         .map_err(kube::Error::BuildRequest)?;
+
     let _: IgnoredAny = client.request(request).await?;
     Ok(())
 }

@@ -78,31 +78,32 @@ impl Events {
 
     /// Logs and publishes an event. Publishing is best effort.
     pub async fn publish(&self, workspace: &Workspace, notice: Notice) {
-        let (namespace, name) = (workspace.namespace().unwrap_or_default(), workspace.name_any());
-        let (reason, message) = (notice.reason.as_str(), &notice.message);
-        match notice.warning {
-            false => tracing::info!(namespace, name, reason, "{message}"),
-            true => tracing::warn!(namespace, name, reason, "{message}"),
+        let namespace = workspace.namespace().unwrap_or_default();
+        let name = workspace.name_any();
+        let reason = notice.reason.as_str();
+        if notice.warning {
+            tracing::warn!(namespace, name, reason, "{}", notice.message);
+        } else {
+            tracing::info!(namespace, name, reason, "{}", notice.message);
         }
+
         let uid = workspace.uid().unwrap_or_default();
-        let repeated = self
-            .latest
-            .lock()
-            .remove(&uid)
-            .filter(|series| series.notice == notice);
+        let latest = self.latest.lock().remove(&uid);
+        let repeated = latest.filter(|series| series.notice == notice);
         if let Some(notifications) = &self.notifications
             && repeated.is_none()
-            && notifications
-                .try_send(self.flux_event(workspace, &notice, ashlar_clock::now()))
-                .is_err()
         {
-            tracing::debug!(
-                namespace,
-                name,
-                reason,
-                "dropped a notification because the queue is full"
-            );
+            let event = self.flux_event(workspace, &notice, ashlar_clock::now());
+            if notifications.try_send(event).is_err() {
+                tracing::debug!(
+                    namespace,
+                    name,
+                    reason,
+                    "dropped a notification because the queue is full"
+                );
+            }
         }
+
         match self.write(workspace.object_ref(&()), notice, repeated).await {
             Ok(series) => {
                 self.latest.lock().insert(uid, series);
@@ -113,16 +114,16 @@ impl Events {
 
     /// Like [`Self::publish`], for an object of another kind. It retains nothing about the object.
     pub async fn publish_once(&self, object: ObjectReference, notice: Notice) {
-        let (reason, message) = (notice.reason.as_str(), &notice.message);
-        let (kind, namespace, name) = (
-            object.kind.as_deref(),
-            object.namespace.as_deref(),
-            object.name.as_deref(),
-        );
-        match notice.warning {
-            false => tracing::info!(kind, namespace, name, reason, "{message}"),
-            true => tracing::warn!(kind, namespace, name, reason, "{message}"),
+        let kind = object.kind.as_deref();
+        let namespace = object.namespace.as_deref();
+        let name = object.name.as_deref();
+        let reason = notice.reason.as_str();
+        if notice.warning {
+            tracing::warn!(kind, namespace, name, reason, "{}", notice.message);
+        } else {
+            tracing::info!(kind, namespace, name, reason, "{}", notice.message);
         }
+
         if let Err(error) = self.write(object, notice, None).await {
             tracing::debug!(error = api_error(&error), "failed to publish an event");
         }
@@ -142,6 +143,7 @@ impl Events {
         })
     }
 
+    /// Adds the notice to the Event of the `repeated` series, or else creates an Event.
     async fn write(
         &self,
         object: ObjectReference,
@@ -149,11 +151,10 @@ impl Events {
         repeated: Option<Series>,
     ) -> kube::Result<Series> {
         // Kubernetes stores the events of cluster-scoped objects in this namespace.
-        let api: Api<Event> = Api::namespaced(
-            self.client.clone(),
-            object.namespace.as_deref().unwrap_or("default"),
-        );
+        let namespace = object.namespace.as_deref().unwrap_or("default");
+        let api: Api<Event> = Api::namespaced(self.client.clone(), namespace);
         let now = ashlar_clock::now();
+
         if let Some(mut series) = repeated {
             series.count = series.count.saturating_add(1);
             let update = EventSeries {
@@ -162,19 +163,14 @@ impl Events {
             };
             let patch = Patch::Merge(json!({"series": update}));
             // The patch fails if the Event has expired.
-            if api
-                .patch(&series.event_name, &patch_params(), &patch)
-                .await
-                .is_ok()
-            {
+            let patched = api.patch(&series.event_name, &patch_params(), &patch).await;
+            if patched.is_ok() {
                 return Ok(series);
             }
         }
-        let event_name = format!(
-            "{}.{:x}",
-            name_prefix(object.name.as_deref().unwrap_or_default()),
-            now.as_nanosecond()
-        );
+
+        let prefix = name_prefix(object.name.as_deref().unwrap_or_default());
+        let event_name = format!("{prefix}.{:x}", now.as_nanosecond());
         let event = Event {
             metadata: ObjectMeta {
                 name: Some(event_name.clone()),
@@ -191,6 +187,7 @@ impl Events {
             ..Event::default()
         };
         api.create(&post_params(), &event).await?;
+
         Ok(Series {
             notice,
             event_name,

@@ -32,19 +32,20 @@ impl FluxSources {
     pub async fn discover(&self, client: &Client, kind: SourceKind) -> kube::Result<Option<ApiResource>> {
         {
             let cache = self.0.lock();
-            if cache.kinds.contains_key(&kind)
-                || cache
-                    .refreshed
-                    .is_some_and(|time| time.elapsed() < DISCOVERY_INTERVAL)
-            {
+            let is_recent = cache
+                .refreshed
+                .is_some_and(|time| time.elapsed() < DISCOVERY_INTERVAL);
+            if cache.kinds.contains_key(&kind) || is_recent {
                 return Ok(cache.kinds.get(&kind).cloned());
             }
         }
+
         let group = match discovery::group(client, GROUP).await {
             Ok(group) => Some(group),
             Err(kube::Error::Discovery(DiscoveryError::MissingApiGroup(_))) => None,
             Err(error) => return Err(error),
         };
+
         let mut cache = self.0.lock();
         cache.refreshed = Some(Instant::now());
         // The kinds reached v1 in different Flux releases, so the group's preferred version can lack some.
@@ -79,9 +80,11 @@ impl FluxSources {
      spec.source.git or spec.source.oci."
             ))
         };
+
         let Some(resource) = self.discover(client, source.kind).await? else {
             return Ok(Err(not_installed()));
         };
+
         let api: Api<DynamicObject> = Api::namespaced_with(client.clone(), namespace, &resource);
         let artifact = match api.get_opt(&source.name).await {
             Ok(Some(object)) => parse_artifact(&object.data, object.metadata.generation),
@@ -92,6 +95,7 @@ impl FluxSources {
             }
             Err(error) => return Err(error),
         };
+
         let describe = |problem: String| format!("{kind} \"{namespace}/{}\" {problem}.", source.name);
         Ok(match artifact {
             Ok(artifact) => Ok(Artifact {
@@ -114,23 +118,25 @@ fn parse_artifact(object: &serde_json::Value, generation: Option<i64>) -> Result
     if !artifact.is_object() {
         return Err(format!("has no artifact yet{cause}"));
     }
+
     let field = |name: &str| {
         let text = artifact[name].as_str().filter(|text| !text.is_empty());
         text.map(str::to_owned)
             .ok_or_else(|| format!("has no status.artifact.{name}"))
     };
+
     // An ExternalArtifact has no `status.observedGeneration`, and a suspended source is meant to keep its artifact.
-    let both = status["observedGeneration"].as_i64().zip(generation);
-    let is_for_earlier_spec =
-        both.is_some_and(|(observed, current)| observed < current) && object["spec"]["suspend"] != true;
+    let generations = status["observedGeneration"].as_i64().zip(generation);
+    let is_behind = generations.is_some_and(|(observed, current)| observed < current);
+    let is_for_earlier_spec = is_behind && object["spec"]["suspend"] != true;
+    let is_failing = ready.is_some_and(|ready| ready["status"] == "False");
+
     Ok(Artifact {
         url: field("url")?,
         revision: field("revision")?,
         digest: field("digest")?,
         commit: commit(object).map(Box::new),
-        source_error: ready
-            .filter(|ready| ready["status"] == "False")
-            .map(|_| format!("is not ready, so its last artifact is used{cause}")),
+        source_error: is_failing.then(|| format!("is not ready, so its last artifact is used{cause}")),
         is_for_earlier_spec,
     })
 }
@@ -143,7 +149,9 @@ fn commit(object: &serde_json::Value) -> Option<Commit> {
         Some(revision) => (annotation("source"), revision),
         None => (object["spec"]["url"].as_str(), artifact["revision"].as_str()?),
     };
-    Commit::new(repository.unwrap_or_default(), revision.rsplit_once("sha1:")?.1)
+
+    let (_, hash) = revision.rsplit_once("sha1:")?;
+    Commit::new(repository.unwrap_or_default(), hash)
 }
 
 #[cfg(test)]

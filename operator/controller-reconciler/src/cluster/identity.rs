@@ -34,6 +34,7 @@ pub(super) fn validated_metadata<'de, D: Deserializer<'de>>(deserializer: D) -> 
         deletion_timestamp: Option<Time>,
         labels: Option<BTreeMap<String, String>>,
     }
+
     let fields = Fields::deserialize(deserializer)?;
     Ok(ObjectMeta {
         name: fields.name,
@@ -54,6 +55,7 @@ pub(super) fn annotated_metadata<'de, D: Deserializer<'de>>(deserializer: D) -> 
     struct Annotations {
         annotations: Option<BTreeMap<String, String>>,
     }
+
     let raw = Box::<RawValue>::deserialize(deserializer)?;
     let Annotations { annotations } = serde_json::from_str(raw.get()).map_err(D::Error::custom)?;
     let metadata = validated_metadata(&*raw).map_err(D::Error::custom)?;

@@ -46,6 +46,7 @@ impl ReferenceIndex {
         if tables.reads.get(&reader) == Some(&objects) {
             return;
         }
+
         for object in tables.reads.remove(&reader).unwrap_or_default() {
             if let Some(readers) = tables.readers.get_mut(&object) {
                 readers.remove(&reader);
@@ -54,6 +55,7 @@ impl ReferenceIndex {
                 }
             }
         }
+
         for object in objects {
             tables.add(reader.clone(), object);
         }
@@ -83,24 +85,30 @@ impl ReferenceIndex {
     /// Whether the Workspace may have missed a change since [`Self::change_count`] returned `count`.
     pub(crate) fn has_changes_since(&self, namespace: &str, workspace: &str, count: usize) -> bool {
         let tables = self.0.lock();
-        let new = tables.change_count.wrapping_sub(count);
-        let reader = tables
-            .late_readers
-            .get(&(namespace.to_owned(), workspace.to_owned()));
-        let reads = reader.and_then(|reader| tables.reads.get(reader));
-        reads.is_some_and(|reads| {
-            new > MAX_CHANGES
-                || tables
-                    .changes
-                    .iter()
-                    .take(new)
-                    .any(|object| reads.contains(object))
-        })
+        let reader = (namespace.to_owned(), workspace.to_owned());
+        if !tables.late_readers.contains(&reader) {
+            return false;
+        }
+        let Some(reads) = tables.reads.get(&reader) else {
+            return false;
+        };
+
+        // A change that is no longer remembered may have been relevant.
+        let new_count = tables.change_count.wrapping_sub(count);
+        let mut new_changes = tables.changes.iter().take(new_count);
+        new_count > MAX_CHANGES || new_changes.any(|object| reads.contains(object))
     }
 
     /// The Workspaces that reference the object.
     pub fn readers(&self, object: &ObjectKey) -> Vec<Reader> {
-        Vec::from_iter(self.0.lock().readers.get(object).into_iter().flatten().cloned())
+        let tables = self.0.lock();
+        tables
+            .readers
+            .get(object)
+            .into_iter()
+            .flatten()
+            .cloned()
+            .collect()
     }
 }
 

@@ -1,7 +1,10 @@
 //! Announces this replica with a Lease, and finds the others with which it divides the Workspaces.
 //!
-//! This is separate from the presence that protects state locks. It expires sooner, ends when a shutdown begins, and survives a
-//! restart of the container. A wrong view causes only duplicate or delayed reconciles.
+//! Each Workspace has one owner among the live replicas. Ownership only divides the work: the state's Lease prevents concurrent
+//! runs while replicas disagree, so a wrong view causes only duplicate or delayed reconciles.
+//!
+//! This Lease is separate from the presence that protects state locks. It expires sooner, ends when a shutdown begins, and
+//! survives a restart of the container.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -70,7 +73,8 @@ impl Membership {
             return;
         };
         members.insert(self.replica.clone());
-        let replicas = Vec::from_iter(members.iter().map(String::as_str)).join(",");
+
+        let replicas = members.iter().map(String::as_str).collect::<Vec<_>>().join(",");
         if ownership.set(&self.replica, members) {
             tracing::info!(replicas, "dividing Workspaces between replicas");
         }
@@ -95,16 +99,20 @@ impl Membership {
                 ..LeaseSpec::default()
             }),
         };
+
         match self.version {
-            Some(_) => self.api.replace(&self.lease_name, &post_params(), &lease).await,
-            None => self.api.create(&post_params(), &lease).await,
-        }
-        .map(drop)
+            Some(_) => self.api.replace(&self.lease_name, &post_params(), &lease).await?,
+            None => self.api.create(&post_params(), &lease).await?,
+        };
+        Ok(())
     }
 
+    /// Returns the other live replicas of the group. It also notes the version of the own Lease, and deletes abandoned ones.
     async fn list(&mut self) -> kube::Result<BTreeSet<String>> {
         let leases = self.api.list(&ListParams::default().labels(GROUP_LABEL)).await?;
-        let (mut members, now) = (BTreeSet::new(), ashlar_clock::now());
+        let now = ashlar_clock::now();
+
+        let mut members = BTreeSet::new();
         self.version = None;
         for lease in leases {
             let spec = lease.spec.clone().unwrap_or_default();

@@ -5,11 +5,9 @@ use kube::{Api, Client};
 
 /// The UID of the namespace, if it is terminating.
 pub async fn terminating_uid(client: &Client, name: &str) -> kube::Result<Option<String>> {
-    let metadata = Api::<Namespace>::all(client.clone())
-        .get_metadata_opt(name)
-        .await?
-        .map(|namespace| namespace.metadata);
-    Ok(metadata
-        .filter(|metadata| metadata.deletion_timestamp.is_some())
-        .and_then(|metadata| metadata.uid))
+    let api = Api::<Namespace>::all(client.clone());
+    match api.get_metadata_opt(name).await? {
+        Some(namespace) if namespace.metadata.deletion_timestamp.is_some() => Ok(namespace.metadata.uid),
+        _ => Ok(None),
+    }
 }

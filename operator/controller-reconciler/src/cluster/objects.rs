@@ -21,6 +21,7 @@ pub async fn read(
     if name.contains(['/', '?', '#', '%', ' ']) || name.starts_with('.') {
         return Ok(None);
     }
+
     Ok(match kind {
         InputKind::Secret => Api::namespaced(client.clone(), namespace)
             .get_opt(name)

@@ -81,9 +81,12 @@ impl Operations {
             requester: "ashlar:identity-check".to_owned(),
             ..OperationSpec::default()
         };
-        let (policy, namespace) = (&self.admission_policy, operation.namespace().unwrap_or_default());
         let forged = Operation::new("identity-check", forged);
+
+        let policy = &self.admission_policy;
+        let namespace = operation.namespace().unwrap_or_default();
         let enforcement = admission::check(client, policy, &namespace, &forged).await?;
+
         let created = operation
             .creation_timestamp()
             .map_or(Timestamp::MIN, |time| time.0);
@@ -118,10 +121,10 @@ pub(crate) async fn set_status(
 ) -> kube::Result<Operation> {
     let patch = json!({"metadata": {"resourceVersion": operation.resource_version()}, "status": status});
     let api = api(client, &operation.namespace().unwrap_or_default());
-    Ok(api
+    let updated = api
         .patch_status(&operation.name_any(), &patch_params(), &Patch::Merge(patch))
-        .await?
-        .into())
+        .await?;
+    Ok(updated.into())
 }
 
 pub(crate) async fn delete(client: &Client, operation: &Operation) -> kube::Result<()> {

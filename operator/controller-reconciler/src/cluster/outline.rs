@@ -18,7 +18,7 @@ use serde_json::{
 
 use super::identity::validated_metadata;
 
-/// The keys that remain of a field, or of each of its items, if it cannot be decoded. They relate the Workspace to other objects.
+/// If one of these fields cannot be decoded, it (or each of its items) is reduced to these keys, which name other objects.
 const REFERENCES: [(&str, &[&str]); 7] = [
     ("credentialFiles", &["name", "valueFrom"]),
     ("env", &["name", "valueFrom"]),
@@ -46,16 +46,20 @@ pub(crate) async fn list(client: &Client, namespace: &str) -> kube::Result<Vec<W
     struct List {
         items: Vec<Box<RawValue>>,
     }
+
     let request = Request::new(Workspace::url_path(&(), Some(namespace))).list(&ListParams::default());
     let list: List = client
         .request(request.map_err(kube::Error::BuildRequest)?)
         .await?;
+
     let workspaces: serde_json::Result<_> = list.items.iter().map(|item| decode(item.get())).collect();
     workspaces.map_err(kube::Error::SerdeError)
 }
 
-/// An undecodable Workspace is in `PlanOnly` mode, because the operator applies nothing for it. It reports a run with an unknown
-/// outcome, because it may have resources.
+/// Decodes a Workspace, or builds a cautious stand-in if that is only partly possible.
+///
+/// The stand-in is in `PlanOnly` mode, because the operator applies nothing for it. It reports a run with an unknown outcome,
+/// because it may have resources.
 pub(super) fn decode(text: &str) -> serde_json::Result<Workspace> {
     let (mut workspace, is_complete) = salvage(text)?;
     if !is_complete {
@@ -76,6 +80,7 @@ pub fn salvage(text: &str) -> serde_json::Result<(Workspace, bool)> {
     if let Ok(workspace) = serde_json::from_str(text) {
         return Ok((workspace, true));
     }
+
     let Parts {
         metadata,
         spec,
@@ -83,6 +88,7 @@ pub fn salvage(text: &str) -> serde_json::Result<(Workspace, bool)> {
     } = serde_json::from_str(text)?;
     let spec: WorkspaceSpec = salvage_fields(&json!({"source": {}}), spec.unwrap_or_default())?;
     let status = status.map(|fields| salvage_fields::<WorkspaceStatus>(&WorkspaceStatus::default(), fields));
+
     let workspace = Workspace {
         metadata,
         spec,
@@ -101,9 +107,10 @@ fn salvage_fields<T: DeserializeOwned>(minimal: &impl Serialize, fields: Fields)
             single.insert(name.clone(), value.to_owned());
             convert::<T>(&single).is_ok()
         };
-        let value = match is_valid(&field) {
-            true => Some(field),
-            false => references(&name, &field, &is_valid),
+        let value = if is_valid(&field) {
+            Some(field)
+        } else {
+            references(&name, &field, &is_valid)
         };
         if let Some(value) = value {
             accepted.insert(name, value);
@@ -119,13 +126,17 @@ fn references(name: &str, field: &RawValue, is_valid: &dyn Fn(&RawValue) -> bool
         object.retain(|key, _| keys.contains(&key.as_str()));
         object
     };
+
     let reduced = match serde_json::from_str::<Vec<Fields>>(field.get()) {
         Ok(items) => {
-            let mut items = Vec::from_iter(items.into_iter().map(reduce));
+            let mut items: Vec<_> = items.into_iter().map(reduce).collect();
             items.retain(|item| to_raw_value(std::slice::from_ref(item)).is_ok_and(|list| is_valid(&list)));
             to_raw_value(&items)
         }
-        Err(_) => to_raw_value(&reduce(serde_json::from_str(field.get()).ok()?)),
+        Err(_) => {
+            let object = serde_json::from_str(field.get()).ok()?;
+            to_raw_value(&reduce(object))
+        }
     };
     let reduced = reduced.ok()?;
     is_valid(&reduced).then_some(reduced)

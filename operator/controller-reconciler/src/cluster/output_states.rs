@@ -10,16 +10,18 @@ use kube::{Client, ResourceExt};
 
 use crate::once_map::OnceMap;
 
+/// Identifies a read: the version of the state's Workspace, and the ServiceAccount that reads the state.
 #[derive(Clone, PartialEq)]
-struct Read {
-    /// The namespace, name and resource version of the state's Workspace.
-    producer: (Option<String>, String, Option<String>),
+struct ReadKey {
+    namespace: Option<String>,
+    name: String,
+    resource_version: Option<String>,
     account: Option<String>,
 }
 
 /// Its clones share their reads, and must serve the Workspaces of only one namespace.
 #[derive(Clone, Default)]
-pub struct OutputStates(Arc<OnceMap<Read, Result<Arc<Recovered>, Diags>>>);
+pub struct OutputStates(Arc<OnceMap<ReadKey, Result<Arc<Recovered>, Diags>>>);
 
 impl OutputStates {
     /// Returns the state without its resources. `client` has the permissions of the ServiceAccount `account`, or else the operator's.
@@ -29,14 +31,13 @@ impl OutputStates {
         account: Option<&str>,
         producer: &Workspace,
     ) -> Result<Arc<Recovered>, Diags> {
-        let key = Read {
-            producer: (
-                producer.namespace(),
-                producer.name_any(),
-                producer.resource_version(),
-            ),
+        let key = ReadKey {
+            namespace: producer.namespace(),
+            name: producer.name_any(),
+            resource_version: producer.resource_version(),
             account: account.map(str::to_owned),
         };
+
         let read = async {
             let mut stored = peek(client, &WorkspaceRef::of(producer).slot()?).await?;
             stored.state.resources.clear();

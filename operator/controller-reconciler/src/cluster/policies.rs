@@ -10,6 +10,7 @@ use super::{
     api_errors::failed_to, identity::validated_metadata, index::ObjectKey, optional_kind::OptionalKind,
 };
 
+/// A PlanPolicy without the metadata that could make a whole list undecodable.
 #[derive(Clone, Debug, Deserialize, Resource)]
 #[resource(inherit = PlanPolicy)]
 struct StoredPolicy {
@@ -23,25 +24,29 @@ pub struct PolicyReader {
 }
 
 impl PolicyReader {
+    /// With `required`, a missing permission to list PlanPolicies is an error.
     pub fn new(required: bool) -> Self {
         Self {
             kind: OptionalKind::new(required),
         }
     }
 
+    /// Reads all PlanPolicies, and the labels of the namespace if a policy selects by them.
     pub async fn read(&self, client: &Client, namespace: &str) -> Result<Policies, String> {
         let stored: Vec<StoredPolicy> = self.kind.list(&Api::all(client.clone())).await?;
+
         let mut policies = Policies::default();
-        if stored
+        let has_selector = stored
             .iter()
-            .any(|policy| policy.spec.namespace_selector.is_some())
-        {
+            .any(|policy| policy.spec.namespace_selector.is_some());
+        if has_selector {
             let object = Api::<Namespace>::all(client.clone())
                 .get_metadata(namespace)
                 .await
                 .map_err(failed_to("read the labels of the namespace"))?;
             policies.namespace_labels = object.metadata.labels.unwrap_or_default();
         }
+
         policies.by_name = stored
             .into_iter()
             .map(|policy| (policy.name_any(), policy.spec))

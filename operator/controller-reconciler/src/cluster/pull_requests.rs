@@ -63,6 +63,7 @@ pub(crate) async fn list(
         Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => return Ok(None),
         Err(error) => return Err(failed_to("list PullRequests")(error)),
     };
+
     all.retain(is_selected);
     for object in &mut all {
         if verified(object, keys).is_none() {

@@ -41,6 +41,7 @@ impl ServiceAccounts {
         if mode == ServiceAccountMode::Disabled {
             return Ok(Self::default());
         }
+
         let review = Api::all(client.clone())
             .create(&PostParams::default(), &SelfSubjectReview::default())
             .await?;
@@ -62,50 +63,59 @@ impl ServiceAccounts {
         namespace: &str,
         account: Option<&str>,
     ) -> kube::Result<Result<Client, InputError>> {
-        let invalid = |message: &str| Ok(Err(InputError::Invalid(message.to_owned())));
-        let account = match (self.mode, account) {
-            (ServiceAccountMode::Required, None) => {
-                return invalid(
-                    "This installation requires spec.serviceAccountName. Set it to a ServiceAccount in this namespace.",
-                );
-            }
-            (_, None) => return Ok(Ok(client.clone())),
-            (ServiceAccountMode::Disabled, Some(_)) => {
-                return invalid(
-                    "spec.serviceAccountName is disabled. Remove it, or ask an administrator to set the chart value identity.serviceAccounts.",
-                );
-            }
-            (_, Some(account)) if username(namespace, account) == self.operator => {
-                return invalid(
-                    "spec.serviceAccountName names the operator's own ServiceAccount. Choose another.",
-                );
-            }
-            (_, Some(STORAGE_ACCOUNT)) => {
-                return invalid(
-                    "spec.serviceAccountName names the account with which Jobs store states. Choose another.",
-                );
-            }
-            (_, Some(account))
-                if !self.allowed_names.is_empty()
-                    && self.allowed_names.iter().all(|name| name != account) =>
-            {
-                return invalid(&format!(
-                    "spec.serviceAccountName must be one of: {}.",
-                    self.allowed_names.join(", ")
-                ));
-            }
-            (_, Some(account)) => account,
+        if let Some(problem) = self.rejection(namespace, account) {
+            return Ok(Err(InputError::Invalid(problem)));
+        }
+        let Some(account) = account else {
+            return Ok(Ok(client.clone()));
         };
+
         let key = ObjectKey::new("ServiceAccount", namespace, account);
         let object = Api::<ServiceAccount>::namespaced(client.clone(), namespace)
             .get_metadata_opt(account)
             .await?;
-        let problem = match object.map(|object| object.annotations().get(ALLOW_WORKSPACES).cloned()) {
-            Some(Some(value)) if value == "true" => return Ok(Ok(impersonate(client, namespace, account))),
+        let problem = match object {
+            Some(object)
+                if object
+                    .annotations()
+                    .get(ALLOW_WORKSPACES)
+                    .is_some_and(|value| value == "true") =>
+            {
+                return Ok(Ok(impersonate(client, namespace, account)));
+            }
             Some(_) => format!("{key} lacks the annotation {ALLOW_WORKSPACES}: \"true\"."),
             None => format!("{key} does not exist."),
         };
+
         Ok(Err(InputError::missing_from(key, problem)))
+    }
+
+    /// Why the installation does not allow this value of `spec.serviceAccountName`, or `None` if it does.
+    fn rejection(&self, namespace: &str, account: Option<&str>) -> Option<String> {
+        let is_allowed = |account: &str| {
+            self.allowed_names.is_empty() || self.allowed_names.iter().any(|name| name == account)
+        };
+
+        let problem = match (self.mode, account) {
+            (ServiceAccountMode::Required, None) => {
+                "This installation requires spec.serviceAccountName. Set it to a ServiceAccount in this namespace."
+            }
+            (ServiceAccountMode::Disabled, Some(_)) => {
+                "spec.serviceAccountName is disabled. Remove it, or ask an administrator to set the chart value identity.serviceAccounts."
+            }
+            (_, Some(account)) if username(namespace, account) == self.operator => {
+                "spec.serviceAccountName names the operator's own ServiceAccount. Choose another."
+            }
+            (_, Some(STORAGE_ACCOUNT)) => {
+                "spec.serviceAccountName names the account with which Jobs store states. Choose another."
+            }
+            (_, Some(account)) if !is_allowed(account) => {
+                let names = self.allowed_names.join(", ");
+                return Some(format!("spec.serviceAccountName must be one of: {names}."));
+            }
+            _ => return None,
+        };
+        Some(problem.to_owned())
     }
 }
 

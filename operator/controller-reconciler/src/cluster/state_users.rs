@@ -33,6 +33,7 @@ impl StateUsers {
         if self.namespaces.contains_key(namespace) {
             return Ok(());
         }
+
         let workspaces = outline::list(client, namespace).await?;
         let users = workspaces.into_iter().map(User::of).collect();
         self.namespaces.insert(namespace.to_owned(), users);
@@ -43,6 +44,7 @@ impl StateUsers {
     /// treated like a deleted namespace, which has no Workspaces.
     pub async fn retained(client: &Client, mut entries: Vec<StateEntry>) -> kube::Result<Vec<StateEntry>> {
         entries.retain(StateEntry::is_from_workspace);
+
         let mut users = Self::default();
         for entry in &entries {
             for namespace in [entry.slot.namespace(), entry.origin()] {
@@ -55,6 +57,7 @@ impl StateUsers {
                 }
             }
         }
+
         entries.retain(|entry| users.user_of(entry).is_none());
         Ok(entries)
     }
@@ -74,11 +77,12 @@ impl StateUsers {
         if let Some(name) = self.naming(&entry.slot).first() {
             return Some(format!("{}/{name}", entry.slot.namespace()));
         }
+
         // Only a Workspace in the original namespace uses a moved state, not one in a recreated namespace.
         let (namespace, secret) = entry.moved_from.as_ref()?;
         let user = self.of(namespace).iter().find(|user| {
-            entry.owner.as_ref().is_some_and(|owner| owner.uid == user.uid)
-                || (user.is_deleted && user.secret.as_ref() == Some(secret))
+            let is_owner = entry.owner.as_ref().is_some_and(|owner| owner.uid == user.uid);
+            is_owner || (user.is_deleted && user.secret.as_ref() == Some(secret))
         })?;
         Some(format!("{namespace}/{}", user.name))
     }
@@ -95,6 +99,7 @@ impl StateUsers {
     }
 }
 
+/// The parts of a Workspace that determine whether it uses a state.
 struct User {
     name: String,
     uid: String,

@@ -27,11 +27,13 @@ pub struct ReconcileTrigger(BTreeMap<Scope, UnboundedSender<ObjectRef<Workspace>
 impl ReconcileTrigger {
     /// Returns the trigger and the stream of requests for each scope.
     pub fn new(scopes: &[Scope]) -> (Self, Vec<(Scope, Requests)>) {
-        let channels = scopes.iter().map(|scope| {
+        let mut senders = BTreeMap::new();
+        let mut receivers = Vec::new();
+        for scope in scopes {
             let (sender, receiver) = mpsc::unbounded();
-            ((scope.clone(), sender), (scope.clone(), receiver))
-        });
-        let (senders, receivers) = channels.unzip();
+            senders.insert(scope.clone(), sender);
+            receivers.push((scope.clone(), receiver));
+        }
         (Self(senders), receivers)
     }
 

@@ -45,9 +45,10 @@ impl ValidationQueue {
     /// Schedules the provider configurations that refer to a changed object.
     pub fn schedule_readers(&self, object: &ObjectKey) {
         for (namespace, _) in self.references.readers(object) {
-            let task = match namespace.is_empty() {
-                true => Task::ClusterConfigs,
-                false => Task::Configs { namespace },
+            let task = if namespace.is_empty() {
+                Task::ClusterConfigs
+            } else {
+                Task::Configs { namespace }
             };
             self.schedule(task, Duration::ZERO);
         }
@@ -67,9 +68,11 @@ impl ValidationQueue {
         let counted = counted
             .map(|plan| matching_rules(plan, &old.checks))
             .unwrap_or_default();
+
         for (policy, rule) in matching_rules(plan, &new.checks) {
             if !counted.contains(&(policy, rule)) {
-                self.add_matches([(policy.to_owned(), [(rule.to_owned(), 1)].into())].into());
+                let rules = BTreeMap::from([(rule.to_owned(), 1)]);
+                self.add_matches(Matches::from([(policy.to_owned(), rules)]));
                 self.schedule(Task::Policies, MATCH_DELAY);
             }
         }
@@ -90,7 +93,7 @@ impl ValidationQueue {
     }
 }
 
-/// The names of the policy and of the rule.
+/// The names of the policy and of the rule, for each CEL rule and check that matches the plan.
 fn matching_rules<'a>(plan: &'a PlanStatus, checks: &'a [CheckResult]) -> Vec<(&'a str, &'a str)> {
     let matched = checks
         .iter()

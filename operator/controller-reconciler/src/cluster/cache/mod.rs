@@ -3,6 +3,10 @@
 //! Watches deliver only names and resource versions. The content comes from this process's own requests, including its writes,
 //! so a replica holds only the objects that it uses, and always reads what it has written. A read that the cache cannot vouch
 //! for goes to the API server, as does every request of an impersonated user.
+//!
+//! Reconciles read through this cache. A deletion and the confirmation of an apply bypass it, and a reconcile reads again without
+//! it if a delayed watch could explain a problem, or if a periodic check may have to give way. Writes use the store's
+//! `request_client`, which retries the conflicts of quota admission.
 
 mod path;
 mod table;
@@ -17,7 +21,7 @@ use parking_lot::Mutex;
 
 use self::{
     path::ApiPath,
-    table::{Change, Lookup, Table, Ticket, WatchId},
+    table::{Access, Change, Lookup, Table, Ticket, WatchId},
 };
 
 const NOT_FOUND: &str = r#"{"kind":"Status","status":"Failure","reason":"NotFound","code":404}"#;
@@ -31,31 +35,37 @@ pub struct CacheFeed {
     watch: WatchId,
 }
 
+/// How a client uses the cache.
+#[derive(Clone, Copy, PartialEq)]
+enum Usage {
+    AnswerAndUpdate,
+    UpdateOnly,
+}
+
 impl ApiCache {
     /// A client that may answer reads from the cache. Other clients' changes appear after the delay of a watch.
     pub fn cached(&self, client: &Client) -> Client {
-        self.wrap(client, true)
+        self.wrap(client, Usage::AnswerAndUpdate)
     }
 
     /// A client that sends every request to the API server, and keeps the cache up to date with the responses.
     pub fn uncached(&self, client: &Client) -> Client {
-        self.wrap(client, false)
+        self.wrap(client, Usage::UpdateOnly)
     }
 
     /// Starts to cache the collection at `url`. Without `is_complete`, the watch has a selector and cannot show absence.
     pub fn feed(&self, url: &str, is_complete: bool) -> CacheFeed {
+        let collection = ApiPath::parse(url).unwrap_or_default();
         CacheFeed {
             cache: self.clone(),
-            watch: self
-                .0
-                .lock()
-                .register(&ApiPath::parse(url).unwrap_or_default(), is_complete),
+            watch: self.0.lock().register(&collection, is_complete),
         }
     }
 
-    fn wrap(&self, client: &Client, may_answer: bool) -> Client {
-        let (cache, inner) = (self.clone(), client.clone());
-        let send = move |request| cache.clone().send(inner.clone(), request, may_answer);
+    fn wrap(&self, client: &Client, usage: Usage) -> Client {
+        let cache = self.clone();
+        let inner = client.clone();
+        let send = move |request| cache.clone().send(inner.clone(), request, usage);
         Client::new(tower::service_fn(send), client.default_namespace())
     }
 
@@ -63,14 +73,19 @@ impl ApiCache {
         self,
         client: Client,
         mut request: Request<Body>,
-        may_answer: bool,
+        usage: Usage,
     ) -> kube::Result<Response<Body>> {
         let Some(path) = cacheable_path(&request) else {
             return client.send(request).await;
         };
+
         let method = request.method().clone();
-        let is_read = method == Method::GET;
-        if is_read && may_answer {
+        let access = if method == Method::GET {
+            Access::Read
+        } else {
+            Access::Write
+        };
+        if access == Access::Read && usage == Usage::AnswerAndUpdate {
             let lookup = self.0.lock().lookup(&path);
             match lookup {
                 Lookup::Found(body) => return respond(StatusCode::OK, body.into()),
@@ -78,16 +93,21 @@ impl ApiCache {
                     return respond(StatusCode::NOT_FOUND, NOT_FOUND.as_bytes().to_vec().into());
                 }
                 // The whole object also answers a request for its metadata.
-                Lookup::Unknown if path.name.is_some() => drop(request.headers_mut().remove(ACCEPT)),
+                Lookup::Unknown if path.name.is_some() => {
+                    request.headers_mut().remove(ACCEPT);
+                }
                 Lookup::Unknown | Lookup::NotWatched => {}
             }
         }
+
+        // A response with only the metadata cannot be stored.
         let is_whole = request
             .headers()
             .get(ACCEPT)
             .is_none_or(|accept| accept == "application/json");
         let is_status = request.uri().path().ends_with("/status");
-        let ticket = self.0.lock().begin(path, is_read);
+
+        let ticket = self.0.lock().begin(path, access);
         let response = client.send(request).await?;
         match ticket {
             // The object may exist, with an older CRD that has no status subresource.
@@ -110,11 +130,14 @@ impl ApiCache {
     }
 }
 
+/// Returns `None` for an impersonated request, and for one with parameters that can change the response.
 fn cacheable_path(request: &Request<Body>) -> Option<ApiPath> {
     let mut parameters = request.uri().query().unwrap_or_default().split('&');
     let is_plain = parameters.all(|parameter| parameter.is_empty() || parameter.starts_with("fieldManager="));
+    if !is_plain || request.headers().contains_key(IMPERSONATE_USER) {
+        return None;
+    }
     ApiPath::parse(request.uri().path())
-        .filter(|_| is_plain && !request.headers().contains_key(IMPERSONATE_USER))
 }
 
 fn respond(status: StatusCode, body: Body) -> kube::Result<Response<Body>> {

@@ -19,15 +19,18 @@ impl ApiPath {
             ["", "apis", group, version, rest @ ..] => (format!("{group}/{version}"), rest),
             _ => return None,
         };
+
         let (namespace, rest) = match rest {
             ["namespaces", namespace, rest @ ..] if !rest.is_empty() => (*namespace, rest),
             _ => ("", rest),
         };
+
         let (plural, name) = match rest {
             [plural] => (plural, None),
             [plural, name] | [plural, name, "status"] => (plural, Some((*name).to_owned())),
             _ => return None,
         };
+
         Some(Self {
             resource: format!("{version}/{plural}"),
             namespace: namespace.to_owned(),

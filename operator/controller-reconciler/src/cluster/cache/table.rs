@@ -13,6 +13,8 @@ use super::path::ApiPath;
 use crate::cluster::identity::validated_metadata;
 
 const CAPACITY_BYTES: u64 = 32 << 20;
+/// The memory that is assumed for a stored response in addition to its body.
+const ENTRY_OVERHEAD_BYTES: u64 = 256;
 const EMPTY_LIST: &[u8] = br#"{"metadata":{},"items":[]}"#;
 
 /// A resource, and a namespace or the empty string.
@@ -23,9 +25,12 @@ pub(super) struct Table {
     bodies: Cache<ApiPath, Stored, BySize>,
 }
 
+/// What the events of one watch have shown.
 #[derive(Default)]
 struct Watch {
+    /// Whether it has no selector, so that an object that it does not report does not exist.
     is_complete: bool,
+    /// Whether its initial list has ended.
     is_listed: bool,
     has_failed: bool,
     /// Increases with each list, which invalidates everything.
@@ -50,18 +55,22 @@ struct BySize;
 
 impl Weighter<ApiPath, Stored> for BySize {
     fn weight(&self, _: &ApiPath, stored: &Stored) -> u64 {
-        stored.body.len() as u64 + 256
+        stored.body.len() as u64 + ENTRY_OVERHEAD_BYTES
     }
 }
 
 #[derive(Debug, PartialEq)]
 pub(super) enum Lookup {
     Found(Bytes),
+    /// The watch shows that the object does not exist.
     Absent,
+    /// A watch covers the path, but no current response is stored.
     Unknown,
+    /// No working watch covers the path.
     NotWatched,
 }
 
+/// An event of a watch.
 #[derive(Clone, Copy)]
 pub(super) enum Change<'a> {
     ListStarted,
@@ -71,10 +80,17 @@ pub(super) enum Change<'a> {
     Failed,
 }
 
+/// Whether a request reads or writes.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Access {
+    Read,
+    Write,
+}
+
 /// The state of the watch at the time a request was sent.
 pub(super) struct Ticket {
     path: ApiPath,
-    is_read: bool,
+    access: Access,
     watch: WatchId,
     epoch: u64,
     version: Option<u64>,
@@ -83,13 +99,11 @@ pub(super) struct Ticket {
 impl Watch {
     /// Whether the namespace is known to have no objects. The empty string means all namespaces.
     fn is_empty(&self, namespace: &str) -> bool {
-        self.is_complete
-            && self
-                .versions
-                .keys()
-                .all(|key| !namespace.is_empty() && key.0 != namespace)
+        let is_elsewhere = |(other, _): &(String, String)| !namespace.is_empty() && other != namespace;
+        self.is_complete && self.versions.keys().all(is_elsewhere)
     }
 
+    /// The version that a stored response for `path` must have. `None` if the object is not known to exist.
     fn version(&self, path: &ApiPath) -> Option<u64> {
         match object_key(path) {
             Some(key) => self.versions.get(&key).copied(),
@@ -120,15 +134,23 @@ impl Table {
         };
         watch.changes += 1;
         watch.has_failed = matches!(change, Change::Failed);
+
         let metadata = match change {
             Change::Stored(metadata) | Change::Deleted(metadata) => metadata,
             Change::ListStarted => {
-                (watch.is_listed, watch.newest, watch.epoch) = (false, 0, watch.epoch + 1);
-                return watch.versions.clear();
+                watch.is_listed = false;
+                watch.newest = 0;
+                watch.epoch += 1;
+                watch.versions.clear();
+                return;
             }
-            Change::ListEnded => return watch.is_listed = true,
+            Change::ListEnded => {
+                watch.is_listed = true;
+                return;
+            }
             Change::Failed => return,
         };
+
         let key = (
             metadata.namespace.clone().unwrap_or_default(),
             metadata.name.clone().unwrap_or_default(),
@@ -136,13 +158,16 @@ impl Table {
         // A non-numeric version matches no stored response, so reads of the object go to the API server.
         let version = numeric_version(metadata).unwrap_or(u64::MAX);
         watch.newest = watch.newest.max(version);
+
         let known = watch.versions.get(&key).copied().unwrap_or(0);
         if matches!(change, Change::Deleted(_)) && known <= version {
             watch.versions.remove(&key);
+            let (namespace, name) = key;
+            let (resource, _) = id;
             self.bodies.remove(&ApiPath {
-                resource: id.0.clone(),
-                namespace: key.0,
-                name: Some(key.1),
+                resource: resource.clone(),
+                namespace,
+                name: Some(name),
             });
         } else {
             watch.versions.insert(key, known.max(version));
@@ -154,6 +179,7 @@ impl Table {
         let Some(watch) = watch.filter(|watch| !watch.has_failed) else {
             return Lookup::NotWatched;
         };
+
         match (watch.version(path), self.bodies.get(path)) {
             (None, _) if watch.is_complete => Lookup::Absent,
             (Some(version), Some(stored)) if (stored.epoch, stored.version) == (watch.epoch, version) => {
@@ -167,34 +193,38 @@ impl Table {
     }
 
     /// Registers a request. A write invalidates the cached object now, because its response may never arrive.
-    pub(super) fn begin(&mut self, path: ApiPath, is_read: bool) -> Option<Ticket> {
+    pub(super) fn begin(&mut self, path: ApiPath, access: Access) -> Option<Ticket> {
         let id = self.watch_of(&path)?;
         let watch = self.watches.get_mut(&id)?;
-        if !is_read {
+
+        if access == Access::Write {
             watch.changes += 1;
             self.bodies.remove(&path);
             if let Some(key) = object_key(&path) {
                 watch.versions.entry(key).or_insert(watch.newest);
             }
         }
+
         Some(Ticket {
             version: watch.version(&path),
             epoch: watch.epoch,
             watch: id,
-            is_read,
+            access,
             path,
         })
     }
 
+    /// Stores a successful response, unless the watch shows that it is outdated.
     pub(super) fn found(&mut self, mut ticket: Ticket, body: Bytes) {
-        let Some(watch) = self
-            .watches
-            .get_mut(&ticket.watch)
-            .filter(|watch| watch.epoch == ticket.epoch)
-        else {
+        let Some(watch) = self.watches.get_mut(&ticket.watch) else {
             return;
         };
-        let version = if ticket.is_read && ticket.path.name.is_none() {
+        if watch.epoch != ticket.epoch {
+            return;
+        }
+
+        let is_list = ticket.access == Access::Read && ticket.path.name.is_none();
+        let version = if is_list {
             ticket.version.unwrap_or_default()
         } else {
             let Some((name, version)) = name_and_version(&body) else {
@@ -202,29 +232,35 @@ impl Table {
             };
             let key = (ticket.path.namespace.clone(), name.clone());
             // Discard the response if the watch has already reported a newer version or a deletion.
-            if watch
-                .versions
-                .get(&key)
-                .map_or(version <= watch.newest, |known| version < *known)
-            {
+            let is_outdated = match watch.versions.get(&key) {
+                Some(known) => version < *known,
+                None => version <= watch.newest,
+            };
+            if is_outdated {
                 return;
             }
+
             watch.versions.insert(key, version);
             ticket.path.name = Some(name);
             version
         };
+
         let epoch = ticket.epoch;
         self.bodies.insert(ticket.path, Stored { epoch, version, body });
     }
 
+    /// Records that an object does not exist, unless its version has changed since the request was sent.
     pub(super) fn not_found(&mut self, ticket: &Ticket) {
-        if let Some((watch, key)) = self.watches.get_mut(&ticket.watch).zip(object_key(&ticket.path))
-            && (watch.epoch, watch.version(&ticket.path)) == (ticket.epoch, ticket.version)
+        if let Some(watch) = self.watches.get_mut(&ticket.watch)
+            && let Some(key) = object_key(&ticket.path)
+            && watch.epoch == ticket.epoch
+            && watch.version(&ticket.path) == ticket.version
         {
             watch.versions.remove(&key);
         }
     }
 
+    /// The watch of the path's namespace, or else of the whole cluster, if its list has ended.
     fn watch_of(&self, path: &ApiPath) -> Option<WatchId> {
         [&*path.namespace, ""]
             .map(|namespace| (path.resource.clone(), namespace.to_owned()))
@@ -247,6 +283,7 @@ fn name_and_version(body: &[u8]) -> Option<(String, u64)> {
         #[serde(deserialize_with = "validated_metadata")]
         metadata: ObjectMeta,
     }
+
     let Object { metadata } = serde_json::from_slice(body).ok()?;
     Some((metadata.name.clone()?, numeric_version(&metadata)?))
 }

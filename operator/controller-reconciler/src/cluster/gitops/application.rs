@@ -32,6 +32,7 @@ pub(super) struct Application {
     /// That namespace, and those of all entries.
     pub(super) namespaces: BTreeSet<String>,
     pub(super) deleted_at: Option<Timestamp>,
+    /// Whether it is being deleted, and deletes its objects too.
     pub(super) cascades: bool,
     /// Whether the last comparison with the manifests succeeded.
     pub(super) is_compared: bool,
@@ -72,31 +73,42 @@ pub(super) struct Entry {
 
 impl Application {
     pub(super) fn decode(object: &Value) -> Self {
-        let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
+        let metadata = &object["metadata"];
+        let spec = &object["spec"];
+        let status = &object["status"];
+
         let target = &spec["destination"];
-        let (destination, resources) = (text(&target["namespace"]), items(&status["resources"]));
-        let namespaces = resources.iter().filter_map(|item| text(&item["namespace"]));
-        let cluster = text(&target["server"]).or(text(&target["name"]));
-        let cluster = cluster.map(|cluster| cluster.trim_end_matches('/'));
-        let mut finalizers = items(&metadata["finalizers"]).iter().filter_map(text);
+        let destination = text(&target["namespace"]);
+        let namespaces = items(&status["resources"])
+            .iter()
+            .filter_map(|item| text(&item["namespace"]));
+        let cluster = text(&target["server"])
+            .or(text(&target["name"]))
+            .map(|cluster| cluster.trim_end_matches('/'))
+            .filter(|cluster| !IN_CLUSTER.contains(cluster));
+
         let deleted_at = json::time(&metadata["deletionTimestamp"]);
+        let mut finalizers = items(&metadata["finalizers"]).iter().filter_map(text);
+
         let has_failed = status["sync"]["status"] == "Unknown";
+        let is_compared = match text(&status["sync"]["status"]) {
+            Some(_) => !has_failed,
+            None => status["resources"].is_array(),
+        };
         let errors = items(&status["conditions"]).iter().filter(|condition| {
             has_failed && text(&condition["type"]).is_some_and(|name| COMPARISON_ERRORS.contains(&name))
         });
+
         Self {
             key: json::key("Application", metadata, ""),
             controller_namespace: string(&status["controllerNamespace"]),
             project: string(&spec["project"]),
-            cluster: cluster
-                .filter(|name| !IN_CLUSTER.contains(name))
-                .map(str::to_owned),
+            cluster: cluster.map(str::to_owned),
             destination: destination.map(str::to_owned),
             namespaces: namespaces.chain(destination).map(str::to_owned).collect(),
             deleted_at,
             cascades: deleted_at.is_some() && finalizers.any(|name| name.starts_with(CASCADE_FINALIZER)),
-            is_compared: text(&status["sync"]["status"])
-                .map_or(status["resources"].is_array(), |code| code != "Unknown"),
+            is_compared,
             has_failed,
             failed_since: errors
                 .filter_map(|error| json::time(&error["lastTransitionTime"]))
@@ -146,32 +158,23 @@ impl Entry {
 }
 
 fn sources(spec: &Value, sync: &Value) -> Vec<Source> {
-    let pairs = match items(&spec["sources"]) {
-        [] => vec![(&spec["source"], &sync["revision"])],
+    match items(&spec["sources"]) {
+        [] => source(&spec["source"], &sync["revision"]).into_iter().collect(),
         sources => {
             let indexed = sources.iter().enumerate();
-            Vec::from_iter(indexed.map(|(index, source)| (source, &sync["revisions"][index])))
+            indexed
+                .filter_map(|(index, item)| source(item, &sync["revisions"][index]))
+                .collect()
         }
-    };
-    Vec::from_iter(pairs.into_iter().filter_map(|(source, revision)| {
-        Some(Source {
-            url: repository(text(&source["repoURL"])?).to_owned(),
-            target_revision: text(&source["targetRevision"]).unwrap_or(HEAD).to_owned(),
-            revision: string(revision),
-        })
-    }))
+    }
 }
 
-/// A manual sync resolves the latest revision itself, and the status describes that revision only after the next comparison.
-fn prunes_uncompared_revision(status: &Value) -> bool {
-    let operation = &status["operationState"];
-    let requested = &operation["operation"]["sync"];
-    let is_same = |field: &str| !requested[field].is_null() && requested[field] == status["sync"][field];
-    let times = json::time(&operation["finishedAt"]).zip(json::time(&status["reconciledAt"]));
-    let is_compared = is_same("revision")
-        || is_same("revisions")
-        || times.is_some_and(|(finished, compared)| compared > finished);
-    requested["prune"] == true && !is_compared
+fn source(item: &Value, revision: &Value) -> Option<Source> {
+    Some(Source {
+        url: repository(text(&item["repoURL"])?).to_owned(),
+        target_revision: text(&item["targetRevision"]).unwrap_or(HEAD).to_owned(),
+        revision: string(revision),
+    })
 }
 
 fn entries(status: &Value, default_namespace: &str) -> Vec<Entry> {
@@ -179,26 +182,54 @@ fn entries(status: &Value, default_namespace: &str) -> Vec<Entry> {
     if !resources.iter().any(|item| item["kind"] == "Workspace") {
         return Vec::new();
     }
-    let (operation, sync) = (&status["operationState"], &status["sync"]);
-    // Between two attempts, an operation is running and has finished.
-    let is_running = operation["phase"] == "Running" && operation["finishedAt"].is_null();
-    let synced = &operation["syncResult"];
-    let results = items(&synced["resources"]);
-    let has_later_revision = ["revision", "revisions"].into_iter().any(|field| {
-        let (applied, compared) = (&synced[field], &sync[field]);
-        !applied.is_null() && !compared.is_null() && applied != compared
-    });
-    let prunes_unseen = prunes_uncompared_revision(status);
-    let relevant = resources
+
+    let sync = LatestSync::decode(status);
+    resources
         .iter()
-        .filter(|item| item["kind"] == "Workspace" || (is_running && item["status"] != "Synced"));
-    Vec::from_iter(relevant.map(|item| {
-        let is_same = |result: &&Value| {
-            let mut fields = ["name", "kind", "namespace", "group"].into_iter();
-            fields.all(|field| text(&result[field]) == text(&item[field]))
+        .filter(|item| item["kind"] == "Workspace" || (sync.is_running && item["status"] != "Synced"))
+        .map(|item| sync.entry(item, default_namespace))
+        .collect()
+}
+
+/// The running or last sync of an Application, from `status.operationState`.
+struct LatestSync<'a> {
+    is_running: bool,
+    /// The result for each object that it has applied or pruned.
+    results: &'a [Value],
+    /// Whether the Application has compared a revision other than the one that this sync applies.
+    has_later_revision: bool,
+    prunes_uncompared_revision: bool,
+}
+
+impl<'a> LatestSync<'a> {
+    fn decode(status: &'a Value) -> Self {
+        let operation = &status["operationState"];
+        let synced = &operation["syncResult"];
+        let differs = |field: &str| {
+            let applied = &synced[field];
+            let compared = &status["sync"][field];
+            !applied.is_null() && !compared.is_null() && applied != compared
         };
-        let result = results.iter().find(is_same);
-        let is_pending = |result: &Value| result["status"] == "Pruned" || result["hookPhase"] == "Running";
+
+        Self {
+            // Between two attempts, an operation is running and has finished.
+            is_running: operation["phase"] == "Running" && operation["finishedAt"].is_null(),
+            results: items(&synced["resources"]),
+            has_later_revision: differs("revision") || differs("revisions"),
+            prunes_uncompared_revision: prunes_uncompared_revision(status),
+        }
+    }
+
+    /// Combines an item of `status.resources` with this sync's result for it.
+    fn entry(&self, item: &Value, default_namespace: &str) -> Entry {
+        let result = self.results.iter().find(|result| is_same_object(result, item));
+        let is_pruned = result.is_some_and(|result| result["status"] == "Pruned");
+        let is_pending = match result {
+            Some(result) => is_pruned || result["hookPhase"] == "Running",
+            // A sync stores its first results only after the first wave has been applied.
+            None => self.results.is_empty(),
+        };
+
         let kind = text(&item["kind"]).unwrap_or_default();
         let namespace = if kind == "Workspace" {
             default_namespace
@@ -212,12 +243,28 @@ fn entries(status: &Value, default_namespace: &str) -> Vec<Entry> {
             key: json::key(kind, item, namespace),
             is_desired,
             requires_pruning,
-            may_be_pruned: prunes_unseen || result.is_some_and(|result| result["status"] == "Pruned"),
+            may_be_pruned: self.prunes_uncompared_revision || is_pruned,
             is_unapplied: is_desired
                 && item["status"] != "Synced"
-                && (result.is_none() || has_later_revision),
-            // A sync stores its first results only after the first wave has been applied.
-            is_awaited: is_running && result.map_or(results.is_empty(), is_pending),
+                && (result.is_none() || self.has_later_revision),
+            is_awaited: self.is_running && is_pending,
         }
-    }))
+    }
+}
+
+fn is_same_object(one: &Value, other: &Value) -> bool {
+    let mut fields = ["name", "kind", "namespace", "group"].into_iter();
+    fields.all(|field| text(&one[field]) == text(&other[field]))
+}
+
+/// A manual sync resolves the latest revision itself, and the status describes that revision only after the next comparison.
+fn prunes_uncompared_revision(status: &Value) -> bool {
+    let operation = &status["operationState"];
+    let requested = &operation["operation"]["sync"];
+    let is_same = |field: &str| !requested[field].is_null() && requested[field] == status["sync"][field];
+    let times = json::time(&operation["finishedAt"]).zip(json::time(&status["reconciledAt"]));
+    let was_compared_later = times.is_some_and(|(finished, compared)| compared > finished);
+
+    let is_compared = is_same("revision") || is_same("revisions") || was_compared_later;
+    requested["prune"] == true && !is_compared
 }

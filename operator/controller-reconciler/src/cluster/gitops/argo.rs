@@ -1,4 +1,6 @@
 //! Finds what the Argo CD Applications show about a deleted Workspace.
+//!
+//! The Workspace's *own* Application is the one that its metadata names. If several may be that one, all of them are `owners`.
 
 use ashlar_api::Workspace;
 use kube::Client;
@@ -26,58 +28,94 @@ pub(super) async fn read(
         Some(instance) => Some(lists.named(client, &instance.name, deletion.now).await?),
         None => None,
     };
-    let tracked = named.as_deref().zip(instance.as_ref());
-    let owners = tracked.map_or_else(Vec::new, |(named, instance)| find_own(named, instance, &key));
-    let mut finding = Finding {
-        owner: match owners[..] {
-            [own] if own.deleted_at.is_some() => Owner::Terminating {
-                deletes_objects: own.cascades,
-            },
-            [own] => Owner::Active(own.compared_at),
-            [] if !instance.as_ref().is_some_and(|instance| instance.is_certain) => Owner::Untracked,
-            // Only one of several is the owner, so none of them can show a removal.
-            _ => Owner::Unreadable,
-        },
-        ..Finding::default()
+    let owners = match (&named, &instance) {
+        (Some(named), Some(instance)) => find_own(named, instance, &key),
+        _ => Vec::new(),
     };
-    for own in owners.iter().filter(|own| own.deleted_at.is_none()) {
-        finding.evidence = finding
-            .evidence
-            .or_else(|| find_own_evidence(own, &key, deletion));
-        let desired = own.workspaces().filter(|entry| entry.is_desired);
-        finding.desired.extend(desired.map(|entry| entry.key.clone()));
-        finding.sync_started = finding.sync_started.into_iter().chain(own.sync_started).min();
+
+    let mut finding = examine_owners(&owners, instance.as_ref(), &key, deletion);
+    if finding.evidence.is_none() {
+        let all = lists.all(client, deletion.listed_since).await?;
+        examine_others(&mut finding, &all, &owners, &key, deletion);
     }
-    if finding.evidence.is_some() {
-        return Ok(finding);
+    Ok(finding)
+}
+
+/// What the Workspace's own Application shows.
+fn examine_owners(
+    owners: &[&Application],
+    instance: Option<&Instance>,
+    workspace: &ObjectKey,
+    deletion: &Deletion<'_>,
+) -> Finding {
+    let owner = match owners {
+        [own] if own.deleted_at.is_some() => Owner::Terminating {
+            deletes_objects: own.cascades,
+        },
+        [own] => Owner::Active(own.compared_at),
+        [] if !instance.is_some_and(|instance| instance.is_certain) => Owner::Untracked,
+        // Only one of several is the owner, so none of them can show a removal.
+        _ => Owner::Unreadable,
+    };
+
+    let active = || owners.iter().filter(|own| own.deleted_at.is_none());
+    let entries = active().flat_map(|own| own.workspaces());
+    Finding {
+        owner,
+        evidence: active().find_map(|own| find_own_evidence(own, workspace, deletion)),
+        behind: None,
+        desired: entries
+            .filter(|entry| entry.is_desired)
+            .map(|entry| entry.key.clone())
+            .collect(),
+        sync_started: active().filter_map(|own| own.sync_started).min(),
     }
-    let all = lists.all(client, deletion.listed_since).await?;
-    let others = Vec::from_iter(all.iter().filter(|other| is_other_local(other, &owners)));
+}
+
+/// Adds what the other Applications show to a `finding` without evidence.
+fn examine_others(
+    finding: &mut Finding,
+    all: &[Application],
+    owners: &[&Application],
+    workspace: &ObjectKey,
+    deletion: &Deletion<'_>,
+) {
+    let namespace = &workspace.namespace;
+    let others: Vec<_> = all.iter().filter(|other| is_other_local(other, owners)).collect();
+
     let trusted = others
         .iter()
-        .filter(|other| may_replace(other, &owners, &key.namespace));
+        .filter(|other| may_replace(other, owners, namespace));
     let entries = trusted.flat_map(|other| other.workspaces());
-    let local = entries.filter(|entry| entry.is_desired && entry.key.namespace == key.namespace);
-    finding.desired.extend(local.map(|entry| entry.key.clone()));
-    // These may have received the manifest in the commit that removed it.
-    let mut peers = others.iter().filter(|other| {
-        let is_unrelated =
-            other.workspaces().next().is_none() && deletion.is_unrelated_failure(other.failed_since);
-        !is_unrelated
-            && other.namespaces.contains(&key.namespace)
-            && owners
-                .iter()
-                .any(|own| own.shared_sources(other).next().is_some())
+    let desired = entries.filter(|entry| entry.is_desired && entry.key.namespace == *namespace);
+    finding.desired.extend(desired.map(|entry| entry.key.clone()));
+
+    let listed = others.iter().find_map(|other| {
+        let trust = if may_replace(other, owners, namespace) {
+            Trust::AnyName
+        } else {
+            Trust::SameStateOnly
+        };
+        find_listed(other, workspace).or_else(|| find_missing(other, trust, deletion))
     });
-    let desired = others.iter().find_map(|other| {
-        let is_trusted = may_replace(other, &owners, &key.namespace);
-        find_listed(other, &key).or_else(|| find_missing(other, is_trusted, deletion))
-    });
-    let failed = peers.clone().find(|other| other.has_failed);
-    finding.evidence = desired.or(failed.map(|other| Evidence::NotCompared(other.key.clone())));
-    let behind = peers.find(|other| owners.iter().any(|own| is_behind(other, own, deletion)));
+    let peers = || {
+        others
+            .iter()
+            .filter(|other| is_peer(other, owners, namespace, deletion))
+    };
+    let failed = peers().find(|other| other.has_failed);
+    finding.evidence = listed.or(failed.map(|other| Evidence::NotCompared(other.key.clone())));
+
+    let behind = peers().find(|other| owners.iter().any(|own| is_behind(other, own, deletion)));
     finding.behind = behind.map(|other| other.key.clone());
-    Ok(finding)
+}
+
+/// Whether `other` may have received the manifest in the commit that removed it.
+fn is_peer(other: &Application, owners: &[&Application], namespace: &str, deletion: &Deletion<'_>) -> bool {
+    let is_unrelated =
+        other.workspaces().next().is_none() && deletion.is_unrelated_failure(other.failed_since);
+    let shares_source = |own: &&Application| own.shared_sources(other).next().is_some();
+    !is_unrelated && other.namespaces.contains(namespace) && owners.iter().any(shares_source)
 }
 
 /// The Applications that may be the Workspace's own. A tenant can write the status of one with the same name in another namespace.
@@ -89,11 +127,12 @@ pub(super) fn find_own<'a>(
     instance: &Instance,
     workspace: &ObjectKey,
 ) -> Vec<&'a Application> {
-    Vec::from_iter(named.iter().filter(|found| {
+    let may_be_own = |found: &&Application| {
         let may_be_local = found.cluster.is_none() || !found.is_compared;
         found.is_named_by(instance)
             && (found.workspace(workspace).is_some() || (instance.is_certain && may_be_local))
-    }))
+    };
+    named.iter().filter(may_be_own).collect()
 }
 
 /// Whether `other` is another active Application for this cluster.
@@ -116,9 +155,15 @@ fn find_own_evidence(own: &Application, workspace: &ObjectKey, deletion: &Deleti
     if !own.is_compared {
         return Some(Evidence::NotCompared(own.key.clone()));
     }
+
+    // Shortly after the deletion, the status can still list a Workspace that the sync has pruned.
     let is_stale = deletion.is_recent && own.workspace(workspace).is_some_and(|entry| entry.may_be_pruned);
-    let listed = find_listed(own, workspace).filter(|_| !is_stale);
-    listed.or_else(|| find_missing(own, true, deletion))
+    let listed = if is_stale {
+        None
+    } else {
+        find_listed(own, workspace)
+    };
+    listed.or_else(|| find_missing(own, Trust::AnyName, deletion))
 }
 
 fn find_listed(application: &Application, workspace: &ObjectKey) -> Option<Evidence> {
@@ -127,7 +172,16 @@ fn find_listed(application: &Application, workspace: &ObjectKey) -> Option<Evide
     is_listed.then(|| Evidence::Listed(application.key.clone()))
 }
 
-fn find_missing(application: &Application, is_trusted: bool, deletion: &Deletion<'_>) -> Option<Evidence> {
+/// Which of an Application's missing Workspaces count as possible successors.
+#[derive(Clone, Copy, PartialEq)]
+enum Trust {
+    AnyName,
+    /// Only one that would use the deleted Workspace's state by default.
+    SameStateOnly,
+}
+
+/// Finds another Workspace in the same namespace that the Application desires, and has not created yet.
+fn find_missing(application: &Application, trust: Trust, deletion: &Deletion<'_>) -> Option<Evidence> {
     let own = key_of(deletion.workspace);
     let mut names = application
         .workspaces()
@@ -136,7 +190,7 @@ fn find_missing(application: &Application, is_trusted: bool, deletion: &Deletion
         })
         .map(|entry| &entry.key.name);
     let missing = names.find(|name| {
-        deletion.is_missing(name) && (is_trusted || has_default_state(name, deletion.workspace))
+        deletion.is_missing(name) && (trust == Trust::AnyName || has_default_state(name, deletion.workspace))
     })?;
     Some(Evidence::MissingWorkspace(
         application.key.clone(),
@@ -152,16 +206,20 @@ fn has_default_state(name: &str, workspace: &Workspace) -> bool {
     secret_of(&other) == secret_of(workspace)
 }
 
+/// Whether `other` has not yet compared the revision for which `own` pruned the Workspace.
+///
 /// Each Application polls its repository separately, so one commit can reach the next owner minutes after the prune.
 fn is_behind(other: &Application, own: &Application, deletion: &Deletion<'_>) -> bool {
     // An ApplicationSet deletes an Application for a revision that this one has never compared.
     if own.deleted_at.is_some() {
         return other.compared_at <= own.deleted_at;
     }
+
     let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();
     let times = other.compared_at.zip(deleted);
-    times.is_some_and(|(compared, deleted)| compared < deleted.0)
-        && own.shared_sources(other).any(|(current, seen)| {
-            current.revision.is_some() && seen.revision.is_some() && current.revision != seen.revision
-        })
+    let was_compared_earlier = times.is_some_and(|(compared, deleted)| compared < deleted.0);
+    let has_other_revision = own.shared_sources(other).any(|(current, seen)| {
+        current.revision.is_some() && seen.revision.is_some() && current.revision != seen.revision
+    });
+    was_compared_earlier && has_other_revision
 }

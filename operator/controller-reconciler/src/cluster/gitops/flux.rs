@@ -1,4 +1,7 @@
 //! Finds what the Flux Kustomizations show about a deleted Workspace.
+//!
+//! The Workspace's *own* Kustomization is the one that its labels name. A *peer* is another one that may have received the
+//! manifest in the commit that removed it.
 
 use std::collections::BTreeSet;
 
@@ -44,40 +47,29 @@ pub(super) struct Kustomization {
 
 impl Kustomization {
     pub(super) fn decode(object: &Value) -> Self {
-        let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
-        let key = json::key("Kustomization", metadata, "");
+        let spec = &object["spec"];
+        let status = &object["status"];
+        let key = json::key("Kustomization", &object["metadata"], "");
+        let source = &spec["sourceRef"];
+
         let entries = items(&status["inventory"]["entries"]).iter();
-        let ids = Vec::from_iter(entries.filter_map(|entry| text(&entry["id"])));
+        let ids: Vec<_> = entries.filter_map(|entry| text(&entry["id"])).collect();
         let namespaces = ids.iter().copied().filter_map(|id| id.split('_').next());
         let workspaces = ids.iter().filter_map(|id| id.strip_suffix(WORKSPACE_SUFFIX));
+
         let mut conditions = items(&status["conditions"]).iter();
         let ready = conditions.find(|condition| condition["type"] == "Ready");
         let reason = ready.and_then(|ready| text(&ready["reason"]));
-        let is_suspended = spec["suspend"] == true;
-        let role = if metadata["deletionTimestamp"].is_string() {
-            let prunes = match text(&spec["deletionPolicy"]) {
-                None | Some("MirrorPrune") => spec["prune"] == true,
-                Some(policy) => policy != "Orphan",
-            };
-            Owner::Terminating {
-                deletes_objects: prunes && !is_suspended,
-            }
-        } else if status["inventory"].is_object() {
-            // Every reconcile makes the condition unknown, so it became true at the end of the last one.
-            let succeeded = ready.filter(|ready| ready["status"] == "True");
-            Owner::Active(succeeded.and_then(|ready| json::time(&ready["lastTransitionTime"])))
-        } else {
-            Owner::Unreadable
-        };
-        let source = &spec["sourceRef"];
+
         let applied_revision = string(&status["lastAppliedRevision"]);
         let latest = &status["history"][0];
         let is_failing = latest["lastReconciledStatus"] == "ReconciliationFailed"
             && latest["metadata"]["revision"] == status["lastAttemptedRevision"];
+
         Self {
-            role,
+            role: decode_role(object, ready),
             is_remote: spec["kubeConfig"].is_object(),
-            is_suspended,
+            is_suspended: spec["suspend"] == true,
             is_ready: ready.is_some_and(|ready| ready["status"] == "True"),
             is_reconciling: ready.is_some_and(|ready| ready["status"] == "Unknown"),
             has_failed: reason.is_some_and(|reason| APPLY_FAILURES.contains(&reason)),
@@ -105,6 +97,8 @@ impl Kustomization {
             && self.applied_revision != own.attempted_revision
     }
 
+    /// Whether it has yet to complete an attempt at the revision of `own`.
+    ///
     /// With `dependsOn`, a Kustomization applies a revision only after the one that pruned the Workspace is ready.
     fn is_behind(&self, own: &Self) -> bool {
         let differs = self.attempted_revision.is_some() && self.attempted_revision != own.attempted_revision;
@@ -118,7 +112,8 @@ impl Kustomization {
         let is_related = match own {
             Some(own) => own.source == self.source,
             None => {
-                [&*tracker.namespace, namespace].contains(&&*self.key.namespace)
+                self.key.namespace == tracker.namespace
+                    || self.key.namespace == namespace
                     || self.applied_namespaces.contains(namespace)
             }
         };
@@ -136,10 +131,33 @@ impl Kustomization {
 
     /// Whether a failure may hide that it has received the manifest.
     fn has_related_failure(&self, deletion: &Deletion<'_>) -> bool {
-        self.has_failed && !(self.workspaces.is_empty() && deletion.is_unrelated_failure(self.failed_since))
+        let is_unrelated = self.workspaces.is_empty() && deletion.is_unrelated_failure(self.failed_since);
+        self.has_failed && !is_unrelated
     }
 }
 
+/// `ready` is the Kustomization's condition `Ready`.
+fn decode_role(object: &Value, ready: Option<&Value>) -> Owner {
+    let spec = &object["spec"];
+    if object["metadata"]["deletionTimestamp"].is_string() {
+        let prunes = match text(&spec["deletionPolicy"]) {
+            None | Some("MirrorPrune") => spec["prune"] == true,
+            Some(policy) => policy != "Orphan",
+        };
+        return Owner::Terminating {
+            deletes_objects: prunes && spec["suspend"] != true,
+        };
+    }
+    if !object["status"]["inventory"].is_object() {
+        return Owner::Unreadable;
+    }
+
+    // Every reconcile makes the condition unknown, so it became true at the end of the last one.
+    let succeeded = ready.filter(|ready| ready["status"] == "True");
+    Owner::Active(succeeded.and_then(|ready| json::time(&ready["lastTransitionTime"])))
+}
+
+/// Reads the Workspace's own Kustomization first, because evidence there makes the list of all others unnecessary.
 pub(super) async fn read(
     lists: &Lists<Kustomization>,
     client: &Client,
@@ -151,6 +169,7 @@ pub(super) async fn read(
     let evidence = |found: &Kustomization| {
         (found.is_active() && found.workspaces.contains(&id)).then(|| Evidence::Listed(found.key.clone()))
     };
+
     let named = lists.named(client, &tracker.name, deletion.now).await?;
     let own = named.iter().find(|found| found.key == *tracker);
     let mut finding = Finding {
@@ -161,23 +180,63 @@ pub(super) async fn read(
     if finding.evidence.is_some() {
         return Ok(finding);
     }
+
     let all = lists.all(client, deletion.listed_since).await?;
     let others = all.iter().filter(|other| {
         other.key != *tracker && !other.is_remote && !matches!(other.role, Owner::Terminating { .. })
     });
     let listed = others.clone().find_map(evidence);
     finding.evidence = listed.or_else(|| find_namespace_claim(&all, &deletion.terminating?.metadata));
+
     let desired = others.clone().flat_map(Kustomization::desired);
-    finding.desired = Vec::from_iter(desired.filter(|key| key.namespace == workspace.namespace));
-    let (failed, behind) = if let Some(own) = own.filter(|own| own.is_active()) {
-        finding.desired.extend(own.desired());
-        let mut peers = others.filter(|other| other.lacks_revision_of(own, &workspace.namespace));
+    finding.desired = desired
+        .filter(|key| key.namespace == workspace.namespace)
+        .collect();
+
+    let peers = match own {
+        Some(own) if own.is_active() => {
+            finding.desired.extend(own.desired());
+            Peers::of_active(own, others, &workspace.namespace, deletion)
+        }
+        _ => Peers::of_inactive(own, tracker, others, &workspace.namespace, deletion),
+    };
+    let failure = peers.failed.map(|other| Evidence::NotCompared(other.key.clone()));
+    finding.evidence = finding.evidence.or(failure);
+    finding.behind = peers.behind.map(|other| other.key.clone());
+    Ok(finding)
+}
+
+/// The first peers whose inventories may not show yet that they desire the Workspace.
+struct Peers<'a> {
+    failed: Option<&'a Kustomization>,
+    behind: Option<&'a Kustomization>,
+}
+
+impl<'a> Peers<'a> {
+    /// Compares the `others` with the revision of `own`, which pruned the Workspace.
+    fn of_active(
+        own: &Kustomization,
+        others: impl Iterator<Item = &'a Kustomization> + Clone,
+        namespace: &str,
+        deletion: &Deletion<'_>,
+    ) -> Self {
+        let mut peers = others.filter(|other| other.lacks_revision_of(own, namespace));
         let failed = peers.clone().find(|other| {
             other.has_related_failure(deletion) && other.attempted_revision == own.attempted_revision
         });
-        (failed, peers.find(|other| other.is_behind(own)))
-    } else {
-        let mut peers = others.filter(|other| other.may_replace(own, tracker, &workspace.namespace));
+        let behind = peers.find(|other| other.is_behind(own));
+        Self { failed, behind }
+    }
+
+    /// For an `own` Kustomization that is gone, terminating or without an inventory, so that the revision of the prune is unknown.
+    fn of_inactive(
+        own: Option<&Kustomization>,
+        tracker: &ObjectKey,
+        others: impl Iterator<Item = &'a Kustomization> + Clone,
+        namespace: &str,
+        deletion: &Deletion<'_>,
+    ) -> Self {
+        let mut peers = others.filter(|other| other.may_replace(own, tracker, namespace));
         let failed = peers.clone().find(|other| {
             // Without the source, the failure of any application in the namespace would otherwise count.
             let is_candidate =
@@ -186,14 +245,13 @@ pub(super) async fn read(
                 && other.applied_revision != other.attempted_revision
                 && other.has_related_failure(deletion)
         });
-        (failed, peers.find(|other| !other.is_suspended))
-    };
-    let failed = failed.map(|other| Evidence::NotCompared(other.key.clone()));
-    finding.evidence = finding.evidence.or(failed);
-    finding.behind = behind.map(|other| other.key.clone());
-    Ok(finding)
+        let behind = peers.find(|other| !other.is_suspended);
+        Self { failed, behind }
+    }
 }
 
+/// Finds a Kustomization that applied the terminating namespace after its deletion.
+///
 /// Flux applies a Namespace first, and waits until it is ready. A new owner therefore leaves a trace only on the Namespace.
 fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option<Evidence> {
     let deleted = namespace.deletion_timestamp.as_ref()?.0;
@@ -205,6 +263,7 @@ fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option
             Tracker::Kustomization(key) => Some(key),
             Tracker::Application(_) | Tracker::Release(_) => None,
         })?;
+
     let found = all.iter().find(|found| found.key == claimant);
     let has_withdrawn = found.is_some_and(|found| found.role.has_withdrawn(claimed));
     (!has_withdrawn).then_some(Evidence::ClaimedNamespace(claimant))

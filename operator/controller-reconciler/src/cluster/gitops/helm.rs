@@ -57,6 +57,7 @@ pub(super) async fn read(
     let workspace = key_of(deletion.workspace);
     // A release is deleted with its namespace, although the admission policy delays that.
     let is_deleted = deletion.terminating.is_some() && release.namespace == workspace.namespace;
+
     match read_newest(client, release, &workspace).await {
         Ok(Some(finding)) if is_deleted && finding.evidence.is_some() => Ok(Finding::default()),
         Ok(finding) => Ok(finding.unwrap_or_default()),
@@ -77,6 +78,7 @@ async fn read_newest(
     let Some(newest) = secrets.iter().max_by_key(|secret| version(secret.labels())) else {
         return Ok(None);
     };
+
     let status = newest.labels().get("status").map(String::as_str);
     if matches!(status, Some("uninstalling" | "uninstalled")) {
         return Ok(Some(Finding {
@@ -86,19 +88,19 @@ async fn read_newest(
             ..Finding::default()
         }));
     }
+
     let data = objects::read(client, InputKind::Secret, &release.namespace, &newest.name_any()).await?;
     let manifest = data.and_then(|data| decode_manifest(data.get("release")?));
-    Ok(manifest.map(|manifest| {
-        let desired = find_workspaces(&manifest, &release.namespace, workspace);
-        Finding {
-            // Helm stores a revision before it applies it, so no write is later than the newest one.
-            owner: Owner::Active(Some(Timestamp::MAX)),
-            evidence: desired
-                .contains(&watch_key(workspace))
-                .then(|| Evidence::Listed(release.clone())),
-            desired,
-            ..Finding::default()
-        }
+    let Some(manifest) = manifest else { return Ok(None) };
+
+    let desired = find_workspaces(&manifest, &release.namespace, workspace);
+    let is_listed = desired.contains(&watch_key(workspace));
+    Ok(Some(Finding {
+        // Helm stores a revision before it applies it, so no write is later than the newest one.
+        owner: Owner::Active(Some(Timestamp::MAX)),
+        evidence: is_listed.then(|| Evidence::Listed(release.clone())),
+        desired,
+        ..Finding::default()
     }))
 }
 
@@ -107,23 +109,26 @@ fn version(labels: &BTreeMap<String, String>) -> Option<u64> {
 }
 
 fn decode_manifest(encoded: &[u8]) -> Option<String> {
-    let (compressed, mut json) = (STANDARD.decode(encoded).ok()?, Vec::new());
+    let compressed = STANDARD.decode(encoded).ok()?;
+    let mut json = Vec::new();
     let mut reader = GzDecoder::new(&compressed[..]).take(MAX_RELEASE_BYTES);
     reader.read_to_end(&mut json).ok()?;
+
     let release: Release = serde_json::from_slice(&json).ok()?;
     Some(release.manifest)
 }
 
-/// A document that cannot be parsed counts as the `deleted` Workspace if it has that name.
+/// The Workspaces in a manifest. A document that cannot be parsed counts as the `deleted` Workspace if it contains that name.
 fn find_workspaces(manifest: &str, default_namespace: &str, deleted: &WorkspaceKey) -> Vec<ObjectKey> {
     let key_if_workspace = |object: &Document| {
         let namespace = object.metadata.namespace.as_deref();
         let namespace = namespace
             .filter(|name| !name.is_empty())
             .unwrap_or(default_namespace);
-        (object.api_version.starts_with("ashlar.dev/") && object.kind == "Workspace")
-            .then(|| ObjectKey::new("Workspace", namespace, &object.metadata.name))
+        let is_workspace = object.api_version.starts_with("ashlar.dev/") && object.kind == "Workspace";
+        is_workspace.then(|| ObjectKey::new("Workspace", namespace, &object.metadata.name))
     };
+
     let texts = manifest.split("\n---");
     let mut found = Vec::new();
     for text in texts.filter(|text| text.contains("ashlar.dev/") && text.contains("Workspace")) {

@@ -1,4 +1,7 @@
 //! Decides whether the deletion of a Workspace is a removal, or part of a rename, a move or a re-creation. Pure.
+//!
+//! An *owner* is an Application, a Kustomization or a Helm release. It *desires* the Workspaces that its manifests contain, and
+//! *claims* a deleted Workspace by applying it again. An owner is *behind* if it has not seen the revision that caused the prune.
 
 use ashlar_api::{Workspace, WorkspaceStatus};
 use ashlar_controller_model::bookkeeping::RecordedEvidence;
@@ -38,6 +41,7 @@ pub(crate) struct TerminatingNamespace {
     pub(crate) state_owners: Vec<String>,
 }
 
+/// What the GitOps tools intend with the deletion of a Workspace.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Intent {
     /// The Workspace is not tracked, its owner is unreadable, or nothing was read.
@@ -124,9 +128,10 @@ impl Deletion<'_> {
         let is_deleted = |other: &Workspace| {
             other.name_any() == desired.name && other.metadata.deletion_timestamp.is_some()
         };
-        self.workspace.metadata.namespace.as_ref() == Some(&desired.namespace)
-            && (self.is_missing(&desired.name)
-                || (self.terminating.is_none() && self.local.iter().any(is_deleted)))
+        if self.workspace.metadata.namespace.as_ref() != Some(&desired.namespace) {
+            return false;
+        }
+        self.is_missing(&desired.name) || (self.terminating.is_none() && self.local.iter().any(is_deleted))
     }
 
     /// Whether a failure that began at this time is too old to come from the revision that pruned the Workspace.
@@ -206,6 +211,7 @@ impl Evidence {
     }
 }
 
+/// Combines the findings of the tools. Evidence from one tool counts even if the request to another has failed.
 pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'_>) -> Intent {
     let read = || findings.iter().flatten();
     if let Some(evidence) = read().find_map(|finding| finding.evidence.clone()) {
@@ -214,19 +220,22 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     if let Some(error) = findings.iter().find_map(|finding| finding.as_ref().err()) {
         return Intent::Failed(error.clone());
     }
+
     // From here on, an active owner is one that no longer desires the Workspace.
-    let owners = read().map(|finding| finding.owner);
-    let owners = Vec::from_iter(owners.filter(|owner| *owner != Owner::Untracked));
+    let owners: Vec<_> = read()
+        .map(|finding| finding.owner)
+        .filter(|owner| *owner != Owner::Untracked)
+        .collect();
     if let Some(evidence) = find_in_workspaces(&owners, deletion) {
         return Intent::Desired(evidence);
     }
+
     // `secretSuffix` is immutable, so a successor that named the wrong state is deleted and created again.
     let mut desired = read().flat_map(|finding| &finding.desired);
     if was_desired(deletion.workspace) && desired.any(|key| deletion.awaits_creation(key)) {
         return Intent::Desired(Evidence::Earlier);
     }
-    let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();
-    let until = deleted.and_then(|deleted| deleted.0.checked_add(MAX_BEHIND).ok());
+
     let is_cascade = owners.contains(&Owner::Terminating {
         deletes_objects: true,
     });
@@ -235,10 +244,16 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
         if was_desired(deletion.workspace) && (!is_cascade || owner.kind == "Kustomization") {
             return Intent::Desired(Evidence::Earlier);
         }
-        if let Some(until) = until.filter(|until| *until > deletion.now) {
+
+        let deleted_at = deletion.workspace.metadata.deletion_timestamp.as_ref();
+        let until = deleted_at.and_then(|time| time.0.checked_add(MAX_BEHIND).ok());
+        if let Some(until) = until
+            && until > deletion.now
+        {
             return Intent::Behind { owner, until };
         }
     }
+
     if is_cascade || owners.iter().any(|owner| matches!(owner, Owner::Active(_))) {
         Intent::Removed
     } else if was_desired(deletion.workspace) {
@@ -256,6 +271,7 @@ fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<Evide
             return Some(Evidence::ClaimedAgain);
         }
     }
+
     if owners
         .iter()
         .any(|owner| matches!(owner, Owner::Terminating { .. }))
@@ -265,23 +281,33 @@ fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<Evide
     find_sibling(deletion).map(|sibling| Evidence::Sibling(sibling.name_any()))
 }
 
+/// Finds another Workspace of the same Application that waits for a state that a third Workspace names.
+///
 /// Flux and Helm apply before they prune, so only a sibling in an Application suggests a successor that is yet to come.
 fn find_sibling<'a>(deletion: &Deletion<'a>) -> Option<&'a Workspace> {
     let own = &deletion.workspace.metadata;
-    let others = deletion.local.iter();
-    let others = others.filter(|other| other.metadata.name != own.name);
-    others.clone().find(|sibling| {
+    let others = || {
+        deletion
+            .local
+            .iter()
+            .filter(|other| other.metadata.name != own.name)
+    };
+
+    let is_waiting = |sibling: &Workspace| {
         let lacks_state = sibling.status.iter().all(|status| status.state.is_none());
-        let is_waiting = lacks_state
+        lacks_state
             && sibling.metadata.deletion_timestamp.is_none()
-            && has_same_application(own, &sibling.metadata);
-        is_waiting
-            && secret_of(sibling).is_some_and(|secret| {
-                others.clone().any(|owner| {
-                    owner.metadata.name != sibling.metadata.name && secret_of(owner).as_ref() == Some(&secret)
-                })
-            })
-    })
+            && has_same_application(own, &sibling.metadata)
+    };
+    let shares_state = |sibling: &Workspace| {
+        let Some(secret) = secret_of(sibling) else {
+            return false;
+        };
+        others().any(|owner| {
+            owner.metadata.name != sibling.metadata.name && secret_of(owner).as_ref() == Some(&secret)
+        })
+    };
+    others().find(|sibling| is_waiting(sibling) && shares_state(sibling))
 }
 
 fn was_desired(workspace: &Workspace) -> bool {

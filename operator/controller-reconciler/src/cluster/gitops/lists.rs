@@ -21,6 +21,8 @@ const MAX_CACHED_LISTS: usize = 1024;
 /// A list of all objects is reused for one second per this many objects, which bounds the load on the API server.
 const OBJECTS_PER_SECOND: usize = 10;
 const MAX_REUSE_SECONDS: i64 = 300;
+/// In place of a name, this selects all objects.
+const ALL: &str = "";
 
 /// The list is empty if the kind does not exist, or if the operator may not read it. The error is a message for the status.
 type Objects<T> = Result<Arc<[T]>, String>;
@@ -28,11 +30,12 @@ type Objects<T> = Result<Arc<[T]>, String>;
 /// The latest result of a query, and when its first request was sent. The lock is held during the requests.
 type Latest<T> = Mutex<Option<(Timestamp, Objects<T>)>>;
 
+/// The shared lists of one kind. `T` is an object after it was reduced.
 pub(super) struct Lists<T> {
     api_version: &'static str,
     plural: &'static str,
     decode: fn(&Value) -> T,
-    /// By the name of the objects, or the empty string for all of them.
+    /// By the name of the objects, or [`ALL`].
     latest: Cache<String, Arc<Latest<T>>>,
 }
 
@@ -65,19 +68,22 @@ impl<T> Lists<T> {
             let seconds = i64::try_from(count / OBJECTS_PER_SECOND).unwrap_or(i64::MAX);
             since.max(now - SignedDuration::from_secs(seconds.min(MAX_REUSE_SECONDS)))
         };
-        self.get(client, "", oldest).await
+        self.get(client, ALL, oldest).await
     }
 
     /// `oldest` returns the time from which a result with that many objects can be reused.
     async fn get(&self, client: &Client, name: &str, oldest: impl Fn(usize) -> Timestamp) -> Objects<T> {
         let create = || Ok::<_, Infallible>(Arc::new(Mutex::new(None)));
         let Ok(entry) = self.latest.get_or_insert_with(name, create);
+
         let mut latest = entry.lock().await;
-        if let Some((started, objects)) = &*latest
-            && *started >= oldest(objects.as_ref().map_or(0, |list| list.len()))
-        {
-            return objects.clone();
+        if let Some((started, objects)) = &*latest {
+            let count = objects.as_ref().map_or(0, |list| list.len());
+            if *started >= oldest(count) {
+                return objects.clone();
+            }
         }
+
         let started = ashlar_clock::now();
         let objects: Objects<T> = match self.list(client, name).await {
             Ok(list) => Ok(list.into()),
@@ -96,22 +102,25 @@ impl<T> Lists<T> {
     async fn list(&self, client: &Client, name: &str) -> kube::Result<Vec<T>> {
         let requests = Request::new(format!("/apis/{}/{}", self.api_version, self.plural));
         let mut params = ListParams {
-            field_selector: (!name.is_empty()).then(|| format!("metadata.name={name}")),
+            field_selector: (name != ALL).then(|| format!("metadata.name={name}")),
             limit: Some(PAGE_SIZE),
             ..ListParams::default()
         };
+
         let mut objects = Vec::new();
         loop {
             let request = requests.list(&params).map_err(kube::Error::BuildRequest)?;
             // `Client::request` would log a response that it cannot decode.
             let text = client.request_text(request).await?;
             let page: Page = serde_json::from_str(&text).map_err(kube::Error::SerdeError)?;
+
             for item in &page.items {
                 // An object that is nested too deeply must not hide those of other tenants.
                 if let Ok(object) = serde_json::from_str::<Value>(item.get()) {
                     objects.push((self.decode)(&object));
                 }
             }
+
             params.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());
             if params.continue_token.is_none() {
                 return Ok(objects);

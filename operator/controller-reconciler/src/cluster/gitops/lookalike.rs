@@ -23,6 +23,7 @@ use crate::cluster::{
 /// A Workspace that was created longer than this before the deletion and its sync does not come from the same commit.
 const MAX_AGE: SignedDuration = SignedDuration::from_secs(600);
 
+/// Searches the namespace for a renamed Workspace, and then other namespaces for a desired one with the same name.
 pub(super) async fn find(
     client: &Client,
     findings: &[Finding],
@@ -32,15 +33,19 @@ pub(super) async fn find(
     if let Some(evidence) = find_renamed(deletion, sync_started) {
         return Ok(Some(evidence));
     }
+
     let own = key_of(deletion.workspace);
     for key in findings.iter().flat_map(|finding| &finding.desired) {
         if key.name != own.name || key.namespace == own.namespace || !is_name(&key.namespace) {
             continue;
         }
+
         let api = Api::<Identity<Workspace>>::namespaced(client.clone(), &key.namespace);
         let is_successor = match api.get(&key.name).await {
             Ok(found) => is_new(key, found.meta(), deletion, sync_started),
-            Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => status.code == 404,
+            // It is desired, and has yet to be created.
+            Err(kube::Error::Api(status)) if status.code == 404 => true,
+            Err(kube::Error::Api(status)) if status.code == 403 => false,
             Err(error) => return Err(failed_to("read a Workspace in another namespace")(error)),
         };
         if is_successor {
@@ -53,20 +58,32 @@ pub(super) async fn find(
     Ok(None)
 }
 
+/// Finds a Workspace whose `secretSuffix` is the name of the deleted one, but names another state.
+///
 /// After a first rename, the name of a Workspace is no longer the suffix of its state.
 fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Option<Evidence> {
     let own = deletion.workspace;
     let terraform_workspace = &own.spec.terraform_workspace;
     let found = deletion.local.iter().find(|other| {
         let state = other.spec.state.as_ref();
-        state.is_some_and(|state| state.secret_suffix == Some(own.name_any()))
+        let is_candidate = state.is_some_and(|state| state.secret_suffix == Some(own.name_any()))
             && other.metadata.deletion_timestamp.is_none()
             && secret_of(other) != secret_of(own)
-            && !is_older(&other.metadata, &own.metadata)
-            // The Terraform workspaces of one configuration ordinarily share a suffix.
-            && (other.spec.terraform_workspace == *terraform_workspace
-                || is_new(&watch_key(&key_of(other)), &other.metadata, deletion, sync_started))
+            && !is_older(&other.metadata, &own.metadata);
+        if !is_candidate {
+            return false;
+        }
+
+        // The Terraform workspaces of one configuration ordinarily share a suffix.
+        other.spec.terraform_workspace == *terraform_workspace
+            || is_new(
+                &watch_key(&key_of(other)),
+                &other.metadata,
+                deletion,
+                sync_started,
+            )
     })?;
+
     let slot = WorkspaceRef::of(own).slot().ok()?;
     let mut correction = format!("spec.state.secretSuffix {:?}", slot.suffix());
     if found.spec.terraform_workspace != *terraform_workspace {
@@ -79,13 +96,14 @@ fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Opt
 }
 
 fn is_older(other: &ObjectMeta, own: &ObjectMeta) -> bool {
-    let times = other
-        .creation_timestamp
-        .as_ref()
-        .zip(own.creation_timestamp.as_ref());
-    times.is_some_and(|(other, own)| other < own)
+    match (&other.creation_timestamp, &own.creation_timestamp) {
+        (Some(other), Some(own)) => other < own,
+        _ => false,
+    }
 }
 
+/// Whether the Workspace `key` is recent enough to come from the commit that removed the deleted one.
+///
 /// With `PruneLast`, one sync can create a Workspace and prune its predecessor hours later.
 fn is_new(
     key: &ObjectKey,
@@ -93,20 +111,22 @@ fn is_new(
     deletion: &Deletion<'_>,
     sync_started: Option<Timestamp>,
 ) -> bool {
-    let own = &deletion.workspace.metadata;
     // The next sync overwrites the start time, which must not end the evidence.
     if was_lookalike(key, deletion.workspace) {
         return true;
     }
+
+    let own = &deletion.workspace.metadata;
     // The sync that created the deleted Workspace did not also replace it.
     let sync_started =
         sync_started.filter(|started| own.creation_timestamp.iter().all(|time| time.0 < *started));
-    let deleted = own.deletion_timestamp.iter().map(|time| time.0);
-    let times = other
-        .creation_timestamp
-        .as_ref()
-        .zip(deleted.chain(sync_started).min());
-    times.is_none_or(|(created, began)| began.duration_since(created.0) <= MAX_AGE)
+    let deleted_at = own.deletion_timestamp.iter().map(|time| time.0);
+    let removal_began = deleted_at.chain(sync_started).min();
+
+    match (&other.creation_timestamp, removal_began) {
+        (Some(created), Some(began)) => began.duration_since(created.0) <= MAX_AGE,
+        _ => true,
+    }
 }
 
 /// Whether the last reconcile of the `deleted` Workspace found `key` to look like its successor.

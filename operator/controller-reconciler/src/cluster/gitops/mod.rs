@@ -1,6 +1,30 @@
 //! Reads what Argo CD, Flux and Helm intend for a Workspace. Nothing is watched, and nothing is written.
 //!
-//! `argo`, `flux` and `helm` each return a finding about a deleted Workspace, and `intent` combines them.
+//! # Deletions
+//!
+//! A tool deletes a Workspace when its manifest is removed, but also when it is renamed, moved or created again. Only a removal
+//! should destroy resources. A *tracker* is the Application, Kustomization or Helm release that the Workspace's metadata names
+//! (`tracker`), and the *owner* is the object behind that name.
+//!
+//! Thirty seconds after a deletion, `argo`, `flux` and `helm` each return a *finding* with what their tool shows. `intent`
+//! combines the findings, and decides whether there is *evidence* of a rename, move or re-creation. If there is none, `lookalike`
+//! searches for a successor with another state. The condition `StillDesired` stores that there was evidence, until an owner shows
+//! the removal.
+//!
+//! A *handover* is an annotation with the Workspace's UID, which turns the deletion policy into `Retain`. The state records it, and
+//! counts as a dependent until a Workspace names it. Output objects have a second owner, the state's *anchor*
+//! (`workspace::act::outputs::anchor`), so they outlast a foreground deletion and a handover.
+//!
+//! # Waits
+//!
+//! After the decision, `sync_wait` adds advice if the Workspace and an Argo CD sync wait for each other.
+//!
+//! # Requests
+//!
+//! The tools' objects are polled (`lists`). A deletion always reads its own tracker's object. The list of all others is reduced
+//! to a few fields, and shared for one second per ten objects, up to five minutes. The confirmation of a destroy accepts a list
+//! of up to one minute, and then reads the Workspace again. Live Workspaces share the lookup of their Application: for a minute
+//! to warn, and for ten seconds to advise.
 
 mod application;
 mod argo;
@@ -20,7 +44,7 @@ use kube::Client;
 use self::{
     application::Application,
     flux::Kustomization,
-    intent::{Deletion, Evidence, Intent},
+    intent::{Deletion, Evidence, Finding, Intent},
     lists::Lists,
     sync_wait::{Awaited, SyncWait},
     tracker::{Instance, Tracker},
@@ -30,6 +54,7 @@ use super::dependencies::{key_of, watch_key};
 /// How long it is remembered whether an Application is readable.
 const READABLE_FOR: SignedDuration = SignedDuration::from_secs(60);
 
+/// Asks the tools, and shares their answers between reconciles.
 pub(crate) struct GitOps {
     applications: Lists<Application>,
     kustomizations: Lists<Kustomization>,
@@ -49,9 +74,29 @@ impl Default for GitOps {
 }
 
 impl GitOps {
-    /// Makes no request for a Workspace that no tool tracks.
+    /// Determines why a Workspace was deleted. Makes no request for a Workspace that no tool tracks.
     pub(crate) async fn intent(&self, client: &Client, deletion: &Deletion<'_>) -> Intent {
-        let (metadata, mut findings) = (&deletion.workspace.metadata, Vec::new());
+        let findings = self.read_findings(client, deletion).await;
+        let intent = intent::decide(&findings, deletion);
+        let has_current_evidence = intent
+            .evidence()
+            .is_some_and(|evidence| *evidence != Evidence::Earlier);
+        if has_current_evidence {
+            return intent;
+        }
+
+        let findings: Vec<_> = findings.into_iter().flatten().collect();
+        match lookalike::find(client, &findings, deletion).await {
+            Ok(Some(evidence)) => Intent::Desired(evidence),
+            Err(error) if intent.evidence().is_none() => Intent::Failed(error),
+            Ok(None) | Err(_) => intent,
+        }
+    }
+
+    async fn read_findings(&self, client: &Client, deletion: &Deletion<'_>) -> Vec<Result<Finding, String>> {
+        let metadata = &deletion.workspace.metadata;
+        let mut findings = Vec::new();
+
         // An Application can desire a Workspace that another tool still tracks.
         if tracker::is_tracked(metadata) {
             findings.push(argo::read(&self.applications, client, deletion).await);
@@ -64,22 +109,10 @@ impl GitOps {
                 Tracker::Release(key) => helm::read(client, &key, deletion).await,
             });
         }
-        let intent = intent::decide(&findings, deletion);
-        if intent
-            .evidence()
-            .is_some_and(|evidence| *evidence != Evidence::Earlier)
-        {
-            return intent;
-        }
-        let findings = Vec::from_iter(findings.into_iter().flatten());
-        match lookalike::find(client, &findings, deletion).await {
-            Ok(Some(evidence)) => Intent::Desired(evidence),
-            Err(error) if intent.evidence().is_none() => Intent::Failed(error),
-            Ok(None) | Err(_) => intent,
-        }
+        findings
     }
 
-    /// Returns `None` if the request failed.
+    /// Whether the operator can read this Application. Returns `None` if the request failed.
     pub(crate) async fn can_read(&self, client: &Client, instance: &Instance) -> Option<bool> {
         let since = ashlar_clock::now() - READABLE_FOR;
         let named = self.applications.named(client, &instance.name, since).await;
@@ -98,6 +131,8 @@ impl GitOps {
         let since = sync_wait::oldest_lookup(&workspace.metadata, ashlar_clock::now());
         let named = self.applications.named(client, &instance.name, since).await.ok();
         let owners = argo::find_own(named.as_deref().unwrap_or_default(), instance, &key);
+
+        // Of several possible owners, prefer one that gives advice, and then one that is active.
         let waits = owners.into_iter().map(|own| sync_wait::find(own, &key, awaited));
         let wait = waits.max_by_key(|wait| (wait.advice.is_some(), wait.is_active));
         wait.unwrap_or_else(|| sync_wait::assume(instance, awaited))

@@ -26,6 +26,7 @@ pub(crate) enum Awaited {
     Inputs(BTreeSet<ObjectKey>),
 }
 
+/// What the Application shows about a waiting Workspace.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct SyncWait {
     /// Whether the Application is syncing or deleting its objects, so that the advice can change.
@@ -40,10 +41,12 @@ pub(crate) struct SyncWait {
 ///
 /// One from before the Workspace was applied or deleted would not show that sync, so the Workspace would not poll.
 pub(super) fn oldest_lookup(metadata: &ObjectMeta, now: Timestamp) -> Timestamp {
-    let changed = synced_at(metadata).max(metadata.deletion_timestamp.as_ref().map(|time| time.0));
+    let deleted_at = metadata.deletion_timestamp.as_ref().map(|time| time.0);
+    let changed_at = synced_at(metadata).max(deleted_at);
     // These times are rounded down to a second.
-    let changed = changed.and_then(|time| time.checked_add(SignedDuration::from_secs(1)).ok());
-    (now - SHARED_FOR).max(changed.unwrap_or(Timestamp::MIN))
+    let after_change = changed_at.and_then(|time| time.checked_add(SignedDuration::from_secs(1)).ok());
+
+    (now - SHARED_FOR).max(after_change.unwrap_or(Timestamp::MIN))
 }
 
 /// `own` is the Application of `workspace`.
@@ -57,6 +60,7 @@ pub(super) fn find(own: &Application, workspace: &ObjectKey, awaited: &Awaited) 
         }
         Awaited::Approval | Awaited::Dependents(_) | Awaited::Inputs(_) => None,
     };
+
     SyncWait {
         is_active: own.is_syncing || own.cascades,
         // The message about an approval already has a way out.
@@ -82,7 +86,8 @@ pub(super) fn assume(instance: &Instance, awaited: &Awaited) -> SyncWait {
 }
 
 fn advise_during_sync(own: &Application, awaited: &Awaited) -> Option<String> {
-    let (owner, name) = (&own.key, format!("{}/{}", own.key.namespace, own.key.name));
+    let owner = &own.key;
+    let name = format!("{}/{}", owner.namespace, owner.name);
     match awaited {
         Awaited::Approval => Some(format!(
             "The sync of {owner} waits for this Workspace, and applies no later commit. Approve with the plugin or the Argo CD \
@@ -103,11 +108,14 @@ fn advise_during_sync(own: &Application, awaited: &Awaited) -> Option<String> {
         Awaited::Inputs(inputs) => {
             let mut entries = own.entries.iter();
             let entry = entries.find(|entry| entry.is_unapplied && inputs.contains(&entry.key))?;
-            let (group, input) = (&entry.group, &entry.key);
+
+            let group = &entry.group;
+            let input = &entry.key;
             let resource = match &*input.namespace {
                 "" => format!("{group}:{}:{}", input.kind, input.name),
                 namespace => format!("{group}:{}:{namespace}/{}", input.kind, input.name),
             };
+
             Some(format!(
                 "The sync of {owner} waits for this Workspace, and applies {input} only later. Run `argocd app terminate-op \
                  {name}` and `argocd app sync {name} --resource {}`, and sync again. Give that object a lower sync wave.",

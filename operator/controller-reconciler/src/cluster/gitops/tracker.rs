@@ -1,4 +1,7 @@
 //! Finds the tools that manage an object, and their writes, in its metadata. Pure.
+//!
+//! A *tracker* is the Application, Kustomization or Helm release that the labels and annotations name. A *sync* is a write by one
+//! of these tools.
 
 use std::fmt;
 
@@ -76,7 +79,7 @@ pub(crate) fn trackers(metadata: &ObjectMeta) -> Vec<Tracker> {
     all.into_iter().flatten().collect()
 }
 
-/// Argo CD can also track by a label with a custom key, and only its field manager shows that.
+/// Whether any tool manages the object. Argo CD can also track by a label with a custom key, which only its field manager shows.
 pub(crate) fn is_tracked(metadata: &ObjectMeta) -> bool {
     !trackers(metadata).is_empty() || has_argo_manager(metadata)
 }
@@ -103,30 +106,41 @@ pub(super) fn is_adopted_from_helm(metadata: &ObjectMeta) -> bool {
     last_write(metadata, is_other) > last_write(metadata, is_helm)
 }
 
+/// The Application that the metadata names, or may name.
 pub(crate) fn application(metadata: &ObjectMeta) -> Option<Instance> {
     let (instance, is_certain) = match (value(metadata, TRACKING_ID), value(metadata, ARGO_INSTANCE)) {
         (Some(id), _) => match id.split_once(':') {
-            Some((instance, object)) => {
-                let (namespace, name) = (metadata.namespace.as_ref()?, metadata.name.as_ref()?);
-                // Argo CD does not prune an object whose ID was copied from another one.
-                let is_own = object == format!("ashlar.dev/Workspace:{namespace}/{name}");
-                (is_own.then_some(instance)?, true)
-            }
+            Some((instance, object)) if is_own_id(metadata, object) => (instance, true),
+            // Argo CD does not prune an object whose ID was copied from another one.
+            Some(_) => return None,
             None => (id, false),
         },
         (None, Some(instance)) => (instance, true),
         (None, None) => (value(metadata, COMMON_INSTANCE)?, false),
     };
+
     let (namespace, name) = match instance.split_once('_') {
         Some((namespace, name)) => (Some(namespace), name),
         None => (None, instance),
     };
-    (is_name(name) && namespace.is_none_or(is_name)).then(|| Instance {
+    if !is_name(name) || !namespace.is_none_or(is_name) {
+        return None;
+    }
+
+    Some(Instance {
         namespace: namespace.map(str::to_owned),
         name: name.to_owned(),
         installation: value(metadata, INSTALLATION_ID).map(str::to_owned),
         is_certain,
     })
+}
+
+/// Whether `object`, the part of a tracking ID after the Application, names this Workspace.
+fn is_own_id(metadata: &ObjectMeta, object: &str) -> bool {
+    match (&metadata.namespace, &metadata.name) {
+        (Some(namespace), Some(name)) => object == format!("ashlar.dev/Workspace:{namespace}/{name}"),
+        _ => false,
+    }
 }
 
 pub(crate) fn has_same_application(one: &ObjectMeta, other: &ObjectMeta) -> bool {
@@ -145,6 +159,8 @@ pub(crate) fn is_sync_manager(metadata: &ObjectMeta, entry: &ManagedFieldsEntry)
     }
 }
 
+/// Whether Argo CD applied this manifest.
+///
 /// A manifest that a user has exported also has the tracking ID, together with fields that the operator or the API server wrote.
 fn is_argo_manifest(text: &str) -> bool {
     let manifest: Value = serde_json::from_str(text).unwrap_or_default();
@@ -171,16 +187,17 @@ fn last_write(metadata: &ObjectMeta, is_wanted: impl Fn(&ManagedFieldsEntry) -> 
 /// An apply that changes nothing leaves no trace.
 pub(super) fn claimed_at(metadata: &ObjectMeta, earlier: &[Tracker]) -> Option<Timestamp> {
     let deleted = metadata.deletion_timestamp.as_ref()?.0;
-    match synced_at(metadata) {
-        Some(written) if written != deleted => (written > deleted).then_some(written),
-        // These times have whole seconds, so only a new tracker shows that the write came second.
-        _ => {
-            let has_moved = trackers(metadata)
-                .iter()
-                .any(|tracker| !earlier.contains(tracker));
-            (has_moved && !earlier.is_empty()).then_some(deleted)
-        }
+    if let Some(written) = synced_at(metadata)
+        && written != deleted
+    {
+        return (written > deleted).then_some(written);
     }
+
+    // These times have whole seconds, so only a new tracker shows that the write came second.
+    let has_moved = trackers(metadata)
+        .iter()
+        .any(|tracker| !earlier.contains(tracker));
+    (has_moved && !earlier.is_empty()).then_some(deleted)
 }
 
 /// Whether the entry owns one of these annotations or labels.
@@ -197,12 +214,13 @@ fn manager(entry: &ManagedFieldsEntry) -> &str {
     entry.manager.as_deref().unwrap_or_default()
 }
 
+/// The annotation with this key, or else the label.
 fn value<'a>(metadata: &'a ObjectMeta, key: &str) -> Option<&'a str> {
     let mut maps = metadata.annotations.iter().chain(&metadata.labels);
     maps.find_map(|map| map.get(key)).map(String::as_str)
 }
 
-/// A tenant writes these names, and they become part of requests, messages and commands.
+/// Whether `text` is safe as a name. A tenant writes these names, and they become part of requests, messages and commands.
 pub(super) fn is_name(text: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
     text.len() <= 253

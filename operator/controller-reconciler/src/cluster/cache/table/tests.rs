@@ -28,7 +28,7 @@ fn listed() -> (Table, WatchId) {
 fn a_write_is_visible_before_and_after_its_event() {
     let (mut table, id) = listed();
     assert_eq!(table.lookup(&path("/a")), Lookup::Absent);
-    let create = table.begin(path(""), false).unwrap();
+    let create = table.begin(path(""), Access::Write).unwrap();
     table.found(create, body(5));
     for earlier in [
         Change::Stored(&metadata(3)),
@@ -38,14 +38,14 @@ fn a_write_is_visible_before_and_after_its_event() {
         table.observe(&id, earlier);
         assert_eq!(table.lookup(&path("/a")), Lookup::Found(body(5)));
     }
-    let _lost_update = table.begin(path("/a"), false);
+    let _lost_update = table.begin(path("/a"), Access::Write);
     assert_eq!(table.lookup(&path("/a")), Lookup::Unknown);
 }
 
 #[test]
 fn nothing_is_answered_during_a_failure_or_from_before_a_list() {
     let (mut table, id) = listed();
-    let read = table.begin(path("/a"), true).unwrap();
+    let read = table.begin(path("/a"), Access::Read).unwrap();
     table.observe(&id, Change::Failed);
     assert_eq!(table.lookup(&path("/a")), Lookup::NotWatched);
     table.observe(&id, Change::ListStarted);
@@ -58,7 +58,7 @@ fn nothing_is_answered_during_a_failure_or_from_before_a_list() {
 fn a_list_is_valid_until_any_change() {
     let (mut table, id) = listed();
     for changes_meanwhile in [false, true] {
-        let list = table.begin(path(""), true).unwrap();
+        let list = table.begin(path(""), Access::Read).unwrap();
         if changes_meanwhile {
             table.observe(&id, Change::Stored(&metadata(1)));
         }
@@ -88,7 +88,7 @@ fn answers_are_correct_once_all_events_have_arrived() {
                     stored = stored.map_or(Some(version), |_| (pick(2) == 0).then_some(version));
                     events.push((version, stored.is_some()));
                 }
-                1 => responses.push((table.begin(object.clone(), true).unwrap(), stored)),
+                1 => responses.push((table.begin(object.clone(), Access::Read).unwrap(), stored)),
                 2 => {
                     let ticket = table
                         .begin(
@@ -97,7 +97,7 @@ fn answers_are_correct_once_all_events_have_arrived() {
                             } else {
                                 collection.clone()
                             },
-                            false,
+                            Access::Write,
                         )
                         .unwrap();
                     stored = Some(version);
