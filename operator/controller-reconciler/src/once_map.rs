@@ -5,6 +5,8 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use tokio::sync::OnceCell;
 
+/// Each key has a cell, which the first caller fills while later callers wait.
+///
 /// The keys are in a list, because they are few and can contain credentials, which have no order.
 pub struct OnceMap<K, V>(Mutex<Vec<(K, Arc<OnceCell<V>>)>>);
 
@@ -15,6 +17,8 @@ impl<K, V> Default for OnceMap<K, V> {
 }
 
 impl<K: Clone + PartialEq, V: Clone> OnceMap<K, V> {
+    /// Returns the value of `key`, and awaits `compute` only if no other caller has computed it.
+    ///
     /// If the caller that computes the value is cancelled, the next one takes over.
     pub async fn get(&self, key: &K, compute: impl Future<Output = V>) -> V {
         self.cell(key).get_or_init(|| compute).await.clone()
@@ -25,6 +29,7 @@ impl<K: Clone + PartialEq, V: Clone> OnceMap<K, V> {
         if let Some((_, cell)) = cells.iter().find(|(known, _)| known == key) {
             return cell.clone();
         }
+
         let cell = Arc::new(OnceCell::new());
         cells.push((key.clone(), cell.clone()));
         cell

@@ -1,5 +1,7 @@
 //! Runs the checks of the pending plan, and adds their results to the observation and the draft status.
 //!
+//! A *check* is a container that examines a plan for a rule of a PlanPolicy. Its input is the *export*: the masked plan in Terraform's JSON format.
+//!
 //! `observe` finds which checks the plan needs, and treats each as pending. Only the checker authenticates a result, so the gate
 //! never reads `status.checks` itself. A Workspace without checks causes no call of the checker.
 
@@ -24,31 +26,37 @@ pub(super) async fn advance(context: &Context, observed: &mut Observed) {
         release_plan(context, observed, previous).await;
     }
     discard_replaced(&mut observed.status);
+
     let observation = &observed.observation;
     // A requested plan is about to replace this one.
     let is_replaced = observation.requested && observation.is_converging();
     if observation.suspended || observation.draining || is_replaced {
         return confirm(context, observed).await;
     }
+
     let Some(request) = request(observed) else { return };
     let progress = match &context.options.checker {
         Some(checker) => checker.advance(&request).await,
         None => disabled(&request),
     };
+
     let replan_at = schedule_export(context, observed, progress.is_export_missing);
-    let (now, findings) = (observed.observation.now, &mut observed.observation.findings);
-    findings.add_check_results(&progress.results);
-    findings.is_outdated = replan_at.is_some_and(|time| time <= now);
-    let polls = progress
-        .results
-        .iter()
-        .filter_map(|result| next_poll(result, now));
-    findings.recheck_at = polls
-        .chain(replan_at.filter(|time| *time > now))
-        .chain(findings.recheck_at)
-        .min();
-    observed.status.checks = progress.results;
+    record_results(observed, progress.results, replan_at);
     postpone_periodic_plan(observed);
+}
+
+/// Adds `results` to the observation and the draft status. `replan_at` is when to plan again for a missing export.
+fn record_results(observed: &mut Observed, results: Vec<CheckResult>, replan_at: Option<Timestamp>) {
+    let now = observed.observation.now;
+    let findings = &mut observed.observation.findings;
+    findings.add_check_results(&results);
+    findings.is_outdated = replan_at.is_some_and(|time| time <= now);
+
+    let polls = results.iter().filter_map(|result| next_poll(result, now));
+    let future_replan = replan_at.filter(|time| *time > now);
+    findings.recheck_at = polls.chain(future_replan).chain(findings.recheck_at).min();
+
+    observed.status.checks = results;
 }
 
 /// Adds the recorded results that are still valid. It bypasses the cache, and starts nothing.
@@ -58,6 +66,7 @@ pub(super) async fn confirm(context: &Context, observed: &mut Observed) {
         Some(checker) => checker.confirm(&request).await,
         None => disabled(&request),
     };
+
     observed.observation.findings.add_check_results(&progress.results);
 }
 
@@ -87,22 +96,27 @@ fn scope(observed: &Observed) -> CheckScope {
 
 /// Returns `None` if the pending plan needs no check, or is out of date.
 fn request(observed: &Observed) -> Option<CheckRequest> {
-    let (observation, status) = (&observed.observation, &observed.status);
+    let Observed {
+        observation, status, ..
+    } = observed;
     let checks = &observation.findings.checks;
     if checks.is_empty() || !observation.is_reliable() {
         return None;
     }
-    // The round begins with the request, and stays the same when a plan handles it or the annotation is removed.
+
+    // Each request to reconcile starts a new round of checks. The round stays the same when a plan handles the request or the annotation is removed.
     let requested_at = observed.annotations.requested_at.as_ref();
     let round = requested_at.or(status.last_handled_reconcile_at.as_ref());
+    let rules = checks.iter().map(|check| CheckRule {
+        name: check.result.rule.clone(),
+        rule: check.rule.clone(),
+    });
+
     Some(CheckRequest {
         scope: scope(observed),
         digest: observation.current_plan()?.digest.clone(),
         round: round.cloned().unwrap_or_default(),
-        rules: Vec::from_iter(checks.iter().map(|check| CheckRule {
-            name: check.result.rule.clone(),
-            rule: check.rule.clone(),
-        })),
+        rules: rules.collect(),
         masked: required(status)?.masked.clone(),
         diff: status.plan.as_ref()?.diff.clone(),
         recorded: status.checks.clone(),
@@ -115,17 +129,16 @@ fn required(status: &WorkspaceStatus) -> Option<&RequiredChecks> {
 
 /// The digest of the pending plan, if it needs checks.
 fn checked_digest(status: &WorkspaceStatus) -> Option<&str> {
-    let plan = required(status).and(status.plan.as_ref())?;
-    (plan.standing == Standing::Pending).then_some(&*plan.digest)
+    let plan = status.plan.as_ref()?;
+    let is_checked = plan.standing == Standing::Pending && required(status).is_some();
+    is_checked.then_some(&*plan.digest)
 }
 
-/// Results outlast an apply and an empty plan, but not another plan with changes.
+/// Removes the results of earlier plans. Results outlast an apply and an empty plan, but not another plan with changes.
 fn discard_replaced(status: &mut WorkspaceStatus) {
     let needs_checks = required(status).is_some();
-    if let Some(plan) = status
-        .plan
-        .as_ref()
-        .filter(|plan| plan.standing == Standing::Pending)
+    if let Some(plan) = &status.plan
+        && plan.standing == Standing::Pending
     {
         status
             .checks
@@ -133,14 +146,17 @@ fn discard_replaced(status: &mut WorkspaceStatus) {
     }
 }
 
-/// A periodic plan can have another digest, so a check that is slower than the interval might never end.
+/// Delays a due periodic plan while a check is pending. That plan can have another digest, so a check that is slower than the interval might never end.
 fn postpone_periodic_plan(observed: &mut Observed) {
-    let (observation, status) = (&mut observed.observation, &mut observed.status);
+    let Observed {
+        observation, status, ..
+    } = observed;
     let is_pending = status
         .checks
         .iter()
         .any(|result| result.phase == CheckPhase::Pending);
     let is_due = observation.due.is_some_and(|due| due <= observation.now);
+
     // After a failure, the time is that of the retry.
     if is_pending && is_due && observation.failure.is_none() {
         let delay = Schedule::of(&observed.workspace).until_check(observation.now);
@@ -154,19 +170,26 @@ fn postpone_periodic_plan(observed: &mut Observed) {
 fn schedule_export(context: &Context, observed: &Observed, is_missing: bool) -> Option<Timestamp> {
     let now = observed.observation.now;
     let outcome = observed.result().map(|result| &result.outcome);
+    let has_just_planned = matches!(outcome, Some(Ok(Outcome::Planned { .. })));
+
     context.memos.with(&observed.reference.uid, |memo| {
-        let (failures, retry_at) = memo.missing_export.unwrap_or((0, now));
-        memo.missing_export = is_missing.then(|| match outcome {
-            Some(Ok(Outcome::Planned { .. })) => {
-                let delay = Schedule::of(&observed.workspace).backoff(failures);
-                (failures.saturating_add(1), now.checked_add(delay).unwrap_or(now))
-            }
-            _ => (failures, retry_at),
-        });
-        memo.missing_export.map(|(_, time)| time)
+        if !is_missing {
+            memo.missing_export = None;
+            return None;
+        }
+
+        let (mut failures, mut retry_at) = memo.missing_export.unwrap_or((0, now));
+        if has_just_planned {
+            let delay = Schedule::of(&observed.workspace).backoff(failures);
+            retry_at = now.checked_add(delay).unwrap_or(now);
+            failures = failures.saturating_add(1);
+        }
+        memo.missing_export = Some((failures, retry_at));
+        Some(retry_at)
     })?
 }
 
+/// When to ask the checker about this result again. `None` if the result is final.
 fn next_poll(result: &CheckResult, now: Timestamp) -> Option<Timestamp> {
     match (result.phase, &result.retry_at) {
         (CheckPhase::Passed | CheckPhase::Matched, _) => None,

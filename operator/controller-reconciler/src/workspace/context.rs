@@ -38,6 +38,7 @@ const MAX_CONCURRENT_STATE_READS: usize = 8;
 /// What the gate asks a Git host. Each call ends within seconds.
 #[async_trait]
 pub trait HostReader: Send + Sync {
+    /// The current reviews of the pull request.
     async fn reviews(&self, request: &PullRequest) -> Result<Vec<HostReview>, String>;
 
     /// Whether the commits after `merge`, up to `commit`, reverted the pull request and then repeated its change.
@@ -48,8 +49,9 @@ pub trait HostReader: Send + Sync {
         commit: &str,
     ) -> Result<Restoration, String>;
 
-    /// Whether a pull request was merged since the Workspace was up to date, whose head has a successful status for another
-    /// target branch. Those with a number in `previewed` do not count. `None` means that the next call continues the search.
+    /// Whether a pull request whose head has a successful status for another target branch was merged since the Workspace was up to date.
+    ///
+    /// Pull requests with a number in `previewed` do not count. `None` means that the next call continues the search.
     async fn foreign_merge(
         &self,
         workspace: &Workspace,
@@ -73,6 +75,7 @@ impl RevisionReader for SharedResources {
     }
 }
 
+/// The settings of the operator, and the optional services that the reconciler calls.
 #[derive(Default)]
 pub struct Options {
     /// The ID under which this replica holds state locks.
@@ -98,9 +101,11 @@ pub struct Options {
     pub notifications: Option<tokio::sync::mpsc::Sender<serde_json::Value>>,
 }
 
+/// The clients, caches and keys of the reconciler.
 pub struct Context {
     /// Sends every request to the API server.
     pub client: Client,
+    /// Answers reads from a cache, which watches and this process's own writes keep current.
     pub cached_client: Client,
     pub(super) key: OperatorKey,
     pub executor: Arc<dyn Executor>,
@@ -111,6 +116,7 @@ pub struct Context {
     pub operations: Operations,
     pub(super) memos: Memos,
     pub own_writes: OwnWrites,
+    /// Limits how many states are read concurrently.
     pub(super) state_reads: Semaphore,
     pub index: ReferenceIndex,
     pub changes: ChangeFeed,

@@ -1,4 +1,4 @@
-//! The action that a reconcile takes.
+//! The action that a reconcile takes, and which obstacles stop each action.
 
 use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::request::{Cause, RunKind};
@@ -19,7 +19,7 @@ pub(super) enum Decision {
     /// There is work to do, but it is blocked.
     Wait(Box<Obstacle>),
     AddFinalizer,
-    /// Release the state of a deleted Workspace. Only an empty state is deleted.
+    /// Release the state of a deleted Workspace. `delete_state` is set only for an empty state.
     Finalize {
         delete_state: bool,
     },
@@ -34,17 +34,20 @@ pub(super) enum Decision {
     Replicate,
     /// Fetch or poll the source for a plan of this kind.
     Fetch(PlanKind),
+    /// Start a plan.
     Plan {
         kind: PlanKind,
         cause: Cause,
         from: PlanFrom,
     },
+    /// Apply the pending plan, which has this digest.
     Apply {
         kind: PlanKind,
         digest: String,
     },
 }
 
+/// Why there is nothing to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Idle {
     /// The Workspace is being deleted and no longer has Ashlar's finalizer.
@@ -52,13 +55,16 @@ pub(super) enum Idle {
     Suspended {
         up_to_date: bool,
     },
+    /// This replica is shutting down, or has lost the Workspace to another.
     Draining,
     InSync,
     /// The remaining changes are deferred to the next plan.
     Deferred,
+    /// A plan is pending, but `PlanOnly` mode does not apply it.
     PlanOnly,
     /// The pending plan only corrects drift, and is not applied without approval.
     Drifted,
+    /// In `Observe` mode, the state matches the infrastructure.
     Observed,
     Destroyed,
 }
@@ -106,17 +112,20 @@ impl Decision {
 
     pub(super) fn is_stopped_by(&self, obstacle: &Obstacle) -> bool {
         let is_apply = matches!(self, Self::Apply { .. });
+
         match obstacle.stops {
             Stops::Everything => true,
             Stops::Work => *self != Self::AddFinalizer,
             Stops::Task => !matches!(self, Self::AddFinalizer | Self::Fetch(_)),
             Stops::Locking { and_release } => match self {
                 Self::Plan { .. } | Self::Apply { .. } | Self::Settle(_) | Self::Reencrypt => true,
-                _ => and_release && matches!(self, Self::Finalize { .. } | Self::RemoveFinalizer),
+                Self::Finalize { .. } | Self::RemoveFinalizer => and_release,
+                _ => false,
             },
-            Stops::Change => {
-                is_apply || matches!(self, Self::Plan { cause, .. } if *cause != Cause::Interval)
-            }
+            Stops::Change => match self {
+                Self::Plan { cause, .. } => *cause != Cause::Interval,
+                _ => is_apply,
+            },
             Stops::Gate | Stops::Apply => is_apply,
             Stops::Release => matches!(self, Self::Finalize { .. } | Self::Replicate),
             Stops::Readiness => matches!(self, Self::Idle(_)),

@@ -2,6 +2,7 @@
 
 use ashlar_controller_model::message::api_error;
 use ashlar_controller_runs::executor::ExecutorError;
+use http::StatusCode;
 
 #[derive(Debug, thiserror::Error)]
 pub enum ReconcileError {
@@ -25,6 +26,7 @@ pub enum ReconcileError {
 }
 
 impl ReconcileError {
+    /// Wraps an error of the API server, for `map_err`. `action` completes "failed to".
     pub(super) fn api(action: &'static str) -> impl FnOnce(kube::Error) -> Self {
         move |cause| Self::Api {
             action,
@@ -34,9 +36,12 @@ impl ReconcileError {
 
     /// Whether the Workspace or its run changed after it was read.
     pub(super) fn is_conflict(&self) -> bool {
-        let Self::Api { cause, .. } = self else {
-            return matches!(self, Self::Executor(ExecutorError::Busy));
-        };
-        matches!(&**cause, kube::Error::Api(status) if status.code == 409)
+        match self {
+            Self::Api { cause, .. } => {
+                matches!(&**cause, kube::Error::Api(status) if status.code == StatusCode::CONFLICT)
+            }
+            Self::Executor(ExecutorError::Busy) => true,
+            _ => false,
+        }
     }
 }

@@ -1,5 +1,7 @@
 //! When a Workspace polls its source, and which lookup of another Workspace it may use. Pure.
 //!
+//! A *lookup* asks a Git server or a registry which revision a reference names. Workspaces with the same source share lookups.
+//!
 //! A lookup counts only if it began after the event that needs it. Both times come from the monotonic clock of this process, and an
 //! event counts from when the process has read it, so neither the API server's timestamps nor another replica's clock matter.
 //! Two events are common to many Workspaces: the poll of a source, and a push.
@@ -17,6 +19,11 @@ use sha2::{Digest, Sha256};
 const PUSH_PREFIX: &str = "push-";
 /// A Workspace that was busy during a poll or push must not start on a commit that was reverted long ago.
 const MAX_AGE: Duration = Duration::from_secs(60);
+/// The default and the minimum of a source's `interval`.
+const DEFAULT_POLL_SECONDS: u64 = 300;
+const MIN_POLL_SECONDS: u64 = 30;
+/// The part of the interval over which the first polls after a restart are spread.
+const RESTART_SPREAD: f64 = 0.9;
 
 /// The value of `ashlar.dev/check-source` for all Workspaces of a push. The time makes it unique, so reading it proves that the push has happened.
 pub fn push_request(event: &str, now: Timestamp) -> String {
@@ -35,11 +42,13 @@ fn hash(value: &Value) -> Hash {
     Sha256::digest(value.to_string()).into()
 }
 
-/// One point in time on both clocks.
+/// One point in time, on the monotonic clock and on the wall clock.
 pub(super) type Now = (Instant, Timestamp);
 
+/// The events that one Workspace's next lookup must follow, and the schedule of its polls.
 #[derive(Clone)]
 pub(super) struct Lookups {
+    /// `None` until this process has seen the Workspace.
     generation: Option<i64>,
     /// The URL and reference.
     source: Hash,
@@ -49,7 +58,9 @@ pub(super) struct Lookups {
     request: Hash,
     /// If the request is a push, when this process first read it from any Workspace.
     pushed_at: Option<Instant>,
+    /// The variables, credentials and Operation.
     inputs: Option<Hash>,
+    /// The fetched revision.
     revision: Option<String>,
     /// The time of the latest event.
     not_before: Instant,
@@ -59,6 +70,7 @@ pub(super) struct Lookups {
     pub(super) was_shared: bool,
     /// The start of that fetch, if the next poll counts from it.
     started_at: Option<Timestamp>,
+    /// The end of the last fetch.
     pub(super) finished_at: Timestamp,
 }
 
@@ -80,47 +92,72 @@ impl Lookups {
         }
     }
 
-    /// Notes the edits and requests in a Workspace that was read before `instant`.
+    /// Notes the edits and requests in a Workspace that was read before `instant`. `others` belong to all other Workspaces.
     pub(super) fn note_object<'a>(
         &mut self,
         workspace: &Workspace,
-        mut others: impl Iterator<Item = &'a Self> + Clone,
+        others: impl Iterator<Item = &'a Self> + Clone,
         (instant, now): Now,
     ) {
-        let is_known = self.generation.is_some();
+        self.note_request(workspace, others.clone(), instant);
+
+        if self.generation != workspace.metadata.generation {
+            self.note_spec(workspace, others, now);
+        }
+    }
+
+    /// Notes a new value of `ashlar.dev/check-source`.
+    fn note_request<'a>(
+        &mut self,
+        workspace: &Workspace,
+        mut others: impl Iterator<Item = &'a Self>,
+        instant: Instant,
+    ) {
         let annotation = workspace.annotations().get(CHECK_SOURCE);
         let request = hash(&json!([workspace.metadata.namespace, annotation]));
-        if self.request != request {
-            self.request = request;
-            self.pushed_at = annotation.filter(|text| text.starts_with(PUSH_PREFIX)).map(|_| {
-                let peer = others.clone().find(|other| other.request == request);
-                peer.and_then(|peer| peer.pushed_at).unwrap_or(instant)
-            });
-            self.not_before = self.not_before.max(self.pushed_at.unwrap_or(instant));
-            self.has_own_event |= is_known && self.pushed_at.is_none();
-        }
-        if self.generation == workspace.metadata.generation {
+        if self.request == request {
             return;
         }
+        self.request = request;
+
+        if annotation.is_some_and(|text| text.starts_with(PUSH_PREFIX)) {
+            // A push counts from when the first of its Workspaces was read.
+            let peer = others.find(|other| other.request == request);
+            self.pushed_at = peer.and_then(|peer| peer.pushed_at).or(Some(instant));
+        } else {
+            self.pushed_at = None;
+            self.has_own_event |= self.generation.is_some();
+        }
+        self.not_before = self.not_before.max(self.pushed_at.unwrap_or(instant));
+    }
+
+    /// Notes a new generation. If the source is new, its polls join those of the Workspaces that already use it.
+    fn note_spec<'a>(
+        &mut self,
+        workspace: &Workspace,
+        mut others: impl Iterator<Item = &'a Self>,
+        now: Timestamp,
+    ) {
+        let was_seen = self.generation.is_some();
         self.generation = workspace.metadata.generation;
-        self.has_own_event |= is_known;
+        self.has_own_event |= was_seen;
+
         let (source, interval) = match (&workspace.spec.source.git, &workspace.spec.source.oci) {
             (Some(git), _) => (hash(&json!([git.url, git.reference])), &git.interval),
             (_, Some(oci)) => (hash(&json!([oci.url, oci.reference])), &oci.interval),
             _ => return,
         };
-        if self.source != source {
-            // The first polls of different sources after a restart are spread over the interval.
-            let is_resumed = !is_known && workspace.status.iter().any(|status| status.source.is_some());
-            let share = if is_resumed {
-                (f64::from(source[0]) + 1.0) / 256.0
-            } else {
-                0.0
-            };
-            let first = now.checked_add(spec_duration(interval, 300, 30).mul_f64(0.9 * share));
-            let peer = others.find(|other| other.source == source);
-            (self.source, self.origin) = (source, peer.map_or(first.unwrap_or(now), |peer| peer.origin));
+        if self.source == source {
+            return;
         }
+        self.source = source;
+
+        let was_fetched = workspace.status.iter().any(|status| status.source.is_some());
+        self.origin = match others.find(|other| other.source == source) {
+            Some(peer) => peer.origin,
+            None if was_fetched && !was_seen => first_poll_after_restart(&source, interval, now),
+            None => now,
+        };
     }
 
     /// Notes the variables, credentials and Operation, and the fetched revision.
@@ -128,11 +165,14 @@ impl Lookups {
         let inputs = hash(inputs);
         if self.inputs != Some(inputs) {
             self.has_own_event |= self.inputs.is_some();
-            (self.inputs, self.not_before) = (Some(inputs), instant);
+            self.inputs = Some(inputs);
+            self.not_before = instant;
         }
+
         // Any earlier lookup can have an older commit, especially if another replica has fetched this one.
         if self.revision.as_ref() != revision {
-            (self.revision, self.not_before) = (revision.cloned(), instant);
+            self.revision = revision.cloned();
+            self.not_before = instant;
         }
     }
 
@@ -141,35 +181,48 @@ impl Lookups {
         let has_own_event = std::mem::take(&mut self.has_own_event);
         let interval = interval.filter(|_| !has_own_event);
         self.was_shared = interval.is_some();
+
         // A poll that becomes due during a fetch follows it, but not twice in a row, or a slow server would prevent all plans.
-        self.started_at = interval
-            .filter(|interval| self.next_poll(*interval) > self.finished_at)
-            .map(|_| now);
-        let age = interval.map_or(Duration::ZERO, |interval| {
-            self.since_poll(interval, now).min(MAX_AGE)
-        });
-        self.not_before = self.not_before.max(instant.checked_sub(age).unwrap_or(instant));
+        let is_on_schedule = interval.is_some_and(|interval| self.next_poll(interval) > self.finished_at);
+        self.started_at = is_on_schedule.then_some(now);
+
+        let accepted_age = match interval {
+            Some(interval) => self.since_poll(interval, now).min(MAX_AGE),
+            None => Duration::ZERO,
+        };
+        let oldest_accepted = instant.checked_sub(accepted_age).unwrap_or(instant);
+        self.not_before = self.not_before.max(oldest_accepted);
         self.not_before
     }
 
+    /// Whether the last fetch shared the lookup for a push, and no other event has followed.
     pub(super) fn is_for_push(&self) -> bool {
         self.was_shared && self.pushed_at.is_some() && !self.has_own_event
     }
 
+    /// The first poll of the source after the last fetch.
     pub(super) fn next_poll(&self, interval: Duration) -> Timestamp {
         let last = self.started_at.unwrap_or(self.finished_at);
-        last.checked_add(interval - self.since_poll(interval, last))
-            .unwrap_or(last)
+        let until_poll = interval - self.since_poll(interval, last);
+        last.checked_add(until_poll).unwrap_or(last)
     }
 
+    /// How long before `time` the source's latest poll was due.
     fn since_poll(&self, interval: Duration, time: Timestamp) -> Duration {
         let period = SignedDuration::try_from(interval).unwrap_or_default().as_nanos();
-        let nanos = time
-            .duration_since(self.origin)
-            .as_nanos()
-            .checked_rem_euclid(period);
-        Duration::from_nanos(nanos.and_then(|nanos| nanos.try_into().ok()).unwrap_or_default())
+        let since_origin = time.duration_since(self.origin).as_nanos();
+
+        let remainder = since_origin.checked_rem_euclid(period).unwrap_or_default();
+        Duration::from_nanos(remainder.try_into().unwrap_or_default())
     }
+}
+
+/// Spreads the first polls of different sources over their interval, by the first byte of their hash.
+fn first_poll_after_restart(source: &Hash, interval: &str, now: Timestamp) -> Timestamp {
+    let interval = spec_duration(interval, DEFAULT_POLL_SECONDS, MIN_POLL_SECONDS);
+    let share = (f64::from(source[0]) + 1.0) / 256.0;
+    now.checked_add(interval.mul_f64(RESTART_SPREAD * share))
+        .unwrap_or(now)
 }
 
 #[cfg(test)]

@@ -1,5 +1,9 @@
 //! The Workspace reconciler.
 //!
+//! # A reconcile
+//!
+//! Each step is a module. `observe`, `obstacles` and `decide` are pure, and a model check covers the last two.
+//!
 //! | Step | I/O | Result |
 //! |---|---|---|
 //! | `suspension` | writes | a suspension is recorded, restored after a sync, or ended |
@@ -7,14 +11,39 @@
 //! | `read` | reads | the stored state, the referenced objects, policies, approvals and what GitOps tools intend |
 //! | `observe` | none | an `Observation`, and a draft status that includes the result of a finished run |
 //! | `checks` | writes | the checks of the pending plan are started or collected, and their results enter both |
-//! | `obstacles` | none | everything that is in the way |
-//! | `decide` | none | one `Decision` |
+//! | `obstacles` | none | everything that is in the way, in order |
+//! | `decide` | none | one `Decision`: the next step, or the first obstacle that stops it |
 //! | `act` | writes | the outputs, the copies of inputs and keys, a started or cancelled run, the finalizer and markers |
 //! | `status` | writes | the status of the Workspace and its Operations, events and Run objects |
 //!
-//! A reconcile reads a second time if a periodic check may have to give way, and again if a delayed watch could explain a
-//! problem. After it has published the status, it can also start a background run. If a run is awaiting confirmation, the
-//! reconcile only answers it; see `act::confirm`.
+//! Anything slow is a *run*, which the reconciler starts through an `Executor` and never waits for. The
+//! executor retains a run's result until the status records it.
+//!
+//! Reads go through a cache, which a deletion and the confirmation of an apply bypass. A reconcile reads again
+//! if a periodic check may have to give way, or if a delayed watch could explain a problem.
+//!
+//! # From an edit to an apply
+//!
+//! 1. **Resolve.** [`crate::resolve`] computes the *input digest*, a keyed hash of the files, variables,
+//!    environment and plan settings. A new input digest invalidates the current plan.
+//! 2. **Fetch.** A run downloads remote sources and modules. Nothing is applied while a newer revision is known
+//!    but not fetched.
+//! 3. **Plan.** A run stores the encrypted plan, evaluates the rules of PlanPolicies, and reports the *plan
+//!    digest*, which a user approves.
+//! 4. **Approve.** Approvals remove the obstacles that need them. The apply starts when no other obstacle
+//!    stops it. The obstacles and the decision together are called the *gate*.
+//! 5. **Confirm.** The run locks the state and waits. The reconciler reads everything and decides again, and
+//!    either confirms or cancels the run. That reconcile does nothing else; see `act::confirm`.
+//! 6. **Apply.** The run verifies the stored plan against its digest, records the approval as consumed, and
+//!    applies the plan.
+//!
+//! An Operation that edits the state takes steps 3 to 6, with a plan whose stored form is the new state.
+//!
+//! # Replicas
+//!
+//! Each Workspace has one owner among the operator's live replicas, chosen by rendezvous hashing. Ownership only
+//! divides the work: the state's Lease prevents concurrent runs while replicas disagree, and its holder reports
+//! the progress. A replica that loses a Workspace finishes its run and publishes the result.
 
 mod act;
 mod checks;
@@ -41,7 +70,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use ashlar_api::{Workspace, WorkspaceStatus};
+use ashlar_api::{StateStatus, Workspace};
 use ashlar_controller_model::{
     request::RunKind,
     run_state::{Run, RunState},
@@ -68,6 +97,7 @@ use self::{
     observation::Observation,
     observe::{Observed, observe},
     obstacles::obstacle::Poll,
+    operations::intake::Intake,
     read::{
         Uncached,
         gitops::read_sync_wait,
@@ -80,6 +110,10 @@ use self::{
 
 /// How often the Pod of a Job is checked. A Job's own reports trigger a reconcile immediately.
 const JOB_POLL: Duration = Duration::from_secs(5);
+/// The delay after a write that conflicted with another one.
+const CONFLICT_RETRY: Duration = Duration::from_millis(500);
+/// The delay after any other failed reconcile.
+const ERROR_RETRY: Duration = Duration::from_secs(10);
 
 /// Reconciles a Workspace that this replica owns or still has a run for. Others are skipped without an API request.
 ///
@@ -92,12 +126,14 @@ pub async fn reconcile_if_owned(
     version: Option<&str>,
 ) -> Result<Action, ReconcileError> {
     let is_owner = context.ownership.owns(namespace, name) && !context.draining.load(Ordering::SeqCst);
+
     if is_owner && let Some(delay) = context.own_writes.take(namespace, name, version) {
         return Ok(Action::requeue(delay));
     }
     if is_owner || context.executor.has_local_run(uid) {
         return reconcile(context, namespace, name).await;
     }
+
     context.executor.reject_orphans(namespace, name, Some(uid)).await;
     context.forget(namespace, name, uid).await;
     Ok(Action::await_change())
@@ -107,6 +143,7 @@ pub async fn reconcile_if_owned(
 pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result<Action, ReconcileError> {
     context.own_writes.begin(namespace, name);
     let change_count = context.index.change_count();
+
     let work = async {
         match undecodable::read(&context.cached_client, namespace, name)
             .await
@@ -123,6 +160,7 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
         }
         Ok(Action::await_change())
     };
+
     let started = Instant::now();
     let result = work.instrument(spans::reconcile(namespace, name)).await;
     let label = match &result {
@@ -131,6 +169,7 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
         Err(_) => ReconcileResult::Failed,
     };
     context.metrics().record_reconcile(label, started.elapsed());
+
     // Some references, such as indirect dependencies, are known only after they are read. No watch reports a change in between.
     if result.is_ok() && context.index.has_changes_since(namespace, name, change_count) {
         context.own_writes.forget(namespace, name);
@@ -140,95 +179,63 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
 }
 
 async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Result<Action, ReconcileError> {
+    let reference = WorkspaceRef::of(&workspace);
     let WorkspaceRef {
         namespace, name, uid, ..
-    } = WorkspaceRef::of(&workspace);
-    context
-        .metrics()
-        .workspaces
-        .observe(&workspace, ashlar_clock::now());
-    context.index.set(&namespace, &name, watched_objects(&workspace));
-    let mut run = context.executor.current(&namespace, &name, &uid).await?;
-    let last_job = workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.last_job.as_ref());
-    if let Some(recorded) = run.take_if(|run| run.is_job && last_job == Some(&run.info.job_name())) {
-        context.executor.remove(&recorded.info).await?;
-    }
+    } = &reference;
+    let workspace_metrics = &context.metrics().workspaces;
+    workspace_metrics.observe(&workspace, ashlar_clock::now());
+    context.index.set(namespace, name, watched_objects(&workspace));
+    let run = unrecorded_run(context, &workspace, &reference).await?;
+
+    // Handle the requests of users that need no observation.
     if let Some(delay) = Box::pin(suspension::update(context, &mut workspace)).await? {
         return Ok(Action::requeue(delay));
     }
     let intake = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
-    // Cancel a pending Job after an edit of the spec, which may fix whatever prevents its Pod from starting.
-    if let Some(outdated) = &run
-        && outdated.pending.is_some()
-        && Some(outdated.info.generation) != workspace.metadata.generation
-    {
-        context.executor.cancel(&outdated.info).await?;
-        return Ok(Action::requeue(Duration::ZERO));
-    }
-    if let Some(run) = &run
-        && matches!(run.state, RunState::AwaitingConfirmation { .. })
-    {
-        // One of the waiting Operations may cancel the apply.
-        match intake.is_cancelled || (intake.is_incomplete && run.info.approval().is_some()) {
-            true => context.executor.cancel(&run.info).await?,
-            false => confirm::answer(context, workspace, &run.info, run.is_job).await?,
+
+    // Attend to a run that cannot continue by itself.
+    if let Some(run) = &run {
+        if is_outdated_pending_job(run, &workspace) {
+            context.executor.cancel(&run.info).await?;
+            return Ok(Action::requeue(Duration::ZERO));
         }
-        return Ok(match run.is_job {
-            true => Action::requeue(JOB_POLL),
-            false => Action::await_change(),
-        });
+        if matches!(run.state, RunState::AwaitingConfirmation { .. }) {
+            return confirm_or_cancel(context, workspace, run, &intake).await;
+        }
     }
+
+    // A periodic check gives way to more urgent work.
     let now = ashlar_clock::now();
     let memo = context.memos.update(&workspace, run.as_ref(), now);
-    let mut next_poll = None;
-    if let Some(check) = &run
-        && let Some(is_preempted) = preemption_rule(check)
-    {
-        // A snapshot with an active run has no inputs or approvals, so this one omits the run.
-        let snapshot = read_snapshot(context, Uncached::Nothing, workspace.clone(), None, &memo, now);
-        let mut idle = Box::new(observe(Box::pin(snapshot).await));
-        Box::pin(checks::advance(context, &mut idle)).await;
-        // The status records the results of checks only between runs.
-        let has_news = !checks::are_recorded(&idle);
-        let idle = idle.observation;
-        if has_news || is_preempted(&idle) {
-            context.executor.cancel(&check.info).await?;
-        } else if check.info.is_low_priority {
-            let waiting = Decision::Watch(check.info.kind);
-            next_poll = Some(requeue_after(&idle, &waiting, Schedule::of(&workspace)));
-        }
-    }
+    let check_poll = match &run {
+        Some(run) => preempt_periodic_check(context, &workspace, run, &memo, now).await?,
+        None => None,
+    };
+
+    // Read and observe. A suspension that comes with the state must be recorded before any decision.
     let mut observed = read_and_observe(context, workspace, run, &memo, now).await;
-    if let Some(inherited) = observed
+    let inherited = observed
         .observation
         .suspension
-        .take_if(|found| found.is_inherited)
-    {
+        .take_if(|found| found.is_inherited);
+    if let Some(inherited) = inherited {
         let delay = Box::pin(suspension::retain(context, &mut observed.workspace, &inherited)).await?;
         return Ok(Action::requeue(delay.unwrap_or_default()));
     }
     Box::pin(checks::advance(context, &mut observed)).await;
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
     fetch::note_inputs(context, &observed);
+
+    // Decide.
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
-    if let Some(obstacle) = decision.obstacle() {
-        let read = read_sync_wait(
-            context,
-            &observed.workspace,
-            &observed.observation,
-            &observed.awaited_dependencies,
-            obstacle,
-        );
-        observed.observation.sync_wait = Box::pin(read).await;
-    }
+    add_sync_wait(context, &mut observed, &decision).await;
     if let Some(recheck) = recheck_after(&observed.observation, &decision) {
-        context.memos.set_recheck(&uid, recheck);
+        context.memos.set_recheck(uid, recheck);
     }
 
+    // Update the objects that must be current before the status is written or a run starts.
     rejections::conclude(context, &observed).await?;
     retained::update(context, &observed).await;
     key_copy::update(context, &observed).await;
@@ -237,31 +244,142 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         let retry = status::publish(context, &observed, &decision).await?;
         return Ok(Action::requeue(retry.unwrap_or_default()));
     }
+
+    // Act, and report it in the status.
     let retry = match act(context, &observed, &decision).await? {
         ActionOutcome::Deleted => return Ok(Action::await_change()),
         ActionOutcome::SkipStatus => status::blocks_actions(&observed).then_some(Duration::ZERO),
         ActionOutcome::PublishStatus => status::publish(context, &observed, &decision).await?,
     };
     if retry.is_none()
-        && let Some(run) = background(&observed.observation, &decision)
+        && let Some(background_run) = background(&observed.observation, &decision)
     {
-        act(context, &observed, &run).await?;
+        act(context, &observed, &background_run).await?;
     }
     markers::update(context, &observed, &decision).await?;
-    let schedule = Schedule::of(&observed.workspace);
-    let poll = observed.run.as_ref().filter(|run| run.is_job).map(|_| JOB_POLL);
-    let delay = retry
-        .or(poll)
-        .or(next_poll)
-        .unwrap_or_else(|| requeue_after(&observed.observation, &decision, schedule));
-    let is_blocked = intake.is_incomplete
-        || decision
-            .obstacle()
-            .is_some_and(|obstacle| obstacle.poll == Poll::Transient);
-    let early = context.memos.early_retry(&uid, is_blocked, now);
-    let delay = early.map_or(delay, |early| early.min(delay));
-    context.own_writes.finish(&namespace, &name, delay);
+
+    // Schedule the next reconcile.
+    let mut delay = retry.unwrap_or_else(|| regular_delay(&observed, &decision, check_poll));
+    let is_blocked = intake.is_incomplete || has_transient_obstacle(&decision);
+    if let Some(early_retry) = context.memos.early_retry(uid, is_blocked, now) {
+        delay = delay.min(early_retry);
+    }
+    context.own_writes.finish(namespace, name, delay);
     Ok(Action::requeue(delay))
+}
+
+/// Returns the Workspace's run. A Job whose result the status already records is removed instead.
+async fn unrecorded_run(
+    context: &Context,
+    workspace: &Workspace,
+    reference: &WorkspaceRef,
+) -> Result<Option<Run>, ReconcileError> {
+    let WorkspaceRef {
+        namespace, name, uid, ..
+    } = reference;
+    let Some(run) = context.executor.current(namespace, name, uid).await? else {
+        return Ok(None);
+    };
+
+    let status = workspace.status.as_ref();
+    let last_job = status.and_then(|status| status.last_job.as_ref());
+    if run.is_job && last_job == Some(&run.info.job_name()) {
+        context.executor.remove(&run.info).await?;
+        return Ok(None);
+    }
+    Ok(Some(run))
+}
+
+/// Whether the spec was edited while the run's Pod has not started. The edit may fix what prevents the start.
+fn is_outdated_pending_job(run: &Run, workspace: &Workspace) -> bool {
+    run.pending.is_some() && Some(run.info.generation) != workspace.metadata.generation
+}
+
+/// Answers a run that holds the state lock and awaits confirmation.
+async fn confirm_or_cancel(
+    context: &Context,
+    workspace: Workspace,
+    run: &Run,
+    intake: &Intake,
+) -> Result<Action, ReconcileError> {
+    // One of the Operations that could not be listed may cancel the apply.
+    let may_be_cancelled = intake.is_incomplete && run.info.approval().is_some();
+    if intake.is_cancelled || may_be_cancelled {
+        context.executor.cancel(&run.info).await?;
+    } else {
+        confirm::answer(context, workspace, &run.info, run.is_job).await?;
+    }
+
+    if run.is_job {
+        Ok(Action::requeue(JOB_POLL))
+    } else {
+        Ok(Action::await_change())
+    }
+}
+
+/// Cancels `run` if it is a periodic check that delays other work.
+///
+/// If a low-priority check continues, returns the delay after which the Workspace may have such work.
+async fn preempt_periodic_check(
+    context: &Context,
+    workspace: &Workspace,
+    run: &Run,
+    memo: &Memo,
+    now: Timestamp,
+) -> Result<Option<Duration>, ReconcileError> {
+    let Some(is_preempted) = preemption_rule(run) else {
+        return Ok(None);
+    };
+
+    // A snapshot with an active run has no inputs or approvals, so this one omits the run.
+    let snapshot = read_snapshot(context, Uncached::Nothing, workspace.clone(), None, memo, now);
+    let mut idle = Box::new(observe(Box::pin(snapshot).await));
+    Box::pin(checks::advance(context, &mut idle)).await;
+
+    // The status records the results of PlanPolicy checks only between runs.
+    let has_new_results = !checks::are_recorded(&idle);
+    if has_new_results || is_preempted(&idle.observation) {
+        context.executor.cancel(&run.info).await?;
+        return Ok(None);
+    }
+    if !run.info.is_low_priority {
+        return Ok(None);
+    }
+
+    let waiting = Decision::Watch(run.info.kind);
+    let delay = requeue_after(&idle.observation, &waiting, Schedule::of(workspace));
+    Ok(Some(delay))
+}
+
+/// If the decision is to wait, finds out whether an Argo CD sync and the Workspace wait for each other.
+async fn add_sync_wait(context: &Context, observed: &mut Observed, decision: &Decision) {
+    let Some(obstacle) = decision.obstacle() else {
+        return;
+    };
+
+    let read = read_sync_wait(
+        context,
+        &observed.workspace,
+        &observed.observation,
+        &observed.awaited_dependencies,
+        obstacle,
+    );
+    observed.observation.sync_wait = Box::pin(read).await;
+}
+
+/// The delay before the next reconcile, if no write must be retried. `check_poll` comes from [`preempt_periodic_check`].
+fn regular_delay(observed: &Observed, decision: &Decision, check_poll: Option<Duration>) -> Duration {
+    if observed.run.as_ref().is_some_and(|run| run.is_job) {
+        return JOB_POLL;
+    }
+
+    let schedule = Schedule::of(&observed.workspace);
+    check_poll.unwrap_or_else(|| requeue_after(&observed.observation, decision, schedule))
+}
+
+fn has_transient_obstacle(decision: &Decision) -> bool {
+    let obstacle = decision.obstacle();
+    obstacle.is_some_and(|obstacle| obstacle.poll == Poll::Transient)
 }
 
 /// Returns the rule by which a run gives way to other work, if it is a check that no user waits for.
@@ -274,7 +392,7 @@ fn preemption_rule(run: &Run) -> Option<fn(&Observation) -> bool> {
     }
 }
 
-/// Reads from the cache, except for a deletion and after a Job. A problem that a delayed watch could explain is verified before it is reported.
+/// Reads from the cache, except for a deletion and after a Job.
 async fn read_and_observe(
     context: &Context,
     workspace: Workspace,
@@ -283,10 +401,16 @@ async fn read_and_observe(
     now: Timestamp,
 ) -> Observed {
     let read = |uncached, workspace, run| read_snapshot(context, uncached, workspace, run, memo, now);
-    if workspace.metadata.deletion_timestamp.is_some() || run.as_ref().is_some_and(|run| run.is_job) {
+
+    let is_deleted = workspace.metadata.deletion_timestamp.is_some();
+    let has_job = run.as_ref().is_some_and(|run| run.is_job);
+    if is_deleted || has_job {
         return observe(read(Uncached::All, workspace, run).await);
     }
+
     let observed = observe(read(Uncached::Nothing, workspace, run).await);
+
+    // A problem that a delayed watch could explain is verified before it is reported.
     let is_new_spec = observed.workspace.metadata.generation != Some(observed.status.observed_generation);
     let lacks_inputs = matches!(observed.observation.inputs, Some(Err(_)));
     if observed.observation.conflict.is_some() || (is_new_spec && lacks_inputs) {
@@ -295,28 +419,39 @@ async fn read_and_observe(
     observed
 }
 
+/// Whether the status must be written before the decided run starts.
+///
 /// A run starts only after the status records the previous result, the current state and the holds. Otherwise a result could be lost, or
 /// a state that the run deletes could look like a lost one. The confirmation of an apply also needs the recorded checks.
 fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
-    let recorded = observed.workspace.status.as_ref();
-    // An older CRD drops the addresses, so waiting for them would never end.
-    let identity = |status: &WorkspaceStatus| {
-        let state = status.state.as_ref()?;
-        Some((
-            state.secret.clone(),
-            state.lineage.clone(),
-            state.serial,
-            state.resource_count,
-        ))
-    };
-    let is_recorded = recorded.and_then(identity) == identity(&observed.status)
-        && recorded.and_then(|status| status.continuation.as_ref()) == observed.status.continuation.as_ref()
+    let stored = observed.workspace.status.as_ref();
+    let draft = &observed.status;
+    let stored_state = stored.and_then(|status| status.state.as_ref());
+    let stored_continuation = stored.and_then(|status| status.continuation.as_ref());
+    let stored_holds_version = stored.map_or(0, |status| status.holds_version);
+
+    let is_recorded = is_same_state(stored_state, draft.state.as_ref())
+        && stored_continuation == draft.continuation.as_ref()
         && checks::are_recorded(observed)
-        && recorded.map_or(0, |status| status.holds_version) == observed.status.holds_version;
-    decision.run_kind().is_some()
-        && (observed.result().is_some() || observed.observation.is_cancelled || !is_recorded)
+        && stored_holds_version == draft.holds_version;
+    let has_news = observed.result().is_some() || observed.observation.is_cancelled || !is_recorded;
+
+    decision.run_kind().is_some() && has_news
 }
 
+/// Ignores the addresses. An older CRD drops them, so waiting until they are recorded would never end.
+fn is_same_state(stored: Option<&StateStatus>, draft: Option<&StateStatus>) -> bool {
+    let (Some(stored), Some(draft)) = (stored, draft) else {
+        return stored.is_none() && draft.is_none();
+    };
+
+    stored.secret == draft.secret
+        && stored.lineage == draft.lineage
+        && stored.serial == draft.serial
+        && stored.resource_count == draft.resource_count
+}
+
+/// Handles a Workspace whose spec does not match the schema. It must not affect other Workspaces.
 async fn reconcile_undecodable(
     context: &Context,
     namespace: &str,
@@ -324,6 +459,8 @@ async fn reconcile_undecodable(
     object: Undecodable,
 ) -> Result<(), ReconcileError> {
     context.metrics().workspaces.set_undecodable(namespace, name);
+
+    // An active run must not delay a deletion, and no apply can be confirmed without the spec.
     if let Some(run) = context.executor.current(namespace, name, object.uid()).await?
         && run.result().is_none()
         && (object.is_deleted() || matches!(run.state, RunState::AwaitingConfirmation { .. }))
@@ -332,6 +469,7 @@ async fn reconcile_undecodable(
         context.executor.cancel(&run.info).await?;
         return Ok(());
     }
+
     object
         .reconcile(&context.client, &context.events)
         .await
@@ -341,11 +479,12 @@ async fn reconcile_undecodable(
 /// Schedules the retry of a failed reconcile.
 pub fn error_policy(namespace: &str, name: &str, error: &ReconcileError) -> Action {
     if error.is_conflict() {
-        return Action::requeue(Duration::from_millis(500));
+        return Action::requeue(CONFLICT_RETRY);
     }
+
     spans::reconcile(namespace, name)
         .in_scope(|| tracing::warn!(namespace, name, %error, "reconciliation failed"));
-    Action::requeue(Duration::from_secs(10))
+    Action::requeue(ERROR_RETRY)
 }
 
 #[cfg(test)]

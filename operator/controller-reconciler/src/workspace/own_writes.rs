@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, time::Duration};
 use ashlar_clock::Instant;
 use parking_lot::Mutex;
 
-/// An entry exists from the start of a reconcile until another one is requested.
+/// An entry, by namespace and name, exists from the start of a reconcile until another one is requested.
 #[derive(Default)]
 pub struct OwnWrites(Mutex<BTreeMap<(String, String), Entry>>);
 
@@ -29,16 +29,19 @@ impl OwnWrites {
         self.0.lock().remove(&key(namespace, name));
     }
 
+    /// Notes that a reconcile starts.
     pub(super) fn begin(&self, namespace: &str, name: &str) {
         self.0.lock().insert(key(namespace, name), Entry::default());
     }
 
+    /// Notes the resource version of a status write whose watch event needs no reconcile.
     pub(super) fn record(&self, namespace: &str, name: &str, version: Option<String>) {
         if let Some(entry) = self.0.lock().get_mut(&key(namespace, name)) {
             entry.version = version;
         }
     }
 
+    /// Notes that the reconcile has succeeded, and that the next one is due after `delay`.
     pub(super) fn finish(&self, namespace: &str, name: &str, delay: Duration) {
         if let Some(entry) = self.0.lock().get_mut(&key(namespace, name)) {
             entry.due = Instant::now().checked_add(delay);
@@ -49,7 +52,9 @@ impl OwnWrites {
     pub(super) fn take(&self, namespace: &str, name: &str, version: Option<&str>) -> Option<Duration> {
         let entry = self.0.lock().remove(&key(namespace, name))?;
         let delay = entry.due?.checked_duration_since(Instant::now())?;
-        (entry.version? == version?).then_some(delay)
+
+        let is_own_write = entry.version? == version?;
+        is_own_write.then_some(delay)
     }
 }
 

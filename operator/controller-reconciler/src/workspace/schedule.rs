@@ -15,6 +15,19 @@ use super::{
 };
 use crate::cluster::gitops::intent::Intent;
 
+/// The default and the minimum of `spec.interval`.
+const DEFAULT_INTERVAL_SECONDS: u64 = 600;
+const MIN_INTERVAL_SECONDS: u64 = 30;
+/// The default and the minimum of `spec.retryInterval`.
+const DEFAULT_RETRY_SECONDS: u64 = 60;
+const MIN_RETRY_SECONDS: u64 = 1;
+/// The default and the minimum of `spec.timeout`.
+const DEFAULT_TIMEOUT_SECONDS: u64 = 3600;
+const MIN_TIMEOUT_SECONDS: u64 = 10;
+/// The largest part of the interval by which jitter shortens it.
+const MAX_JITTER: f64 = 0.1;
+const MAX_BACKOFF_DOUBLINGS: i32 = 16;
+
 pub(super) const MAX_BACKOFF: Duration = Duration::from_secs(3600);
 const MIN_REQUEUE: Duration = Duration::from_millis(500);
 const FINALIZER_REQUEUE: Duration = Duration::from_secs(5);
@@ -39,11 +52,13 @@ pub(super) struct Schedule {
 impl Schedule {
     pub(super) fn of(workspace: &Workspace) -> Self {
         let spec = &workspace.spec;
+        let uid_hash = Sha256::digest(workspace.uid().unwrap_or_default());
+
         Self {
-            interval: spec_duration(&spec.interval, 600, 30),
-            retry: spec_duration(&spec.retry_interval, 60, 1),
-            timeout: spec_duration(&spec.timeout, 3600, 10),
-            jitter: f64::from(Sha256::digest(workspace.uid().unwrap_or_default())[0]) / 255.0,
+            interval: spec_duration(&spec.interval, DEFAULT_INTERVAL_SECONDS, MIN_INTERVAL_SECONDS),
+            retry: spec_duration(&spec.retry_interval, DEFAULT_RETRY_SECONDS, MIN_RETRY_SECONDS),
+            timeout: spec_duration(&spec.timeout, DEFAULT_TIMEOUT_SECONDS, MIN_TIMEOUT_SECONDS),
+            jitter: f64::from(uid_hash[0]) / f64::from(u8::MAX),
             phase: None,
         }
     }
@@ -51,7 +66,9 @@ impl Schedule {
     /// Makes the checks of all Workspaces with the same namespace, ServiceAccount and interval due together.
     pub(super) fn aligned(self, workspace: &Workspace) -> Self {
         let account = workspace.spec.service_account_name.as_deref().unwrap_or_default();
-        let hash = Sha256::digest(format!("{}/{account}", workspace.namespace().unwrap_or_default()));
+        let namespace = workspace.namespace().unwrap_or_default();
+        let hash = Sha256::digest(format!("{namespace}/{account}"));
+
         let phase = Some(u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]).into());
         Self { phase, ..self }
     }
@@ -59,90 +76,116 @@ impl Schedule {
     /// The time until the next check: at most the interval, which is shortened by up to a tenth unless checks are aligned.
     pub(super) fn until_check(self, now: Timestamp) -> Duration {
         let Some(phase) = self.phase else {
-            return self.interval.mul_f64(1.0 - 0.1 * self.jitter);
+            return self.interval.mul_f64(1.0 - MAX_JITTER * self.jitter);
         };
+
         let period = self.interval.as_secs().max(1);
-        let mut seconds =
-            period - (now.as_second().unsigned_abs() % period + period - phase % period) % period;
+        let position = now.as_second().unsigned_abs() % period;
+        let since_last_check = (position + period - phase % period) % period;
+        let mut seconds = period - since_last_check;
+
         // Directly after an apply, an eventually consistent API could report drift.
         if seconds < period / 10 {
             seconds += period / 2;
         }
+
         let fraction = Duration::from_nanos(now.subsec_nanosecond().unsigned_abs().into());
         Duration::from_secs(seconds).saturating_sub(fraction)
     }
 
     /// The retry interval, doubled for each earlier consecutive failure.
     pub(super) fn backoff(self, failures: i32) -> Duration {
-        self.retry
-            .saturating_mul(1 << failures.clamp(0, 16))
-            .min(MAX_BACKOFF.max(self.retry))
+        let factor = 1 << failures.clamp(0, MAX_BACKOFF_DOUBLINGS);
+        let limit = MAX_BACKOFF.max(self.retry);
+        self.retry.saturating_mul(factor).min(limit)
     }
 }
 
 /// The delay before the next reconcile, unless a watch or a run triggers one earlier.
 pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedule: Schedule) -> Duration {
-    let until = |time: Timestamp| {
-        Duration::try_from(time.duration_since(observed.now))
-            .unwrap_or_default()
-            .max(MIN_REQUEUE)
-    };
-    let next_check = observed.due.map_or(schedule.interval, until);
-    let poll = match decision {
-        Decision::Wait(obstacle) => obstacle.poll,
-        Decision::Idle(Idle::Drifted) => Poll::NextCheck,
-        Decision::AddFinalizer => Poll::Soon,
-        // An event ends every other wait. The interval covers missed events.
-        _ => Poll::Interval,
-    };
-    let delay = match (decision, poll) {
-        (Decision::Idle(Idle::Destroyed), _) if observed.inputs_digest().is_none() => schedule.interval,
-        (
-            Decision::Idle(Idle::InSync | Idle::Deferred | Idle::Destroyed | Idle::PlanOnly | Idle::Observed),
-            _,
-        ) => next_check,
-        (_, Poll::NextCheck) if observed.operation.is_none() && !observed.deleting => next_check,
-        (_, Poll::NextCheck | Poll::Interval) => schedule.interval,
-        (_, Poll::At(time)) => until(time),
-        (_, Poll::Soon) => FINALIZER_REQUEUE,
-        (_, Poll::Transient) if observed.deleting => FINALIZER_REQUEUE,
-        (_, Poll::Transient | Poll::Retry) => schedule.retry.min(schedule.interval),
-    };
-    // The end of a fetch triggers a reconcile.
-    let source = observed
-        .source
-        .as_ref()
-        .filter(|_| !observed.suspended && !observed.deleting && !matches!(decision, Decision::Fetch(_)));
-    let next_fetch = source.and_then(|source| match source.freshness {
-        Freshness::NothingToFetch => None,
-        Freshness::Outdated => source.retry_at,
-        Freshness::PollAt(time) => source.retry_at.max(Some(time)),
-    });
-    let background = [observed.store_holds_at, observed.replica.check_at]
+    let background_runs = [observed.store_holds_at, observed.replica.check_at]
         .into_iter()
         .flatten()
         .filter(|time| *time > observed.now);
-    let deadlines = next_fetch
+    let deadlines = next_fetch(observed, decision)
         .into_iter()
         .chain(observed.findings.recheck_at)
         .chain(assess(observed).approvals.tally.next_expiry)
         .chain(next_gitops_check(observed))
-        .chain(background);
-    deadlines.map(until).fold(delay, Duration::min)
+        .chain(background_runs);
+
+    let delay = delay_of_decision(observed, decision, schedule);
+    match deadlines.min() {
+        Some(deadline) => delay.min(delay_until(deadline, observed.now)),
+        None => delay,
+    }
 }
 
-/// No watch reports a change to an Application, a Kustomization or a Helm release.
-fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
-    match observed.intent {
-        Intent::NoEvidence | Intent::Removed if !observed.sync_wait.is_active => {
-            match observed.successor_deadline {
-                Some(deadline) if deadline > observed.now => Some(deadline),
-                _ if observed.sync_wait.is_exposed => observed.now.checked_add(SYNC_POLL).ok(),
-                Some(_) => observed.now.checked_add(EVIDENCE_POLL).ok(),
-                None => None,
-            }
+fn delay_until(time: Timestamp, now: Timestamp) -> Duration {
+    let remaining = Duration::try_from(time.duration_since(now)).unwrap_or_default();
+    remaining.max(MIN_REQUEUE)
+}
+
+/// How long the decision stays valid without an event.
+fn delay_of_decision(observed: &Observation, decision: &Decision, schedule: Schedule) -> Duration {
+    let next_check = match observed.due {
+        Some(due) => delay_until(due, observed.now),
+        None => schedule.interval,
+    };
+
+    let poll = match decision {
+        // Without inputs, no periodic check can run.
+        Decision::Idle(Idle::Destroyed) if observed.inputs_digest().is_none() => Poll::Interval,
+        Decision::Idle(Idle::InSync | Idle::Deferred | Idle::Destroyed | Idle::PlanOnly | Idle::Observed) => {
+            return next_check;
         }
-        _ => observed.now.checked_add(GITOPS_POLL).ok(),
+        Decision::Idle(Idle::Drifted) => Poll::NextCheck,
+        Decision::Wait(obstacle) => obstacle.poll,
+        Decision::AddFinalizer => Poll::Soon,
+        // An event ends every other wait. The interval covers missed events.
+        _ => Poll::Interval,
+    };
+
+    match poll {
+        Poll::NextCheck if observed.operation.is_none() && !observed.deleting => next_check,
+        Poll::NextCheck | Poll::Interval => schedule.interval,
+        Poll::At(time) => delay_until(time, observed.now),
+        Poll::Soon => FINALIZER_REQUEUE,
+        Poll::Transient if observed.deleting => FINALIZER_REQUEUE,
+        Poll::Transient | Poll::Retry => schedule.retry.min(schedule.interval),
+    }
+}
+
+/// When the source is polled, or a failed fetch is retried.
+fn next_fetch(observed: &Observation, decision: &Decision) -> Option<Timestamp> {
+    // The end of a fetch triggers a reconcile.
+    let is_fetching = matches!(decision, Decision::Fetch(_));
+    if observed.suspended || observed.deleting || is_fetching {
+        return None;
+    }
+
+    let source = observed.source.as_ref()?;
+    match source.freshness {
+        Freshness::NothingToFetch => None,
+        Freshness::Outdated => source.retry_at,
+        Freshness::PollAt(time) => source.retry_at.max(Some(time)),
+    }
+}
+
+/// When to read the GitOps tools again. No watch reports a change to an Application, a Kustomization or a Helm release.
+fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
+    let after = |delay| observed.now.checked_add(delay).ok();
+
+    let is_intent_clear = matches!(observed.intent, Intent::NoEvidence | Intent::Removed);
+    if !is_intent_clear || observed.sync_wait.is_active {
+        return after(GITOPS_POLL);
+    }
+
+    match observed.successor_deadline {
+        Some(deadline) if deadline > observed.now => Some(deadline),
+        _ if observed.sync_wait.is_exposed => after(SYNC_POLL),
+        Some(_) => after(EVIDENCE_POLL),
+        None => None,
     }
 }
 

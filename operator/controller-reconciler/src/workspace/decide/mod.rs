@@ -1,6 +1,8 @@
 //! Decides what to do with a Workspace: a pure, total function from an observation to one decision.
 //!
-//! `step` finds the next step, and the first obstacle that stops this step replaces it.
+//! `step` finds the next step as if nothing were in the way, and `source` decides whether a fetch comes first. The first obstacle that stops the step then replaces it.
+//!
+//! The other functions ask the same question about a changed observation. For example, the confirmation of an apply decides again under the state lock. `model` checks the gate against every interleaving of edits, runs and crashes.
 
 #[cfg(test)]
 mod model;
@@ -9,6 +11,7 @@ mod step;
 
 use ashlar_api::{Mode, PlanKind, Reason};
 use ashlar_controller_model::request::{Cause, RunKind};
+use jiff::Timestamp;
 
 use super::{
     decision::{Decision, Idle},
@@ -20,16 +23,18 @@ use super::{
 };
 
 pub(super) fn decide(observed: &Observation) -> Decision {
-    let is_finalized = observed.finalization == Some(Ok(()));
     if let Some(run) = observed.run {
         return supervise(observed, run);
     }
+
+    let is_finalized = observed.finalization == Some(Ok(()));
     if observed.deleting && !observed.has_finalizer {
         return Decision::Idle(Idle::Gone);
     }
     if observed.draining && !is_finalized {
         return Decision::Idle(Idle::Draining);
     }
+
     let mut obstacles = assess(observed).obstacles;
     let next = if is_finalized {
         obstacles.retain(is_lock);
@@ -37,10 +42,11 @@ pub(super) fn decide(observed: &Observation) -> Decision {
     } else {
         next_step(observed, &obstacles)
     };
-    match obstacles
+
+    let first_obstacle = obstacles
         .into_iter()
-        .find(|obstacle| next.is_stopped_by(obstacle))
-    {
+        .find(|obstacle| next.is_stopped_by(obstacle));
+    match first_obstacle {
         None => next,
         Some(obstacle) if obstacle.reason == Reason::Suspended => Decision::Idle(Idle::Suspended {
             up_to_date: observed.is_up_to_date(),
@@ -55,19 +61,22 @@ fn next_step(observed: &Observation, obstacles: &[Obstacle]) -> Decision {
     if !observed.is_converging() || next == Decision::AddFinalizer {
         return next;
     }
+
     let obstacle = obstacles
         .iter()
         .find(|obstacle| next.is_stopped_by(obstacle) && !is_lock(obstacle));
     let kind = observed.plan_kind();
-    if source::precedes(observed, kind, &next, obstacle.is_some()) {
-        Decision::Fetch(kind)
-    } else if observed.correction == Correction::Withheld
-        && obstacle.is_some_and(|obstacle| obstacle.stops == Stops::Gate)
-    {
-        Decision::Idle(Idle::Drifted)
-    } else {
-        next
+    if source::precedes(observed, kind, &next, obstacle) {
+        return Decision::Fetch(kind);
     }
+
+    // A plan that only corrects drift does not ask for approval, so the Workspace stays ready.
+    let is_at_gate = obstacle.is_some_and(|obstacle| obstacle.stops == Stops::Gate);
+    if observed.correction == Correction::Withheld && is_at_gate {
+        return Decision::Idle(Idle::Drifted);
+    }
+
+    next
 }
 
 fn is_lock(obstacle: &Obstacle) -> bool {
@@ -88,13 +97,15 @@ fn decide_unlocked(mut observed: Observation) -> Decision {
 /// would never start.
 pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     let mut observed = observed.clone();
-    (observed.due, observed.lock) = (None, None);
+    observed.due = None;
+    observed.lock = None;
     if let Some(source) = &mut observed.source
         && matches!(source.freshness, Freshness::PollAt(_))
         && !source.requested
     {
         source.freshness = Freshness::NothingToFetch;
     }
+
     decide(&observed)
 }
 
@@ -118,25 +129,33 @@ fn without_recheck(observed: &Observation) -> Observation {
     observed
 }
 
-/// What `decision` means for the check that precedes a deletion, or `None` if it changes nothing.
+/// The state of the source's [`Recheck`] after `decision`, or `None` if it stays the same.
 ///
 /// Any wait counts, even before a plan exists: a dependency can delay the plan of a revision that is reverted meanwhile.
 pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Option<Recheck> {
+    if observed.is_up_to_date() {
+        return Some(Recheck::NotNeeded);
+    }
+
+    // A failed check can itself stop the plan at the gate. Making it due again would repeat the fetch without its backoff.
     let has_failed = observed
         .source
-        .iter()
-        .any(|source| source.recheck == Recheck::Failed);
-    // A failed check can itself stop the plan at the gate. Making it due again would repeat the fetch without its backoff.
-    let is_at_gate = *decision == Decision::Idle(Idle::Drifted)
-        || decision
-            .obstacle()
-            .is_some_and(|obstacle| obstacle.stops == Stops::Gate);
+        .as_ref()
+        .is_some_and(|source| source.recheck == Recheck::Failed);
+    let is_at_gate = match decision {
+        Decision::Idle(Idle::Drifted) => true,
+        Decision::Wait(obstacle) => obstacle.stops == Stops::Gate,
+        _ => false,
+    };
+    if has_failed && is_at_gate {
+        return None;
+    }
+
     match decision {
-        _ if observed.is_up_to_date() => Some(Recheck::NotNeeded),
-        _ if has_failed && is_at_gate => None,
         Decision::Wait(_) | Decision::Idle(_) => Some(Recheck::Due),
         Decision::Fetch(_) => {
-            matches!(decide(&without_recheck(observed)), Decision::Apply { .. }).then_some(Recheck::Started)
+            let precedes_apply = matches!(decide(&without_recheck(observed)), Decision::Apply { .. });
+            precedes_apply.then_some(Recheck::Started)
         }
         _ => None,
     }
@@ -144,16 +163,13 @@ pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Opti
 
 /// Whether `decision` starts a periodic check that no apply is waiting for.
 pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bool {
-    matches!(
-        decision,
-        Decision::Plan {
-            cause: Cause::Interval,
-            ..
-        }
-    ) && !matches!(
-        decide_under_lock(&without_recheck(observed)),
-        Decision::Apply { .. }
-    )
+    let is_periodic = matches!(decision, Decision::Plan { cause, .. } if *cause == Cause::Interval);
+    if !is_periodic {
+        return false;
+    }
+
+    let without_check = decide_under_lock(&without_recheck(observed));
+    !matches!(without_check, Decision::Apply { .. })
 }
 
 /// Whether a queued drift check has become urgent, or is no longer the next step. `observed` is the Workspace without it.
@@ -165,59 +181,73 @@ pub(super) fn preempts_drift_check(observed: &Observation) -> bool {
 pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<Decision> {
     let is_resting = match decision {
         Decision::Idle(Idle::Gone | Idle::Draining) => false,
+        Decision::Idle(_) => true,
         Decision::Wait(obstacle) => !is_lock(obstacle),
-        decision => matches!(decision, Decision::Idle(_)),
+        _ => false,
     };
-    let runs = [
-        (observed.store_holds_at, Decision::StoreHolds),
-        (observed.replica.check_at, Decision::Replicate),
-    ];
-    runs.into_iter()
-        .find_map(|(due, run)| (is_resting && due? <= observed.now).then_some(run))
+    if !is_resting {
+        return None;
+    }
+
+    let is_due = |time: Option<Timestamp>| time.is_some_and(|time| time <= observed.now);
+    if is_due(observed.store_holds_at) {
+        Some(Decision::StoreHolds)
+    } else if is_due(observed.replica.check_at) {
+        Some(Decision::Replicate)
+    } else {
+        None
+    }
 }
 
 /// Whether an active replica check delays another run. `observed` is the Workspace without that check.
 ///
 /// A poll or drift check counts only during an outage. Otherwise a short interval could prevent every write.
 pub(super) fn preempts_replica_check(observed: &Observation) -> bool {
-    let next = match observed.replica.is_unreachable {
-        true => decide_unlocked(observed.clone()),
-        false => decide_under_lock(observed),
+    let next = if observed.replica.is_unreachable {
+        decide_unlocked(observed.clone())
+    } else {
+        decide_under_lock(observed)
     };
+
     // A deletion waits for one attempt to write the replica.
     next.run_kind()
         .is_some_and(|kind| !matches!(kind, RunKind::Replicate | RunKind::Finalize))
 }
 
-/// Watches or cancels the active run. A Workspace that is being deleted must not create anything more.
+/// Watches or cancels the active run.
 fn supervise(observed: &Observation, run: RunKind) -> Decision {
-    let serves_deletion = match run {
-        RunKind::Fetch(kind) | RunKind::Plan(kind, _) | RunKind::Apply(kind) => {
-            (kind == PlanKind::Operation || (kind == PlanKind::Destroy && !observed.is_handed_over))
-                && observed.mode.changes_infrastructure()
-                && !observed.deletion_protection
-        }
-        RunKind::Settle
-        | RunKind::Reencrypt
-        | RunKind::StoreHolds
-        | RunKind::Replicate
-        | RunKind::Finalize => true,
-    };
     let is_cancelled = observed.is_cancelled && matches!(run, RunKind::Plan(..) | RunKind::Apply(_));
     // An outdated fetch may be waiting for an unresponsive server, and must not delay a destroy.
     let delays_destroy = matches!(run, RunKind::Fetch(_))
         && observed.is_run_outdated
         && (observed.deleting || observed.mode == Mode::Destroy);
     let delays_edit = run == RunKind::Replicate && observed.is_run_outdated;
-    if observed.draining
-        || is_cancelled
-        || delays_destroy
-        || delays_edit
-        || (observed.deleting && !serves_deletion)
-    {
+    // A Workspace that is being deleted must not create anything more.
+    let opposes_deletion = observed.deleting && !serves_deletion(observed, run);
+
+    if observed.draining || is_cancelled || delays_destroy || delays_edit || opposes_deletion {
         Decision::Cancel(run)
     } else {
         Decision::Watch(run)
+    }
+}
+
+/// Whether the run may continue after its Workspace is deleted.
+fn serves_deletion(observed: &Observation, run: RunKind) -> bool {
+    match run {
+        RunKind::Fetch(kind) | RunKind::Plan(kind, _) | RunKind::Apply(kind) => {
+            let is_wanted = match kind {
+                PlanKind::Operation => true,
+                PlanKind::Destroy => !observed.is_handed_over,
+                PlanKind::Apply | PlanKind::Refresh => false,
+            };
+            is_wanted && observed.mode.changes_infrastructure() && !observed.deletion_protection
+        }
+        RunKind::Settle
+        | RunKind::Reencrypt
+        | RunKind::StoreHolds
+        | RunKind::Replicate
+        | RunKind::Finalize => true,
     }
 }
 

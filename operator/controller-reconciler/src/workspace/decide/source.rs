@@ -1,4 +1,4 @@
-//! Decisions about sources that must be fetched.
+//! Decides when a fetch of the source comes before the next step.
 //!
 //! The source is checked before an edit takes effect, so that the edit meets a commit that was pushed just before it. A check that
 //! becomes due while an apply is queued needs no fetch: `act::confirm` asks the server, so that an unchanged revision keeps its place.
@@ -10,26 +10,47 @@ use ashlar_controller_model::request::Cause;
 use crate::workspace::{
     decision::Decision,
     observation::{Freshness, Observation, Recheck},
+    obstacles::obstacle::Obstacle,
 };
 
-/// Whether to fetch before `next`, the step for a plan of this kind. `is_stopped` is whether an obstacle prevents that step.
-pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, is_stopped: bool) -> bool {
-    if kind != PlanKind::Destroy {
-        let applies = matches!(next, Decision::Apply { .. }) && !is_stopped;
-        return is_fetch_due(observed, true) || (applies && needs_recheck(observed));
-    }
-    // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds `prevent_destroy`.
-    let proceeds = match next {
-        Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
-        next => matches!(next, Decision::Apply { .. }),
-    };
-    if (!proceeds || is_stopped) && may_repair_destroy(observed) {
-        return is_source_due(observed, false);
-    }
-    (!proceeds || is_stopped || observed.deleting) && is_fetch_due(observed, false)
+/// What makes a fetch due.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum FetchFor {
+    /// A poll, a reconcile request, or a revision that is known to be outdated.
+    Polls,
+    /// The same, and also the check of the branch or tag after an edit or for an Operation.
+    PollsAndEdits,
 }
 
-/// Whether a failed destroy gets newer files. An edit of an inline source counts at once, as it does if it needs no fetch.
+/// Whether to fetch before `next`, the step for a plan of this kind. `obstacle` is what stops that step.
+pub(super) fn precedes(
+    observed: &Observation,
+    kind: PlanKind,
+    next: &Decision,
+    obstacle: Option<&Obstacle>,
+) -> bool {
+    let is_stopped = obstacle.is_some();
+
+    if kind != PlanKind::Destroy {
+        let is_about_to_apply = matches!(next, Decision::Apply { .. }) && !is_stopped;
+        return is_fetch_due(observed, FetchFor::PollsAndEdits)
+            || (is_about_to_apply && needs_recheck(observed));
+    }
+
+    // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds `prevent_destroy`.
+    let advances_destroy = match next {
+        Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
+        Decision::Apply { .. } => true,
+        _ => false,
+    };
+    let is_waiting = !advances_destroy || is_stopped;
+    if is_waiting && may_repair_destroy(observed) {
+        return is_source_due(observed, FetchFor::Polls);
+    }
+    (is_waiting || observed.deleting) && is_fetch_due(observed, FetchFor::Polls)
+}
+
+/// Whether a failed destroy gets newer files. An edit of an inline source counts immediately, as it does if it needs no fetch.
 ///
 /// Only a newer revision can remove the `prevent_destroy` or the error that stops a deletion. Fetching it needs a request, because
 /// the commit that removed the Workspace may also have removed the protected resource's block.
@@ -37,39 +58,57 @@ fn may_repair_destroy(observed: &Observation) -> bool {
     let (Some(source), Some(failure)) = (&observed.source, &observed.failure) else {
         return false;
     };
+
+    let has_inline_edit = source.is_inline && source.freshness == Freshness::Outdated;
     let needs_commit = failure.reason == Reason::InvalidConfiguration || failure.is_destroy_prevented;
-    (source.is_inline && source.freshness == Freshness::Outdated) || (source.requested && needs_commit)
+    has_inline_edit || (source.requested && needs_commit)
 }
 
-/// Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check waits for its confirmation.
+/// Whether the source must be checked for a revert before the apply starts.
 fn needs_recheck(observed: &Observation) -> bool {
-    let (source, findings) = (observed.source.as_ref(), &observed.findings);
+    // Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check waits for the run's confirmation.
+    if observed.lock.is_some() {
+        return false;
+    }
+
+    let source = observed.source.as_ref();
+    let is_due = source.is_some_and(|source| matches!(source.recheck, Recheck::Due | Recheck::Started));
+
     // A revert ends the approvals and reviews of a preview.
-    let mut reviews = findings.reviews.iter();
-    let relies_on_preview = findings.host.reviews.is_some()
-        || reviews.any(|review| review.spec.pull_request.is_some() && review.unverified.is_none());
-    source.is_some_and(|source| matches!(source.recheck, Recheck::Due | Recheck::Started))
-        && (observed.deletes_objects() || relies_on_preview)
-        && observed.lock.is_none()
+    let findings = &observed.findings;
+    let has_preview_approval = findings
+        .reviews
+        .iter()
+        .any(|review| review.spec.pull_request.is_some() && review.unverified.is_none());
+    let relies_on_preview = findings.host.reviews.is_some() || has_preview_approval;
+
+    is_due && (observed.deletes_objects() || relies_on_preview)
 }
 
-/// With `checks_edits`, a fetch is also due after an edit or for an Operation.
-pub(super) fn is_fetch_due(observed: &Observation, checks_edits: bool) -> bool {
+pub(super) fn is_fetch_due(observed: &Observation, occasions: FetchFor) -> bool {
     // A deletion uses the fetched revision or the last applied plan, and does not wait for a newer one.
     let has_files = observed.inputs_digest().is_some() || observed.last_applied.is_some();
-    !(observed.deleting && has_files) && is_source_due(observed, checks_edits)
+    if observed.deleting && has_files {
+        return false;
+    }
+
+    is_source_due(observed, occasions)
 }
 
-fn is_source_due(observed: &Observation, checks_edits: bool) -> bool {
+/// Like [`is_fetch_due`], but also during a deletion.
+fn is_source_due(observed: &Observation, occasions: FetchFor) -> bool {
     let Some(source) = &observed.source else {
         return false;
     };
-    if checks_edits && source.needs_check {
+    if occasions == FetchFor::PollsAndEdits && source.needs_check {
         return true;
     }
-    if source.retry_at.is_some_and(|time| time > observed.now) && !source.requested {
+
+    let awaits_retry = source.retry_at.is_some_and(|time| time > observed.now);
+    if awaits_retry && !source.requested {
         return false;
     }
+
     match source.freshness {
         Freshness::NothingToFetch => false,
         Freshness::Outdated => true,

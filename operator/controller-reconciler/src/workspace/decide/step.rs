@@ -3,11 +3,11 @@
 use ashlar_api::{Mode, PlanKind, Standing};
 use ashlar_controller_model::request::Cause;
 
-use super::source;
+use super::source::{self, FetchFor};
 use crate::workspace::{
     decision::{Decision, Idle},
     observation::{
-        Observation, ObservedOperation,
+        Observation, ObservedOperation, ObservedPlan,
         task::{PlanFrom, Task},
     },
 };
@@ -27,23 +27,27 @@ pub(super) fn next(observed: &Observation) -> Decision {
 /// The last steps of a deletion. A state that is unreadable, not owned or only planned against is left untouched.
 fn release(observed: &Observation) -> Decision {
     let is_read_only = observed.mode == Mode::PlanOnly && !observed.state.lineage.is_empty();
-    // Each implies that the state itself is readable and owned, whatever else is not.
-    let has_unstored_record = observed.store_holds_at.is_some()
-        || observed.unread_rejections.is_some()
-        || (observed.must_record_release()
-            && observed.state.is_own()
-            && observed.conflict.is_none()
-            && !is_read_only);
+
+    // Holds, a handover and a suspension must reach the state even if the inputs are unreadable. Each of these conditions implies that the state itself is readable and owned.
+    let has_unstored_release = observed.must_record_release()
+        && observed.state.is_own()
+        && observed.conflict.is_none()
+        && !is_read_only;
+    let has_unstored_record =
+        observed.store_holds_at.is_some() || observed.unread_rejections.is_some() || has_unstored_release;
     if !observed.is_reliable() && has_unstored_record && observed.state.entry_count > 0 {
         return Decision::Finalize { delete_state: false };
     }
+
     if !observed.is_reliable() || observed.state.foreign || is_read_only {
         return Decision::RemoveFinalizer;
     }
+
     // Try only once, because neither an outage nor a user's lock may block the deletion.
     if observed.replica.has_untried_write && observed.lock.is_none() {
         return Decision::Replicate;
     }
+
     let may_delete = observed.mode.changes_infrastructure() || observed.state.lineage.is_empty();
     Decision::Finalize {
         delete_state: may_delete && observed.is_state_empty(),
@@ -52,11 +56,13 @@ fn release(observed: &Observation) -> Decision {
 
 fn operate(observed: &Observation, operation: &ObservedOperation) -> Decision {
     let kind = PlanKind::Operation;
+
     // Only an import needs the configuration, so other Operations do not wait for polls or retries.
     let needs_check = observed.source.as_ref().is_some_and(|source| source.needs_check);
-    if (operation.imports || needs_check) && source::is_fetch_due(observed, true) {
+    if (operation.imports || needs_check) && source::is_fetch_due(observed, FetchFor::PollsAndEdits) {
         return Decision::Fetch(kind);
     }
+
     match observed.current_plan() {
         Some(plan) => Decision::Apply {
             kind,
@@ -70,6 +76,7 @@ fn operate(observed: &Observation, operation: &ObservedOperation) -> Decision {
     }
 }
 
+/// The step towards an applied plan of this kind: plan, apply, or rest.
 fn converge(observed: &Observation, kind: PlanKind) -> Decision {
     let Some(Ok((inputs, from))) = observed.task_inputs() else {
         return Decision::Plan {
@@ -78,38 +85,70 @@ fn converge(observed: &Observation, kind: PlanKind) -> Decision {
             from: PlanFrom::Spec,
         };
     };
+
     let replan = |cause| Decision::Plan { kind, cause, from };
     let plan = match observed.valid_plan(kind, &inputs) {
         Err(cause) => return replan(cause),
         Ok(_) if observed.requested => return replan(Cause::Requested),
         Ok(plan) => plan,
     };
-    let done = plan.standing != Standing::Pending;
-    let can_apply = !done && observed.mode != Mode::PlanOnly;
-    // A plan from a read-only mode did not take ownership of the state.
-    let lacks_ownership = plan.standing != Standing::Applied
-        && observed.state.foreign
-        && observed.mode.changes_infrastructure();
-    let is_due = observed.due.is_some_and(|due| due <= observed.now);
+
+    let is_pending = plan.standing == Standing::Pending;
+    if !is_pending && observed.deleting {
+        return release(observed);
+    }
+    if let Some(cause) = replan_cause(observed, plan) {
+        return replan(cause);
+    }
+
     match kind {
-        _ if done && observed.deleting => release(observed),
-        _ if done && observed.has_unplanned_dependencies => replan(Cause::InputsChanged),
-        _ if done && plan.invokes => replan(Cause::Invoked),
-        _ if lacks_ownership => replan(Cause::ModeChanged),
-        _ if !done && plan.has_outdated_drift => replan(Cause::PolicyChanged),
-        _ if can_apply && observed.findings.is_outdated => replan(Cause::PolicyChanged),
-        // Checks also run in `PlanOnly` mode.
-        _ if observed.findings.lacks_export() => replan(Cause::PolicyChanged),
-        _ if is_due && done && plan.defers => replan(Cause::Deferred),
-        _ if is_due => replan(Cause::Interval),
-        _ if can_apply => Decision::Apply {
+        _ if can_apply(observed, plan) => Decision::Apply {
             kind,
             digest: plan.digest.clone(),
         },
-        _ if !done => Decision::Idle(Idle::PlanOnly),
+        _ if is_pending => Decision::Idle(Idle::PlanOnly),
         _ if plan.defers => Decision::Idle(Idle::Deferred),
         PlanKind::Apply | PlanKind::Operation => Decision::Idle(Idle::InSync),
         PlanKind::Destroy => Decision::Idle(Idle::Destroyed),
         PlanKind::Refresh => Decision::Idle(Idle::Observed),
+    }
+}
+
+fn can_apply(observed: &Observation, plan: &ObservedPlan) -> bool {
+    plan.standing == Standing::Pending && observed.mode != Mode::PlanOnly
+}
+
+/// Why a plan that still matches the inputs and the state must be replaced, if it must.
+fn replan_cause(observed: &Observation, plan: &ObservedPlan) -> Option<Cause> {
+    let is_done = plan.standing != Standing::Pending;
+    if is_done && observed.has_unplanned_dependencies {
+        return Some(Cause::InputsChanged);
+    }
+    if is_done && plan.invokes {
+        return Some(Cause::Invoked);
+    }
+
+    // A plan from a read-only mode did not take ownership of the state.
+    let lacks_ownership = plan.standing != Standing::Applied
+        && observed.state.foreign
+        && observed.mode.changes_infrastructure();
+    if lacks_ownership {
+        return Some(Cause::ModeChanged);
+    }
+
+    let has_outdated_drift = !is_done && plan.has_outdated_drift;
+    let has_outdated_rules = can_apply(observed, plan) && observed.findings.is_outdated;
+    // Checks also run in `PlanOnly` mode, so a missing export always needs a new plan.
+    if has_outdated_drift || has_outdated_rules || observed.findings.lacks_export() {
+        return Some(Cause::PolicyChanged);
+    }
+
+    let is_due = observed.due.is_some_and(|due| due <= observed.now);
+    if !is_due {
+        None
+    } else if is_done && plan.defers {
+        Some(Cause::Deferred)
+    } else {
+        Some(Cause::Interval)
     }
 }

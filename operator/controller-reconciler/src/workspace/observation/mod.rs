@@ -1,10 +1,12 @@
 //! The facts about a Workspace on which a decision is based. They contain no sensitive values.
+//!
+//! `observe` builds an [`Observation`], and `obstacles` and `decide` read nothing else.
 
 pub(crate) mod task;
 
 use ashlar_api::{
-    Approval, Basis, ChangeSet, DeletionPolicy, Hold, Mode, PlanKind, Reason, Standing, WorkspaceKey,
-    plugin_command,
+    Approval, Basis, ChangeSet, DeletionPolicy, Hold, Mode, PlanKind, Reason, Safeguards, Standing,
+    WorkspaceKey, plugin_command,
 };
 use ashlar_controller_model::{
     inputs::InputError, request::RunKind, result::HeldLock, state_conflict::Conflict,
@@ -23,82 +25,93 @@ use crate::{
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Observation {
+    // The object and its spec.
     pub(crate) key: WorkspaceKey,
-    /// Set if `plan` is the preview of this pull request, and not yet the Workspace's own plan.
-    pub(crate) pull_request: Option<i64>,
     pub(crate) now: Timestamp,
     pub(crate) generation: i64,
-    pub(crate) deleting: bool,
-    pub(crate) has_finalizer: bool,
-    /// It is `Retain` after a handover.
-    pub(crate) deletion_policy: DeletionPolicy,
-    /// Whether a user has ended the deletion with `kubectl ashlar handover`.
-    pub(crate) is_handed_over: bool,
-    pub(crate) is_namespace_terminating: bool,
-    pub(crate) deletion_protection: bool,
+    pub(crate) mode: Mode,
     pub(crate) suspended: bool,
     /// Set if the suspension has a record, so that a sync cannot end it.
     pub(crate) suspension: Option<Suspension>,
-    pub(crate) mode: Mode,
-    /// Whether plans use the state in the module's backend, because the Workspace has none.
-    pub(crate) is_trial: bool,
-    pub(crate) approval: Approval,
-    pub(crate) findings: Findings,
+    /// Whether the `Drifted` condition is reported.
+    pub(crate) detects_drift: bool,
+
+    // Runs, and requests for them.
     /// The active run of this replica.
     pub(crate) run: Option<RunKind>,
     /// Whether the spec changed, or the Workspace was deleted, after that run started.
     pub(crate) is_run_outdated: bool,
-    /// The result of a finalize run that has just finished.
-    pub(crate) finalization: Option<Result<(), String>>,
+    /// Whether a user has cancelled the run.
+    pub(crate) is_cancelled: bool,
     /// Whether this replica is shutting down, or has lost the Workspace to another.
     pub(crate) draining: bool,
-    /// The input digest. `None` if the inputs were not read: during a run, or if `unreadable` is set.
-    pub(crate) inputs: Option<Result<String, InputError>>,
-    /// `None` if nothing needs to be fetched.
-    pub(crate) source: Option<ObservedSource>,
-    /// Meaningful only if [`Self::is_reliable`] holds.
-    pub(crate) state: ObservedState,
-    /// Why the state or the inputs could not be read.
-    pub(crate) unreadable: Option<String>,
-    /// The name of another existing Workspace that owns the state. `unreadable` is then set too.
-    pub(crate) state_owner: Option<String>,
-    /// A sentence, if the Workspace cannot be ready until its own Application prunes the owner of a state.
-    pub(crate) awaited_prune: Option<String>,
-    /// Set if the stored state is neither the state in the status nor a later version of it.
-    pub(crate) conflict: Option<Conflict>,
-    pub(crate) plan: Option<ObservedPlan>,
-    /// The digest of the last applied plan. A destroy can be planned from it when the inputs are gone.
-    pub(crate) last_applied: Option<String>,
     /// The last failure, unless a later run succeeded.
     pub(crate) failure: Option<Failure>,
     /// When the next periodic plan is due.
     pub(crate) due: Option<Timestamp>,
     /// Whether an immediate plan was requested.
     pub(crate) requested: bool,
-    pub(crate) lock: Option<LockWait>,
-    pub(crate) consumed_approvals: Vec<String>,
     /// The addresses in a new `ashlar.dev/settled` annotation.
     pub(crate) settled: Vec<String>,
     /// The next Operation that edits the state.
     pub(crate) operation: Option<ObservedOperation>,
-    /// Whether a user has cancelled the run.
-    pub(crate) is_cancelled: bool,
-    /// Whether a cancellation has left a hold, which a request for a plan would end.
-    pub(crate) has_cancelled_hold: bool,
-    /// If the state's copy of the holds or of the consents is outdated, when to update it.
-    pub(crate) store_holds_at: Option<Timestamp>,
-    /// Why the PlanApprovals could not be read, if the state would have to store the hold of a rejection among them.
-    pub(crate) unread_rejections: Option<String>,
-    /// The digests of the interrupted plans whose approvals cover the pending one.
-    pub(crate) continues: Vec<String>,
-    pub(crate) correction: Correction,
+
+    // The source and the inputs.
+    /// The input digest. `None` if the inputs were not read: during a run, or if `unreadable` is set.
+    pub(crate) inputs: Option<Result<String, InputError>>,
+    /// `None` if nothing needs to be fetched.
+    pub(crate) source: Option<ObservedSource>,
     /// The fetched revision.
     pub(crate) revision: Option<String>,
     /// Whether the source is a Flux source, and that of the last apply was not.
     pub(crate) is_new_to_flux: bool,
-    /// Whether the `Drifted` condition is reported.
-    pub(crate) detects_drift: bool,
+    /// Whether an `outputRef` could not be read.
+    pub(crate) has_unreadable_outputs: bool,
+    /// Why the state or the inputs could not be read.
+    pub(crate) unreadable: Option<String>,
+
+    // The state.
+    /// Meaningful only if [`Self::is_reliable`] holds.
+    pub(crate) state: ObservedState,
+    /// Whether plans use the state in the module's backend, because the Workspace has none.
+    pub(crate) is_trial: bool,
+    /// The name of another existing Workspace that owns the state. `unreadable` is then set too.
+    pub(crate) state_owner: Option<String>,
+    /// A sentence, if the Workspace cannot be ready until its own Application prunes the owner of a state.
+    pub(crate) awaited_prune: Option<String>,
+    /// Set if the stored state is neither the state in the status nor a later version of it.
+    pub(crate) conflict: Option<Conflict>,
+    /// Set if the last run found the state locked.
+    pub(crate) lock: Option<LockWait>,
+    pub(crate) replica: ObservedReplica,
+    /// Why the outputs Secret or ConfigMap is not up to date.
+    pub(crate) outputs_error: Option<String>,
+
+    // The latest plan, and the decisions of users and policies about it.
+    pub(crate) plan: Option<ObservedPlan>,
+    /// Set if `plan` is the preview of this pull request, and not yet the Workspace's own plan.
+    pub(crate) pull_request: Option<i64>,
+    /// The digest of the last applied plan. A destroy can be planned from it when the inputs are gone.
+    pub(crate) last_applied: Option<String>,
+    pub(crate) approval: Approval,
+    pub(crate) findings: Findings,
+    /// The digests of the plans whose approvals were used, and cannot be used again.
+    pub(crate) consumed_approvals: Vec<String>,
+    /// The digests of the interrupted plans whose approvals cover the pending one.
+    pub(crate) continues: Vec<String>,
+    pub(crate) correction: Correction,
+    /// Whether a cancellation has left a hold, which a request for a plan would end.
+    pub(crate) has_cancelled_hold: bool,
+    /// When to update the state's copy of the holds and of the namespaces in `shareWith`, if it is outdated.
+    pub(crate) store_holds_at: Option<Timestamp>,
+    /// Why the PlanApprovals could not be read, if the state would have to store the hold of a rejection among them.
+    pub(crate) unread_rejections: Option<String>,
+
+    // Dependencies and dependents.
+    /// Why the dependencies keep the Workspace from planning or applying.
     pub(crate) blocker: Option<Blocker>,
+    /// Whether a dependency was removed after the latest plan.
+    pub(crate) has_unplanned_dependencies: bool,
     /// The Workspaces that must be destroyed first. They are read only if this one is to be destroyed.
     pub(crate) dependents: Vec<WorkspaceKey>,
     /// The states without a Workspace that were handed over and may use this one's resources.
@@ -107,24 +120,31 @@ pub(crate) struct Observation {
     pub(crate) unshared_dependents: Vec<String>,
     /// The other Workspaces that name the state. They are read only if this one is to be destroyed.
     pub(crate) state_sharers: Vec<String>,
-    /// Whether a dependency was removed after the latest plan.
-    pub(crate) has_unplanned_dependencies: bool,
-    /// Whether an `outputRef` could not be read.
-    pub(crate) has_unreadable_outputs: bool,
+
+    // Deletion.
+    pub(crate) deleting: bool,
+    pub(crate) has_finalizer: bool,
+    /// It is `Retain` after a handover.
+    pub(crate) deletion_policy: DeletionPolicy,
+    pub(crate) deletion_protection: bool,
+    /// Whether a user has ended the deletion with `kubectl ashlar handover`.
+    pub(crate) is_handed_over: bool,
+    pub(crate) is_namespace_terminating: bool,
+    /// The result of a finalize run that has just finished.
+    pub(crate) finalization: Option<Result<(), String>>,
     /// The Workspace that takes over the state of this deleted one.
     pub(crate) successor: Option<StateOwner>,
     /// Until when the destroy waits for a successor to be created.
     pub(crate) successor_deadline: Option<Timestamp>,
-    /// What the tools that track this deleted Workspace intend. It is read after that deadline, and only with safeguards.
+
+    // GitOps tools.
+    /// What the tools that track this deleted Workspace intend. It is read after `successor_deadline`, and only with safeguards.
     pub(crate) intent: Intent,
     /// It concerns the obstacle of the decision, so it is read afterwards and affects only the status and the schedule.
     pub(crate) sync_wait: SyncWait,
-    /// Why the outputs Secret or ConfigMap is not up to date.
-    pub(crate) outputs_error: Option<String>,
-    pub(crate) replica: ObservedReplica,
 }
 
-/// The state's replica. The default value means that there is nothing to do.
+/// The state's replica, which is a copy in an external backend. The default value means that there is nothing to do.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ObservedReplica {
     /// When to check it, and to write it if necessary.
@@ -143,6 +163,7 @@ pub(crate) struct ObservedOperation {
     pub(crate) inputs: Result<String, InputError>,
     /// Whether it imports an object or a whole state, and therefore needs the configuration and credentials.
     pub(crate) imports: bool,
+    /// Whether it replaces the whole state, and can therefore resolve a conflict.
     pub(crate) restores: bool,
 }
 
@@ -155,6 +176,11 @@ impl Observation {
     /// Whether nothing but an approved plan may write the state, because another tool may be managing it.
     pub(crate) fn is_read_only(&self) -> bool {
         self.mode == Mode::PlanOnly || (self.mode == Mode::Observe && self.state.foreign)
+    }
+
+    /// Whether `spec.approval.safeguards` is enabled, so that suspicious plans need approval under every policy.
+    pub(crate) fn has_safeguards(&self) -> bool {
+        self.approval.safeguards.unwrap_or_default() == Safeguards::Enabled
     }
 
     /// The record of a suspension that the next Workspace of the state must inherit.
@@ -175,6 +201,12 @@ impl Observation {
             .filter(|plan| plan.standing == Standing::Pending)
     }
 
+    /// Whether the pending plan is a destroy.
+    pub(crate) fn has_pending_destroy(&self) -> bool {
+        self.pending_plan()
+            .is_some_and(|plan| plan.kind == PlanKind::Destroy)
+    }
+
     /// Whether the pending plan deletes or replaces objects, although it is not a destroy.
     pub(crate) fn deletes_objects(&self) -> bool {
         self.pending_plan()
@@ -188,12 +220,16 @@ impl Observation {
 
     /// A command that shows or approves the pending plan. Until the merge, it addresses a preview through its pull request.
     pub(crate) fn plan_command(&self, verb: &str, arguments: &[&str]) -> String {
-        match self.pull_request.map(|number| number.to_string()) {
-            Some(number) => self.command(verb, &[&["--pull-request", &number], arguments].concat()),
-            None => self.command(verb, arguments),
-        }
+        let Some(pull_request) = self.pull_request else {
+            return self.command(verb, arguments);
+        };
+
+        let number = pull_request.to_string();
+        let arguments = [&["--pull-request", &number], arguments].concat();
+        self.command(verb, &arguments)
     }
 
+    /// The input digest, if the inputs were read and are complete.
     pub(crate) fn inputs_digest(&self) -> Option<&str> {
         self.inputs.as_ref()?.as_deref().ok()
     }
@@ -231,13 +267,18 @@ pub(crate) struct ObservedSource {
 }
 
 impl ObservedSource {
+    /// Whether a newer revision is known, and no attempt to fetch it has failed.
+    pub(crate) fn awaits_fetch(&self) -> bool {
+        self.freshness == Freshness::Outdated && self.retry_at.is_none()
+    }
+
     /// Whether the fetched revision can be applied although it may have been reverted: a check has failed, or Flux is behind.
     pub(crate) fn may_be_reverted(&self) -> bool {
         self.is_unverified && !self.needs_check && self.freshness != Freshness::Outdated
     }
 }
 
-/// The check of the branch or tag that precedes a deletion if the Workspace has waited, because the commit may have been reverted.
+/// The second check of the branch or tag before a waiting plan deletes objects or relies on a preview's approval. The commit may have been reverted during the wait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Recheck {
     /// The Workspace has not waited since the last fetch, or has applied the fetched revision.
@@ -254,7 +295,9 @@ pub(crate) enum Freshness {
     /// The source is up to date and not polled, or it cannot be located.
     #[default]
     NothingToFetch,
+    /// The wanted revision is not the fetched one.
     Outdated,
+    /// The source is up to date as far as is known, and is polled at this time.
     PollAt(Timestamp),
 }
 

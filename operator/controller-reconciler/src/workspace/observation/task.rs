@@ -11,7 +11,7 @@ use super::{Observation, ObservedOperation, ObservedPlan};
 /// The most urgent work, if no run is active.
 #[derive(Debug, PartialEq)]
 pub(crate) enum Task<'a> {
-    /// Let a deleted Workspace go without destroying anything.
+    /// Remove a deleted Workspace without destroying anything.
     Release,
     Operation(&'a ObservedOperation),
     Reencrypt,
@@ -21,6 +21,7 @@ pub(crate) enum Task<'a> {
     Converge(PlanKind),
 }
 
+/// Where a plan takes its configuration and inputs from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PlanFrom {
     Spec,
@@ -29,29 +30,36 @@ pub(crate) enum PlanFrom {
 
 impl Observation {
     pub(crate) fn task(&self) -> Task<'_> {
-        let operation = self.operation.as_ref();
+        if self.deleting && !self.needs_destroy() {
+            return Task::Release;
+        }
+
+        // While the state has a conflict, only an Operation that restores the state can run.
+        if let Some(operation) = &self.operation
+            && (operation.restores || self.conflict.is_none())
+        {
+            return Task::Operation(operation);
+        }
+
+        if self.state.needs_reencryption && !self.is_read_only() {
+            return Task::Reencrypt;
+        }
+
         let mut settled = self.state.uncertain.clone();
         settled.retain(|address| self.settled.contains(address));
-        if self.deleting && !self.needs_destroy() {
-            Task::Release
-        } else if let Some(operation) =
-            operation.filter(|operation| operation.restores || self.conflict.is_none())
-        {
-            Task::Operation(operation)
-        } else if self.state.needs_reencryption && !self.is_read_only() {
-            Task::Reencrypt
-        } else if !settled.is_empty() && self.mode != Mode::PlanOnly {
-            Task::Settle(settled)
-        } else {
-            Task::Converge(self.plan_kind())
+        if !settled.is_empty() && self.mode != Mode::PlanOnly {
+            return Task::Settle(settled);
         }
+
+        Task::Converge(self.plan_kind())
     }
 
     /// The kind of the Workspace's own plans.
     pub(crate) fn plan_kind(&self) -> PlanKind {
-        match self.deleting {
-            true => PlanKind::Destroy,
-            false => plan_kind(self.mode),
+        if self.deleting {
+            PlanKind::Destroy
+        } else {
+            plan_kind(self.mode)
         }
     }
 
@@ -63,6 +71,7 @@ impl Observation {
     fn needs_destroy(&self) -> bool {
         // A replaced state also looks foreign, but it does not show that the Workspace's resources are gone.
         let not_owned = self.state.foreign && self.conflict.is_none();
+
         self.deletion_policy == DeletionPolicy::Destroy
             && self.mode.changes_infrastructure()
             && !not_owned
@@ -99,15 +108,17 @@ impl Observation {
     /// with their Workspace.
     fn select_inputs(&self) -> Option<Result<(String, PlanFrom), &InputError>> {
         let inputs = self.inputs.as_ref()?;
-        let is_gone =
+        let are_inputs_gone =
             inputs.is_err() && (self.deleting || self.lacks_input() || self.is_source_unavailable());
-        let fallback = self.last_applied_inputs().filter(|digest| {
-            self.plan_kind() == PlanKind::Destroy && (is_gone || self.is_revision_unavailable(digest))
-        });
-        Some(match fallback {
-            Some(digest) => Ok((digest, PlanFrom::LastApplied)),
-            None => inputs.as_ref().map(|digest| (digest.clone(), PlanFrom::Spec)),
-        })
+
+        if self.plan_kind() == PlanKind::Destroy
+            && let Some(fallback) = self.last_applied_inputs()
+            && (are_inputs_gone || self.is_revision_unavailable(&fallback))
+        {
+            return Some(Ok((fallback, PlanFrom::LastApplied)));
+        }
+
+        Some(inputs.as_ref().map(|digest| (digest.clone(), PlanFrom::Spec)))
     }
 
     /// The input digest of a plan that is created from the last applied plan. The format is stored in the status.
@@ -115,14 +126,13 @@ impl Observation {
     /// Unless the inputs were deleted with the Workspace, an edit or a new revision must still invalidate such a plan.
     pub(crate) fn last_applied_inputs(&self) -> Option<String> {
         let plan = self.last_applied.as_ref()?;
-        Some(match self.inputs_digest() {
-            None if self.deleting => format!("recorded:{plan}"),
-            inputs => format!(
-                "recorded:{plan}:{}:{}",
-                self.generation,
-                inputs.unwrap_or_default()
-            ),
-        })
+        let inputs = self.inputs_digest();
+        if inputs.is_none() && self.deleting {
+            return Some(format!("recorded:{plan}"));
+        }
+
+        let inputs = inputs.unwrap_or_default();
+        Some(format!("recorded:{plan}:{}:{inputs}", self.generation))
     }
 
     fn lacks_input(&self) -> bool {
@@ -141,23 +151,29 @@ impl Observation {
     /// Whether a destroy plan failed to load the fetched revision. Remains true while the fallback plan is valid or awaits a
     /// retry. `fallback` is that plan's input digest.
     fn is_revision_unavailable(&self, fallback: &str) -> bool {
-        let failed = self.failure.as_ref().is_some_and(|failure| {
-            failure.reason == Reason::SourceFailed
-                || (failure.inputs.as_deref() == Some(fallback) && failure.until > self.now)
+        let has_failed = self.failure.as_ref().is_some_and(|failure| {
+            let awaits_retry = failure.inputs.as_deref() == Some(fallback) && failure.until > self.now;
+            failure.reason == Reason::SourceFailed || awaits_retry
         });
-        let plan = self.plan.as_ref();
-        let planned =
-            plan.is_some_and(|plan| plan.kind == PlanKind::Destroy && plan.basis.inputs == fallback);
-        self.source.is_some() && (failed || planned)
+        let has_fallback_plan = self
+            .plan
+            .as_ref()
+            .is_some_and(|plan| plan.kind == PlanKind::Destroy && plan.basis.inputs == fallback);
+
+        self.source.is_some() && (has_failed || has_fallback_plan)
     }
 
     /// Whether the current spec is completely applied.
     pub(crate) fn is_up_to_date(&self) -> bool {
-        let inputs = self.inputs_digest();
-        let plan = inputs.and_then(|inputs| self.valid_plan(self.plan_kind(), inputs).ok());
-        self.is_reliable()
-            && self.failure.is_none()
-            && plan.is_some_and(|plan| plan.standing != Standing::Pending && !plan.defers)
+        let Some(inputs) = self.inputs_digest() else {
+            return false;
+        };
+        let Ok(plan) = self.valid_plan(self.plan_kind(), inputs) else {
+            return false;
+        };
+
+        let is_applied = plan.standing != Standing::Pending && !plan.defers;
+        is_applied && self.is_reliable() && self.failure.is_none()
     }
 
     /// The pending plan, if it is valid for the task and was checked against the current rules.
@@ -167,28 +183,38 @@ impl Observation {
             _ => self.plan_kind(),
         };
         let (inputs, _) = self.task_inputs()?.ok()?;
-        let plan = self.valid_plan(kind, &inputs).ok();
-        plan.filter(|plan| plan.standing == Standing::Pending && !self.findings.is_outdated)
+        let plan = self.valid_plan(kind, &inputs).ok()?;
+
+        let is_current = plan.standing == Standing::Pending && !self.findings.is_outdated;
+        is_current.then_some(plan)
     }
 
     /// The latest plan if it is still valid, or else why a new one is needed.
     pub(crate) fn valid_plan(&self, kind: PlanKind, inputs: &str) -> Result<&ObservedPlan, Cause> {
         let plan = self.plan.as_ref().ok_or(Cause::NeverPlanned)?;
-        let (basis, state) = (&plan.basis, &self.state);
-        // A deletion must destroy every resource, so a targeted plan does not suffice.
+        let basis = &plan.basis;
+
         if plan.kind != kind && plan.kind == PlanKind::Operation {
-            Err(Cause::StateChanged)
-        } else if plan.kind != kind || (self.deleting && plan.partial) {
-            Err(Cause::ModeChanged)
-        } else if basis.inputs != inputs || plan.has_outdated_references {
-            Err(Cause::InputsChanged)
-        } else if (&basis.lineage, basis.serial, &basis.begun_plan) != (&state.lineage, state.serial, &state.begun_plan)
-            // A cancellation consumes the approval of an apply that has not begun.
-            || (plan.standing == Standing::Pending && self.consumed_approvals.contains(&plan.digest))
-        {
-            Err(Cause::StateChanged)
-        } else {
-            Ok(plan)
+            return Err(Cause::StateChanged);
         }
+        // A deletion must destroy every resource, so a targeted plan does not suffice.
+        if plan.kind != kind || (self.deleting && plan.partial) {
+            return Err(Cause::ModeChanged);
+        }
+        if basis.inputs != inputs || plan.has_outdated_references {
+            return Err(Cause::InputsChanged);
+        }
+
+        let has_same_state = basis.lineage == self.state.lineage
+            && basis.serial == self.state.serial
+            && basis.begun_plan == self.state.begun_plan;
+        // A cancellation consumes the approval of an apply that has not begun.
+        let is_consumed =
+            plan.standing == Standing::Pending && self.consumed_approvals.contains(&plan.digest);
+        if !has_same_state || is_consumed {
+            return Err(Cause::StateChanged);
+        }
+
+        Ok(plan)
     }
 }

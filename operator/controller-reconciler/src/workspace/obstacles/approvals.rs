@@ -1,17 +1,26 @@
 //! Removes the obstacles that need approval if the pending plan has it, and otherwise says which approvals are missing.
+//!
+//! A plan can be approved in three ways:
+//!
+//! - PlanApprovals, which name a verified approver. Only they can meet a *requirement*: the count and groups
+//!   that `spec.approval.require` or a rule of a PlanPolicy asks for.
+//! - `spec.approval.approvedPlan`, if no requirement applies.
+//! - Reviews on the Git host, if no requirement applies and no safeguard has stopped the plan.
 
 use ashlar_api::{
     AUTHOR, ApprovalMethod, ApprovalPolicy, ApprovalProgress, ApprovalRequirement, ObstacleEffect as Effect,
-    Reason, Remover, escape_line, shell_word,
+    Reason, Remover, WorkspaceKey, escape_line, shell_word,
 };
 use ashlar_policy::{Shortfall, Tally, tally};
 use serde_json::json;
 
 use super::obstacle::{Obstacle, Stops};
-use crate::workspace::observation::Observation;
+use crate::{policy::Findings, workspace::observation::Observation};
 
 const SPEC_REQUIREMENT: &str = "spec.approval.require";
+const NO_APPROVALS_WHILE_TERMINATING: &str = "No PlanApproval can be created in a terminating namespace.";
 
+/// The result of counting the approvals of the pending plan.
 pub(crate) struct Approvals {
     /// How the pending plan passes the gate, if it does.
     pub(crate) method: ApprovalMethod,
@@ -37,84 +46,135 @@ pub(crate) fn is_ordinary(reason: Reason) -> bool {
     )
 }
 
-/// Whether the obstacle asks for an approval, and leaves it to the Workspace who gives it.
+/// Whether the obstacle needs an approval, but has no requirement of its own.
 fn is_general(obstacle: &Obstacle) -> bool {
     obstacle.awaits_approval()
         && obstacle.requirement.is_none()
         && obstacle.reason != Reason::UncertainChanges
 }
 
+/// Which kinds of approval the obstacles of a plan call for.
+#[derive(Clone, Copy)]
+struct Needs {
+    /// Whether the policy is `Manual`, or an obstacle keeps the plan from being applied automatically.
+    is_manual: bool,
+    /// Whether an obstacle has a requirement.
+    has_requirement: bool,
+    /// Whether `spec.approval.approvedPlan` can approve the plan.
+    accepts_digest: bool,
+    /// Whether reviews on the Git host can approve the plan.
+    accepts_reviews: bool,
+}
+
+impl Needs {
+    /// `obstacles` must already have the requirement of the spec.
+    fn new(observed: &Observation, obstacles: &[Obstacle], is_manual: bool) -> Self {
+        let has_requirement = obstacles.iter().any(|obstacle| obstacle.requirement.is_some());
+        let has_safeguard = obstacles
+            .iter()
+            .any(|obstacle| obstacle.awaits_approval() && !is_ordinary(obstacle.reason));
+
+        // `approvedPlan` and reviews on a Git host do not identify an approver, so they meet no requirement.
+        let accepts_digest = is_manual && !has_requirement;
+        Self {
+            is_manual,
+            has_requirement,
+            accepts_digest,
+            accepts_reviews: accepts_digest && observed.state.uncertain.is_empty() && !has_safeguard,
+        }
+    }
+}
+
+/// Counts the approvals. Removes the `obstacles` that they satisfy, and adds the progress and a remedy to the others.
 pub(super) fn count(observed: &Observation, obstacles: &mut Vec<Obstacle>) -> Approvals {
-    let (spec, findings) = (&observed.approval, &observed.findings);
+    let spec = &observed.approval;
+    let findings = &observed.findings;
+
     let is_manual = spec.policy == ApprovalPolicy::Manual || obstacles.iter().any(is_general);
     if let Some(requirement) = &spec.require
         && obstacles.iter().any(Obstacle::awaits_approval)
     {
-        require(obstacles, requirement);
+        attach_spec_requirement(obstacles, requirement);
     }
-    let required = obstacles.iter().flat_map(|obstacle| &obstacle.requirement);
-    let mut requirements = Vec::from_iter(required.map(|(_, requirement)| requirement.clone()));
-    let is_required = !requirements.is_empty();
-    if !is_required {
-        requirements.push(ApprovalRequirement::default());
-    }
-    let tally = tally(&findings.reviews, &requirements, &findings.authors, observed.now);
+    let needs = Needs::new(observed, obstacles, is_manual);
 
-    // `approvedPlan` and reviews on a Git host do not identify an approver, so they meet no requirement.
-    let accepts_others = is_manual && !is_required;
+    // Try each of the three ways to approve the plan.
+    let tally = tally(
+        &findings.reviews,
+        &requirements(obstacles),
+        &findings.authors,
+        observed.now,
+    );
+    let has_plan_approvals = tally.shortfalls.is_empty();
     let digest = observed.pending_plan().map(|plan| &plan.digest);
-    let approved = spec.approved_plan.as_ref().filter(|_| accepts_others);
-    let is_named = approved.is_some_and(|named| Some(named) == digest || observed.continues.contains(named));
-    let accepts_reviews = accepts_others
-        && observed.state.uncertain.is_empty()
-        && obstacles
-            .iter()
-            .all(|obstacle| !obstacle.awaits_approval() || is_ordinary(obstacle.reason));
-    let is_reviewed = accepts_reviews && findings.host.reviews.is_some();
+    let named_digest = spec.approved_plan.as_ref().filter(|_| needs.accepts_digest);
+    let is_named =
+        named_digest.is_some_and(|named| Some(named) == digest || observed.continues.contains(named));
+    let is_reviewed = needs.accepts_reviews && findings.host.reviews.is_some();
+
+    let method = match spec.policy {
+        _ if has_plan_approvals => ApprovalMethod::PlanApproval,
+        _ if is_reviewed && named_digest != digest => ApprovalMethod::PullRequestReviews,
+        ApprovalPolicy::Auto if !needs.is_manual => ApprovalMethod::Auto,
+        ApprovalPolicy::AutoWhen if !needs.is_manual => ApprovalMethod::AutoWhen,
+        _ => ApprovalMethod::ApprovedPlan,
+    };
     let mut approvals = Approvals {
-        method: match spec.policy {
-            _ if tally.shortfalls.is_empty() => ApprovalMethod::PlanApproval,
-            _ if is_reviewed && approved != digest => ApprovalMethod::PullRequestReviews,
-            ApprovalPolicy::Auto if !is_manual => ApprovalMethod::Auto,
-            ApprovalPolicy::AutoWhen if !is_manual => ApprovalMethod::AutoWhen,
-            _ => ApprovalMethod::ApprovedPlan,
-        },
+        method,
+        tally,
         refused: None,
         explanation: Vec::new(),
         instruction: String::new(),
-        tally,
     };
-    if approvals.tally.shortfalls.is_empty() || is_named || is_reviewed {
+
+    if has_plan_approvals || is_named || is_reviewed {
         obstacles.retain(|obstacle| !obstacle.awaits_approval());
     } else if let Some(digest) = digest {
         // A consumed approval stays in the spec, and is not a mistake.
-        approvals.refused = approved
+        approvals.refused = named_digest
             .filter(|named| !observed.consumed_approvals.contains(named))
             .cloned();
-        add_progress(observed, obstacles, &approvals.tally.shortfalls, is_required);
-        add_remarks(observed, obstacles, &approvals, accepts_reviews);
+        add_progress(observed, obstacles, &approvals.tally.shortfalls, needs);
+        explain_ignored(observed, obstacles, &approvals, needs);
+
         let waiting = obstacles.iter().filter(|obstacle| obstacle.awaits_approval());
-        approvals.explanation = Vec::from_iter(waiting.map(Obstacle::text));
-        approvals.instruction = add_remedy(observed, obstacles, digest, accepts_others);
+        approvals.explanation = waiting.map(Obstacle::text).collect();
+        approvals.instruction = add_remedy(observed, obstacles, digest, needs);
     }
     approvals
 }
 
+/// The requirements in the order of their obstacles. Without any, the default requirement of one approval applies.
+fn requirements(obstacles: &[Obstacle]) -> Vec<ApprovalRequirement> {
+    let mut requirements: Vec<_> = obstacles
+        .iter()
+        .filter_map(|obstacle| obstacle.requirement.as_ref())
+        .map(|(_, requirement)| requirement.clone())
+        .collect();
+
+    if requirements.is_empty() {
+        requirements.push(ApprovalRequirement::default());
+    }
+    requirements
+}
+
 /// Attaches `spec.approval.require`, which applies whenever a plan needs approval for any reason.
-fn require(obstacles: &mut Vec<Obstacle>, requirement: &ApprovalRequirement) {
-    let index = obstacles.iter().rposition(is_general).unwrap_or_else(|| {
-        let index = obstacles
-            .iter()
-            .rposition(Obstacle::awaits_approval)
-            .map_or(0, |last| last + 1);
-        let message = "The plan is not applied automatically.";
-        obstacles.insert(
-            index,
-            Obstacle::needs_approval(Reason::ManualApproval, message, ""),
-        );
-        index
-    });
-    obstacles[index].requirement = Some((SPEC_REQUIREMENT.to_owned(), requirement.clone()));
+///
+/// The last obstacle without a requirement receives it. If there is none, a new one follows those that need approval.
+fn attach_spec_requirement(obstacles: &mut Vec<Obstacle>, requirement: &ApprovalRequirement) {
+    let requirement = Some((SPEC_REQUIREMENT.to_owned(), requirement.clone()));
+    if let Some(general) = obstacles.iter_mut().rfind(|obstacle| is_general(obstacle)) {
+        general.requirement = requirement;
+        return;
+    }
+
+    let message = "The plan is not applied automatically.";
+    let obstacle = Obstacle {
+        requirement,
+        ..Obstacle::needs_approval(Reason::ManualApproval, message, "")
+    };
+    let last_waiting = obstacles.iter().rposition(Obstacle::awaits_approval);
+    obstacles.insert(last_waiting.map_or(0, |last| last + 1), obstacle);
 }
 
 /// Adds the counts, and removes the rules whose own requirement is met. `shortfalls` numbers the requirements in the order of
@@ -123,163 +183,205 @@ fn add_progress(
     observed: &Observation,
     obstacles: &mut Vec<Obstacle>,
     shortfalls: &[Shortfall],
-    is_required: bool,
+    needs: Needs,
 ) {
-    let mut indexes = 0..;
+    let mut next_index = 0;
     obstacles.retain_mut(|obstacle| {
         let Some((origin, requirement)) = &obstacle.requirement else {
-            obstacle.approvals = (is_general(obstacle) && !is_required).then(|| ApprovalProgress {
+            let needs_one_approval = is_general(obstacle) && !needs.has_requirement;
+            obstacle.approvals = needs_one_approval.then(|| ApprovalProgress {
                 required: 1,
                 ..ApprovalProgress::default()
             });
             return true;
         };
-        let index = indexes.next();
-        let Some(shortfall) = shortfalls
+
+        let shortfall = shortfalls
             .iter()
-            .find(|shortfall| Some(shortfall.requirement) == index)
-        else {
+            .find(|shortfall| shortfall.requirement == next_index);
+        next_index += 1;
+        let Some(shortfall) = shortfall else {
+            // The requirement is met. A safeguard stays listed until the whole plan is approved.
             return !is_ordinary(obstacle.reason);
         };
-        let authors = observed.findings.authors.known.iter();
-        let progress = ApprovalProgress {
-            present: i32::try_from(shortfall.present).unwrap_or(i32::MAX),
-            required: i32::try_from(shortfall.needed).unwrap_or(i32::MAX),
-            groups: requirement.groups.clone(),
-            excluded_users: Vec::from_iter(authors.filter(|_| requirement.exclude_author).cloned()),
-        };
-        let has_authorship = observed.findings.has_authorship;
-        let sentence = describe(&progress, origin, requirement.count, has_authorship);
-        obstacle.message = format!("{} {sentence}", obstacle.message).trim_start().to_owned();
+
+        let progress = progress(&observed.findings, requirement, shortfall);
+        let sentence = describe_progress(&observed.findings, &progress, origin, requirement);
+        obstacle.message = append_sentence(&obstacle.message, &sentence);
         obstacle.approvals = Some(progress);
         true
     });
 }
 
-fn describe(progress: &ApprovalProgress, origin: &str, count: i32, has_authorship: bool) -> String {
+fn progress(
+    findings: &Findings,
+    requirement: &ApprovalRequirement,
+    shortfall: &Shortfall,
+) -> ApprovalProgress {
+    let excluded_users = if requirement.exclude_author {
+        findings.authors.known.iter().cloned().collect()
+    } else {
+        Vec::new()
+    };
+
+    ApprovalProgress {
+        present: i32::try_from(shortfall.present).unwrap_or(i32::MAX),
+        required: i32::try_from(shortfall.needed).unwrap_or(i32::MAX),
+        groups: requirement.groups.clone(),
+        excluded_users,
+    }
+}
+
+fn describe_progress(
+    findings: &Findings,
+    progress: &ApprovalProgress,
+    origin: &str,
+    requirement: &ApprovalRequirement,
+) -> String {
     let mut text = format!(
         "The plan has {} of {} approvals",
         progress.present, progress.required
     );
     if !progress.groups.is_empty() {
-        text += &format!(
-            " from the group {:.200}",
-            escape_line(&progress.groups.join(" or "))
-        );
+        let groups = escape_line(&progress.groups.join(" or "));
+        text += &format!(" from the group {groups:.200}");
     }
     text += &format!(" for {origin}");
+
+    let count = requirement.count;
     if progress.required != count {
         text += &format!(". It normally needs {count}. It needs one more because ");
-        text += &match has_authorship {
-            false => format!("the annotation {AUTHOR} is not set, so an approver could be the author"),
-            true => "a pending change has no known author, so an approver could be the author. The author is unknown after \
-                     a deletion, an edit by automation, or a change to a source or referenced object".to_owned(),
-        };
+        if findings.has_authorship {
+            text += "a pending change has no known author, so an approver could be the author. The author is \
+                     unknown after a deletion, an edit by automation, or a change to a source or referenced object";
+        } else {
+            text += &format!("the annotation {AUTHOR} is not set, so an approver could be the author");
+        }
     }
     text + "."
 }
 
+/// `text` may be empty.
+fn append_sentence(text: &str, sentence: &str) -> String {
+    format!("{text} {sentence}").trim_start().to_owned()
+}
+
 /// Explains the approvals that do not count, in the last obstacle that needs one.
-fn add_remarks(
-    observed: &Observation,
-    obstacles: &mut [Obstacle],
-    approvals: &Approvals,
-    accepts_reviews: bool,
-) {
+fn explain_ignored(observed: &Observation, obstacles: &mut [Obstacle], approvals: &Approvals, needs: Needs) {
     let Some(last) = obstacles.iter_mut().rfind(|obstacle| obstacle.awaits_approval()) else {
         return;
     };
+
     if let Some(digest) = &approvals.refused {
         last.message += &format!(" The approval of {digest:.19}… is ignored, because it names another plan.");
     }
     for ignored in &approvals.tally.ignored {
-        let (user, cause) = (&ignored.username, &ignored.message);
+        let user = &ignored.username;
+        let cause = &ignored.message;
         last.message += &format!(" The approval by {user} does not count: {cause}.");
     }
-    if accepts_reviews {
+    if needs.accepts_reviews {
         for sentence in &observed.findings.host.explanation {
             last.message += &format!(" {sentence}");
         }
     }
 }
 
-/// Adds how to approve the plan, and returns the same as a sentence for the condition.
-fn add_remedy(
-    observed: &Observation,
-    obstacles: &mut [Obstacle],
-    digest: &str,
-    accepts_digest: bool,
-) -> String {
-    // An approval would not help a denied plan, and would repeat uncertain changes unchecked.
-    let is_premature = obstacles.iter().any(|obstacle| {
-        obstacle.stops == Stops::Gate
-            && obstacle.reason != Reason::ApprovalRejected
-            && (obstacle.effect == Effect::Deny || obstacle.reason == Reason::UncertainChanges)
-    });
-    let awaits_check = obstacles
-        .iter()
-        .any(|obstacle| obstacle.reason == Reason::CheckPending);
-    let terminating = "No PlanApproval can be created in a terminating namespace.";
-    let (removed_by, remedy, command) = match (observed.is_namespace_terminating, accepts_digest) {
-        (true, false) => (
-            Remover::Editor,
-            format!(
-                "{terminating} The plan needs PlanApprovals, so set spec.deletionPolicy to Retain and adopt the state elsewhere."
-            ),
-            None,
-        ),
-        _ if is_premature => (
-            Remover::Approver,
-            "Remove the other obstacles before you approve a plan.".to_owned(),
-            None,
-        ),
-        _ if awaits_check => (
-            Remover::Approver,
-            "Wait for the checks before you approve the plan.".to_owned(),
-            None,
-        ),
-        (true, true) => {
-            let patch = json!({"spec": {"approval": {"approvedPlan": digest}}}).to_string();
-            let (name, namespace) = (&observed.key.name, &observed.key.namespace);
-            (
-                Remover::Approver,
-                format!(
-                    "{terminating} Review status.plan, and set spec.approval.approvedPlan to its digest."
-                ),
-                Some(format!(
-                    "kubectl patch workspaces.ashlar.dev {name} -n {namespace} --type merge -p {}",
-                    shell_word(&patch)
-                )),
-            )
-        }
-        (false, _) => (
-            Remover::Approver,
-            match obstacles
-                .iter()
-                .any(|obstacle| obstacle.reason == Reason::ApprovalRejected)
-            {
-                true => "Review the plan and approve it. This does not withdraw another user's rejection.",
-                false => "Review the plan and approve it.",
-            }
-            .to_owned(),
-            Some(observed.plan_command("approve", &["--digest", digest])),
-        ),
-    };
-    for obstacle in obstacles.iter_mut() {
-        if obstacle.awaits_approval() && obstacle.reason != Reason::UncertainChanges {
-            obstacle.removed_by = removed_by;
-            obstacle.remedy = format!("{} {remedy}", obstacle.remedy).trim_start().to_owned();
-            obstacle.commands.extend(command.clone());
+/// How a user gets the pending plan approved.
+struct ApprovalRemedy {
+    removed_by: Remover,
+    text: String,
+    command: Option<String>,
+}
+
+impl ApprovalRemedy {
+    fn for_approver(text: impl Into<String>, command: Option<String>) -> Self {
+        Self {
+            removed_by: Remover::Approver,
+            text: text.into(),
+            command,
         }
     }
-    let approve = observed.command("approve", &[]);
-    let sentence = match (observed.is_namespace_terminating, is_premature) {
-        (true, _) => remedy,
-        (false, true) => format!("For the commands, run `{}`.", observed.command("explain", &[])),
-        (false, false) if accepts_digest => {
-            format!("Use `{approve}` or, if you may change it, spec.approval.approvedPlan.")
+}
+
+/// Adds how to approve the plan, and returns the same as a sentence for the condition.
+fn add_remedy(observed: &Observation, obstacles: &mut [Obstacle], digest: &str, needs: Needs) -> String {
+    let remedy = choose_remedy(observed, obstacles, digest, needs);
+    for obstacle in obstacles.iter_mut() {
+        if obstacle.awaits_approval() && obstacle.reason != Reason::UncertainChanges {
+            obstacle.removed_by = remedy.removed_by;
+            obstacle.remedy = append_sentence(&obstacle.remedy, &remedy.text);
+            obstacle.commands.extend(remedy.command.clone());
         }
-        (false, false) => format!("Use `{approve}`."),
+    }
+
+    let approve = observed.command("approve", &[]);
+    let sentence = if observed.is_namespace_terminating {
+        remedy.text
+    } else if is_approval_premature(obstacles) {
+        format!("For the commands, run `{}`.", observed.command("explain", &[]))
+    } else if needs.accepts_digest {
+        format!("Use `{approve}` or, if you may change it, spec.approval.approvedPlan.")
+    } else {
+        format!("Use `{approve}`.")
     };
     format!("{sentence} The digest is {digest}")
+}
+
+fn choose_remedy(
+    observed: &Observation,
+    obstacles: &[Obstacle],
+    digest: &str,
+    needs: Needs,
+) -> ApprovalRemedy {
+    let has_reason = |reason| obstacles.iter().any(|obstacle| obstacle.reason == reason);
+
+    if observed.is_namespace_terminating && !needs.accepts_digest {
+        return ApprovalRemedy {
+            removed_by: Remover::Editor,
+            text: format!(
+                "{NO_APPROVALS_WHILE_TERMINATING} The plan needs PlanApprovals, so set spec.deletionPolicy \
+                 to Retain and adopt the state elsewhere."
+            ),
+            command: None,
+        };
+    }
+    if is_approval_premature(obstacles) {
+        return ApprovalRemedy::for_approver("Remove the other obstacles before you approve a plan.", None);
+    }
+    if has_reason(Reason::CheckPending) {
+        return ApprovalRemedy::for_approver("Wait for the checks before you approve the plan.", None);
+    }
+
+    if observed.is_namespace_terminating {
+        let text = format!(
+            "{NO_APPROVALS_WHILE_TERMINATING} Review status.plan, and set spec.approval.approvedPlan to its \
+             digest."
+        );
+        return ApprovalRemedy::for_approver(text, Some(patch_command(&observed.key, digest)));
+    }
+
+    let text = if has_reason(Reason::ApprovalRejected) {
+        "Review the plan and approve it. This does not withdraw another user's rejection."
+    } else {
+        "Review the plan and approve it."
+    };
+    let command = observed.plan_command("approve", &["--digest", digest]);
+    ApprovalRemedy::for_approver(text, Some(command))
+}
+
+/// An approval would not help a denied plan, and would repeat uncertain changes unchecked.
+fn is_approval_premature(obstacles: &[Obstacle]) -> bool {
+    obstacles.iter().any(|obstacle| {
+        let is_denial = obstacle.effect == Effect::Deny && obstacle.reason != Reason::ApprovalRejected;
+        obstacle.stops == Stops::Gate && (is_denial || obstacle.reason == Reason::UncertainChanges)
+    })
+}
+
+/// The command that sets `spec.approval.approvedPlan`.
+fn patch_command(key: &WorkspaceKey, digest: &str) -> String {
+    let WorkspaceKey { name, namespace, .. } = key;
+    let patch = json!({"spec": {"approval": {"approvedPlan": digest}}}).to_string();
+    let patch = shell_word(&patch);
+    format!("kubectl patch workspaces.ashlar.dev {name} -n {namespace} --type merge -p {patch}")
 }

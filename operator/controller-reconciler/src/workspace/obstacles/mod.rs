@@ -1,7 +1,8 @@
 //! Lists everything that keeps a Workspace from planning, applying or being deleted. Pure.
 //!
-//! The decision, the conditions, the events, `status.delays` and `status.obstacles` all come from this list. To add a rule, write a
-//! module in `rules` and add it to the table there.
+//! An *obstacle* denies, needs approval or delays, and has a remedy. The decision, the conditions, the events, `status.delays` and `status.obstacles` all come from this one list, which front ends only render.
+//!
+//! To add a rule, write a module in `rules`, and add it to the table there and to `docs/why-a-plan-waits.md`. A mistake that blocks nothing belongs in `observe::warnings` instead.
 
 pub(crate) mod approvals;
 pub(crate) mod obstacle;
@@ -20,6 +21,7 @@ use super::observation::{Observation, ObservedPlan};
 const MAX_OBSTACLES: usize = 24;
 const MAX_DELAYS: usize = 8;
 
+/// The obstacles that remain after the approvals are counted.
 pub(crate) struct Assessment {
     /// In the order of the table. The first one that stops the next step is reported in `Ready`.
     pub(crate) obstacles: Vec<Obstacle>,
@@ -27,14 +29,15 @@ pub(crate) struct Assessment {
 }
 
 pub(crate) fn assess(observed: &Observation) -> Assessment {
-    let mut obstacles = Vec::from_iter(rules::TABLE.iter().flat_map(|(_, find)| find(observed)));
+    let mut obstacles = rules::TABLE.iter().flat_map(|(_, find)| find(observed)).collect();
     let approvals = approvals::count(observed, &mut obstacles);
     Assessment { obstacles, approvals }
 }
 
 impl Assessment {
-    /// The first obstacle to the pending plan itself. Uncertain changes come last, because they only add a warning to a plan
-    /// that needs approval anyway. A pending check is left out, because it says nothing about the plan yet.
+    /// The first obstacle to the pending plan itself.
+    ///
+    /// Uncertain changes come last, because they only add a warning to a plan that needs approval anyway. A pending check is left out, because it says nothing about the plan yet.
     pub(crate) fn at_gate(&self) -> Option<&Obstacle> {
         let at_gate = self
             .obstacles
@@ -45,26 +48,40 @@ impl Assessment {
 
     /// The pending plan, if a user may be reviewing it or have decided on it. A periodic check then tries to retain its digest.
     pub(crate) fn reviewed_plan<'a>(&self, observed: &'a Observation) -> Option<&'a ObservedPlan> {
+        if observed.mode == Mode::PlanOnly {
+            return None;
+        }
+
         let is_reviewed = match self.at_gate().map(|obstacle| obstacle.reason) {
             Some(Reason::PolicyDenied | Reason::PolicyInconclusive | Reason::UncertainChanges) => false,
             Some(_) => true,
             // Otherwise a plan whose digest varies could never outlast a check that is slower than the interval.
             None => self.approvals.method.is_reviewed() || !observed.findings.checks.is_empty(),
         };
-        observed
-            .pending_plan()
-            .filter(|_| is_reviewed && observed.mode != Mode::PlanOnly)
+        if is_reviewed {
+            observed.pending_plan()
+        } else {
+            None
+        }
     }
 
     /// What would delay an apply that was approved now.
     pub(crate) fn delays(&self, observed: &Observation) -> Vec<String> {
-        let delays = self.obstacles.iter().filter(|obstacle| {
+        if observed.mode == Mode::PlanOnly {
+            return Vec::new();
+        }
+
+        let is_foreseen_delay = |obstacle: &&Obstacle| {
             let is_foreseen = matches!(obstacle.stops, Stops::Apply | Stops::Change)
                 || obstacle.reason == Reason::Suspended;
-            obstacle.effect == Effect::Delay && is_foreseen && observed.mode != Mode::PlanOnly
-        });
-        let messages = delays.map(|obstacle| truncate(&obstacle.message));
-        Vec::from_iter(messages.take(MAX_DELAYS))
+            obstacle.effect == Effect::Delay && is_foreseen
+        };
+        self.obstacles
+            .iter()
+            .filter(is_foreseen_delay)
+            .take(MAX_DELAYS)
+            .map(|obstacle| truncate(&obstacle.message))
+            .collect()
     }
 
     /// The obstacles that concern a user now, starting with `first`.
@@ -74,7 +91,8 @@ impl Assessment {
         first: Option<&Obstacle>,
     ) -> Vec<ashlar_api::Obstacle> {
         let can_apply = observed.mode != Mode::PlanOnly || observed.operation.is_some();
-        let (has_plan, has_work) = (observed.current_plan().is_some(), !observed.is_up_to_date());
+        let has_plan = observed.current_plan().is_some();
+        let has_work = !observed.is_up_to_date();
         let others = self.obstacles.iter().filter(|obstacle| match obstacle.stops {
             _ if Some(*obstacle) == first => false,
             _ if obstacle.reason == Reason::UncertainChanges => true,
@@ -85,14 +103,20 @@ impl Assessment {
             Stops::Locking { .. } => false,
             _ => true,
         });
-        let advised = first.cloned().map(|mut first| {
-            if let Some(advice) = &observed.sync_wait.advice {
-                first.remedy = format!("{} {advice}", first.remedy);
-            }
-            first
-        });
-        let listed = advised.into_iter().chain(others.cloned()).take(MAX_OBSTACLES);
-        Vec::from_iter(listed.map(Obstacle::into_status))
+
+        let mut first = first.cloned();
+        if let Some(first) = &mut first
+            && let Some(advice) = &observed.sync_wait.advice
+        {
+            first.remedy = format!("{} {advice}", first.remedy);
+        }
+
+        first
+            .into_iter()
+            .chain(others.cloned())
+            .take(MAX_OBSTACLES)
+            .map(Obstacle::into_status)
+            .collect()
     }
 }
 

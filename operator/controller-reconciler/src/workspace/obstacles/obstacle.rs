@@ -18,10 +18,13 @@ pub(crate) struct Obstacle {
     pub(crate) is_complete: bool,
     pub(crate) removed_by: Remover,
     pub(crate) remedy: String,
+    /// The commands that carry out the remedy.
     pub(crate) commands: Vec<String>,
+    /// When the obstacle ends or is tried again, if that is known.
     pub(crate) until: Option<Timestamp>,
     /// The PlanApprovals that this obstacle requires, and where that requirement comes from.
     pub(crate) requirement: Option<(String, ApprovalRequirement)>,
+    /// How many of the required approvals the plan has.
     pub(crate) approvals: Option<ApprovalProgress>,
     pub(crate) report: Report,
     pub(crate) event: Event,
@@ -53,7 +56,7 @@ pub(crate) enum Stops {
     Nothing,
 }
 
-/// The conditions that accompany `Ready`.
+/// Which condition accompanies `Ready` while the obstacle stops the Workspace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Report {
     Stalled,
@@ -70,12 +73,14 @@ pub(crate) enum Event {
     None,
     Normal,
     Warning,
+    /// A warning with another reason than the obstacle's.
     WarningAs(Reason),
 }
 
 /// When to look again, because no watch may report that the obstacle has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Poll {
+    /// After `spec.interval`.
     Interval,
     /// When the next periodic plan is due.
     NextCheck,
@@ -83,17 +88,24 @@ pub(crate) enum Poll {
     Retry,
     /// Like `Retry`, but the first attempts come sooner.
     Transient,
+    /// After a few seconds.
     Soon,
     At(Timestamp),
 }
 
 impl Obstacle {
+    /// An obstacle with the defaults of its effect, and without a remedy. A rule overrides the fields that differ.
     pub(crate) fn new(effect: Effect, stops: Stops, reason: Reason, message: impl Into<String>) -> Self {
         let (removed_by, report) = match effect {
             Effect::Deny => (Remover::Editor, Report::Stalled),
             Effect::NeedsApproval => (Remover::Approver, Report::Waiting),
             Effect::Delay => (Remover::Operator, Report::Retrying),
         };
+        let poll = match stops {
+            Stops::Gate | Stops::Apply => Poll::NextCheck,
+            _ => Poll::Interval,
+        };
+
         Self {
             effect,
             stops,
@@ -108,10 +120,7 @@ impl Obstacle {
             approvals: None,
             report,
             event: Event::Warning,
-            poll: match stops {
-                Stops::Gate | Stops::Apply => Poll::NextCheck,
-                _ => Poll::Interval,
-            },
+            poll,
         }
     }
 
@@ -140,21 +149,24 @@ impl Obstacle {
         }
     }
 
+    /// Sets who can remove the obstacle, and how.
     pub(super) fn remedy(mut self, removed_by: Remover, remedy: impl Into<String>) -> Self {
-        (self.removed_by, self.remedy) = (removed_by, remedy.into());
+        self.removed_by = removed_by;
+        self.remedy = remedy.into();
         self
     }
 
     /// Whether approving the pending plan removes this obstacle.
     pub(crate) fn awaits_approval(&self) -> bool {
-        (self.effect, self.stops) == (Effect::NeedsApproval, Stops::Gate)
+        self.effect == Effect::NeedsApproval && self.stops == Stops::Gate
     }
 
     /// The message, with the remedy unless it is complete without.
     pub(crate) fn text(&self) -> String {
-        match self.is_complete || self.remedy.is_empty() {
-            true => self.message.clone(),
-            false => format!("{} {}", self.message, self.remedy),
+        if self.is_complete || self.remedy.is_empty() {
+            self.message.clone()
+        } else {
+            format!("{} {}", self.message, self.remedy)
         }
     }
 

@@ -14,23 +14,25 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         RuleEffect::Warn => rule.result.inconclusive,
         RuleEffect::RequireApproval => true,
     });
-    Vec::from_iter(matched.map(describe))
+    matched.map(describe).collect()
 }
 
 fn describe(rule: &MatchedRule) -> Obstacle {
-    let (result, requirement) = (&rule.result, rule.requirement.clone());
+    let result = &rule.result;
+
+    // A result without a policy comes from `spec.approval.autoWhen`.
     let (reason, policy) = match result.policy.as_deref() {
         Some(policy) => (Reason::PolicyRequiresApproval, policy),
         None => (Reason::AutoRuleNotMet, ""),
     };
-    // The count of approvals already names a rule that matches every plan.
-    let message = match rule.is_unconditional && requirement.is_some() {
-        true => "",
-        false => &result.message,
-    };
     let origin = format!("rule {policy}/{}", result.rule);
+
+    // The count of approvals already names a rule that matches every plan.
+    let is_named_by_count = rule.is_unconditional && rule.requirement.is_some();
+    let message = if is_named_by_count { "" } else { &result.message };
+
     Obstacle {
-        requirement: requirement.map(|requirement| (origin, requirement)),
+        requirement: rule.requirement.clone().map(|requirement| (origin, requirement)),
         ..Obstacle::needs_approval(reason, message, "")
     }
 }

@@ -17,21 +17,22 @@ const RETAIN_ADVICE: &str = " To delete the Workspace without a destroy, set spe
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let checks = &observed.findings.checks;
-    let blocks = [denial(checks, observed.deleting), pending(checks)];
-    Vec::from_iter(
-        blocks
-            .into_iter()
-            .flatten()
-            .chain(checks.iter().filter_map(approval)),
-    )
+
+    let mut obstacles = Vec::new();
+    obstacles.extend(denial(observed));
+    obstacles.extend(pending(checks));
+    obstacles.extend(checks.iter().filter_map(approval));
+    obstacles
 }
 
 /// Extends the remedy of a `PolicyDenied` obstacle if a check is among its causes.
 pub(super) fn add_advice(obstacle: &mut Obstacle, observed: &Observation) {
-    let denials = Vec::from_iter(observed.findings.checks.iter().filter(|check| check.denies()));
+    let checks = &observed.findings.checks;
+    let denials: Vec<_> = checks.iter().filter(|check| check.denies()).collect();
     if denials.is_empty() {
         return;
     }
+
     if observed.deleting {
         obstacle.remedy += RETAIN_ADVICE;
     }
@@ -43,40 +44,45 @@ pub(super) fn add_advice(obstacle: &mut Obstacle, observed: &Observation) {
     }
 }
 
-fn denial(checks: &[RequiredCheck], is_deleted: bool) -> Option<Obstacle> {
-    let failed = checks.iter().filter(|check| {
-        check.result.phase == CheckPhase::Inconclusive && check.rule.effect == RuleEffect::Deny
-    });
-    let message = join_messages(failed.clone())?;
-    let mut results = failed.map(|check| &check.result);
-    let until = results
-        .clone()
-        .filter_map(|result| Some(result.retry_at.as_ref()?.0))
-        .min();
+/// The inconclusive checks of `Deny` rules, which block the plan until a retry has a result.
+fn denial(observed: &Observation) -> Option<Obstacle> {
+    let checks = observed.findings.checks.iter();
+    let failed: Vec<_> = checks
+        .filter(|check| {
+            check.result.phase == CheckPhase::Inconclusive && check.rule.effect == RuleEffect::Deny
+        })
+        .collect();
+    let message = join_messages(failed.iter().copied())?;
+
     let mut remedy = "No approval overrides a Deny rule.".to_owned();
-    if results.clone().any(is_retried) {
+    if failed.iter().any(|check| is_retried(&check.result)) {
         remedy += " The operator retries. If the error persists, ask an administrator to correct the check.";
     }
-    if is_deleted {
+    if observed.deleting {
         remedy += RETAIN_ADVICE;
     }
+
+    let retries = failed.iter().filter_map(|check| check.result.retry_at.as_ref());
+    let needs_administrator = failed.iter().any(|check| is_stalled(&check.result));
     Some(Obstacle {
-        until,
-        report: match results.any(is_stalled) {
-            true => Report::Stalled,
-            false => Report::Retrying,
+        until: retries.map(|time| time.0).min(),
+        report: if needs_administrator {
+            Report::Stalled
+        } else {
+            Report::Retrying
         },
         ..Obstacle::denial(Stops::Gate, Reason::CheckInconclusive, message)
             .remedy(Remover::Administrator, remedy)
     })
 }
 
+/// The checks that have no result yet.
 fn pending(checks: &[RequiredCheck]) -> Option<Obstacle> {
-    let message = join_messages(
-        checks
-            .iter()
-            .filter(|check| check.result.phase == CheckPhase::Pending),
-    )?;
+    let unfinished = checks
+        .iter()
+        .filter(|check| check.result.phase == CheckPhase::Pending);
+    let message = join_messages(unfinished)?;
+
     Some(Obstacle {
         is_complete: true,
         report: Report::Progressing,
@@ -86,6 +92,8 @@ fn pending(checks: &[RequiredCheck]) -> Option<Obstacle> {
     })
 }
 
+/// The approval that a check needs if it is inconclusive under a `RequireApproval` rule, or passed with masked values.
+///
 /// It always needs a PlanApproval, because the author who masks a value may also be able to set `approvedPlan`.
 fn approval(check: &RequiredCheck) -> Option<Obstacle> {
     let name = &check.result.rule;
@@ -100,6 +108,7 @@ fn approval(check: &RequiredCheck) -> Option<Obstacle> {
             "Verify the masked values at their source.",
         ),
     };
+
     Some(Obstacle {
         requirement: Some((format!("rule {name}"), check.requirement())),
         ..obstacle
@@ -117,14 +126,19 @@ fn describe_masks(rule: &str, masked: &MaskedAttributes) -> String {
         listed if usize::try_from(masked.count) == Ok(listed) => ": ",
         _ => ", including ",
     };
+    let count = masked.count;
+    let attributes = escape_line(&join_truncated(&masked.attributes, ", ", 300));
+
     format!(
-        "The check of rule {rule} passed, but could not see {} masked {noun}{separator}{}.",
-        masked.count,
-        escape_line(&join_truncated(&masked.attributes, ", ", 300))
+        "The check of rule {rule} passed, but could not see {count} masked {noun}{separator}{attributes}."
     )
 }
 
+/// Returns `None` without any checks.
 fn join_messages<'a>(checks: impl Iterator<Item = &'a RequiredCheck>) -> Option<String> {
-    let messages = Vec::from_iter(checks.map(RequiredCheck::message));
-    (!messages.is_empty()).then(|| join_truncated(&messages, " ", 700))
+    let messages: Vec<_> = checks.map(RequiredCheck::message).collect();
+    if messages.is_empty() {
+        return None;
+    }
+    Some(join_truncated(&messages, " ", 700))
 }

@@ -9,22 +9,25 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let is_exempt = matches!(observed.task(), Task::Release | Task::Operation(_));
-    Vec::from_iter(observed.conflict.as_ref().filter(|_| !is_exempt).map(|conflict| {
-        let (reason, report) = match conflict.divergence {
-            Divergence::Missing => (Reason::Unreadable, Report::Retrying),
-            Divergence::OtherLineage | Divergence::OlderSerial => (Reason::StateConflict, Report::Stalled),
-        };
-        Obstacle {
-            is_complete: true,
-            commands: vec![observed.command("state history", &[])],
-            report,
-            event: Event::WarningAs(Reason::StateConflict),
-            poll: Poll::Retry,
-            ..Obstacle::denial(Stops::Work, reason, &conflict.message).remedy(
-                Remover::StateAdmin,
-                "Restore the expected state from a backup, its replica or its history.",
-            )
-        }
-    }))
+    let Some(conflict) = &observed.conflict else {
+        return Vec::new();
+    };
+    // A release destroys nothing, and during a conflict the only Operation is one that restores the state.
+    if matches!(observed.task(), Task::Release | Task::Operation(_)) {
+        return Vec::new();
+    }
+
+    let (reason, report) = match conflict.divergence {
+        Divergence::Missing => (Reason::Unreadable, Report::Retrying),
+        Divergence::OtherLineage | Divergence::OlderSerial => (Reason::StateConflict, Report::Stalled),
+    };
+    let remedy = "Restore the expected state from a backup, its replica or its history.";
+    vec![Obstacle {
+        is_complete: true,
+        commands: vec![observed.command("state history", &[])],
+        report,
+        event: Event::WarningAs(Reason::StateConflict),
+        poll: Poll::Retry,
+        ..Obstacle::denial(Stops::Work, reason, &conflict.message).remedy(Remover::StateAdmin, remedy)
+    }]
 }

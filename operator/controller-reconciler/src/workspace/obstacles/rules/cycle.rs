@@ -12,10 +12,14 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let is_ordered = observed.is_converging() && observed.plan_kind() != PlanKind::Destroy;
-    let (Some(Blocker::Cycle(path)), true) = (&observed.blocker, is_ordered) else {
+    let Some(Blocker::Cycle(path)) = &observed.blocker else {
         return Vec::new();
     };
+    let waits_for_dependencies = observed.is_converging() && observed.plan_kind() != PlanKind::Destroy;
+    if !waits_for_dependencies {
+        return Vec::new();
+    }
+
     let message = format!(
         "The Workspace depends on itself: {}.",
         join_truncated(path, " -> ", 800)

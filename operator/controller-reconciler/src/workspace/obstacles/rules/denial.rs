@@ -1,7 +1,7 @@
 //! No approval overrides a `Deny` rule, even an inconclusive one. Otherwise an author could escape it by marking a value as
 //! sensitive.
 
-use ashlar_api::{Reason, Remover, RuleEffect};
+use ashlar_api::{Reason, Remover, RuleEffect, RuleResult};
 use ashlar_controller_model::message::join_truncated;
 
 use super::checks;
@@ -11,32 +11,28 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let outcomes = [
-        (
-            false,
-            Reason::PolicyDenied,
-            "The plan is denied. Change the configuration or the PlanPolicy.",
-        ),
-        (
-            true,
-            Reason::PolicyInconclusive,
-            "No approval overrides a Deny rule. If a value is unknown or masked, change the configuration; otherwise ask an administrator to correct the rule.",
-        ),
-    ];
+    let results = observed.findings.rules.iter().map(|rule| &rule.result);
+    let (inconclusive, matched): (Vec<_>, Vec<_>) = results
+        .filter(|result| result.effect == RuleEffect::Deny)
+        .partition(|result| result.inconclusive);
+
     let mut obstacles = Vec::new();
-    for (is_inconclusive, reason, remedy) in outcomes {
-        let results = observed.findings.rules.iter().map(|rule| &rule.result);
-        let denials = results
-            .filter(|result| result.effect == RuleEffect::Deny && result.inconclusive == is_inconclusive);
-        let messages = Vec::from_iter(denials.map(|result| &result.message));
-        if !messages.is_empty() {
-            let message = join_truncated(&messages, " ", 800);
-            let mut obstacle = Obstacle::denial(Stops::Gate, reason, message).remedy(Remover::Editor, remedy);
-            if !is_inconclusive {
-                checks::add_advice(&mut obstacle, observed);
-            }
-            obstacles.push(obstacle);
-        }
+    if !matched.is_empty() {
+        let remedy = "The plan is denied. Change the configuration or the PlanPolicy.";
+        let mut obstacle = deny(Reason::PolicyDenied, &matched, remedy);
+        checks::add_advice(&mut obstacle, observed);
+        obstacles.push(obstacle);
+    }
+    if !inconclusive.is_empty() {
+        let remedy = "No approval overrides a Deny rule. If a value is unknown or masked, change the \
+                      configuration; otherwise ask an administrator to correct the rule.";
+        obstacles.push(deny(Reason::PolicyInconclusive, &inconclusive, remedy));
     }
     obstacles
+}
+
+fn deny(reason: Reason, results: &[&RuleResult], remedy: &str) -> Obstacle {
+    let messages: Vec<_> = results.iter().map(|result| &result.message).collect();
+    let message = join_truncated(&messages, " ", 800);
+    Obstacle::denial(Stops::Gate, reason, message).remedy(Remover::Editor, remedy)
 }

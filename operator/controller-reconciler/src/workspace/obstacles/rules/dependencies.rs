@@ -12,35 +12,42 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let (reason, message, remover, remedy, poll) = match (observed.task(), &observed.blocker) {
-        (Task::Converge(PlanKind::Destroy), _) if observed.dependents.is_empty() => return Vec::new(),
-        (Task::Converge(PlanKind::Destroy), _) => (
-            Reason::DependentsExist,
-            format!(
-                "Waiting until these dependents are destroyed or deleted, or are up to date without this Workspace: {}.",
-                join_truncated(&observed.dependents, ", ", 800)
-            ),
-            Remover::Editor,
-            "Delete them, or remove their references to this Workspace and apply that change.",
-            Poll::Soon,
-        ),
-        // A dependency in another shard triggers no event.
-        (Task::Converge(_), Some(Blocker::NotReady(message))) => (
-            Reason::DependencyNotReady,
-            match &observed.awaited_prune {
-                Some(prune) => format!("{message} {prune}"),
-                None => message.clone(),
-            },
-            Remover::Dependency,
-            "Resolve what the dependency is waiting for. If it does not exist, create it or correct the reference.",
-            Poll::Retry,
-        ),
-        _ => return Vec::new(),
+    match (observed.task(), &observed.blocker) {
+        (Task::Converge(PlanKind::Destroy), _) if observed.dependents.is_empty() => Vec::new(),
+        (Task::Converge(PlanKind::Destroy), _) => vec![awaits_dependents(observed)],
+        (Task::Converge(_), Some(Blocker::NotReady(cause))) => vec![awaits_dependency(observed, cause)],
+        _ => Vec::new(),
+    }
+}
+
+fn awaits_dependents(observed: &Observation) -> Obstacle {
+    let message = format!(
+        "Waiting until these dependents are destroyed or deleted, or are up to date without this \
+         Workspace: {}.",
+        join_truncated(&observed.dependents, ", ", 800)
+    );
+    let remedy = "Delete them, or remove their references to this Workspace and apply that change.";
+
+    wait(Reason::DependentsExist, message, Poll::Soon).remedy(Remover::Editor, remedy)
+}
+
+fn awaits_dependency(observed: &Observation, cause: &str) -> Obstacle {
+    let message = match &observed.awaited_prune {
+        Some(prune) => format!("{cause} {prune}"),
+        None => cause.to_owned(),
     };
-    vec![Obstacle {
+    let remedy = "Resolve what the dependency is waiting for. If it does not exist, create it or correct the \
+                  reference.";
+
+    // A dependency in another shard triggers no event, so it is polled.
+    wait(Reason::DependencyNotReady, message, Poll::Retry).remedy(Remover::Dependency, remedy)
+}
+
+fn wait(reason: Reason, message: String, poll: Poll) -> Obstacle {
+    Obstacle {
         is_complete: true,
         event: Event::Normal,
         poll,
-        ..Obstacle::delay(Stops::Change, reason, message).remedy(remover, remedy)
-    }]
+        ..Obstacle::delay(Stops::Change, reason, message)
+    }
 }

@@ -8,14 +8,17 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let plan = observed
-        .pending_plan()
-        .filter(|_| observed.correction != Correction::Allowed);
-    Vec::from_iter(plan.map(|plan| {
-        let message = match plan.reverts_ignored_drift {
-            true => "The plan reverts ignored drift.",
-            false => "spec.driftDetection does not allow the plan to act on drift automatically.",
-        };
-        Obstacle::needs_approval(Reason::DriftDetected, message, "")
-    }))
+    let Some(plan) = observed.pending_plan() else {
+        return Vec::new();
+    };
+    if observed.correction == Correction::Allowed {
+        return Vec::new();
+    }
+
+    let message = if plan.reverts_ignored_drift {
+        "The plan reverts ignored drift."
+    } else {
+        "spec.driftDetection does not allow the plan to act on drift automatically."
+    };
+    vec![Obstacle::needs_approval(Reason::DriftDetected, message, "")]
 }

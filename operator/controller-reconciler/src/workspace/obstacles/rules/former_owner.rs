@@ -8,16 +8,17 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let waits = observed.deleting
-        && observed.state.is_owner_deleted
+    let would_destroy = observed.deleting
         && observed.deletion_policy == DeletionPolicy::Destroy
         && observed.mode.changes_infrastructure();
+    if !would_destroy || !observed.state.is_owner_deleted {
+        return Vec::new();
+    }
+
     let message = "The state belongs to another Workspace that is being deleted.";
-    Vec::from_iter(waits.then(|| {
-        Obstacle {
-            poll: Poll::Transient,
-            ..Obstacle::delay(Stops::Everything, Reason::Unreadable, message)
-                .remedy(Remover::Operator, "Waiting until that one is gone.")
-        }
-    }))
+    vec![Obstacle {
+        poll: Poll::Transient,
+        ..Obstacle::delay(Stops::Everything, Reason::Unreadable, message)
+            .remedy(Remover::Operator, "Waiting until that one is gone.")
+    }]
 }

@@ -8,12 +8,15 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    Vec::from_iter(observed.findings.freezes.iter().map(|name| {
-        let message = format!("PlanPolicy {name} has frozen applies.");
-        let remedy = "The plan is applied when an administrator ends the freeze.";
-        Obstacle {
-            report: Report::Waiting,
-            ..Obstacle::delay(Stops::Apply, Reason::Frozen, message).remedy(Remover::Administrator, remedy)
-        }
-    }))
+    let policies = &observed.findings.freezes;
+    policies.iter().map(|policy| frozen_by(policy)).collect()
+}
+
+fn frozen_by(policy: &str) -> Obstacle {
+    let message = format!("PlanPolicy {policy} has frozen applies.");
+    let remedy = "The plan is applied when an administrator ends the freeze.";
+    Obstacle {
+        report: Report::Waiting,
+        ..Obstacle::delay(Stops::Apply, Reason::Frozen, message).remedy(Remover::Administrator, remedy)
+    }
 }

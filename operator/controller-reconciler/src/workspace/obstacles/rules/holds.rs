@@ -1,4 +1,4 @@
-//! A held change needs approval under every policy, in whichever plan it appears.
+//! A held change needs approval under every policy, in whichever plan it appears. `observe::holds` maintains the holds.
 
 use ashlar_api::{ChangeSet, Hold, Reason, escape_line};
 use ashlar_controller_model::change_set;
@@ -12,15 +12,15 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let Some(plan) = observed.pending_plan() else {
         return Vec::new();
     };
-    let mut obstacles = Vec::from_iter(
-        plan.held
-            .iter()
-            .take(MAX_NAMED)
-            .map(|(hold, changes)| describe(observed, hold, changes)),
-    );
-    if let Some(last) = obstacles
-        .last_mut()
-        .filter(|_| plan.partial && plan.has_unlimited_holds)
+
+    let named = plan.held.iter().take(MAX_NAMED);
+    let mut obstacles: Vec<_> = named
+        .map(|(hold, changes)| describe(observed, hold, changes))
+        .collect();
+
+    if plan.partial
+        && plan.has_unlimited_holds
+        && let Some(last) = obstacles.last_mut()
     {
         last.message +=
             " Only a plan without targets or exclusions can limit a hold to the affected addresses.";
@@ -29,83 +29,88 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 }
 
 fn describe(observed: &Observation, hold: &Hold, changes: &ChangeSet) -> Obstacle {
-    let pairs = Vec::from_iter(change_set::pairs(changes));
-    let named = pairs
+    let message = escape_line(&message(hold, changes));
+    Obstacle::needs_approval(Reason::ChangesHeld, message, &advice(observed, hold))
+}
+
+/// Says why the `changes` are held.
+fn message(hold: &Hold, changes: &ChangeSet) -> String {
+    let list = list_changes(changes);
+    let by_user = match &hold.user {
+        Some(user) => format!(" by {user:.100}"),
+        None => String::new(),
+    };
+
+    match Reason::parse(&hold.reason) {
+        Some(Reason::ApprovalRejected) => match hold.rejected_previews().next() {
+            Some((pull_request, _)) => format!(
+                "The plan has changes of PullRequest {pull_request:.100} that were rejected{by_user}: {list}."
+            ),
+            None => format!("The plan repeats changes that were rejected{by_user}: {list}."),
+        },
+        Some(Reason::DeletionNotPreviewed) => format!(
+            "A pull request was merged with a successful status for another target branch, and no preview \
+             showed that the plan would {list}."
+        ),
+        Some(Reason::Cancelled) => format!("The plan has changes that were cancelled{by_user}: {list}."),
+        Some(Reason::StateEdited) => format!("After a state edit{by_user}, the plan would {list}."),
+        Some(Reason::StateAdopted) => format!("After adopting another tool's state, the plan would {list}."),
+        Some(Reason::StateRecovered) => format!("After a recovery{by_user}, the plan would {list}."),
+        Some(Reason::ObjectsMissing) => format!(
+            "A provider did not find objects after its inputs changed, or found none of several, so the plan \
+             would {list}."
+        ),
+        Some(Reason::FilesLost) => {
+            format!("A generated file was lost, moved or not kept, so the plan would {list}.")
+        }
+        Some(Reason::BackendChanged) => format!(
+            "Another tool wrote the state in the backend after the cut-over, and the plan would {list}."
+        ),
+        _ => format!("The plan has held changes: {list}."),
+    }
+}
+
+fn list_changes(changes: &ChangeSet) -> String {
+    let pairs: Vec<_> = change_set::pairs(changes).collect();
+    let named: Vec<_> = pairs
         .iter()
         .take(MAX_NAMED)
-        .map(|(action, address)| format!("{action} {address:.80}"));
-    let mut list = Vec::from_iter(named).join(", ");
+        .map(|(action, address)| format!("{action} {address:.80}"))
+        .collect();
+
+    let mut list = named.join(", ");
     if pairs.len() > MAX_NAMED {
         list += &format!(" and {} more", pairs.len() - MAX_NAMED);
     }
-    let user = hold
-        .user
-        .as_ref()
-        .map(|user| format!(" by {user:.100}"))
-        .unwrap_or_default();
-    let (message, advice) = match Reason::parse(&hold.reason) {
-        Some(Reason::ApprovalRejected) if hold.is_of_preview() => (
-            format!(
-                "The plan has changes of PullRequest {:.100} that were rejected{user}: {list}.",
-                hold.rejected_previews().next().unwrap_or_default().0
-            ),
-            &*format!(
-                "`{}` ends this hold, and leaves the decision to the approval policy.",
-                observed.command("dismiss", &[])
-            ),
-        ),
-        Some(Reason::DeletionNotPreviewed) => (
-            format!(
-                "A pull request was merged with a successful status for another target branch, and no preview showed that \
-                 the plan would {list}."
-            ),
-            "",
-        ),
-        Some(Reason::ApprovalRejected) => (
-            format!("The plan repeats changes that were rejected{user}: {list}."),
-            "",
-        ),
-        Some(Reason::Cancelled) => (
-            format!("The plan has changes that were cancelled{user}: {list}."),
-            &*format!(
-                "`{}` ends this hold, and leaves the decision to the approval policy.",
-                observed.command("reconcile", &[])
-            ),
-        ),
-        Some(Reason::StateEdited) => (
-            format!("After a state edit{user}, the plan would {list}."),
-            "Check that the configuration matches the edit.",
-        ),
-        Some(Reason::StateAdopted) => (
-            format!("After adopting another tool's state, the plan would {list}."),
-            "Check that the source and variables are those that the tool used.",
-        ),
-        Some(Reason::StateRecovered) => (
-            format!("After a recovery{user}, the plan would {list}."),
-            "Check that the replica had the latest changes.",
-        ),
-        Some(Reason::ObjectsMissing) => (
-            format!(
-                "A provider did not find objects after its inputs changed, or found none of several, so the plan would {list}."
-            ),
-            "Check the account, region and credentials.",
-        ),
-        Some(Reason::FilesLost) => (
-            format!("A generated file was lost, moved or not kept, so the plan would {list}."),
-            "status.plan.warnings has the cause. If a file was not kept, every plan repeats this until you remove it from the \
-             source or raise the limit.",
-        ),
-        Some(Reason::BackendChanged) => (
-            format!(
-                "Another tool wrote the state in the backend after the cut-over, and the plan would {list}."
-            ),
-            &*format!(
-                "Stop that tool. To continue from its state, set spec.state.replica to {{}} and run `{}`. An approval keeps the \
-                 Workspace's state instead.",
-                observed.command("recover", &[])
-            ),
-        ),
-        _ => (format!("The plan has held changes: {list}."), ""),
+    list
+}
+
+/// What to do before approving the plan, or instead of that. It can be empty.
+fn advice(observed: &Observation, hold: &Hold) -> String {
+    let ended_by = |verb| {
+        let command = observed.command(verb, &[]);
+        format!("`{command}` ends this hold, and leaves the decision to the approval policy.")
     };
-    Obstacle::needs_approval(Reason::ChangesHeld, escape_line(&message), advice)
+
+    match Reason::parse(&hold.reason) {
+        Some(Reason::ApprovalRejected) if hold.is_of_preview() => ended_by("dismiss"),
+        Some(Reason::Cancelled) => ended_by("reconcile"),
+        Some(Reason::StateEdited) => "Check that the configuration matches the edit.".to_owned(),
+        Some(Reason::StateAdopted) => {
+            "Check that the source and variables are those that the tool used.".to_owned()
+        }
+        Some(Reason::StateRecovered) => "Check that the replica had the latest changes.".to_owned(),
+        Some(Reason::ObjectsMissing) => "Check the account, region and credentials.".to_owned(),
+        Some(Reason::FilesLost) => {
+            "status.plan.warnings has the cause. If a file was not kept, every plan repeats this until you \
+             remove it from the source or raise the limit."
+                .to_owned()
+        }
+        Some(Reason::BackendChanged) => format!(
+            "Stop that tool. To continue from its state, set spec.state.replica to {{}} and run `{}`. An \
+             approval keeps the Workspace's state instead.",
+            observed.command("recover", &[])
+        ),
+        _ => String::new(),
+    }
 }

@@ -4,19 +4,17 @@ use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
 use ashlar_controller_model::inputs::InputError;
 
 use crate::workspace::{
-    observation::{Freshness, Observation},
+    observation::{Observation, ObservedSource},
     obstacles::obstacle::{Event, Obstacle, Poll, Report, Stops},
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let source = observed.source.as_ref().filter(|_| observed.is_converging());
-    let is_unfetched =
-        source.is_some_and(|source| source.freshness == Freshness::Outdated && source.retry_at.is_none());
-    let obstacle = match (
-        observed.task_inputs(),
-        source.and_then(|source| source.error.as_ref()),
-    ) {
-        (Some(Err(InputError::SourceFailed(message))), _) if is_unfetched => Obstacle {
+    let awaits_fetch = source.is_some_and(ObservedSource::awaits_fetch);
+    let source_error = source.and_then(|source| source.error.as_ref());
+
+    let obstacle = match (observed.task_inputs(), source_error) {
+        (Some(Err(InputError::SourceFailed(message))), _) if awaits_fetch => Obstacle {
             report: Report::Progressing,
             event: Event::None,
             ..Obstacle::delay(Stops::Task, Reason::Fetching, message)
@@ -34,7 +32,6 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 }
 
 fn of_error(observed: &Observation, error: &InputError) -> Obstacle {
-    let is_absent = matches!(error, InputError::Missing(_) | InputError::MissingFrom { .. });
     let (effect, remedy) = match error {
         InputError::UnreadableOutputs { .. } => (
             Effect::Delay,
@@ -50,16 +47,22 @@ fn of_error(observed: &Observation, error: &InputError) -> Obstacle {
             "Fix this cause, or correct spec.source or its credentials. The operator retries.",
         ),
     };
+
+    let is_absent = matches!(error, InputError::Missing(_) | InputError::MissingFrom { .. });
+    let event = match error {
+        InputError::SourceFailed(_) => Event::None,
+        _ => Event::Warning,
+    };
+    let poll = if observed.has_unreadable_outputs {
+        Poll::Transient
+    } else {
+        Poll::Interval
+    };
+
     Obstacle {
         is_complete: !is_absent,
-        event: match error {
-            InputError::SourceFailed(_) => Event::None,
-            _ => Event::Warning,
-        },
-        poll: match observed.has_unreadable_outputs {
-            true => Poll::Transient,
-            false => Poll::Interval,
-        },
+        event,
+        poll,
         ..Obstacle::new(effect, Stops::Task, error.reason(), error.to_string())
             .remedy(Remover::Editor, remedy)
     }

@@ -39,6 +39,7 @@ use crate::workspace::observation::Observation;
 /// A name, and the function that finds the rule's obstacles.
 type Rule = (&'static str, fn(&Observation) -> Vec<Obstacle>);
 
+/// The order matters: the first obstacle that stops the next step is the one that `Ready` reports.
 pub(super) const TABLE: &[Rule] = &[
     ("namespace_move", namespace_move::find),
     ("protection", protection::find),

@@ -8,14 +8,19 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let message = "The namespace is being deleted. Waiting until the state is unlocked and moved to the operator's namespace.";
+    if !observed.state.awaits_move {
+        return Vec::new();
+    }
+
+    let message = "The namespace is being deleted. Waiting until the state is unlocked and moved to the \
+                   operator's namespace.";
     let remedy = format!(
-        "If a command that has ended left a lock, find its ID with `kubectl get leases -n {}`. Release it with the \
-         CLI command ashlar force-unlock, which also needs the namespace and suffix of the state.",
+        "If a command that has ended left a lock, find its ID with `kubectl get leases -n {}`. Release it \
+         with the CLI command ashlar force-unlock, which also needs the namespace and suffix of the state.",
         observed.key.namespace
     );
-    Vec::from_iter(observed.state.awaits_move.then(|| Obstacle {
+    vec![Obstacle {
         poll: Poll::Transient,
         ..Obstacle::delay(Stops::Everything, Reason::Unreadable, message).remedy(Remover::Operator, remedy)
-    }))
+    }]
 }

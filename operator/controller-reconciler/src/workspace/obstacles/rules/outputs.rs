@@ -8,6 +8,12 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let error = observed.outputs_error.iter().filter(|_| observed.is_converging());
-    Vec::from_iter(error.map(|error| Obstacle::transient(Stops::Readiness, Reason::OutputsFailed, error)))
+    match &observed.outputs_error {
+        Some(error) if observed.is_converging() => vec![Obstacle::transient(
+            Stops::Readiness,
+            Reason::OutputsFailed,
+            error,
+        )],
+        _ => Vec::new(),
+    }
 }

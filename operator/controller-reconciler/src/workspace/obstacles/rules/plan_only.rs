@@ -11,18 +11,20 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let has_plan = observed
         .pending_plan()
         .is_some_and(|plan| plan.kind != PlanKind::Operation);
-    let applies = has_plan && observed.mode == Mode::PlanOnly && observed.is_converging();
+    if !has_plan || observed.mode != Mode::PlanOnly || !observed.is_converging() {
+        return Vec::new();
+    }
+
     let message = "No plan is applied, because spec.mode is PlanOnly.";
-    Vec::from_iter(applies.then(|| {
-        let remedy = match observed.is_trial {
-            true => format!(
-                "The state is still in the module's backend. To copy it and apply plans, run: {}",
-                observed.command("cutover", &[])
-            ),
-            false => "To apply plans, set spec.mode to Manage.".to_owned(),
-        };
-        Obstacle::denial(Stops::Nothing, Reason::PlanOnly, message).remedy(Remover::Editor, remedy)
-    }))
+    let remedy = if observed.is_trial {
+        let cutover = observed.command("cutover", &[]);
+        format!("The state is still in the module's backend. To copy it and apply plans, run: {cutover}")
+    } else {
+        "To apply plans, set spec.mode to Manage.".to_owned()
+    };
+
+    // The next step is never an apply in this mode, so the obstacle only explains that.
+    vec![Obstacle::denial(Stops::Nothing, Reason::PlanOnly, message).remedy(Remover::Editor, remedy)]
 }
 
 #[cfg(test)]

@@ -8,10 +8,12 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    if !(observed.deleting && observed.deletion_protection) {
+        return Vec::new();
+    }
+
     let message = "The Workspace is being deleted, but is protected.";
     let remedy = "To continue, set spec.deletionProtection to false.";
-    Vec::from_iter((observed.deleting && observed.deletion_protection).then(|| {
-        Obstacle::denial(Stops::Everything, Reason::DeletionProtected, message)
-            .remedy(Remover::Editor, remedy)
-    }))
+    let denial = Obstacle::denial(Stops::Everything, Reason::DeletionProtected, message);
+    vec![denial.remedy(Remover::Editor, remedy)]
 }

@@ -1,4 +1,4 @@
-//! A rejection stands until the same user approves the plan.
+//! A rejection denies the plan until the same user approves it.
 
 use ashlar_api::{ApprovalDecision, Reason, Remover};
 use ashlar_controller_model::message::join_truncated;
@@ -12,22 +12,29 @@ use crate::workspace::{
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let findings = &observed.findings;
     let rejected_by = tally(&findings.reviews, &[], &findings.authors, observed.now).rejected_by;
-    let users = Vec::from_iter(rejected_by.into_iter().map(|user| match user.comment {
-        Some(comment) => format!("{} (\"{comment}\")", user.username),
-        None => user.username,
-    }));
+    if rejected_by.is_empty() {
+        return Vec::new();
+    }
+
+    let users: Vec<_> = rejected_by
+        .into_iter()
+        .map(|user| match user.comment {
+            Some(comment) => format!("{} (\"{comment}\")", user.username),
+            None => user.username,
+        })
+        .collect();
     let message = format!("The plan was rejected by {}.", join_truncated(&users, ", ", 800));
+
     let mut remedy =
         "Each user who rejected it must approve it, or an editor must change the configuration.".to_owned();
-    let mut rejections = findings
+    let has_rejected_preview = findings
         .reviews
         .iter()
-        .filter(|review| review.spec.decision == ApprovalDecision::Reject);
-    if rejections.any(|review| review.spec.pull_request.is_some()) {
+        .any(|review| review.spec.decision == ApprovalDecision::Reject && review.spec.pull_request.is_some());
+    if has_rejected_preview {
         let command = observed.command("dismiss", &[]);
         remedy += &format!(" Approvers can also withdraw the rejection of a preview, with `{command}`.");
     }
-    Vec::from_iter((!users.is_empty()).then(|| {
-        Obstacle::denial(Stops::Gate, Reason::ApprovalRejected, message).remedy(Remover::Approver, remedy)
-    }))
+
+    vec![Obstacle::denial(Stops::Gate, Reason::ApprovalRejected, message).remedy(Remover::Approver, remedy)]
 }

@@ -13,5 +13,6 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         (None, Some(error)) if observed.task() == Task::Release => error,
         _ => return Vec::new(),
     };
+
     vec![Obstacle::transient(Stops::Release, Reason::Unreadable, error)]
 }

@@ -11,24 +11,27 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let problem = observed.replica.other_writer.as_ref();
-    let problem = problem.filter(|_| observed.is_converging());
-    Vec::from_iter(problem.map(|Problem { reason, message }| {
-        let (report, remedy) = match reason {
-            Reason::ReplicaConflict => (
-                Report::Stalled,
-                "Stop the other writer. Then recover its state, or move its object away.",
-            ),
-            _ => (
-                Report::Retrying,
-                "Wait until the holder has released the replica's lock.",
-            ),
-        };
-        Obstacle {
-            is_complete: true,
-            report,
-            event: Event::None,
-            ..Obstacle::delay(Stops::Apply, *reason, message).remedy(Remover::StateAdmin, remedy)
-        }
-    }))
+    let Some(Problem { reason, message }) = &observed.replica.other_writer else {
+        return Vec::new();
+    };
+    if !observed.is_converging() {
+        return Vec::new();
+    }
+
+    let (report, remedy) = match reason {
+        Reason::ReplicaConflict => (
+            Report::Stalled,
+            "Stop the other writer. Then recover its state, or move its object away.",
+        ),
+        _ => (
+            Report::Retrying,
+            "Wait until the holder has released the replica's lock.",
+        ),
+    };
+    vec![Obstacle {
+        is_complete: true,
+        report,
+        event: Event::None,
+        ..Obstacle::delay(Stops::Apply, *reason, message).remedy(Remover::StateAdmin, remedy)
+    }]
 }

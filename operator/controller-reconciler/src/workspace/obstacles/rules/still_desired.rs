@@ -14,6 +14,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     if observed.task() != Task::Converge(PlanKind::Destroy) {
         return Vec::new();
     }
+
     let evidence = match &observed.intent {
         Intent::Desired(evidence) => evidence,
         Intent::Failed(error) => {
@@ -23,40 +24,30 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         }
         Intent::NoEvidence | Intent::Behind { .. } | Intent::Removed => return Vec::new(),
     };
+
     let handover = observed.command("handover", &[]);
-    let (message, advice) = (
-        evidence.message(),
-        advise(evidence, &handover, observed.is_namespace_terminating),
-    );
-    let has_plan = observed
-        .pending_plan()
-        .is_some_and(|plan| plan.kind == PlanKind::Destroy);
-    let obstacle = match has_plan {
-        true => Obstacle::needs_approval(Reason::StillDesired, message, &advice),
+    let message = evidence.message();
+    let advice = advise(observed, evidence, &handover);
+    let obstacle = if observed.has_pending_destroy() {
+        Obstacle::needs_approval(Reason::StillDesired, message, &advice)
+    } else {
         // Dependents can prevent the plan, and a handover does not wait for them.
-        false => {
-            Obstacle::delay(Stops::Nothing, Reason::StillDesired, message).remedy(Remover::Editor, advice)
-        }
+        Obstacle::delay(Stops::Nothing, Reason::StillDesired, message).remedy(Remover::Editor, advice)
     };
+
     vec![Obstacle {
         commands: vec![handover],
         ..obstacle
     }]
 }
 
-fn advise(evidence: &Evidence, handover: &str, is_namespace_terminating: bool) -> String {
+/// Says how to keep the resources, and how to destroy them. `handover` is the command that keeps them.
+fn advise(observed: &Observation, evidence: &Evidence, handover: &str) -> String {
     // If a sync with waves has applied an object that then disappears, Argo CD 3.2 waits for it forever.
     let resync = " If an Argo CD sync then does not continue, terminate it and sync again.";
-    let (next, alternative) = match evidence {
+    let (after_handover, instead_of_approval) = match evidence {
         Evidence::OtherState { correction, .. } => {
-            let next = match correction {
-                Some(fields) => format!("create that Workspace again with {fields}"),
-                None => "move the state there with `kubectl ashlar state adopt`".to_owned(),
-            };
-            return format!(
-                "To keep the resources, run `{handover}`, destroy any duplicates, and {next}. To destroy the original \
-                 resources, approve the destroy plan."
-            );
+            return advise_on_other_state(correction.as_deref(), handover);
         }
         Evidence::Listed(owner) if owner.kind == "Application" => (resync, "remove the manifest or "),
         Evidence::Listed(_) => ("", "remove the manifest or "),
@@ -67,11 +58,27 @@ fn advise(evidence: &Evidence, handover: &str, is_namespace_terminating: bool) -
         | Evidence::Sibling(_)
         | Evidence::Earlier => ("", ""),
     };
-    let adoption = match is_namespace_terminating {
-        true => " When the namespace exists again, adopt the state with `kubectl ashlar state adopt`.",
-        false => "",
+    let adoption = if observed.is_namespace_terminating {
+        " When the namespace exists again, adopt the state with `kubectl ashlar state adopt`."
+    } else {
+        ""
     };
+
     format!(
-        "To keep the resources, run `{handover}`.{next}{adoption} To destroy them, {alternative}approve the destroy plan."
+        "To keep the resources, run `{handover}`.{after_handover}{adoption} To destroy them, \
+         {instead_of_approval}approve the destroy plan."
+    )
+}
+
+/// The advice if the successor uses another state. `correction` has the fields that would select this one.
+fn advise_on_other_state(correction: Option<&str>, handover: &str) -> String {
+    let last_step = match correction {
+        Some(fields) => format!("create that Workspace again with {fields}"),
+        None => "move the state there with `kubectl ashlar state adopt`".to_owned(),
+    };
+
+    format!(
+        "To keep the resources, run `{handover}`, destroy any duplicates, and {last_step}. To destroy the \
+         original resources, approve the destroy plan."
     )
 }

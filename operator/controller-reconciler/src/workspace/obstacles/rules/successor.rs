@@ -26,15 +26,17 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         ),
         (_, None) => return Vec::new(),
     };
-    Vec::from_iter((deadline > observed.now && observed.is_converging()).then(|| {
-        Obstacle {
-            is_complete: true,
-            until: Some(deadline),
-            report: Report::Progressing,
-            event: Event::Normal,
-            poll: Poll::Soon,
-            ..Obstacle::delay(Stops::Apply, Reason::Progressing, message)
-                .remedy(Remover::Operator, "Wait for the sync.")
-        }
-    }))
+    if deadline <= observed.now || !observed.is_converging() {
+        return Vec::new();
+    }
+
+    vec![Obstacle {
+        is_complete: true,
+        until: Some(deadline),
+        report: Report::Progressing,
+        event: Event::Normal,
+        poll: Poll::Soon,
+        ..Obstacle::delay(Stops::Apply, Reason::Progressing, message)
+            .remedy(Remover::Operator, "Wait for the sync.")
+    }]
 }

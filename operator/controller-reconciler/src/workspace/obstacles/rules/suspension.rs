@@ -8,12 +8,18 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let waits = observed.suspended && observed.operation.is_none() && observed.task() != Task::Release;
+    if !observed.suspended || observed.operation.is_some() || observed.task() == Task::Release {
+        return Vec::new();
+    }
+
     // A handover can make a suspended Workspace the owner of a state, and it then needs the finalizer.
-    let stops = match !observed.state.foreign && observed.state.entry_count > 0 {
-        true => Stops::Work,
-        false => Stops::Everything,
+    let needs_finalizer = !observed.state.foreign && observed.state.entry_count > 0;
+    let stops = if needs_finalizer {
+        Stops::Work
+    } else {
+        Stops::Everything
     };
+
     let (mut message, remedy) = match &observed.suspension {
         Some(suspension) => (
             suspension.message(),
@@ -27,8 +33,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     if observed.deleting {
         message += &format!(" {RESUMING_DESTROYS}");
     }
-    Vec::from_iter(waits.then(|| Obstacle {
+
+    vec![Obstacle {
         commands: vec![observed.command("resume", &[])],
         ..Obstacle::delay(stops, Reason::Suspended, message).remedy(Remover::Editor, remedy)
-    }))
+    }]
 }

@@ -14,35 +14,47 @@ const MAX_ADDRESS_BYTES: usize = 512;
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let addresses = &observed.state.uncertain;
+    if addresses.is_empty() || observed.task() == Task::Release {
+        return Vec::new();
+    }
+
     let (effect, stops) = match observed.pending_plan() {
-        _ if addresses.is_empty() || observed.task() == Task::Release => return Vec::new(),
-        // An Operation is how a user resolves them.
+        // An Operation is how a user resolves uncertain changes, so they do not stop its plan.
         Some(plan) if plan.kind != PlanKind::Operation => (Effect::NeedsApproval, Stops::Gate),
         None if observed.deleting => (Effect::Deny, Stops::Release),
         _ => (Effect::NeedsApproval, Stops::Nothing),
     };
+
     let message = format!(
-        "A run was interrupted, and the outcome of its changes to {} is unknown. Check whether these resources exist, or they may be created twice.",
+        "A run was interrupted, and the outcome of its changes to {} is unknown. Check whether these \
+         resources exist, or they may be created twice.",
         join_truncated(addresses, ", ", 400)
     );
-    // A terminating namespace accepts no Operation.
-    let resolvable = addresses
-        .iter()
-        .filter(|address| address.len() <= MAX_ADDRESS_BYTES && !observed.is_namespace_terminating);
-    let commands = resolvable
-        .take(MAX_ADDRESSES)
-        .map(String::as_str)
-        .flat_map(|address| {
-            [&[address, "--import", ID_PLACEHOLDER][..], &[address, "--absent"]]
-                .map(|arguments| observed.command("resolve", arguments))
-        });
     let remedy = format!(
-        "Run kubectl ashlar resolve once for each: with --import and its ID if it exists, or else with --absent. Alternatively, list \
-         the addresses that you have checked in the {SETTLED} annotation."
+        "Run kubectl ashlar resolve once for each: with --import and its ID if it exists, or else with \
+         --absent. Alternatively, list the addresses that you have checked in the {SETTLED} annotation."
     );
     vec![Obstacle {
-        commands: commands.collect(),
+        commands: resolve_commands(observed, addresses),
         report: Report::Waiting,
         ..Obstacle::new(effect, stops, Reason::UncertainChanges, message).remedy(Remover::StateAdmin, remedy)
     }]
+}
+
+/// Two commands for each address: one if its resource exists, and one if it does not.
+fn resolve_commands(observed: &Observation, addresses: &[String]) -> Vec<String> {
+    // A terminating namespace accepts no Operation.
+    if observed.is_namespace_terminating {
+        return Vec::new();
+    }
+
+    let resolvable = addresses
+        .iter()
+        .filter(|address| address.len() <= MAX_ADDRESS_BYTES);
+    let mut commands = Vec::new();
+    for address in resolvable.take(MAX_ADDRESSES) {
+        commands.push(observed.command("resolve", &[address, "--import", ID_PLACEHOLDER]));
+        commands.push(observed.command("resolve", &[address, "--absent"]));
+    }
+    commands
 }

@@ -5,13 +5,21 @@ use ashlar_api::{Reason, escape_line};
 use crate::workspace::{observation::Observation, obstacles::obstacle::Obstacle};
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let error = observed.findings.unconfirmed_merge.as_ref();
-    Vec::from_iter(error.filter(|_| observed.deletes_objects()).map(|error| {
-        let message = format!(
-            "The plan has deletions that no preview showed, and they may have been merged with the status of another \
-             target branch. {error:.300}"
-        );
-        let remedy = "The operator asks the Git host again. See the Repository's Ready condition.";
-        Obstacle::needs_approval(Reason::DeletionNotPreviewed, escape_line(&message), remedy)
-    }))
+    let Some(error) = &observed.findings.unconfirmed_merge else {
+        return Vec::new();
+    };
+    if !observed.deletes_objects() {
+        return Vec::new();
+    }
+
+    let message = escape_line(&format!(
+        "The plan has deletions that no preview showed, and they may have been merged with the status of \
+         another target branch. {error:.300}"
+    ));
+    let advice = "The operator asks the Git host again. See the Repository's Ready condition.";
+    vec![Obstacle::needs_approval(
+        Reason::DeletionNotPreviewed,
+        message,
+        advice,
+    )]
 }
