@@ -4,28 +4,27 @@ use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Workspace, WorkspaceStatus};
 use ashlar_controller_model::request::HandledAnnotations;
 use kube::ResourceExt;
 
-/// The reconcile request that a run would handle. It differs from `status.lastHandledReconcileAt` only if either annotation is new.
+/// The reconcile request that a run would handle. It differs from `status.lastHandledReconcileAt` only if
+/// either annotation is new.
 pub(crate) fn reconcile_request(workspace: &Workspace, status: &WorkspaceStatus) -> HandledAnnotations {
-    let values = Vec::from_iter(
-        [REQUESTED_AT, FLUX_REQUESTED_AT]
-            .into_iter()
-            .filter_map(|key| workspace.annotations().get(key)),
-    );
-    let (last, other) = (
-        status.last_handled_reconcile_at.as_ref(),
-        status.other_handled_reconcile_at.as_ref(),
-    );
-    let new = values
-        .iter()
-        .copied()
-        .find(|value| ![last, other].contains(&Some(value)));
-    let requested_at = new.or(last.filter(|last| values.contains(last)));
+    let values: Vec<_> = [REQUESTED_AT, FLUX_REQUESTED_AT]
+        .into_iter()
+        .filter_map(|key| workspace.annotations().get(key))
+        .collect();
+    let last_handled = status.last_handled_reconcile_at.as_ref();
+    let other_handled = status.other_handled_reconcile_at.as_ref();
+
+    // Prefer a value that no run has handled. Otherwise keep the last handled one, while an annotation has
+    // it.
+    let is_new = |value: &&String| Some(*value) != last_handled && Some(*value) != other_handled;
+    let new = values.iter().copied().find(is_new);
+    let unchanged = last_handled.filter(|last| values.contains(last));
+    let requested_at = new.or(unchanged);
+    let other_requested_at = values.into_iter().find(|value| Some(*value) != requested_at);
+
     HandledAnnotations {
         requested_at: requested_at.cloned(),
-        other_requested_at: values
-            .into_iter()
-            .find(|value| Some(*value) != requested_at)
-            .cloned(),
+        other_requested_at: other_requested_at.cloned(),
         ..HandledAnnotations::default()
     }
 }

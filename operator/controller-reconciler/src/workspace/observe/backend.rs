@@ -1,4 +1,7 @@
 //! Observes a Workspace whose state is, or may be, in the module's backend or in a replica.
+//!
+//! In a *trial*, a Workspace without a state of its own plans against the state in that backend, and applies
+//! nothing.
 
 use ashlar_api::{PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::request::RunSettings;
@@ -7,7 +10,8 @@ use serde_json::json;
 
 use crate::{resolve::Resolution, workspace::observation::ObservedState};
 
-/// Gives a trial its own input digest. Its plan therefore becomes invalid with another backend, or in a mode that applies.
+/// Gives a trial its own input digest. Its plan therefore becomes invalid with another backend, or in a mode
+/// that applies.
 pub(super) fn track_trial(
     status: &mut WorkspaceStatus,
     spec: &WorkspaceSpec,
@@ -23,7 +27,8 @@ pub(super) fn track_trial(
     }
 }
 
-/// Ends the backoff of a failure that an edit of `spec.state` can fix, because the input digest does not cover that field.
+/// Ends the backoff of a failure that an edit of `spec.state` can fix, because the input digest does not
+/// cover that field.
 pub(super) fn retry_after_edit(status: &mut WorkspaceStatus) {
     let lacks_state = status.state.is_none();
     status
@@ -35,14 +40,18 @@ pub(super) fn retry_after_edit(status: &mut WorkspaceStatus) {
         });
 }
 
-/// Whether the outputs must not be published yet. A trial has none, and only a plan finds the secrets in those of a copy.
+/// Whether the outputs must not be published yet. A trial has none, and only a plan finds the secrets in the
+/// outputs of a copied state.
 pub(super) fn delays_outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, state: &ObservedState) -> bool {
-    let mut plan = status.plan.iter();
-    let is_in_sync = plan.any(|plan| plan.kind != PlanKind::Operation && plan.standing != Standing::Pending);
+    let is_in_sync = status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.kind != PlanKind::Operation && plan.standing != Standing::Pending);
     let is_recovered = status
         .holds
         .iter()
         .any(|hold| hold.reason == Reason::StateRecovered.as_str());
     let may_be_copy = is_recovered || (spec.backend().is_some() && status.last_applied_plan.is_none());
+
     may_be_copy && (state.is_absent() || !is_in_sync)
 }

@@ -2,12 +2,13 @@
 //!
 //! `status.continuation` is authenticated, and lasts only while the state stays as the interruption left it.
 
-use ashlar_api::{ContinuationStatus, PlanKind, Reason, Standing, WorkspaceStatus};
+use ashlar_api::{ContinuationStatus, PlanKind, PlanStatus, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{result::Outcome, state::state_identity};
 use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use serde_json::json;
 
-/// How many interruptions one approval survives. An apply that keeps ending its process needs a user's attention.
+/// How many interruptions one approval survives. An apply that keeps ending its process needs a user's
+/// attention.
 const MAX_INTERRUPTIONS: usize = 5;
 
 fn mac(continuation: &ContinuationStatus, keys: &WorkspaceKeys) -> String {
@@ -44,20 +45,25 @@ pub(crate) fn continued_plans(status: &WorkspaceStatus) -> &[String] {
     }
 }
 
+/// Updates the continuation from a successful run. A plan that is not the remainder of the interrupted one
+/// ends it.
 pub(crate) fn merge_outcome(status: &mut WorkspaceStatus, outcome: &Outcome, keys: &WorkspaceKeys) {
     let Some(mut continuation) = status.continuation.take() else {
         return;
     };
+
     match outcome {
         Outcome::Planned {
             plan, remainder_of, ..
         } if plan.kind != PlanKind::Operation => {
+            let is_remainder = remainder_of.as_ref() == continuation.plans.first();
             let has_same_inputs = continuation.inputs.is_empty() || plan.basis.inputs == continuation.inputs;
-            if remainder_of.as_ref() != continuation.plans.first() || !has_same_inputs {
+            if !is_remainder || !has_same_inputs {
                 return;
             }
             continuation.remainder = Some(plan.digest.clone());
         }
+        // Resolving an uncertain change edits the state, but does not end the continuation.
         Outcome::StateEdited {
             basis,
             is_resolution: true,
@@ -67,43 +73,57 @@ pub(crate) fn merge_outcome(status: &mut WorkspaceStatus, outcome: &Outcome, key
         }
         _ => {}
     }
+
     status.continuation = Some(sign(continuation, keys));
 }
 
-/// Updates the continuation from the stored state. Call this before the status records the state's last apply.
+/// Updates the continuation from the stored state. Call this before the status records the state's last
+/// apply.
 pub(crate) fn merge_state(status: &mut WorkspaceStatus, stored: &Recovered, keys: &WorkspaceKeys) {
     let serial = state_identity(stored).serial;
-    let started = stored
-        .begun
-        .as_ref()
-        .filter(|digest| !status.spent_plans.contains(digest));
-    let plan = status.plan.as_ref().filter(|plan| Some(&plan.digest) == started);
-    if started.is_some() && plan.is_none_or(|plan| plan.kind != PlanKind::Operation) {
-        let failure = status
-            .last_failure
-            .as_ref()
-            .and_then(|failure| Reason::parse(&failure.reason));
-        let has_ended = matches!(
-            failure,
-            Some(Reason::ApplyFailed | Reason::InvalidConfiguration | Reason::Cancelled)
-        );
-        let interrupted = plan.filter(|plan| plan.standing == Standing::Pending && !has_ended);
-        status.continuation = interrupted.map(|plan| {
-            let plans = [&plan.digest].into_iter().chain(continued_plans(status));
-            let continuation = ContinuationStatus {
-                plans: plans.take(MAX_INTERRUPTIONS).cloned().collect(),
-                // The run compares the inputs that a plan binds, so that Secrets may rotate.
-                inputs: match plan.basis.references {
-                    Some(_) => String::new(),
-                    None => plan.basis.inputs.clone(),
-                },
-                serial,
-                ..ContinuationStatus::default()
-            };
-            sign(continuation, keys)
-        });
+
+    // An apply has begun that the status does not record yet.
+    if let Some(begun) = &stored.begun
+        && !status.spent_plans.contains(begun)
+    {
+        match status.plan.as_ref().filter(|plan| plan.digest == *begun) {
+            Some(plan) if plan.kind == PlanKind::Operation => {}
+            Some(plan) if was_interrupted(status, plan) => {
+                status.continuation = Some(sign(continue_plan(status, plan, serial), keys));
+            }
+            _ => status.continuation = None,
+        }
     }
+
     status
         .continuation
         .take_if(|continuation| continuation.serial != serial);
+}
+
+/// Whether the apply of `plan` stopped without succeeding, failing or being cancelled.
+fn was_interrupted(status: &WorkspaceStatus, plan: &PlanStatus) -> bool {
+    let failure = status.last_failure.as_ref();
+    let has_ended = matches!(
+        failure.and_then(|failure| Reason::parse(&failure.reason)),
+        Some(Reason::ApplyFailed | Reason::InvalidConfiguration | Reason::Cancelled)
+    );
+
+    plan.standing == Standing::Pending && !has_ended
+}
+
+/// The unsigned continuation of the interrupted `plan`, which has left the state at `serial`.
+fn continue_plan(status: &WorkspaceStatus, plan: &PlanStatus, serial: i64) -> ContinuationStatus {
+    let plans = [&plan.digest].into_iter().chain(continued_plans(status));
+    // The run compares the inputs that a plan binds, so that Secrets may rotate.
+    let inputs = match plan.basis.references {
+        Some(_) => String::new(),
+        None => plan.basis.inputs.clone(),
+    };
+
+    ContinuationStatus {
+        plans: plans.take(MAX_INTERRUPTIONS).cloned().collect(),
+        inputs,
+        serial,
+        ..ContinuationStatus::default()
+    }
 }

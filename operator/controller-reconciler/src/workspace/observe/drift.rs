@@ -1,4 +1,7 @@
 //! When drift is checked, and when its correction is withheld. Pure.
+//!
+//! A plan can have both drift and edits. To tell them apart, `status.syncedInputs` and `status.syncedEdits`
+//! record the inputs with which the Workspace was last in sync.
 
 use ashlar_api::{DriftMode, DriftStatus, PlanKind, PlanStatus, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -9,8 +12,9 @@ use ashlar_controller_model::{
 use jiff::Timestamp;
 
 use crate::{
-    policy::pending_plan::PendingPlan, resolve::ResolvedInputs, workspace::observation::Correction,
-    workspace::schedule::Schedule,
+    policy::pending_plan::PendingPlan,
+    resolve::ResolvedInputs,
+    workspace::{observation::Correction, schedule::Schedule},
 };
 
 pub(crate) fn mode(spec: &WorkspaceSpec) -> DriftMode {
@@ -20,25 +24,15 @@ pub(crate) fn mode(spec: &WorkspaceSpec) -> DriftMode {
         .unwrap_or_default()
 }
 
-/// `inputs` is `None` if they were not read.
+/// What drift means for the Workspace's pending plan. `inputs` is `None` if they were not read.
 pub(crate) fn correction(
     spec: &WorkspaceSpec,
     status: &mut WorkspaceStatus,
     inputs: Option<&ResolvedInputs>,
 ) -> Correction {
-    // After an Operation or a deferral, changes remain although nothing is edited.
-    if status
-        .synced_inputs
-        .as_ref()
-        .is_some_and(|synced| synced.is_empty() || synced.starts_with(OPERATION_PREFIX))
-    {
-        status.synced_edits = None;
-    } else if let Some(inputs) =
-        inputs.filter(|inputs| status.synced_inputs.as_ref() == Some(&inputs.status.digest))
-    {
-        status.synced_edits = Some(inputs.edits.clone());
-    }
+    track_synced_edits(status, inputs);
     let has_same_edits = inputs.is_some_and(|inputs| status.synced_edits.as_ref() == Some(&inputs.edits));
+
     let Some(plan) = PendingPlan::of(status).filter(|plan| correctable_drift(*plan).is_some()) else {
         return Correction::Allowed;
     };
@@ -55,9 +49,26 @@ pub(crate) fn correction(
     correction
 }
 
+fn track_synced_edits(status: &mut WorkspaceStatus, inputs: Option<&ResolvedInputs>) {
+    let Some(synced) = &status.synced_inputs else {
+        return;
+    };
+
+    // After an Operation or a deferral, changes remain although nothing is edited.
+    if synced.is_empty() || synced.starts_with(OPERATION_PREFIX) {
+        status.synced_edits = None;
+    } else if let Some(inputs) = inputs
+        && inputs.status.digest == *synced
+    {
+        status.synced_edits = Some(inputs.edits.clone());
+    }
+}
+
 fn correctable_drift(plan: PendingPlan<'_>) -> Option<&DriftStatus> {
-    plan.drift
-        .filter(|_| matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh))
+    match plan.kind {
+        PlanKind::Apply | PlanKind::Refresh => plan.drift,
+        PlanKind::Destroy | PlanKind::Operation => None,
+    }
 }
 
 /// `has_edits` is set if a user has changed the inputs since the Workspace was last in sync.
@@ -66,28 +77,41 @@ pub(crate) fn correction_of(spec: &WorkspaceSpec, plan: PendingPlan<'_>, has_edi
         return Correction::Allowed;
     };
 
+    let is_only_reported = mode(spec) == DriftMode::Report && drift.count > 0;
+
+    if drift.explains_plan {
+        // The count omits ignored drift, so 0 means that the plan only reverts ignored drift.
+        if is_only_reported || drift.count == 0 {
+            return Correction::Withheld;
+        }
+        if drift.reverts_ignored {
+            return Correction::NeedsApproval;
+        }
+        return Correction::Allowed;
+    }
+
     // The plan alone does not prove an edit, because `plantimestamp()` looks like one.
     let is_edited = drift.accompanies_edit && has_edits;
-    let is_reported = mode(spec) == DriftMode::Report && drift.count > 0;
-    match drift.explains_plan {
-        true if is_reported || drift.count == 0 => Correction::Withheld,
-        true if drift.reverts_ignored => Correction::NeedsApproval,
-        false if is_reported && !is_edited => Correction::NeedsApproval,
-        _ => Correction::Allowed,
+    if is_only_reported && !is_edited {
+        Correction::NeedsApproval
+    } else {
+        Correction::Allowed
     }
 }
 
 /// Whether the ignore rules in the spec have changed since the plan's drift was classified.
 pub(crate) fn is_outdated(spec: &WorkspaceSpec, plan: &PlanStatus) -> bool {
-    let rules = spec
-        .drift_detection
-        .as_ref()
-        .map_or(&[][..], |detection| &detection.ignore);
-    let used = plan.drift.as_ref().and_then(|drift| drift.ignore_hash.as_ref());
-    used.is_some_and(|hash| *hash != ignored_drift::hash(rules))
+    let rules: &[_] = match &spec.drift_detection {
+        Some(detection) => &detection.ignore,
+        None => &[],
+    };
+
+    let used_hash = plan.drift.as_ref().and_then(|drift| drift.ignore_hash.as_ref());
+    used_hash.is_some_and(|hash| *hash != ignored_drift::hash(rules))
 }
 
-/// Makes an overdue check due now. After an edit, such as the end of a suspension, the operator is not late for it.
+/// Makes an overdue check due now. After an edit, such as the end of a suspension, the operator is not late
+/// for it.
 pub(crate) fn reset_overdue(status: &mut WorkspaceStatus, now: Timestamp) {
     if let Some(due) = status.next_run_at.as_mut().filter(|due| due.0 < now) {
         *due = status_time(now);
@@ -103,6 +127,7 @@ pub(crate) fn reschedule(
     now: Timestamp,
 ) {
     let Some(plan) = &status.plan else { return };
+
     // An edit that failed has been reverted, so the earlier plan is valid again.
     if let Some(failure) = &status.last_failure
         && plan.basis.inputs == inputs
@@ -113,9 +138,11 @@ pub(crate) fn reschedule(
         status.last_failure = None;
         status.next_run_at = Some(status_time_after(now, std::time::Duration::ZERO));
     }
+
     if status.last_failure.is_some() || plan.kind == PlanKind::Operation {
         return;
     }
+
     let latest = status_time_after(now, schedule.interval);
     if mode(spec) == DriftMode::Disabled && plan.deferred.is_empty() {
         status.next_run_at = None;

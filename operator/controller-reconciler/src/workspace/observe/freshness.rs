@@ -1,8 +1,9 @@
 //! Determines whether the fetched source is recent enough to plan. Pure.
 //!
-//! A user who edits the spec or the state has often just pushed a matching commit. So the branch or tag is checked once for each
-//! generation, set of variables, Operation and request of a dependent, in addition to the polls. It is also checked before a
-//! deletion that has waited; see [`Recheck`].
+//! A user who edits the spec or the state has often just pushed a matching commit. So the branch or tag is
+//! checked once for each generation, set of variables, Operation and request of a dependent, in addition to
+//! the polls. It is checked again before an apply that has waited, if that deletes objects or relies on a
+//! preview's approval; see [`Recheck`].
 
 use std::time::Duration;
 
@@ -23,10 +24,11 @@ use crate::{
 /// How often to fetch a source that is not polled, while runs cannot load it.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(300);
 
-/// Updates `status.source.checkedFor`, and returns the value that it must have for the source to count as checked.
+/// Updates `status.source.checkedFor`, and returns the value that it must have for the source to count as
+/// checked.
 ///
-/// The field is set to that value if the check needs no fetch, and is cleared if it has another value. Returns `None`
-/// for a pinned source, which needs no check.
+/// The field is set to that value if the check needs no fetch, and is cleared if it has another value.
+/// Returns `None` for a pinned source, which needs no check.
 pub(crate) fn update_checked_for(
     status: &mut WorkspaceStatus,
     workspace: &Workspace,
@@ -37,23 +39,26 @@ pub(crate) fn update_checked_for(
     if source.poll_interval.is_none() && !source.is_watched() {
         return None;
     }
-    let (generation, operation) = (
-        workspace.metadata.generation,
-        operation.map(|operation| &operation.metadata.uid),
-    );
+
+    // The check is needed again whenever one of these changes.
+    let generation = workspace.metadata.generation;
+    let operation = operation.map(|operation| &operation.metadata.uid);
     let mut subject = json!([generation, source.request.key.variables, operation]);
     if let Some(request) = workspace.annotations().get(CHECK_SOURCE) {
         subject = json!([subject, request]);
     }
     let wanted = format!("{:.16}", keys.keyed_hash(subject.to_string().as_bytes()));
+
     let is_spec_handled = generation == Some(status.observed_generation);
     if let Some(status) = &mut status.source {
-        // Skip the fetch if Flux watches the source, or after an upgrade, when all Workspaces would fetch together.
-        if (source.is_watched() && source.error().is_none() && !source.awaits_flux())
-            || (status.checked_for.is_none() && is_spec_handled)
-        {
+        // Skip the fetch if Flux watches the source, or after an upgrade, when all Workspaces would fetch
+        // together.
+        let is_checked_by_flux = source.is_watched() && source.error().is_none() && !source.awaits_flux();
+        let is_from_earlier_release = status.checked_for.is_none() && is_spec_handled;
+        if is_checked_by_flux || is_from_earlier_release {
             status.checked_for = Some(wanted.clone());
         }
+
         // An earlier check must not count again when an Operation ends.
         if status.checked_for.as_ref() != Some(&wanted) {
             status.checked_for = Some(String::new());
@@ -62,6 +67,7 @@ pub(crate) fn update_checked_for(
     Some(wanted)
 }
 
+/// When the source must be fetched next, and whether its fetched revision is known to be the latest.
 pub(crate) fn observe(
     source: &Result<ResolvedSource, InputError>,
     status: &WorkspaceStatus,
@@ -78,11 +84,15 @@ pub(crate) fn observe(
         }
     };
     let failure = source.failure.as_ref();
-    let (status, wanted_check) = (status.source.as_ref(), requests.source_check.as_ref());
+    let status = status.source.as_ref();
+
+    // The check after an edit, an Operation or a request of a dependent.
+    let wanted_check = requests.source_check.as_ref();
     let checked = status.and_then(|status| status.checked_for.as_ref());
-    let is_unverified = wanted_check.is_some() && wanted_check != checked;
-    let failed_check =
-        failure.filter(|failure| is_unverified && failure.checked_for.as_ref() == wanted_check);
+    let is_unchecked = wanted_check.is_some() && wanted_check != checked;
+    let failed_check = failure.filter(|failure| is_unchecked && failure.checked_for.as_ref() == wanted_check);
+
+    // The second check, after a wait.
     let recheck = match memo.recheck {
         _ if source.poll_interval.is_none() => Recheck::NotNeeded,
         // The failed request has changed, for example by new credentials.
@@ -90,26 +100,31 @@ pub(crate) fn observe(
         recheck => recheck,
     };
     let failed_recheck = failure.filter(|_| recheck == Recheck::Failed);
+
     // Flux does the checking of its sources, which counts while they are ready.
     let has_waited = memo.recheck != Recheck::NotNeeded;
     let is_flux_behind =
         source.awaits_flux() || (source.is_watched() && has_waited && source.error().is_some());
-    // After an upgrade, the same revision can load more modules. Only a fetch records them, or clears the failure of a fetch.
+
+    // After an upgrade, the same revision can load more modules. Only a fetch records them, or clears the
+    // failure of a fetch.
     let reload_interval = (source.request.reloads || failure.is_some()).then_some(RELOAD_INTERVAL);
     let interval = source.poll_interval.or(reload_interval);
+    let freshness = match (interval, failed_check.or(failed_recheck)) {
+        _ if source.outdated => Freshness::Outdated,
+        (None, _) => Freshness::NothingToFetch,
+        (Some(_), Some(failure)) => Freshness::PollAt(failure.retry_at.0),
+        (Some(interval), None) => Freshness::PollAt(memo.lookups.next_poll(interval)),
+    };
+
+    let last_handled = status.and_then(|status| status.last_handled_reconcile_at.as_ref());
     ObservedSource {
-        freshness: match (interval, failed_check.or(failed_recheck)) {
-            _ if source.outdated => Freshness::Outdated,
-            (None, _) => Freshness::NothingToFetch,
-            (Some(_), Some(failure)) => Freshness::PollAt(failure.retry_at.0),
-            (Some(interval), None) => Freshness::PollAt(memo.lookups.next_poll(interval)),
-        },
+        freshness,
         is_inline: matches!(source.request.location, SourceLocation::Inline(_)),
         retry_at: failure.map(|failure| failure.retry_at.0),
-        requested: requests
-            .is_new_request(status.and_then(|status| status.last_handled_reconcile_at.as_ref())),
-        needs_check: is_unverified && failed_check.is_none() && source.poll_interval.is_some(),
-        is_unverified: is_unverified || failed_recheck.is_some() || is_flux_behind,
+        requested: requests.is_new_request(last_handled),
+        needs_check: is_unchecked && failed_check.is_none() && source.poll_interval.is_some(),
+        is_unverified: is_unchecked || failed_recheck.is_some() || is_flux_behind,
         recheck,
         error: source.error(),
     }

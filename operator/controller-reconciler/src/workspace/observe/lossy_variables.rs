@@ -1,7 +1,8 @@
 //! Finds the variables that an Argo CD action would change. Pure.
 //!
-//! Argo CD converts the object to Lua and back, which drops every `null` and turns `{}` in a list into `[]`. A script cannot
-//! detect that, so it reads the result of this check from the status. No other field of a Workspace has such values.
+//! Argo CD converts the object to Lua and back, which drops every `null` and turns `{}` in a list into `[]`.
+//! A script cannot detect that, so it reads the result of this check from the status. No other field of a
+//! Workspace has such values.
 
 use std::collections::BTreeSet;
 
@@ -14,14 +15,17 @@ pub(crate) fn describe(spec: &WorkspaceSpec) -> Option<String> {
     let of_previews = spec.pull_requests.iter().flat_map(|previews| &previews.variables);
     let variables = spec.variables.iter().chain(of_previews);
     let lossy = variables.filter(|variable| variable.value.as_ref().is_some_and(is_lossy));
-    let names = BTreeSet::from_iter(lossy.map(|variable| format!("{:?}", variable.name)));
-    (!names.is_empty()).then(|| {
-        format!(
-            "An Argo CD action would change the variables that contain null, or {{}} in a list: {}. Use kubectl ashlar instead, or \
-             write those values as hcl.",
-            join_truncated(&Vec::from_iter(names), ", ", 200)
-        )
-    })
+    let names: BTreeSet<_> = lossy.map(|variable| format!("{:?}", variable.name)).collect();
+    if names.is_empty() {
+        return None;
+    }
+
+    let names: Vec<_> = names.into_iter().collect();
+    Some(format!(
+        "An Argo CD action would change the variables that contain null, or {{}} in a list: {}. Use kubectl \
+         ashlar instead, or write those values as hcl.",
+        join_truncated(&names, ", ", 200)
+    ))
 }
 
 fn is_lossy(value: &Value) -> bool {

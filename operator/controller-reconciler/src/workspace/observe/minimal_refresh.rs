@@ -1,7 +1,8 @@
 //! Decides whether the plan for an edit or a pull request may try a minimal refresh. Pure.
 //!
-//! A minimal plan relies on the last full refresh for the objects that it does not read. That refresh must be recent, and must
-//! have left nothing that only another one would find again. The run checks the state and the provider inputs.
+//! A minimal plan relies on the last full refresh for the objects that it does not read. That refresh must be
+//! recent, and must have left nothing that only another one would find again. The run checks the state and
+//! the provider inputs.
 
 use ashlar_api::{Hold, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -18,12 +19,17 @@ pub(crate) fn permit(
     status: &WorkspaceStatus,
     now: Timestamp,
 ) -> Option<MinimalRefresh> {
-    let (plan, last_full_refresh_at) = (status.plan.as_ref()?, status.last_full_refresh_at.as_ref()?.0);
-    // `nextRunAt` alone does not suffice: it is new after drift detection is enabled or the interval is shortened.
+    let plan = status.plan.as_ref()?;
+    let last_full_refresh_at = status.last_full_refresh_at.as_ref()?.0;
+    let next_run_at = status.next_run_at.as_ref()?.0;
+
+    // `nextRunAt` alone does not suffice: it is new after drift detection is enabled or the interval is
+    // shortened.
     let expiry = status_time_after(last_full_refresh_at, Schedule::of(workspace).interval);
-    let is_recent = now < expiry.0.min(status.next_run_at.as_ref()?.0);
+    let is_recent = now < expiry.0.min(next_run_at);
     // A failure also replaces `nextRunAt` with the time of its retry.
     let is_healthy = status.last_failure.is_none() && status.failures == 0 && status.continuation.is_none();
+
     let is_allowed = is_wanted(workspace)
         && is_recent
         && is_healthy
@@ -43,14 +49,17 @@ pub(crate) fn permit_preview(
     status: &WorkspaceStatus,
     now: Timestamp,
 ) -> Option<MinimalRefresh> {
-    let (mut permit, settings) = (
-        permit(workspace, status, now)?,
-        workspace.spec.pull_requests.as_ref()?,
-    );
+    let mut permit = permit(workspace, status, now)?;
+    let settings = workspace.spec.pull_requests.as_ref()?;
     permit.compares_only_arguments = settings.has_own_identity();
-    // Only the Workspace's own plan can then notice that its environment has changed.
+
+    // If a preview has its own identity, only the Workspace's own plan can notice that its environment has
+    // changed.
     let is_planned = status.inputs.as_ref()?.digest == permit.basis.inputs;
-    (is_planned || !permit.compares_only_arguments).then_some(permit)
+    if permit.compares_only_arguments && !is_planned {
+        return None;
+    }
+    Some(permit)
 }
 
 fn is_wanted(Workspace { metadata, spec, .. }: &Workspace) -> bool {
@@ -61,13 +70,15 @@ fn is_wanted(Workspace { metadata, spec, .. }: &Workspace) -> bool {
         && metadata.deletion_timestamp.is_none()
 }
 
-/// Whether the plan knows of outside changes that the state lacks. Even one that it does not revert can change other objects.
+/// Whether the plan knows of outside changes that the state lacks. Even one that it does not revert can
+/// change other objects.
 fn has_pending_drift(plan: &PlanStatus) -> bool {
     let has_drift = plan.drift.is_some() || plan.summary.drift > 0;
     plan.standing == Standing::Pending && has_drift
 }
 
-/// Whether the hold is a user's decision. Others mean that the state or the source may not be what a user expects.
+/// Whether the hold is a user's decision. Others mean that the state or the source may not be what a user
+/// expects.
 fn is_decision(hold: &Hold) -> bool {
     matches!(
         Reason::parse(&hold.reason),

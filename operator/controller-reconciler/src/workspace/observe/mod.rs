@@ -1,7 +1,12 @@
 //! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
 //!
-//! The modules in `stages` run in order. Each adds to the draft status, and returns what the later ones need. The other modules
-//! each maintain one part of the status.
+//! The modules in `stages` run in order. Each adds to the *draft status*, which the reconcile publishes at
+//! its end, and returns what the later stages need. The other modules each maintain one part of the status.
+//!
+//! Workspaces are ordered by what they have applied (`ordering`). A dependency enters `status.dependencies`
+//! with the first plan that uses it, and leaves after a plan that does not. A destroy waits for the
+//! Workspaces that list this one, even if they cannot be decoded. The state's record has the namespaces that
+//! `shareWith` has listed, so that dependents there are still found.
 
 pub(super) mod annotations;
 mod backend;
@@ -40,7 +45,7 @@ use self::{
 use super::{
     observation::{Observation, task::Task},
     operations::queue::Queue,
-    read::{Snapshot, state_keys::StateKeys},
+    read::{Decisions, Snapshot, state_keys::StateKeys},
 };
 use crate::resolve::{Resolution, ResolvedInputs, retained::RetainedInputs};
 
@@ -95,14 +100,17 @@ impl Observed {
 
 pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let subject = snapshot.subject;
+
     let mut status = finished_run::merge(&subject);
     let mut resolved = contents::merge(&subject, &mut status, snapshot.contents);
     let operations = requests::merge(&subject, &mut status, &mut resolved, snapshot.operations);
     let known_digests = known_digests(&subject.workspace, &status, resolved.decisions.as_ref());
     let mut tracked = tracking::update(&subject, &mut status, &mut resolved, &operations);
     let observation = facts::collect(&subject, &mut status, &resolved, &operations, &mut tracked);
+
     let publishes = publishes_outputs(&observation)
         && !backend::delays_outputs(&subject.workspace.spec, &status, &observation.state);
+
     Observed {
         observation,
         status,
@@ -127,50 +135,71 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     }
 }
 
-/// The digests of the latest plan that was not applied, of the one that the spec approves, and of merged previews.
+/// The digests that a new plan may keep, because a decision can name them.
 ///
-/// A replaced plan gets its digest back only if it was rejected. A destination that the digest does not cover may have replaced it.
+/// They belong to the latest plan that was not applied, the plan that the spec approves, merged previews and
+/// rejected plans.
 fn known_digests(
     workspace: &Workspace,
     status: &WorkspaceStatus,
-    decisions: Option<&super::read::Decisions>,
+    decisions: Option<&Decisions>,
 ) -> BTreeSet<String> {
-    let merged = decisions.iter().flat_map(|decisions| &decisions.merged.objects);
-    let previews = merged
-        .filter_map(|request| request.status.as_ref())
-        .flat_map(|status| &status.workspaces);
-    let previews = previews.filter(|preview| Some(&preview.name) == workspace.metadata.name.as_ref());
-    let previewed = previews.filter_map(|preview| Some(&preview.plan.as_ref()?.digest));
-
-    let reviews = decisions
-        .iter()
-        .flat_map(|decisions| decisions.reviews.iter().flatten());
-    let rejections = reviews.filter(|review| review.spec.decision == ApprovalDecision::Reject);
-    let rejected = rejections.map(|review| &review.spec.digest);
-
     let mut unapplied = status.unapplied_plans.iter().map(|plan| &plan.digest);
-    let (latest, replaced) = (unapplied.next(), BTreeSet::from_iter(unapplied));
-    let named = latest
-        .into_iter()
-        .chain(&workspace.spec.approval.approved_plan)
-        .chain(previewed);
-    named
-        .filter(|digest| !replaced.contains(digest))
-        .chain(rejected)
-        .cloned()
-        .collect()
+    let latest = unapplied.next();
+    let replaced: BTreeSet<_> = unapplied.collect();
+
+    let mut known = BTreeSet::new();
+    known.extend(latest.cloned());
+    known.extend(workspace.spec.approval.approved_plan.clone());
+    if let Some(decisions) = decisions {
+        known.extend(previewed_digests(workspace, decisions).cloned());
+    }
+
+    // A replaced plan gets its digest back only if it was rejected. A destination that the digest does not
+    // cover may have replaced it.
+    known.retain(|digest| !replaced.contains(digest));
+    if let Some(decisions) = decisions {
+        known.extend(rejected_digests(decisions).cloned());
+    }
+    known
 }
 
-/// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that it matches.
+/// The digests of the Workspace's previews in merged pull requests.
+fn previewed_digests<'a>(
+    workspace: &Workspace,
+    decisions: &'a Decisions,
+) -> impl Iterator<Item = &'a String> {
+    decisions
+        .merged
+        .objects
+        .iter()
+        .filter_map(|request| request.status.as_ref())
+        .flat_map(|status| &status.workspaces)
+        .filter(|preview| Some(&preview.name) == workspace.metadata.name.as_ref())
+        .filter_map(|preview| preview.plan.as_ref())
+        .map(|plan| &plan.digest)
+}
+
+fn rejected_digests(decisions: &Decisions) -> impl Iterator<Item = &String> {
+    let reviews = decisions.reviews.iter().flatten();
+    reviews
+        .filter(|review| review.spec.decision == ApprovalDecision::Reject)
+        .map(|review| &review.spec.digest)
+}
+
+/// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that it
+/// matches.
 fn publishes_outputs(observed: &Observation) -> bool {
     let is_in_sync = observed
         .plan
         .as_ref()
         .is_some_and(|plan| plan.standing != Standing::Pending);
-    let is_wanted = match observed.deleting {
-        true => observed.task() == Task::Converge(PlanKind::Destroy) && !observed.is_namespace_terminating,
-        false => observed.state.is_own() || is_in_sync,
+    let is_wanted = if observed.deleting {
+        observed.task() == Task::Converge(PlanKind::Destroy) && !observed.is_namespace_terminating
+    } else {
+        observed.state.is_own() || is_in_sync
     };
+
     observed.is_reliable() && !observed.suspended && is_wanted
 }
 

@@ -1,8 +1,12 @@
-//! Describes a Workspace as the gate would see it after a merge, with a preview's plan as its pending plan. Pure.
+//! Describes a Workspace as the gate would see it after a merge, with a preview's plan as its pending plan.
+//! Pure.
 //!
-//! It assumes that the inputs and the state are those that the plan is based on, and that no run or Operation is active.
+//! It assumes that the inputs and the state are those that the plan is based on, and that no run or Operation
+//! is active.
 
-use ashlar_api::{CheckResult, RequiredChecks, RuleResult, Standing, Workspace, WorkspaceStatus};
+use ashlar_api::{
+    CheckResult, Hold, RequiredChecks, RuleResult, Standing, Workspace, WorkspaceSpec, WorkspaceStatus,
+};
 use ashlar_controller_model::{change_set::DELETE, request::last_applied};
 use jiff::Timestamp;
 
@@ -10,7 +14,7 @@ use super::{drift, holds, replica};
 use crate::{
     cluster::dependencies,
     policy::{
-        self, Admission, authorship,
+        self, Admission, Findings, authorship,
         pending_plan::{PendingPlan, ReportedResults, RuleResults},
     },
     workspace::{
@@ -36,53 +40,19 @@ pub(crate) struct AssumedMerge<'a> {
 
 pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
     let AssumedMerge {
-        workspace, plan, now, ..
+        workspace,
+        pull_request,
+        plan,
+        now,
+        ..
     } = merge;
     let spec = &workspace.spec;
     let no_status = WorkspaceStatus::default();
     let status = workspace.status.as_ref().unwrap_or(&no_status);
 
     let holds = holds::after_merge(workspace, plan, &merge.decisions, merge.admission, now);
-    let required_checks = RequiredChecks {
-        rules: merge
-            .check_results
-            .iter()
-            .map(|check| check.rule.clone())
-            .collect(),
-        masked: None,
-    };
-    let subject = policy::Subject {
-        workspace,
-        status,
-        plan,
-        results: ReportedResults::OfPreview(RuleResults {
-            matches: merge.rule_results,
-            checks: Some(&required_checks),
-        }),
-        authorship: &authorship::after_merge(workspace, status),
-        rejected_at: holds::rejected_at(spec, &holds, plan),
-        merged: &merge.decisions.merged,
-        continues: &[],
-        now,
-    };
-    let (_, mut findings) = policy::find(subject, &merge.decisions.policies, merge.decisions.reviews);
-    findings.add_check_results(merge.check_results);
-
-    let observed_plan = plan.map(|plan| ObservedPlan {
-        digest: plan.digest.to_owned(),
-        kind: plan.kind,
-        standing: Standing::Pending,
-        basis: plan.basis.clone(),
-        partial: false,
-        defers: false,
-        invokes: false,
-        has_outdated_drift: false,
-        has_outdated_references: false,
-        deletes: plan.changes.is_some_and(|changes| changes.contains_key(DELETE)),
-        reverts_ignored_drift: plan.drift.is_some_and(|drift| drift.reverts_ignored),
-        held: holds::overlapping(spec, &holds, Some(plan)),
-        has_unlimited_holds: holds::cover_all_addresses(&holds),
-    });
+    let findings = findings(merge, status, &holds);
+    let observed_plan = plan.map(|plan| observe_plan(spec, plan, &holds));
     let correction = plan.map_or(Correction::Allowed, |plan| {
         let has_edits = status
             .synced_inputs
@@ -107,13 +77,14 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
 
     Observation {
         key: dependencies::key_of(workspace),
-        pull_request: Some(merge.pull_request),
+        pull_request: Some(pull_request),
         now,
         generation: workspace.metadata.generation.unwrap_or_default(),
         mode: spec.mode,
         approval: spec.approval.clone(),
         suspended: workspace.is_suspended(),
-        // The readers of a pull request may have no access to the cluster, so they are not shown who suspended it, or why.
+        // The readers of a pull request may have no access to the cluster, so they are not shown who
+        // suspended it, or why.
         suspension: None,
         is_trial: status.backend.is_some(),
         revision: status.source.as_ref().and_then(|source| source.revision.clone()),
@@ -175,5 +146,54 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
         has_unplanned_dependencies: false,
         has_unreadable_outputs: false,
         outputs_error: None,
+    }
+}
+
+/// The findings of the policies, with the preview's results of rules and checks.
+fn findings(merge: AssumedMerge<'_>, status: &WorkspaceStatus, holds: &[Hold]) -> Findings {
+    let AssumedMerge {
+        workspace, plan, now, ..
+    } = merge;
+    let checked_rules = merge.check_results.iter().map(|check| check.rule.clone());
+    let required_checks = RequiredChecks {
+        rules: checked_rules.collect(),
+        masked: None,
+    };
+
+    let subject = policy::Subject {
+        workspace,
+        status,
+        plan,
+        results: ReportedResults::OfPreview(RuleResults {
+            matches: merge.rule_results,
+            checks: Some(&required_checks),
+        }),
+        authorship: &authorship::after_merge(workspace, status),
+        rejected_at: holds::rejected_at(&workspace.spec, holds, plan),
+        merged: &merge.decisions.merged,
+        continues: &[],
+        now,
+    };
+    let (_, mut findings) = policy::find(subject, &merge.decisions.policies, merge.decisions.reviews);
+
+    findings.add_check_results(merge.check_results);
+    findings
+}
+
+fn observe_plan(spec: &WorkspaceSpec, plan: PendingPlan<'_>, holds: &[Hold]) -> ObservedPlan {
+    ObservedPlan {
+        digest: plan.digest.to_owned(),
+        kind: plan.kind,
+        standing: Standing::Pending,
+        basis: plan.basis.clone(),
+        partial: false,
+        defers: false,
+        invokes: false,
+        has_outdated_drift: false,
+        has_outdated_references: false,
+        deletes: plan.changes.is_some_and(|changes| changes.contains_key(DELETE)),
+        reverts_ignored_drift: plan.drift.is_some_and(|drift| drift.reverts_ignored),
+        held: holds::overlapping(spec, holds, Some(plan)),
+        has_unlimited_holds: holds::cover_all_addresses(holds),
     }
 }

@@ -1,4 +1,5 @@
-//! Compares the protections of a Workspace with those of its state's owner, because a handover does not transfer them.
+//! Compares the protections of a Workspace with those of its state's owner, because a handover does not
+//! transfer them.
 
 use ashlar_api::{Approval, WorkspaceSpec};
 
@@ -12,21 +13,40 @@ pub(super) fn describe_differences(spec: &WorkspaceSpec, owner: &WorkspaceSpec) 
         pull_request_reviews,
         safeguards,
     } = &spec.approval;
-    let fields = [
-        (*policy != owner.approval.policy).then_some("spec.approval.policy"),
-        (*auto_when != owner.approval.auto_when).then_some("spec.approval.autoWhen"),
-        (*require != owner.approval.require).then_some("spec.approval.require"),
-        (*pull_request_reviews != owner.approval.pull_request_reviews)
-            .then_some("spec.approval.pullRequestReviews"),
-        (*safeguards != owner.approval.safeguards).then_some("spec.approval.safeguards"),
-        (spec.apply_windows != owner.apply_windows).then_some("spec.applyWindows"),
-        (spec.deletion_policy != owner.deletion_policy).then_some("spec.deletionPolicy"),
-        (spec.deletion_protection != owner.deletion_protection).then_some("spec.deletionProtection"),
-    ];
-    let names = Vec::from_iter(fields.into_iter().flatten()).join(", ");
-    (!names.is_empty()).then(|| {
-        format!("A handover does not transfer that Workspace's protections, which differ in {names}.")
-    })
+
+    let mut fields = Vec::new();
+    if *policy != owner.approval.policy {
+        fields.push("spec.approval.policy");
+    }
+    if *auto_when != owner.approval.auto_when {
+        fields.push("spec.approval.autoWhen");
+    }
+    if *require != owner.approval.require {
+        fields.push("spec.approval.require");
+    }
+    if *pull_request_reviews != owner.approval.pull_request_reviews {
+        fields.push("spec.approval.pullRequestReviews");
+    }
+    if *safeguards != owner.approval.safeguards {
+        fields.push("spec.approval.safeguards");
+    }
+    if spec.apply_windows != owner.apply_windows {
+        fields.push("spec.applyWindows");
+    }
+    if spec.deletion_policy != owner.deletion_policy {
+        fields.push("spec.deletionPolicy");
+    }
+    if spec.deletion_protection != owner.deletion_protection {
+        fields.push("spec.deletionProtection");
+    }
+    if fields.is_empty() {
+        return None;
+    }
+
+    let names = fields.join(", ");
+    Some(format!(
+        "A handover does not transfer that Workspace's protections, which differ in {names}."
+    ))
 }
 
 #[cfg(test)]

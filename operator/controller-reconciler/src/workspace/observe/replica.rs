@@ -1,7 +1,9 @@
 //! Maintains `status.replica`, and derives when to check the replica and whether it stops applies. Pure.
 //!
-//! An apply checks and writes the replica itself. After every other save, the status lags behind the state, which starts a
-//! separate run. Nothing is held in memory, so a restart loses no pending write.
+//! The *replica* is a copy of the state in an external backend. A failure to write it never fails an apply.
+//!
+//! An apply checks and writes the replica itself. After every other save, the status lags behind the state,
+//! which starts a separate run. Nothing is held in memory, so a restart loses no pending write.
 
 use std::time::Duration;
 
@@ -23,12 +25,13 @@ use serde_json::json;
 use crate::{
     cluster::events::Notice,
     policy::Problem,
-    workspace::observation::{Freshness, Observation, ObservedReplica},
+    workspace::observation::{Observation, ObservedReplica, ObservedSource},
 };
 
 /// The value of `status.replica.checkedFor` after a check that starts now, if there is a replica.
 ///
-/// It has two hashes. The first covers the settings, whose change voids earlier results. The second only causes a check.
+/// It has two hashes. The first covers the settings, whose change voids earlier results. The second only
+/// causes a check.
 pub(crate) fn check_token(
     workspace: &Workspace,
     inputs: Option<&str>,
@@ -43,14 +46,19 @@ pub(crate) fn check_token(
     ]);
     let requests = [REQUESTED_AT, FLUX_REQUESTED_AT].map(|key| workspace.annotations().get(key));
     let occasion = json!(["replica check", workspace.metadata.generation, inputs, requests]);
-    let [settings, occasion] = [settings, occasion].map(|part| keys.keyed_hash(part.to_string().as_bytes()));
+
+    let settings = keys.keyed_hash(settings.to_string().as_bytes());
+    let occasion = keys.keyed_hash(occasion.to_string().as_bytes());
     Some(format!("{settings:.16}.{occasion:.16}"))
 }
 
+/// The first hash of a [`check_token`].
 pub(crate) fn settings_hash(token: &str) -> &str {
     token.split('.').next().unwrap_or_default()
 }
 
+/// Records what a finished run has reported about the replica. `retry` is the delay of the next check after a
+/// problem.
 pub(crate) fn merge_result(
     status: &mut WorkspaceStatus,
     run: &RunInfo,
@@ -64,15 +72,20 @@ pub(crate) fn merge_result(
         }
         _ => result.replica.clone(),
     };
-    if let Some((report, token)) = report.zip(run.annotations.replica_check.as_ref()) {
+    if let Some(report) = report
+        && let Some(token) = &run.annotations.replica_check
+    {
         merge_report(status.replica.get_or_insert_default(), report, token, retry, now);
-    } else if let Some(replica) = &mut status.replica {
-        match (&result.outcome, run.kind) {
-            (Ok(Outcome::StateEdited { .. }), _) | (_, RunKind::Plan(_, Cause::Interval)) => {
-                replica.next_check_at = Some(status_time(now));
-            }
-            _ => {}
-        }
+        return;
+    }
+
+    // These runs do not check the replica themselves, so a check follows them.
+    let is_state_edit = matches!(result.outcome, Ok(Outcome::StateEdited { .. }));
+    let is_periodic_plan = matches!(run.kind, RunKind::Plan(_, Cause::Interval));
+    if let Some(replica) = &mut status.replica
+        && (is_state_edit || is_periodic_plan)
+    {
+        replica.next_check_at = Some(status_time(now));
     }
 }
 
@@ -87,39 +100,50 @@ fn merge_report(
     if report.phase == ReplicaPhase::Pending && has_problem(replica) {
         return;
     }
+
+    merge_location(replica, &report);
+
+    // An outage or an invalid setting does not undo another writer's changes.
+    let is_inconclusive =
+        !report.is_checked && matches!(report.phase, ReplicaPhase::Unreachable | ReplicaPhase::Invalid);
+    if is_inconclusive && replica.phase == ReplicaPhase::Conflict {
+        replica.message = truncate(&format!(
+            "The replica had another writer's state. Applies wait until it can be checked again, or \
+             spec.state.replica is removed. {}",
+            report.message
+        ));
+    } else {
+        replica.phase = report.phase;
+        replica.message = truncate(&report.message);
+    }
+
+    if let Some((lineage, serial)) = report.version {
+        replica.lineage = Some(lineage);
+        replica.serial = Some(serial);
+    }
+    replica.next_check_at = has_problem(replica).then(|| status_time_after(now, retry));
+    token.clone_into(&mut replica.checked_for);
+}
+
+/// If the replica has moved, starts a new status that remembers only the former location.
+fn merge_location(replica: &mut ReplicaStatus, report: &ReplicaReport) {
     let location = truncate(&report.location);
     if !location.is_empty() && location != replica.location {
         // A location that was never written has no outdated state.
-        let former = replica
-            .serial
-            .map(|_| replica.location.clone())
-            .or(replica.former_location.take());
+        let former = match replica.serial {
+            Some(_) => Some(replica.location.clone()),
+            None => replica.former_location.take(),
+        };
         *replica = ReplicaStatus {
             former_location: former.filter(|former| *former != location),
             location,
             ..ReplicaStatus::default()
         };
     }
+
     if let Some(former) = &report.former_location {
         replica.former_location = Some(truncate(former));
     }
-    // An outage or an invalid setting does not undo another writer's changes.
-    let is_inconclusive =
-        !report.is_checked && matches!(report.phase, ReplicaPhase::Unreachable | ReplicaPhase::Invalid);
-    if is_inconclusive && replica.phase == ReplicaPhase::Conflict {
-        replica.message = truncate(&format!(
-            "The replica had another writer's state. Applies wait until it can be checked again, or spec.state.replica is \
-             removed. {}",
-            report.message
-        ));
-    } else {
-        (replica.phase, replica.message) = (report.phase, truncate(&report.message));
-    }
-    if report.version.is_some() {
-        (replica.lineage, replica.serial) = report.version.unzip();
-    }
-    replica.next_check_at = has_problem(replica).then(|| status_time_after(now, retry));
-    token.clone_into(&mut replica.checked_for);
 }
 
 /// Forgets a conflict after a recovery, which has adopted the other writer's state.
@@ -127,7 +151,8 @@ pub(crate) fn after_recovery(status: &mut WorkspaceStatus) {
     status.replica.take_if(|replica| replica.phase.holds_applies());
 }
 
-/// Compares the status with the state. `has_access` is whether a run could be given the configuration and credentials.
+/// Compares the status with the state. `token` is the current [`check_token`], and `has_access` is whether a
+/// run could be given the configuration and credentials.
 pub(crate) fn observe(
     status: &mut Option<ReplicaStatus>,
     observed: &Observation,
@@ -139,23 +164,26 @@ pub(crate) fn observe(
         return ObservedReplica::default();
     };
     status.take_if(|replica| settings_hash(&replica.checked_for) != settings_hash(token));
+
     let state = &observed.state;
     if observed.inputs.is_none() || !observed.is_reliable() || state.foreign || state.awaits_move {
         return ObservedReplica::default();
     }
-    // A lock can also stop the first apply.
-    if state.is_absent()
-        && status
-            .as_ref()
-            .is_none_or(|replica| !replica.phase.holds_applies())
-    {
+
+    // Without a state there is nothing to replicate, but another writer's lock can also stop the first apply.
+    let stops_applies = status
+        .as_ref()
+        .is_some_and(|replica| replica.phase.holds_applies());
+    if state.is_absent() && !stops_applies {
         *status = None;
         return ObservedReplica::default();
     }
+
     let replica = status.get_or_insert_with(|| ReplicaStatus {
         checked_for: settings_hash(token).to_owned(),
         ..ReplicaStatus::default()
     });
+
     let is_latest = (replica.lineage.as_ref(), replica.serial) == (Some(&state.lineage), Some(state.serial));
     if replica.phase == ReplicaPhase::Current && !is_latest {
         replica.phase = ReplicaPhase::Pending;
@@ -166,16 +194,23 @@ pub(crate) fn observe(
             "The state is replicated when the Workspace's source and inputs are available.".to_owned();
         replica.checked_for = settings_hash(token).to_owned();
     }
+
     let is_untried = replica.phase == ReplicaPhase::Pending || replica.checked_for != token;
-    let due = match is_untried {
-        true => Some(observed.now),
-        false => replica.next_check_at.as_ref().map(|time| time.0),
+    let due = if !has_access {
+        None
+    } else if is_untried {
+        Some(observed.now)
+    } else {
+        replica.next_check_at.as_ref().map(|time| time.0)
     };
-    let unlocked_at = observed.lock.as_ref().map(|wait| wait.until);
+    // The check needs the state lock.
+    let check_at = match (due, &observed.lock) {
+        (Some(due), Some(wait)) => Some(due.max(wait.until)),
+        _ => due,
+    };
+
     ObservedReplica {
-        check_at: due
-            .filter(|_| has_access)
-            .map(|due| due.max(unlocked_at.unwrap_or(due))),
+        check_at,
         has_untried_write: has_access && is_untried && replica.phase != ReplicaPhase::Current,
         is_unreachable: replica.phase == ReplicaPhase::Unreachable,
         other_writer: other_writer(replica),
@@ -188,8 +223,7 @@ pub(crate) fn other_writer(replica: &ReplicaStatus) -> Option<Problem> {
 }
 
 fn awaits_fetch(observed: &Observation) -> bool {
-    let source = observed.source.as_ref().filter(|_| !observed.suspended);
-    source.is_some_and(|source| source.freshness == Freshness::Outdated && source.retry_at.is_none())
+    !observed.suspended && observed.source.as_ref().is_some_and(ObservedSource::awaits_fetch)
 }
 
 pub(crate) fn has_problem(replica: &ReplicaStatus) -> bool {
@@ -198,8 +232,8 @@ pub(crate) fn has_problem(replica: &ReplicaStatus) -> bool {
 
 fn describe_move(replica: &ReplicaStatus) -> Option<String> {
     Some(format!(
-        "The replica has moved from {} to {}. The state at the former location is no longer updated or checked, so point its \
-         readers at the new one.",
+        "The replica has moved from {} to {}. The state at the former location is no longer updated or \
+         checked, so point its readers at the new one.",
         replica.former_location.as_ref()?,
         replica.location
     ))
@@ -207,26 +241,30 @@ fn describe_move(replica: &ReplicaStatus) -> Option<String> {
 
 /// The event for a replica that has just moved.
 pub(crate) fn move_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
-    let [before, after] = [old, new].map(|status| describe_move(status.replica.as_ref()?));
-    let message = after.filter(|after| Some(after) != before.as_ref())?;
+    let message = describe_move(new.replica.as_ref()?)?;
+    let reported = old.replica.as_ref().and_then(describe_move);
+    if reported.as_ref() == Some(&message) {
+        return None;
+    }
+
     Some(Notice::warning(Reason::ReplicaMoved, message))
+}
+
+fn describe_current(replica: &ReplicaStatus) -> String {
+    let serial = replica.serial.unwrap_or_default();
+    let sentence = format!("{} has serial {serial} of the state.", replica.location);
+
+    match describe_move(replica) {
+        Some(moved) => format!("{sentence} {moved}"),
+        None => sentence,
+    }
 }
 
 /// The reason and message of the `Replicated` condition.
 pub(crate) fn condition(replica: &ReplicaStatus) -> Problem {
     let problem = replica.message.clone();
     let (reason, message) = match replica.phase {
-        ReplicaPhase::Current => (
-            Reason::Replicated,
-            format!(
-                "{} has serial {} of the state.{}",
-                replica.location,
-                replica.serial.unwrap_or_default(),
-                describe_move(replica)
-                    .map(|text| format!(" {text}"))
-                    .unwrap_or_default()
-            ),
-        ),
+        ReplicaPhase::Current => (Reason::Replicated, describe_current(replica)),
         ReplicaPhase::Pending => (
             Reason::ReplicaPending,
             "The latest state is not replicated yet.".to_owned(),

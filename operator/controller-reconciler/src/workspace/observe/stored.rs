@@ -1,4 +1,7 @@
 //! Interprets the stored state, and merges it into the status.
+//!
+//! A state that is unreadable, missing or replaced is never treated as empty. The state's *record* has what
+//! must outlive the Workspace, such as holds and module pins.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -36,7 +39,7 @@ use crate::{
     },
 };
 
-/// The default value means that the state was not read.
+/// What the stored state shows. The default value means that the state was not read.
 #[derive(Default)]
 pub(crate) struct Stored {
     pub(crate) state: ObservedState,
@@ -79,124 +82,172 @@ pub(crate) fn merge(
             };
         }
     };
-    let (spec, stored) = (&workspace.spec, read.stored);
-    let owner = read
-        .other_owner
-        .as_ref()
-        .and_then(|owner| owner.metadata.as_ref());
+
+    let stored = &read.stored;
     let mut found = Stored {
-        state: ObservedState {
-            awaits_move: read.awaits_move,
-            // A Workspace that has handed the state over must not wait until its successor has deleted it.
-            is_owner_deleted: status.state.is_none()
-                && owner.is_some_and(|owner| owner.deletion_timestamp.is_some()),
-            ..observe_state(&stored, workspace, status)
-        },
-        keys: read.keys,
-        other_owner: owner.and_then(|owner| owner.name.clone()),
-        error: read.other_owner.map(|owner| {
-            match owner.spec.and_then(|other| describe_differences(spec, &other)) {
-                Some(differences) => format!("{} {differences}", owner.message),
-                None => owner.message,
-            }
-        }),
+        state: observe_state(&read, workspace, status),
         ..Stored::default()
     };
-    if found.error.is_none() {
-        found.record = StateRecord::read(&stored);
-        if has_lost_history(status, &stored) {
-            found.record.restore(status);
-            // Fetch again if the modules were fetched before the state, with its pins, was restored.
-            let pins = &found.record.modules;
-            status
-                .source
-                .take_if(|source| !pins.is_empty() && source.modules != *pins);
-        }
-        // A recovery can change the lineage.
-        if is_result_of_latest_operation(status, &stored) {
-            status.state = state_status(&read.slot, &stored);
-        }
+
+    if let Some(owner) = &read.other_owner {
+        found.other_owner = owner.metadata.as_ref().and_then(|owner| owner.name.clone());
+        let differences = owner
+            .spec
+            .as_ref()
+            .and_then(|other| describe_differences(&workspace.spec, other));
+        found.error = Some(match differences {
+            Some(differences) => format!("{} {differences}", owner.message),
+            None => owner.message.clone(),
+        });
+    } else {
+        found.record = StateRecord::read(stored);
+        catch_up(status, &read, &found.record);
+
         let key = key_of(workspace);
         found.conflict =
-            state_conflict::conflict(&key, status, &state_identity(&stored), workspace.annotations());
-    }
-    // The status keeps describing the expected state until a conflict is resolved.
-    if found.error.is_none() && found.conflict.is_none() {
-        // Detect `state push` separately: a Secret that stored only holds already has an owner.
-        let is_pushed = stored.begun.is_none()
-            && found.record.baseline.former_owners.is_empty()
-            && status.last_applied_plan.is_none()
-            && status
-                .state
-                .as_ref()
-                .is_none_or(|state| state.resource_count == 0);
-        // The state was edited while it had no Workspace.
-        let released = found.record.released.as_ref();
-        let was_edited = status.state.is_none()
-            && released.is_some_and(|version| *version != state_record::version(&stored));
-        let generation = workspace.metadata.generation.unwrap_or_default();
-        applied::merge_state(status, stored.begun.as_deref(), generation, now);
-        continuation::merge_state(status, &stored, keys);
-        merge_state(status, spec, &read.slot, &stored, now);
-        // The status of an earlier release lists no addresses. Only a run adds them, because an older CRD drops them again.
-        if let Some(state) = &mut status.state
-            && run.is_some()
-            && state.addresses.is_empty()
-        {
-            (state.addresses, state.omitted_addresses) = managed_addresses(&stored);
+            state_conflict::conflict(&key, status, &state_identity(stored), workspace.annotations());
+        // The status keeps describing the expected state until a conflict is resolved.
+        if found.conflict.is_none() {
+            merge_expected_state(status, &mut found, workspace, &read, run, keys, now);
         }
-        // In a read-only mode, another tool may be managing the state.
-        let is_tracked = spec.mode.changes_infrastructure() || !found.state.foreign || released.is_some();
-        let is_edited = state_edits::track(status, &stored, keys)
-            && !run.is_some_and(|run| may_have_changed_objects(run, &stored));
-        found.is_edited = was_edited || (is_edited && is_tracked);
-        found.is_adopting = spec.mode != Mode::PlanOnly
-            && found.state.has_managed_resources
-            && if found.state.foreign {
-                stored.owner.is_none()
-            } else {
-                is_pushed
-            };
-        found.is_writable = spec.mode != Mode::PlanOnly && !found.state.foreign && !read.awaits_move;
     }
+
     let annotation = workspace.annotations().get(SETTLED).cloned();
-    let recorded = StateRecord::read(&stored).baseline.withheld;
+    let recorded = StateRecord::read(stored).baseline.withheld;
     let withheld = withheld::with_reported(recorded, &status.outputs);
     Stored {
+        keys: read.keys,
         settled: take_settled(status, workspace.status.as_ref(), annotation),
         withheld_outputs: withheld.into_keys().collect(),
-        completed: stored.operations,
-        outputs: Some(stored.state.outputs),
+        completed: read.stored.operations,
+        outputs: Some(read.stored.state.outputs),
         ..found
     }
 }
 
+/// Updates a status that is known to lag behind the state, so that the difference does not look like a
+/// conflict.
+fn catch_up(status: &mut WorkspaceStatus, read: &StoredState, record: &StateRecord) {
+    if has_lost_history(status, &read.stored) {
+        record.restore(status);
+        // Fetch again if the modules were fetched before the state, with its pins, was restored.
+        let pins = &record.modules;
+        status
+            .source
+            .take_if(|source| !pins.is_empty() && source.modules != *pins);
+    }
+
+    // A recovery can change the lineage.
+    if is_result_of_latest_operation(status, &read.stored) {
+        status.state = state_status(&read.slot, &read.stored);
+    }
+}
+
+/// Merges a state without a conflict or another owner into the status, and notes in `found` whether another
+/// tool has written it.
+fn merge_expected_state(
+    status: &mut WorkspaceStatus,
+    found: &mut Stored,
+    workspace: &Workspace,
+    read: &StoredState,
+    run: Option<&Run>,
+    keys: &WorkspaceKeys,
+    now: Timestamp,
+) {
+    let spec = &workspace.spec;
+    let stored = &read.stored;
+
+    // These two compare the state with the status before the merge.
+    let is_pushed = is_pushed(status, stored, &found.record);
+    let released = found.record.released.as_ref();
+    let was_edited_without_workspace =
+        status.state.is_none() && released.is_some_and(|version| *version != state_record::version(stored));
+
+    let generation = workspace.metadata.generation.unwrap_or_default();
+    applied::merge_state(status, stored.begun.as_deref(), generation, now);
+    continuation::merge_state(status, stored, keys);
+    merge_state(status, spec, &read.slot, stored, now);
+
+    // The status of an earlier release lists no addresses. Only a run adds them, because an older CRD drops
+    // them again.
+    if let Some(state) = &mut status.state
+        && run.is_some()
+        && state.addresses.is_empty()
+    {
+        let (addresses, omitted) = managed_addresses(stored);
+        state.addresses = addresses;
+        state.omitted_addresses = omitted;
+    }
+
+    // In a read-only mode, another tool may be managing the state.
+    let is_tracked = spec.mode.changes_infrastructure() || !found.state.foreign || released.is_some();
+    let has_other_objects = state_edits::track(status, stored, keys);
+    let is_edited = has_other_objects && !run.is_some_and(|run| may_have_changed_objects(run, stored));
+    found.is_edited = was_edited_without_workspace || (is_edited && is_tracked);
+
+    let may_write = spec.mode != Mode::PlanOnly;
+    let is_from_other_tool = if found.state.foreign {
+        stored.owner.is_none()
+    } else {
+        is_pushed
+    };
+    found.is_adopting = may_write && found.state.has_managed_resources && is_from_other_tool;
+    found.is_writable = may_write && !found.state.foreign && !read.awaits_move;
+}
+
+/// Whether any resources in the state must come from `state push`. The owner does not show that, because a
+/// Secret that stored only holds already has one.
+fn is_pushed(status: &WorkspaceStatus, stored: &Recovered, record: &StateRecord) -> bool {
+    let was_empty = status
+        .state
+        .as_ref()
+        .is_none_or(|state| state.resource_count == 0);
+    let was_never_applied = stored.begun.is_none() && status.last_applied_plan.is_none();
+    was_empty && was_never_applied && record.baseline.former_owners.is_empty()
+}
+
 /// Whether the Operation of the latest plan saved this state, and the status does not record that yet.
 fn is_result_of_latest_operation(status: &WorkspaceStatus, stored: &Recovered) -> bool {
-    status.plan.as_ref().is_some_and(|plan| {
-        let operations = plan.operation.as_ref().zip(stored.operations.first());
-        operations.is_some_and(|(planned, completed)| planned.name == completed.name)
-            && stored.begun.as_ref() == Some(&plan.digest)
-            && plan.standing == Standing::Pending
-    })
+    let Some(plan) = &status.plan else {
+        return false;
+    };
+    let (Some(planned), Some(completed)) = (&plan.operation, stored.operations.first()) else {
+        return false;
+    };
+
+    planned.name == completed.name
+        && stored.begun.as_ref() == Some(&plan.digest)
+        && plan.standing == Standing::Pending
 }
 
 /// Whether the state records earlier runs of which the status knows nothing, as after a restore.
 fn has_lost_history(status: &WorkspaceStatus, stored: &Recovered) -> bool {
-    // An interrupted first apply also leaves `status.state` unset. That does not mean that the status was lost.
+    // An interrupted first apply also leaves `status.state` unset. That does not mean that the status was
+    // lost.
     let plan = status.plan.as_ref();
     let is_own_apply = plan.is_some_and(|plan| Some(&plan.digest) == stored.begun.as_ref());
     // Before the first apply, the Secret can only have holds.
     let has_history = stored.record.is_some() && (stored.begun.is_some() || !stored.state.lineage.is_empty());
+
     has_history && status.state.is_none() && status.spent_plans.is_empty() && !is_own_apply
 }
 
-fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceStatus) -> ObservedState {
+fn observe_state(read: &StoredState, workspace: &Workspace, status: &WorkspaceStatus) -> ObservedState {
+    let stored = &read.stored;
     let foreign = match &stored.owner {
         Some(owner) => Some(&owner.uid) != workspace.metadata.uid.as_ref(),
         // A Secret that was restored with `state push` has no owner annotation.
         None => status.last_applied_plan.is_none() && !stored.state.lineage.is_empty(),
     };
+
+    // A Workspace that has handed the state over must not wait until its successor has deleted it.
+    let other_owner = read
+        .other_owner
+        .as_ref()
+        .and_then(|owner| owner.metadata.as_ref());
+    let is_owner_deleted =
+        status.state.is_none() && other_owner.is_some_and(|owner| owner.deletion_timestamp.is_some());
+
     ObservedState {
         lineage: stored.state.lineage.clone(),
         serial: api_int(stored.state.serial),
@@ -210,8 +261,8 @@ fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceSt
             .map(|intent| intent.subject.to_string())
             .collect(),
         foreign,
-        is_owner_deleted: false,
-        awaits_move: false,
+        is_owner_deleted,
+        awaits_move: read.awaits_move,
         needs_reencryption: stored.needs_reencryption,
     }
 }

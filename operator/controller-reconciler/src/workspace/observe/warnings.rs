@@ -1,6 +1,7 @@
 //! Finds the mistakes in a spec that block nothing yet, and that no condition would therefore report. Pure.
 //!
-//! It uses only what a reconcile reads anyway. `run/plan/unmatched.rs` finds the mistakes that need the configuration.
+//! It uses only what a reconcile reads anyway. `run/plan/unmatched.rs` finds the mistakes that need the
+//! configuration.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -26,11 +27,13 @@ const MAX_NAME_BYTES: usize = 128;
 
 pub(crate) type OutputNames = BTreeMap<WorkspaceKey, Vec<Arc<str>>>;
 
-pub(crate) struct Facts<'a> {
+/// What the spec is compared with.
+pub(crate) struct WarningFacts<'a> {
     pub(crate) namespace: &'a str,
     /// Whether an editor of the Workspace cannot remove the need for an approval.
     pub(crate) is_gate_enforced: bool,
-    /// Whether a sync could destroy the resources unasked, because the Application is unreadable. `None` if that is unknown.
+    /// Whether a sync could destroy the resources unasked, because the Application is unreadable. `None` if
+    /// that is unknown.
     pub(crate) is_exposed: Option<bool>,
     /// Whether an Argo CD Application tracks the Workspace.
     pub(crate) has_application: bool,
@@ -44,8 +47,11 @@ pub(crate) struct Facts<'a> {
     pub(crate) modules: Option<&'a [ModulePin]>,
 }
 
-/// A warning, and whether it applies. With `None`, it keeps its previous state, so that its event is not repeated.
-type Candidate = (LastingWarning, Option<bool>);
+struct Candidate {
+    warning: LastingWarning,
+    /// With `None`, the warning keeps its previous state, so that its event is not repeated.
+    applies: Option<bool>,
+}
 
 pub(crate) struct Warnings {
     texts: Vec<String>,
@@ -60,86 +66,116 @@ impl Warnings {
     }
 }
 
-pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Warnings {
+pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &WarningFacts<'_>) -> Warnings {
     let previous = Bookkeeping::read(status).warnings;
 
-    let mut warnings = Vec::from_iter(
-        window_mistakes(&spec.apply_windows)
-            .into_iter()
-            .map(|error| format!("spec.applyWindows: {error}. This blocks the next plan with changes.")),
-    );
-    let rules = Rules::new([], &spec.approval);
-    let expressions = rules.mistakes().into_iter().chain(rules.warnings());
-    warnings.extend(expressions.map(|text| format!("spec.approval.{text}.")));
-    if spec.approval.require.is_some() && !facts.is_gate_enforced {
-        warnings.push(
-            "spec.approval.require can be bypassed, because any editor of this Workspace can remove it. To enforce it, put \
-             the same requirement in a PlanPolicy rule that matches every plan. If one approver other than the author is enough, \
-             set the chart value approvals.twoPerson instead."
-                .to_owned(),
-        );
-    }
-    if let Some(execution) = &spec.execution
-        && let Some(resources) = &execution.resources
-    {
-        warnings.extend(tiny_sizes("requests", &resources.requests));
-    }
-    let arguments = spec
-        .env
-        .iter()
-        .filter(|variable| variable.name.starts_with("TF_CLI_ARGS"));
-    warnings.extend(arguments.map(|variable| {
-        format!(
-            "spec.env sets {}, which Ashlar ignores. Use spec.variableFiles for -var-file, spec.variables for -var, \
-             spec.state.backend for -backend-config, and spec.plan for other options.",
-            variable.name
-        )
-    }));
+    let mut texts = gate_settings(spec, facts);
+    texts.extend(run_settings(spec));
     // The actions of earlier releases ignore the condition `ActionsUnsafe`.
     if facts.has_application {
-        warnings.extend(lossy_variables::describe(spec));
+        texts.extend(lossy_variables::describe(spec));
     }
-    warnings.extend(dependencies(spec, facts));
+    texts.extend(dependencies(spec, facts));
+
     let mut lasting = optional_outputs(spec, &previous, facts);
-    warnings.extend(lasting.iter().map(describe));
-    warnings.extend(facts.missing_repository.map(|name| {
-        format!("spec.pullRequests.repositoryRef names Repository {name:?}, which does not exist. No pull request is previewed.")
-    }));
-    warnings.extend(status.outputs.iter().filter(|output| output.withheld).map(|output| {
-        format!(
-            "The output {:?} contains a sensitive value, so the status and the outputs ConfigMap omit it. Declare it as \
-             sensitive, or wrap its value in nonsensitive().",
-            output.name
-        )
-    }));
-    let candidates = outputs(spec, status, facts)
-        .into_iter()
-        .chain(module_credentials(spec, facts))
-        .chain([(LastingWarning::UnreadableApplication, facts.is_exposed)]);
-    for (warning, applies) in candidates {
+    texts.extend(lasting.iter().map(describe));
+    texts.extend(facts.missing_repository.map(describe_missing_repository));
+    texts.extend(withheld_outputs(status));
+
+    let mut candidates = outputs(spec, status, facts);
+    candidates.extend(module_credentials(spec, facts));
+    candidates.push(Candidate {
+        warning: LastingWarning::UnreadableApplication,
+        applies: facts.is_exposed,
+    });
+    for Candidate { warning, applies } in candidates {
         if applies.unwrap_or_else(|| previous.contains(&warning)) {
-            warnings.push(describe(&warning));
+            texts.push(describe(&warning));
             lasting.push(warning);
         }
     }
 
     lasting.truncate(MAX_WARNINGS);
     Warnings {
-        texts: bounded(warnings),
+        texts: bounded(texts),
         lasting,
     }
+}
+
+/// The mistakes in `spec.applyWindows` and `spec.approval`.
+fn gate_settings(spec: &WorkspaceSpec, facts: &WarningFacts<'_>) -> Vec<String> {
+    let mut warnings: Vec<_> = window_mistakes(&spec.apply_windows)
+        .into_iter()
+        .map(|error| format!("spec.applyWindows: {error}. This blocks the next plan with changes."))
+        .collect();
+
+    let rules = Rules::new([], &spec.approval);
+    let expressions = rules.mistakes().into_iter().chain(rules.warnings());
+    warnings.extend(expressions.map(|text| format!("spec.approval.{text}.")));
+
+    if spec.approval.require.is_some() && !facts.is_gate_enforced {
+        warnings.push(
+            "spec.approval.require can be bypassed, because any editor of this Workspace can remove it. To \
+             enforce it, put the same requirement in a PlanPolicy rule that matches every plan. If one \
+             approver other than the author is enough, set the chart value approvals.twoPerson instead."
+                .to_owned(),
+        );
+    }
+    warnings
+}
+
+/// The mistakes in `spec.execution` and `spec.env`.
+fn run_settings(spec: &WorkspaceSpec) -> Vec<String> {
+    let mut warnings = Vec::new();
+    if let Some(execution) = &spec.execution
+        && let Some(resources) = &execution.resources
+    {
+        warnings.extend(tiny_sizes("requests", &resources.requests));
+    }
+
+    for variable in &spec.env {
+        if variable.name.starts_with("TF_CLI_ARGS") {
+            warnings.push(format!(
+                "spec.env sets {}, which Ashlar ignores. Use spec.variableFiles for -var-file, \
+                 spec.variables for -var, spec.state.backend for -backend-config, and spec.plan for other \
+                 options.",
+                variable.name
+            ));
+        }
+    }
+    warnings
+}
+
+fn describe_missing_repository(name: &str) -> String {
+    format!(
+        "spec.pullRequests.repositoryRef names Repository {name:?}, which does not exist. No pull request is \
+         previewed."
+    )
+}
+
+fn withheld_outputs(status: &WorkspaceStatus) -> impl Iterator<Item = String> {
+    let withheld = status.outputs.iter().filter(|output| output.withheld);
+    withheld.map(|output| {
+        format!(
+            "The output {:?} contains a sensitive value, so the status and the outputs ConfigMap omit it. \
+             Declare it as sensitive, or wrap its value in nonsensitive().",
+            output.name
+        )
+    })
 }
 
 fn describe(warning: &LastingWarning) -> String {
     match warning {
         LastingWarning::UnreadableApplication => format!(
-            "The Argo CD Application of this Workspace is missing or unreadable, so a rename, a move or a forced sync can destroy its \
-             resources without approval. Set spec.deletionProtection to true, or let the operator list Applications (chart value \
-             gitops.read). To dismiss this warning, set the annotation {DISMISSED_WARNINGS} to {APPLICATION_UNREADABLE}."
+            "The Argo CD Application of this Workspace is missing or unreadable, so a rename, a move or a \
+             forced sync can destroy its resources without approval. Set spec.deletionProtection to true, \
+             or let the operator list Applications (chart value gitops.read). To dismiss this warning, set \
+             the annotation {DISMISSED_WARNINGS} to {APPLICATION_UNREADABLE}."
         ),
         LastingWarning::UnknownOutput(name) => {
             format!(
-                "spec.outputs.include names {name:?}, but the root module has no such output, or its value is null."
+                "spec.outputs.include names {name:?}, but the root module has no such output, or its value \
+                 is null."
             )
         }
         LastingWarning::UnusedCredentials(host) => {
@@ -158,35 +194,41 @@ fn describe_missing_output(missing: &MissingOutput) -> String {
     };
 
     format!(
-        "An optional outputRef names the output {:?} of Workspace {}, which does not exist or is null. {existing}.",
+        "An optional outputRef names the output {:?} of Workspace {}, which does not exist or is null. \
+         {existing}.",
         missing.output, missing.workspace
     )
 }
 
-/// A missing Workspace in an `outputRef` is an input error, which `Ready` reports.
-fn dependencies(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<String> {
-    let own = facts.namespace;
-    let listed = spec.depends_on.iter();
-    let keys = listed.map(|listed| WorkspaceKey::new(&listed.name, listed.namespace.as_deref(), own));
-    let describe = |key: WorkspaceKey| {
-        let alternative = match key.namespace == own {
-            true => String::new(),
-            false => format!(", or does not list namespace {own} in spec.outputs.shareWith"),
+/// The missing Workspaces in `spec.dependsOn`. One in an `outputRef` is an input error, which `Ready`
+/// reports.
+fn dependencies(spec: &WorkspaceSpec, facts: &WarningFacts<'_>) -> Vec<String> {
+    let own_namespace = facts.namespace;
+    let mut warnings = Vec::new();
+    for listed in &spec.depends_on {
+        let key = WorkspaceKey::new(&listed.name, listed.namespace.as_deref(), own_namespace);
+        if !facts.missing_dependencies.contains(&key) {
+            continue;
+        }
+
+        let alternative = if key.namespace == own_namespace {
+            String::new()
+        } else {
+            format!(", or does not list namespace {own_namespace} in spec.outputs.shareWith")
         };
-        format!(
-            "spec.dependsOn names Workspace {key}, which does not exist{alternative}. This blocks all changes."
-        )
-    };
-    keys.filter(|key| facts.missing_dependencies.contains(key))
-        .map(describe)
-        .collect()
+        warnings.push(format!(
+            "spec.dependsOn names Workspace {key}, which does not exist{alternative}. This blocks all \
+             changes."
+        ));
+    }
+    warnings
 }
 
 /// While a dependency is not ready, its outputs may still change, so the previous warnings remain.
 fn optional_outputs(
     spec: &WorkspaceSpec,
     previous: &[LastingWarning],
-    facts: &Facts<'_>,
+    facts: &WarningFacts<'_>,
 ) -> Vec<LastingWarning> {
     let mut warnings = Vec::new();
     for reference in spec.output_refs().filter(|reference| reference.optional) {
@@ -225,24 +267,29 @@ fn is_about(warning: &LastingWarning, key: &WorkspaceKey, output: &str) -> bool 
     missing.workspace == key.to_string() && missing.output == output
 }
 
-fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<Candidate> {
+/// The entries of `spec.outputs.include` that the state lacks.
+fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &WarningFacts<'_>) -> Vec<Candidate> {
+    // The outputs of a trial are not known here.
+    if status.backend.is_some() {
+        return Vec::new();
+    }
+
     let included = spec.outputs.iter().flat_map(|outputs| &outputs.include);
     included
-        // The outputs of a trial are not known here.
-        .filter(|output| status.backend.is_none() && !facts.outputs.contains_key(&*output.name))
-        .map(|output| {
-            let warning = LastingWarning::UnknownOutput(output.name.clone());
-            (
-                warning,
-                is_planned(status, &output.name).map(|is_planned| !is_planned),
-            )
+        .filter(|output| !facts.outputs.contains_key(&*output.name))
+        .map(|output| Candidate {
+            warning: LastingWarning::UnknownOutput(output.name.clone()),
+            applies: is_planned(status, &output.name).map(|is_planned| !is_planned),
         })
         .collect()
 }
 
-/// Whether the latest plan sets this output. Returns `None` unless that plan has evaluated the current configuration.
+/// Whether the latest plan sets this output. Returns `None` unless that plan has evaluated the current
+/// configuration.
 fn is_planned(status: &WorkspaceStatus, output: &str) -> Option<bool> {
-    let (plan, inputs) = (status.plan.as_ref()?, status.inputs.as_ref()?);
+    let plan = status.plan.as_ref()?;
+    let inputs = status.inputs.as_ref()?;
+
     let has_outputs = matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh)
         && !plan.partial
         && plan.deferred.is_empty()
@@ -253,20 +300,25 @@ fn is_planned(status: &WorkspaceStatus, output: &str) -> Option<bool> {
     if plan.standing != Standing::Pending {
         return Some(false);
     }
-    let mut unapplied = status.unapplied_plans.iter();
-    let pending = unapplied.find(|unapplied| unapplied.digest == plan.digest)?;
-    Some(change_set::includes(&pending.changes)(OUTPUT, output))
+
+    let pending = status
+        .unapplied_plans
+        .iter()
+        .find(|unapplied| unapplied.digest == plan.digest)?;
+    let has_change = change_set::includes(&pending.changes);
+    Some(has_change(OUTPUT, output))
 }
 
-fn module_credentials(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<Candidate> {
+/// The hosts in `spec.moduleCredentials`, which may be unused.
+fn module_credentials(spec: &WorkspaceSpec, facts: &WarningFacts<'_>) -> Vec<Candidate> {
     let hosts = spec.module_credentials.iter().map(|credential| &credential.host);
     hosts
         .map(|host| {
             let is_unused = |modules: &[ModulePin]| !modules.iter().any(|pin| may_use(&pin.source, host));
-            (
-                LastingWarning::UnusedCredentials(host.clone()),
-                facts.modules.map(is_unused),
-            )
+            Candidate {
+                warning: LastingWarning::UnusedCredentials(host.clone()),
+                applies: facts.modules.map(is_unused),
+            }
         })
         .collect()
 }
@@ -298,7 +350,7 @@ mod tests {
         let spec =
             serde_json::from_value(serde_json::json!({"source": {}, "variables": [variable]})).unwrap();
         let check = |outputs: Option<&OutputNames>, previous: &WorkspaceStatus| {
-            let facts = Facts {
+            let facts = WarningFacts {
                 namespace: "team",
                 is_gate_enforced: false,
                 is_exposed: Some(false),

@@ -1,6 +1,7 @@
 //! The hold after another tool has written the state in the module's backend.
 //!
-//! That tool can have changed any object, so no plan narrows this hold. An unreadable backend neither begins nor ends it.
+//! That tool can have changed any object, so no plan narrows this hold. An unreadable backend neither begins
+//! nor ends it.
 
 use ashlar_api::{Hold, Reason, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::result::PlanContents;
@@ -12,6 +13,7 @@ pub(super) fn is_backend_change(hold: &Hold) -> bool {
     hold.reason == Reason::BackendChanged.as_str()
 }
 
+/// Begins or ends the hold, if a plan has compared the backend.
 pub(super) fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp) {
     match contents.is_backend_changed {
         Some(true) => begin::add(status, begin::of_everything(Reason::BackendChanged, None, now)),

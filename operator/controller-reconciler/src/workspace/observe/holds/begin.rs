@@ -23,10 +23,12 @@ pub(crate) enum Stopped {
     Apply,
     /// A plan whose changes are not known yet.
     Plan,
-    /// A periodic check, or a run of another Operation. Neither leads to a change that the user has asked to stop.
+    /// A periodic check, or a run of another Operation. Neither leads to a change that the user has asked to
+    /// stop.
     Other,
 }
 
+/// A hold on `changes`. It leaves out the outputs, unless nothing else changes.
 pub(super) fn new(reason: Reason, user: Option<&str>, changes: &ChangeSet, now: Timestamp) -> Hold {
     Hold {
         reason: reason.as_str().to_owned(),
@@ -47,15 +49,19 @@ pub(super) fn of_everything(reason: Reason, user: Option<&str>, now: Timestamp) 
 
 /// Adds the changes that are not already held for the same reason.
 pub(super) fn add(status: &mut WorkspaceStatus, mut hold: Hold) {
-    let is_alike =
-        |other: &&Hold| (&other.reason, &other.earlier_requests) == (&hold.reason, &hold.earlier_requests);
-    for other in status.holds.iter().filter(is_alike) {
-        let is_held = change_set::includes(&other.changes);
-        hold.changes = change_set::filter(&hold.changes, |action, address| !is_held(action, address));
+    for other in &status.holds {
+        if other.reason == hold.reason && other.earlier_requests == hold.earlier_requests {
+            let is_held = change_set::includes(&other.changes);
+            hold.changes = change_set::filter(&hold.changes, |action, address| !is_held(action, address));
+        }
     }
-    status.holds.extend((!hold.changes.is_empty()).then_some(hold));
+
+    if !hold.changes.is_empty() {
+        status.holds.push(hold);
+    }
 }
 
+/// The changes of the recent plan with this digest.
 pub(super) fn changes_of<'a>(status: &'a WorkspaceStatus, digest: &str) -> Option<&'a ChangeSet> {
     let plan = status.unapplied_plans.iter().find(|plan| plan.digest == digest)?;
     Some(&plan.changes)
@@ -107,6 +113,7 @@ pub(super) fn add_rejections(status: &mut WorkspaceStatus, holds: Vec<Hold>) {
                 earlier.since = hold.since.clone();
             }
         }
+
         add(status, hold);
     }
 }
@@ -127,6 +134,7 @@ pub(crate) fn cancellation(
             .unwrap_or_else(|| change_set::of_status(plan)),
         _ => change_set::all(&ACTIONS),
     };
+
     add(status, cancelled(workspace, Some(user), &changes, now));
     limit::conclude(status, &before);
 }
@@ -138,7 +146,8 @@ fn cancelled(workspace: &Workspace, user: Option<&str>, changes: &ChangeSet, now
     }
 }
 
-/// Hashes the current reconcile requests, which must not end a new hold, even after a restore has lost the status.
+/// Hashes the current reconcile requests, which must not end a new hold, even after a restore has lost the
+/// status.
 pub(super) fn reconcile_requests(workspace: &Workspace) -> Vec<String> {
     let values = [REQUESTED_AT, FLUX_REQUESTED_AT]
         .into_iter()
@@ -148,20 +157,21 @@ pub(super) fn reconcile_requests(workspace: &Workspace) -> Vec<String> {
         .collect()
 }
 
-/// Lists the changes of a pending plan from an earlier release, and holds them if a user had cancelled their apply.
+/// Lists the changes of a pending plan from an earlier release, and holds them if a user had cancelled their
+/// apply.
 pub(super) fn after_upgrade(status: &mut WorkspaceStatus, workspace: &Workspace, now: Timestamp) {
-    let pending = status
-        .plan
-        .as_ref()
-        .filter(|plan| plan.standing == Standing::Pending);
-    let Some(plan) = pending.filter(|plan| changes_of(status, &plan.digest).is_none()) else {
+    let Some(plan) = &status.plan else { return };
+    if plan.standing != Standing::Pending || changes_of(status, &plan.digest).is_some() {
         return;
-    };
-    let (digest, changes) = (plan.digest.clone(), change_set::of_status(plan));
+    }
+
+    let digest = plan.digest.clone();
+    let changes = change_set::of_status(plan);
     let failure = status.last_failure.as_ref();
     if failure.is_some_and(|failure| failure.reason == Reason::Cancelled.as_str()) {
         add(status, cancelled(workspace, None, &changes, now));
     }
+
     status
         .unapplied_plans
         .insert(0, UnappliedPlan { digest, changes });

@@ -12,6 +12,14 @@ use jiff::Timestamp;
 use super::{backend, begin, losses, recovery};
 use crate::policy::merge_progress::MergeProgress;
 
+/// Whose changes are shrunk.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    /// A plan of the Workspace itself, or a hold that did not come from a preview.
+    Workspace,
+    RejectedPreview,
+}
+
 pub(super) fn merge_result(
     status: &mut WorkspaceStatus,
     run: &Run,
@@ -19,6 +27,7 @@ pub(super) fn merge_result(
     now: Timestamp,
 ) {
     let Some(result) = run.result() else { return };
+
     match &result.outcome {
         Ok(Outcome::Planned { contents, .. } | Outcome::Rechecked { contents, .. }) => {
             if let Some(contents) = contents {
@@ -31,42 +40,52 @@ pub(super) fn merge_result(
         }
         Ok(Outcome::StateEdited { digest, .. }) => applied(status, digest, progress),
         Ok(_) => {}
+        // A failed apply has still made some of its changes.
         Err(_) => shrink(status, progress, |changes, _| {
-            change_set::remainder(changes, &result.completed, false)
+            without_exact(changes, &result.completed)
         }),
     }
 }
 
+/// Updates the holds and the recent plans after a plan, which is already in the status.
 fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, progress: &MergeProgress, now: Timestamp) {
     let Some(plan) = &status.plan else { return };
-    let (digest, is_pending) = (plan.digest.clone(), plan.standing == Standing::Pending);
+    let digest = plan.digest.clone();
+    let is_pending = plan.standing == Standing::Pending;
+    let changes = change_set::bounded(&contents.changes, MAX_BYTES);
+
     // A cut-over is often planned before the switch to `Manage`, which does not repeat an empty plan.
     if plan.kind == PlanKind::Apply && !is_pending && contents.is_exhaustive {
         status
             .holds
             .retain(|hold| hold.reason != Reason::StateAdopted.as_str());
     }
-    let changes = change_set::bounded(&contents.changes, MAX_BYTES);
+
+    // Earlier plans drop their outputs, which unrelated plans often change too. They and the holds follow
+    // moved objects.
     status.unapplied_plans.retain(|earlier| earlier.digest != digest);
     for earlier in &mut status.unapplied_plans {
         earlier.changes = change_set::essential(&earlier.changes);
+        follow_changes(&mut earlier.changes, &contents.moves);
     }
-    let held = status.holds.iter_mut().map(|hold| &mut hold.changes);
-    for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
-        follow_changes(changes, &contents.moves);
+    for hold in &mut status.holds {
+        follow_changes(&mut hold.changes, &contents.moves);
     }
     losses::narrow(status, contents);
-    // Lost objects suggest the wrong account, so such a plan does not show that a held change is obsolete.
+
+    // A complete plan ends the holds on the changes that it lacks. Lost objects suggest the wrong account, so
+    // a plan with any does not show that a held change is obsolete.
     if contents.is_exhaustive && contents.is_managing && contents.lost_objects.is_empty() {
         if !is_pending {
             recovery::end(status);
         }
         let planned = change_set::with_implied(&changes);
-        shrink(status, progress, |earlier, is_preview| match is_preview {
-            true => earlier.clone(),
-            false => change_set::essential(&change_set::intersection(earlier, &planned)),
+        shrink(status, progress, |earlier, origin| match origin {
+            Origin::RejectedPreview => earlier.clone(),
+            Origin::Workspace => change_set::essential(&change_set::intersection(earlier, &planned)),
         });
     }
+
     losses::hold(status, contents, now);
     backend::planned(status, contents, now);
     if is_pending {
@@ -76,6 +95,7 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, progress: &Mer
     }
 }
 
+/// Ends the holds on the changes of the applied plan with this digest.
 fn applied(status: &mut WorkspaceStatus, digest: &str, progress: &MergeProgress) {
     let changes = begin::changes_of(status, digest)
         .map(change_set::with_implied)
@@ -83,40 +103,61 @@ fn applied(status: &mut WorkspaceStatus, digest: &str, progress: &MergeProgress)
     let is_whole_plan = status.plan.as_ref().is_some_and(|plan| {
         plan.kind != PlanKind::Operation && !plan.partial && !plan.minimal_refresh && plan.deferred.is_empty()
     });
+
     status.unapplied_plans.retain(|plan| plan.digest != digest);
     if is_whole_plan {
         recovery::end(status);
     }
-    // Tainting an object requests its replacement, which ends the hold from an earlier edit of that address.
-    let listed = status.plan.iter().flat_map(|plan| &plan.changes);
-    for tainted in listed.filter(|change| change.action == "taint") {
-        for hold in status
-            .holds
-            .iter_mut()
-            .filter(|hold| hold.reason == Reason::StateEdited.as_str())
-        {
-            hold.changes = change_set::filter(&hold.changes, |_, address| address != tainted.address);
-        }
-    }
-    shrink(status, progress, |held, is_preview| {
+    release_tainted(status);
+
+    shrink(status, progress, |held, origin| {
         // The patterns of a preview stand for changes that even a whole plan does not have.
-        change_set::remainder(held, &changes, is_whole_plan && !is_preview)
+        let ends_patterns = is_whole_plan && origin == Origin::Workspace;
+        change_set::remainder(held, &changes, ends_patterns)
     });
 }
 
-/// `remaining` also learns whether the changes are those of a rejected preview.
+/// Tainting an object requests its replacement, which ends the hold from an earlier edit of that address.
+fn release_tainted(status: &mut WorkspaceStatus) {
+    let listed = status.plan.iter().flat_map(|plan| &plan.changes);
+    for tainted in listed.filter(|change| change.action == "taint") {
+        for hold in &mut status.holds {
+            if hold.reason == Reason::StateEdited.as_str() {
+                hold.changes = change_set::filter(&hold.changes, |_, address| address != tainted.address);
+            }
+        }
+    }
+}
+
+/// Removes the `applied` changes, but no pattern, because a pattern can stand for others too.
+pub(super) fn without_exact(changes: &ChangeSet, applied: &ChangeSet) -> ChangeSet {
+    let is_whole_plan = false;
+    change_set::remainder(changes, applied, is_whole_plan)
+}
+
+/// Replaces the changes of the holds and of the recent plans with the result of `remaining`.
 fn shrink(
     status: &mut WorkspaceStatus,
     progress: &MergeProgress,
-    remaining: impl Fn(&ChangeSet, bool) -> ChangeSet,
+    remaining: impl Fn(&ChangeSet, Origin) -> ChangeSet,
 ) {
     for hold in &mut status.holds {
-        if !recovery::is_recovery(hold) && !backend::is_backend_change(hold) && !progress.is_awaited(hold) {
-            hold.changes = remaining(&hold.changes, hold.is_of_preview());
+        // No plan narrows the hold of a recovery or a backend. A rejected preview's changes can still arrive
+        // with its merge.
+        if recovery::is_recovery(hold) || backend::is_backend_change(hold) || progress.is_awaited(hold) {
+            continue;
         }
+
+        let origin = if hold.is_of_preview() {
+            Origin::RejectedPreview
+        } else {
+            Origin::Workspace
+        };
+        hold.changes = remaining(&hold.changes, origin);
     }
+
     for plan in &mut status.unapplied_plans {
-        plan.changes = remaining(&plan.changes, false);
+        plan.changes = remaining(&plan.changes, Origin::Workspace);
     }
 }
 
@@ -124,9 +165,10 @@ fn shrink(
 pub(super) fn cancellations(status: &mut WorkspaceStatus, workspace: &Workspace) {
     let requests = begin::reconcile_requests(workspace);
     status.holds.retain(|hold| {
-        hold.reason != Reason::Cancelled.as_str()
-            || requests
-                .iter()
-                .all(|request| hold.earlier_requests.contains(request))
+        let has_new_request = requests
+            .iter()
+            .any(|request| !hold.earlier_requests.contains(request));
+        let has_ended = hold.reason == Reason::Cancelled.as_str() && has_new_request;
+        !has_ended
     });
 }

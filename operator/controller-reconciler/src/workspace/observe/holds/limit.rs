@@ -1,4 +1,5 @@
-//! Keeps the holds within the size of a status and of the state's record. No change stops being held because of a limit.
+//! Keeps the holds within the size of a status and of the state's record. No change stops being held because
+//! of a limit.
 
 use ashlar_api::{Hold, Reason, WorkspaceStatus};
 use ashlar_controller_model::change_set;
@@ -9,7 +10,8 @@ const MAX_TOTAL_BYTES: usize = 32 << 10;
 /// The size limit of `status.unappliedPlans`.
 const MAX_PLANS: usize = 4;
 
-/// Completes an update: drops what is empty, applies the limits, and counts a new version if the holds differ from `before`.
+/// Completes an update: drops what is empty, applies the limits, and counts a new version if the holds differ
+/// from `before`.
 pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     let current = status.plan.as_ref().map(|plan| &plan.digest);
     status
@@ -22,6 +24,8 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     while holds.len() > MAX_HOLDS {
         merge_oldest_pair(holds);
     }
+
+    // Replacing addresses with patterns makes a hold smaller in bytes, and broader in effect.
     let total: usize = holds.iter().map(|hold| change_set::size(&hold.changes)).sum();
     if total > MAX_TOTAL_BYTES {
         let share = MAX_TOTAL_BYTES / holds.len();
@@ -29,6 +33,7 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
             hold.changes = change_set::bounded(&hold.changes, share);
         }
     }
+
     if holds != before {
         status.holds_version = status.holds_version.saturating_add(1);
     }
@@ -38,12 +43,14 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
 fn merge_oldest_pair(holds: &mut Vec<Hold>) {
     let kind = |index: usize| (&holds[index].reason, holds[index].is_of_preview());
     let next_alike = |index: usize| (index + 1..holds.len()).find(|next| kind(*next) == kind(index));
-    let (older, newer) = (0..holds.len())
-        .find_map(|index| Some((index, next_alike(index)?)))
-        .unwrap_or((0, 1));
-    let older = holds.remove(older);
-    let merged = &mut holds[newer - 1];
+    let alike_pair = (0..holds.len()).find_map(|index| Some((index, next_alike(index)?)));
+    let (older_index, newer_index) = alike_pair.unwrap_or((0, 1));
+
+    let older = holds.remove(older_index);
+    // The removal has moved the newer hold forward by one.
+    let merged = &mut holds[newer_index - 1];
     change_set::extend(&mut merged.changes, &older.changes);
+
     if older.is_of_preview() {
         merged.earlier_requests.extend(older.earlier_requests);
     } else if older.reason == Reason::ApprovalRejected.as_str() {
@@ -52,6 +59,7 @@ fn merge_oldest_pair(holds: &mut Vec<Hold>) {
             .earlier_requests
             .retain(|request| older.earlier_requests.contains(request));
     }
+
     merged.user.take_if(|user| older.user.as_ref() != Some(user));
     merged.since.0 = merged.since.0.max(older.since.0);
 }

@@ -1,4 +1,5 @@
-//! The holds that a plan itself begins, because objects or files are missing for a reason that no user intended.
+//! The holds that a plan itself begins, because objects or files are missing for a reason that no user
+//! intended.
 
 use ashlar_api::{Reason, WorkspaceStatus};
 use ashlar_controller_model::{change_set, result::PlanContents};
@@ -13,8 +14,10 @@ pub(super) fn narrow(status: &mut WorkspaceStatus, contents: &PlanContents) {
     if !contents.is_exhaustive {
         return;
     }
+
     let mut missing = contents.lost_objects.clone();
     change_set::extend(&mut missing, &contents.dropped_objects);
+
     let holds = status.holds.iter_mut();
     for hold in holds.filter(|hold| hold.reason == Reason::ObjectsMissing.as_str()) {
         hold.changes = change_set::intersection(&hold.changes, &missing);
@@ -22,10 +25,9 @@ pub(super) fn narrow(status: &mut WorkspaceStatus, contents: &PlanContents) {
 }
 
 pub(super) fn hold(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp) {
-    for (reason, changes) in [
-        (Reason::ObjectsMissing, &contents.lost_objects),
-        (Reason::FilesLost, &contents.lost_files),
-    ] {
-        begin::add(status, begin::new(reason, None, changes, now));
-    }
+    let of_objects = begin::new(Reason::ObjectsMissing, None, &contents.lost_objects, now);
+    begin::add(status, of_objects);
+
+    let of_files = begin::new(Reason::FilesLost, None, &contents.lost_files, now);
+    begin::add(status, of_files);
 }

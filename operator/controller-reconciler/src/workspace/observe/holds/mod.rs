@@ -1,11 +1,24 @@
 //! Holds: what users have decided about changes, independently of the digest of any plan. Pure.
 //!
-//! A rejection, a cancellation or a state edit holds pairs of an action and an address, and the gate asks for approval of
-//! every plan that contains one. The gate reads `status.holds`. The state has a copy, which outlives the status; the copy
-//! with the higher version is the newer one.
+//! A digest identifies one plan, but a user's decision must also apply to later plans. A rejection, a
+//! cancellation or a state edit therefore leaves a *hold* on pairs of an action and an address, and the gate
+//! asks for approval of every plan that contains one. A plan begins a hold itself if objects or files are
+//! missing for a reason that no user intended. An address can be a *pattern* that ends in `*`.
 //!
-//! `status.unappliedPlans` has the changes of recent plans. They shrink in the same way as holds do, so that a rejection
-//! has the same effect whenever the operator learns of it.
+//! The gate reads `status.holds`. A run copies the holds to the state, where they outlive the status. The
+//! copy with the higher version is the newer one. An Operation's hold is stored before its edit.
+//!
+//! `status.unappliedPlans` has the changes of recent plans. They shrink in the same way as holds do, so that
+//! a rejection has the same effect whenever the operator learns of it.
+//!
+//! # Invariants
+//!
+//! - A hold ends only when its change is applied, a complete plan lacks it (except for a rejected preview),
+//!   or a user requests that change.
+//! - An apply that may predate the merge of a rejected preview does not shrink its hold.
+//! - A hold follows a moved object.
+//! - A size limit makes a hold broader, never narrower.
+//! - The status records a cancellation before the run is stopped.
 
 mod backend;
 pub(crate) mod begin;
@@ -19,7 +32,7 @@ pub(crate) mod state_edits;
 use std::collections::BTreeSet;
 
 use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::{change_set, request::RunKind};
+use ashlar_controller_model::{change_set, request::RunKind, run_state::Run, state_record::StateRecord};
 use jiff::Timestamp;
 
 pub(crate) use self::begin::pending_changes;
@@ -38,63 +51,55 @@ pub(crate) struct EndedRejections {
     pub(crate) dismissals: Vec<String>,
 }
 
-/// The result of a finished run must already be in `status`. Repeating an update with the same arguments changes nothing.
+/// Begins, shrinks and ends the holds in `status`.
+///
+/// The result of a finished run must already be in `status`. Repeating an update with the same arguments
+/// changes nothing.
 pub(crate) fn update(
     status: &mut WorkspaceStatus,
     subject: &Subject<'_>,
     stored: &Stored,
     decisions: Option<&Decisions>,
 ) -> EndedRejections {
-    let (workspace, run, now) = (&subject.workspace, subject.run.as_ref(), subject.now);
-    let record = &stored.record;
-    let stored_version = record.holds_version.unwrap_or_default();
-    let mut before = status.holds.clone();
-    // The run of an Operation stores its hold while the status continues to change.
-    let has_operation = run.is_some_and(|run| run.info.kind == RunKind::Apply(PlanKind::Operation));
-    let has_diverged = record.holds != status.holds && stored_version == status.holds_version;
-    if stored_version > status.holds_version || has_diverged || (has_operation && stored_version > 0) {
-        status.holds.clone_from(&record.holds);
-        status.holds_version = status.holds_version.max(stored_version);
-        // Keep the status's holds too, because a state from another Workspace lacks them.
-        for hold in std::mem::replace(&mut before, record.holds.clone()) {
-            begin::add(status, hold);
-        }
+    let workspace = &subject.workspace;
+    let run = subject.run.as_ref();
+    let now = subject.now;
+    let no_requests = MergedRequests::default();
+    let merged = decisions.map_or(&no_requests, |decisions| &decisions.merged);
+    let on_previews = &merged.decisions;
+    let reviews = decisions
+        .and_then(|decisions| decisions.reviews.as_deref().ok())
+        .unwrap_or_default();
+
+    let before = merge_stored_copy(status, &stored.record, run);
+
+    // The holds of newly rejected previews follow the moves of a plan, so they are added before its result.
+    // An apply that began before the rejection must not end them, so they are added after its result.
+    let mut new_preview_holds = previews::new_holds(status, on_previews);
+    let is_apply = run.is_some_and(|run| matches!(run.info.kind, RunKind::Apply(_)));
+    if !is_apply {
+        status.holds.append(&mut new_preview_holds);
     }
-    let nothing = MergedRequests::default();
-    let merged = decisions.map_or(&nothing, |decisions| &decisions.merged);
-    let reviews = decisions.and_then(|decisions| decisions.reviews.as_deref().ok());
-    let reviews = reviews.unwrap_or_default();
-    let mut fresh = previews::new_holds(status, &merged.decisions);
-    // A new hold follows the moves of a plan. An apply that began before the rejection must not end it.
-    if !run.is_some_and(|run| matches!(run.info.kind, RunKind::Apply(_))) {
-        status.holds.append(&mut fresh);
-    }
-    let mut rejections = previews::held_rejections(status);
-    rejections.extend(
-        merged
-            .decisions
-            .rejections
-            .iter()
-            .map(|rejection| rejection.review.name.clone()),
-    );
+    let mut known_rejections = previews::held_rejections(status);
+    let listed_rejections = on_previews.rejections.iter();
+    known_rejections.extend(listed_rejections.map(|rejection| rejection.review.name.clone()));
+
+    // Shrink the holds by what a run has planned or applied.
     if let Some(run) = run {
         end::merge_result(status, run, &merged.progress, now);
     }
     previews::release_applied(status, &merged.progress);
-    status.holds.append(&mut fresh);
+    status.holds.append(&mut new_preview_holds);
+
+    // Apply the decisions of users.
     begin::after_upgrade(status, workspace, now);
-    let dismissals = previews::end(
-        status,
-        workspace,
-        subject.admission,
-        &merged.decisions,
-        reviews,
-        now,
-    );
+    let dismissals = previews::end(status, workspace, subject.admission, on_previews, reviews, now);
     let planned = changes_with_implied(PendingPlan::of(status));
-    previews::hold_related(status, &planned, &merged.decisions);
+    previews::hold_related(status, &planned, on_previews);
     begin::rejections(status, reviews, now);
     previews::hold_unpreviewed(status, merged, now);
+
+    // Hold what can follow from the writes of another tool.
     if stored.is_edited {
         state_edits::hold_external(status, now);
     }
@@ -103,16 +108,42 @@ pub(crate) fn update(
         let deletions = change_set::all(&[change_set::DELETE]);
         begin::add(status, begin::new(Reason::StateAdopted, None, &deletions, now));
     }
+
     end::cancellations(status, workspace);
     backend::end_if_obsolete(status, &workspace.spec);
     limit::conclude(status, &before);
+
     EndedRejections {
-        names: &rejections - &previews::held_rejections(status),
+        names: &known_rejections - &previews::held_rejections(status),
         dismissals,
     }
 }
 
-/// The holds that the Workspace would have if a preview's `plan` became its own. Only decisions of users differ from the current ones.
+/// Adopts the state's copy of the holds, if it can have any that the status lacks.
+///
+/// Returns the holds that `status.holdsVersion` now stands for. Any difference from them is a new version.
+fn merge_stored_copy(status: &mut WorkspaceStatus, record: &StateRecord, run: Option<&Run>) -> Vec<Hold> {
+    let stored_version = record.holds_version.unwrap_or_default();
+    let is_newer = stored_version > status.holds_version;
+    let has_diverged = stored_version == status.holds_version && record.holds != status.holds;
+    // The run of an Operation stores its hold while the status continues to change.
+    let has_operation = run.is_some_and(|run| run.info.kind == RunKind::Apply(PlanKind::Operation));
+    let may_have_other_holds = is_newer || has_diverged || (has_operation && stored_version > 0);
+    if !may_have_other_holds {
+        return status.holds.clone();
+    }
+
+    let own_holds = std::mem::replace(&mut status.holds, record.holds.clone());
+    status.holds_version = status.holds_version.max(stored_version);
+    // Keep the status's holds too, because a state from another Workspace lacks them.
+    for hold in own_holds {
+        begin::add(status, hold);
+    }
+    record.holds.clone()
+}
+
+/// The holds that the Workspace would have if a preview's `plan` became its own. Only decisions of users
+/// differ from the current ones.
 pub(crate) fn after_merge(
     workspace: &Workspace,
     plan: Option<PendingPlan<'_>>,
@@ -124,8 +155,8 @@ pub(crate) fn after_merge(
     let on_previews = &decisions.merged.decisions;
     let reviews = decisions.reviews.as_deref().unwrap_or_default();
 
-    let fresh = previews::new_holds(&status, on_previews);
-    status.holds.extend(fresh);
+    let new_preview_holds = previews::new_holds(&status, on_previews);
+    status.holds.extend(new_preview_holds);
     previews::end(&mut status, workspace, admission, on_previews, reviews, now);
     previews::hold_related(&mut status, &changes_with_implied(plan), on_previews);
 

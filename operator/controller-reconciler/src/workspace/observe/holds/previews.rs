@@ -1,7 +1,11 @@
 //! The holds of pull requests.
 //!
-//! The target branch never had the changes of a rejected preview, so a plan that lacks them does not end their hold. The
-//! PlanApproval of the rejection exists for as long as the hold does, and would begin it again.
+//! The target branch never had the changes of a rejected preview, so a plan that lacks them does not end
+//! their hold. The PlanApproval of the rejection exists for as long as the hold does, and would begin it
+//! again.
+//!
+//! Such a hold lists its rejections in `earlierRequests`. A *dismissal* is an approval of the hold's own
+//! digest, which ends the hold.
 
 use std::collections::BTreeSet;
 
@@ -9,10 +13,13 @@ use ashlar_api::{
     ApprovalRequirement, ChangeSet, Hold, Reason, Standing, Workspace, WorkspaceStatus, escape_line,
 };
 use ashlar_controller_model::change_set;
-use ashlar_policy::{Review, tally};
+use ashlar_policy::{Authors, Review, tally};
 use jiff::Timestamp;
 
-use super::begin::{self, pending_changes};
+use super::{
+    begin::{self, pending_changes},
+    end::without_exact,
+};
 use crate::policy::{
     Admission, authorship,
     merge_progress::MergeProgress,
@@ -62,10 +69,7 @@ pub(super) fn release_applied(status: &mut WorkspaceStatus, progress: &MergeProg
         let mut remaining = ChangeSet::new();
         for (name, _) in hold.rejected_previews() {
             let applied = progress.applied_changes(name, status);
-            change_set::extend(
-                &mut remaining,
-                &change_set::remainder(&hold.changes, &applied, false),
-            );
+            change_set::extend(&mut remaining, &without_exact(&hold.changes, &applied));
         }
         hold.changes = remaining;
     }
@@ -84,75 +88,114 @@ pub(super) fn end(
     now: Timestamp,
 ) -> Vec<String> {
     let authors = authorship::authors(workspace, status, &admission.automation_users);
-    let requirement: [ApprovalRequirement; 1] = [workspace.spec.approval.require.clone().unwrap_or_default()];
-    let (mut dismissed, mut messages) = (Vec::new(), Vec::new());
+    let requirement = [workspace.spec.approval.require.clone().unwrap_or_default()];
+    let last_applied = status.last_applied_plan.as_ref();
+
+    let mut dismissed_related = Vec::new();
+    let mut messages = Vec::new();
     for hold in status.holds.iter_mut().filter(|hold| hold.is_of_preview()) {
-        let is_by_rejecter = |review: &Review| {
-            hold.user == Some(escape_line(&review.spec.approver)) && review.created > hold.since.0
-        };
         let digest = hold.digest();
-        let dismissals = Vec::from_iter(
-            reviews
-                .iter()
-                .filter(|review| review.spec.digest == digest)
-                .cloned(),
-        );
-        let own = Vec::from_iter(dismissals.iter().filter(|review| is_by_rejecter(review)).cloned());
-        let is_met = |reviews, requirement| tally(reviews, requirement, &authors, now).shortfalls.is_empty();
-        let mut remaining = hold.changes.clone();
-        if is_met(&dismissals, &requirement) || is_met(&own, &[ApprovalRequirement::default()]) {
-            remaining.clear();
-            dismissed.extend(
-                hold.earlier_requests
-                    .iter()
-                    .map(|request| related_request(request)),
-            );
+        let dismissals: Vec<_> = reviews
+            .iter()
+            .filter(|review| review.spec.digest == digest)
+            .cloned()
+            .collect();
+
+        let is_dismissed = is_dismissed(hold, &dismissals, &requirement, &authors, now);
+        if is_dismissed {
+            let requests = hold.earlier_requests.iter();
+            dismissed_related.extend(requests.map(|request| related_request(request)));
             messages.push(describe_dismissal(hold, &dismissals));
         }
-        // A plan that was previewed for the rejected commit has every change that the patterns stand for.
-        let is_complete = |digest: &String| status.last_applied_plan.as_ref() == Some(digest);
-        let is_fulfilled = |request: &String| {
-            let mut rejections = decisions.rejections.iter();
-            rejections.any(|other| {
-                other.request == *request && other.is_applied && other.digests.iter().any(is_complete)
-            })
-        };
-        if hold.earlier_requests.iter().all(is_fulfilled) {
-            remaining.clear();
+        if is_dismissed || is_fully_applied(hold, decisions, last_applied) || is_withdrawn(hold, decisions) {
+            hold.changes.clear();
         }
-        // Another preview can make a different change to the same object, and may never be merged.
-        let is_withdrawn = decisions.rejections.iter().any(|rejection| {
-            hold.earlier_requests == [&*rejection.request]
-                && decisions.approvals.iter().any(|(approval, _)| {
-                    is_by_rejecter(approval) && approval.spec.digest == rejection.review.spec.digest
-                })
-        });
-        if is_withdrawn {
-            remaining.clear();
-        }
-        hold.changes = remaining;
     }
+
     // A dismissal also ends the hold on the related changes.
     status.holds.retain(|hold| {
-        let mut requests = hold.earlier_requests.iter();
-        !hold.changes.is_empty() && !requests.any(|request| dismissed.contains(request))
+        let is_dismissed = hold
+            .earlier_requests
+            .iter()
+            .any(|request| dismissed_related.contains(request));
+        !hold.changes.is_empty() && !is_dismissed
     });
     messages
 }
 
+/// Whether the `dismissals` meet the Workspace's requirement, or include one by the rejecting user.
+fn is_dismissed(
+    hold: &Hold,
+    dismissals: &[Review],
+    requirement: &[ApprovalRequirement],
+    authors: &Authors,
+    now: Timestamp,
+) -> bool {
+    let is_met = |reviews: &[Review], requirement: &[ApprovalRequirement]| {
+        tally(reviews, requirement, authors, now).shortfalls.is_empty()
+    };
+    let by_rejecter: Vec<_> = dismissals
+        .iter()
+        .filter(|review| is_later_by_rejecter(hold, review))
+        .cloned()
+        .collect();
+
+    is_met(dismissals, requirement) || is_met(&by_rejecter, &[ApprovalRequirement::default()])
+}
+
+fn is_later_by_rejecter(hold: &Hold, review: &Review) -> bool {
+    hold.user == Some(escape_line(&review.spec.approver)) && review.created > hold.since.0
+}
+
+/// Whether the last applied plan is a preview of the rejected commit, for each rejection of the hold. Such a
+/// plan has every change that the patterns stand for.
+fn is_fully_applied(hold: &Hold, decisions: &PreviewDecisions, last_applied: Option<&String>) -> bool {
+    let is_applied = |rejection: &Rejection| {
+        rejection.is_applied && last_applied.is_some_and(|digest| rejection.digests.contains(digest))
+    };
+
+    hold.earlier_requests.iter().all(|request| {
+        decisions
+            .rejections
+            .iter()
+            .any(|rejection| rejection.request == *request && is_applied(rejection))
+    })
+}
+
+/// Whether the hold has only one rejection, and its user has since approved the same preview.
+///
+/// The approval of another preview does not count. It can make a different change to the same object, and may
+/// never be merged.
+fn is_withdrawn(hold: &Hold, decisions: &PreviewDecisions) -> bool {
+    let is_approved = |rejection: &Rejection| {
+        decisions.approvals.iter().any(|(approval, _)| {
+            is_later_by_rejecter(hold, approval) && approval.spec.digest == rejection.review.spec.digest
+        })
+    };
+
+    decisions
+        .rejections
+        .iter()
+        .any(|rejection| hold.earlier_requests == [&*rejection.request] && is_approved(rejection))
+}
+
 fn describe_dismissal(hold: &Hold, dismissals: &[Review]) -> String {
     let counted = dismissals.iter().filter(|review| review.unverified.is_none());
-    let users = BTreeSet::from_iter(counted.map(|review| &*review.spec.approver));
-    let requests = BTreeSet::from_iter(hold.rejected_previews().map(|(name, _)| name));
+    let users = join_distinct(counted.map(|review| &*review.spec.approver));
+    let pull_requests = join_distinct(hold.rejected_previews().map(|(pull_request, _)| pull_request));
+    let rejecter = hold.user.as_deref().unwrap_or("several users");
+
     escape_line(&format!(
-        "The rejection by {:.100} on PullRequest {:.300} was dismissed by {:.300}.",
-        hold.user.as_deref().unwrap_or("several users"),
-        Vec::from_iter(requests).join(", "),
-        Vec::from_iter(users).join(", ")
+        "The rejection by {rejecter:.100} on PullRequest {pull_requests:.300} was dismissed by {users:.300}."
     ))
 }
 
-/// A pattern does not show which changes its preview has.
+fn join_distinct<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    let distinct: BTreeSet<_> = names.collect();
+    distinct.into_iter().collect::<Vec<_>>().join(", ")
+}
+
+/// Whether `changes` name exactly this change. A pattern does not show which changes its preview has.
 fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
     !address.ends_with('*')
         && changes
@@ -160,7 +203,8 @@ fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
             .is_some_and(|addresses| addresses.contains(address))
 }
 
-/// Holds the changes of the pending plan that come from another preview of a rejected pull request, such as a later push.
+/// Holds the changes of the pending plan that come from another preview of a rejected pull request, such as a
+/// later push.
 ///
 /// `planned` has the plan's changes, including the implied ones.
 pub(super) fn hold_related(status: &mut WorkspaceStatus, planned: &ChangeSet, decisions: &PreviewDecisions) {
@@ -168,6 +212,7 @@ pub(super) fn hold_related(status: &mut WorkspaceStatus, planned: &ChangeSet, de
         if !is_held(status, rejection) {
             continue;
         }
+
         let Review { spec, created, .. } = &rejection.review;
         let is_rejected = change_set::includes(&rejection.changes);
         let is_approved = |action: &str, address: &str| {
@@ -178,36 +223,33 @@ pub(super) fn hold_related(status: &mut WorkspaceStatus, planned: &ChangeSet, de
                     && lists(changes, action, address)
             })
         };
+
         let changes = change_set::filter(&rejection.related(planned), |action, address| {
             !is_rejected(action, address) && !is_approved(action, address)
         });
-        begin::add(
-            status,
-            new_hold(rejection, related_request(&rejection.request), &changes),
-        );
+        let hold = new_hold(rejection, related_request(&rejection.request), &changes);
+        begin::add(status, hold);
     }
 }
 
-/// Holds the deletions that no preview showed, if a pull request was merged with a success for another target branch.
+/// Holds the deletions that no preview showed, if a pull request was merged with a success for another target
+/// branch.
 pub(super) fn hold_unpreviewed(status: &mut WorkspaceStatus, merged: &MergedRequests, now: Timestamp) {
-    // The Workspace can plan a merge before its PullRequest records it.
-    if let Some(plan) = status
-        .plan
-        .as_ref()
-        .filter(|plan| plan.standing == Standing::Pending)
-    {
+    let Some(plan) = &status.plan else { return };
+
+    // The Workspace can plan a merge before its PullRequest records it, so a later preview narrows the hold.
+    if plan.standing == Standing::Pending {
         let holds = status.holds.iter_mut();
         for hold in holds.filter(|hold| hold.reason == Reason::DeletionNotPreviewed.as_str()) {
             hold.changes = merged.unpreviewed_deletions(&plan.digest, &hold.changes);
         }
     }
-    if let (ForeignMerge::Found, Some(plan), Some(changes)) =
-        (&merged.foreign_merge, &status.plan, pending_changes(status))
+
+    if matches!(merged.foreign_merge, ForeignMerge::Found)
+        && let Some(changes) = pending_changes(status)
     {
         let deletions = merged.unpreviewed_deletions(&plan.digest, changes);
-        begin::add(
-            status,
-            begin::new(Reason::DeletionNotPreviewed, None, &deletions, now),
-        );
+        let hold = begin::new(Reason::DeletionNotPreviewed, None, &deletions, now);
+        begin::add(status, hold);
     }
 }

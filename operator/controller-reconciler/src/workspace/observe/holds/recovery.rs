@@ -1,7 +1,7 @@
 //! The hold after a `Recover` Operation.
 //!
-//! A replica can lack the last changes to any object, so no plan narrows this hold. It covers everything until a user has
-//! approved a whole plan, or a complete plan is empty.
+//! A replica can lack the last changes to any object, so no plan narrows this hold. It covers everything
+//! until a user has approved a whole plan, or a complete plan is empty.
 
 use ashlar_api::{Hold, PlanKind, Reason, WorkspaceStatus};
 use ashlar_controller_model::change_set::{ACTIONS, FORGET, OUTPUT, REFRESH};
@@ -15,14 +15,16 @@ pub(super) fn covers_everything(hold: &Hold) -> bool {
     is_recovery(hold) && hold.changes.len() == ACTIONS.len()
 }
 
-/// Ends the hold on the kinds of change that the latest plan could have had. That plan is complete, and empty or applied.
+/// Ends the hold on the kinds of change that the latest plan could have had. That plan is complete, and empty
+/// or applied.
 pub(super) fn end(status: &mut WorkspaceStatus) {
     let Some(plan) = status.plan.as_ref().filter(|plan| plan.invokes.is_empty()) else {
         return;
     };
+
+    let could_have =
+        |action: &str| plan.kind != PlanKind::Refresh || [REFRESH, FORGET, OUTPUT].contains(&action);
     for hold in status.holds.iter_mut().filter(|hold| is_recovery(hold)) {
-        hold.changes.retain(|action, _| {
-            plan.kind == PlanKind::Refresh && ![REFRESH, FORGET, OUTPUT].contains(&action.as_str())
-        });
+        hold.changes.retain(|action, _| !could_have(action));
     }
 }

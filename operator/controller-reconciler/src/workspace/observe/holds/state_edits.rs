@@ -1,4 +1,5 @@
-//! Holds the creations and deletions that can follow from a state edit, until the configuration agrees with it.
+//! Holds the creations and deletions that can follow from a state edit, until the configuration agrees with
+//! it.
 
 use ashlar_api::{OperationSpec, OperationType, Reason, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -12,7 +13,8 @@ use serde_json::json;
 
 use super::{begin, limit};
 
-/// Adds the hold of the Operation whose plan has this digest. Its run stores the result before it edits the state.
+/// Adds the hold of the Operation whose plan has this digest. Its run stores the result before it edits the
+/// state.
 pub(crate) fn hold_operation(
     status: &mut WorkspaceStatus,
     digest: &str,
@@ -23,41 +25,47 @@ pub(crate) fn hold_operation(
     if matches!(operation.ty, OperationType::Taint | OperationType::Resolve) {
         return;
     }
-    let before = status.holds.clone();
-    let edited = begin::changes_of(status, digest).and_then(|changes| changes.get(EDIT));
-    let changes = edited
-        .map(|addresses| change_set::product(&[CREATE, DELETE], addresses))
-        .unwrap_or_default();
+
     let user = Some(&*operation.requester);
     let hold = match operation.ty {
-        // The former pipeline can still create objects after the copy.
-        OperationType::Cutover => begin::new(
-            Reason::StateAdopted,
-            user,
-            &change_set::all(&[CREATE, DELETE]),
-            now,
-        ),
+        OperationType::Cutover => {
+            // The former pipeline can still create objects after the copy.
+            let changes = change_set::all(&[CREATE, DELETE]);
+            begin::new(Reason::StateAdopted, user, &changes, now)
+        }
         OperationType::Recover => begin::of_everything(Reason::StateRecovered, user, now),
-        _ => begin::new(Reason::StateEdited, user, &changes, now),
+        _ => {
+            let edited = begin::changes_of(status, digest).and_then(|changes| changes.get(EDIT));
+            let changes = edited
+                .map(|addresses| change_set::product(&[CREATE, DELETE], addresses))
+                .unwrap_or_default();
+            begin::new(Reason::StateEdited, user, &changes, now)
+        }
     };
+
+    let before = status.holds.clone();
     begin::add(status, hold);
     limit::conclude(status, &before);
 }
 
-/// The affected addresses are unknown, so the hold applies to all of them until a plan narrows it.
+/// Adds the hold after another tool has edited the state. The affected addresses are unknown, so the hold
+/// applies to all of them until a plan narrows it.
 pub(super) fn hold_external(status: &mut WorkspaceStatus, now: Timestamp) {
     let changes = change_set::all(&[CREATE, DELETE]);
     begin::add(status, begin::new(Reason::StateEdited, None, &changes, now));
 }
 
-/// Updates `status.stateFingerprint`, and returns whether addresses or IDs changed although no apply has begun.
+/// Updates `status.stateFingerprint`, and returns whether addresses or IDs changed although no apply has
+/// begun.
 ///
-/// The fingerprint has three hashes: of the state's version, of the last plan whose apply began, and of the objects.
+/// The fingerprint has three hashes: of the state's version, of the last plan whose apply began, and of the
+/// objects.
 pub(crate) fn track(status: &mut WorkspaceStatus, stored: &Recovered, keys: &WorkspaceKeys) -> bool {
     let identity = state_identity(stored);
     if status.state_fingerprint.is_none() && identity.resource_count == 0 {
         return false;
     }
+
     let hash = |value: serde_json::Value| format!("{:.16}", keys.keyed_hash(value.to_string().as_bytes()));
     let version = hash(json!([
         identity.lineage,
@@ -66,21 +74,15 @@ pub(crate) fn track(status: &mut WorkspaceStatus, stored: &Recovered, keys: &Wor
         stored.begun
     ]));
     let earlier = status.state_fingerprint.clone().unwrap_or_default();
-    let earlier = Vec::from_iter(earlier.split('.'));
-    if earlier.first() == Some(&&*version) {
+    let earlier: Vec<_> = earlier.split('.').collect();
+    if earlier.first().copied() == Some(version.as_str()) {
         return false;
     }
-    let managed = stored
-        .state
-        .objects()
-        .filter(|(address, ..)| address.resource.resource.mode == ashlar_addr::Mode::Managed);
-    let objects = hash(
-        managed
-            .map(|(address, _, object)| json!([address.to_string(), object_id(object)]))
-            .collect(),
-    );
+
     let begun = hash(json!(stored.begun));
+    let objects = hash(managed_objects(stored));
     status.state_fingerprint = Some(format!("{version}.{begun}.{objects}"));
+
     let [_, earlier_begun, earlier_objects] = earlier[..] else {
         return false;
     };
@@ -88,5 +90,16 @@ pub(crate) fn track(status: &mut WorkspaceStatus, stored: &Recovered, keys: &Wor
         .plan
         .as_ref()
         .is_some_and(|plan| Some(&plan.digest) == stored.begun.as_ref());
-    objects != earlier_objects && !(is_current_plan && begun != earlier_begun)
+    let has_own_apply_begun = is_current_plan && begun != earlier_begun;
+    objects != earlier_objects && !has_own_apply_begun
+}
+
+/// The address and ID of each managed object.
+fn managed_objects(stored: &Recovered) -> serde_json::Value {
+    stored
+        .state
+        .objects()
+        .filter(|(address, ..)| address.resource.resource.mode == ashlar_addr::Mode::Managed)
+        .map(|(address, _, object)| json!([address.to_string(), object_id(object)]))
+        .collect()
 }

@@ -21,7 +21,7 @@ use crate::{
     },
 };
 
-/// The default value means that nothing was read.
+/// The stored state, the neighbors and the resolved inputs. The default value means that nothing was read.
 #[derive(Default)]
 pub(crate) struct Resolved {
     pub(crate) stored: Stored,
@@ -42,11 +42,13 @@ pub(crate) struct Resolved {
 }
 
 pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, contents: Contents) -> Resolved {
-    let (workspace, run) = (&subject.workspace, subject.run.as_ref());
+    let workspace = &subject.workspace;
+    let run = subject.run.as_ref();
     let mut found = Resolved {
         requests: reconcile_request(workspace, status),
         ..Resolved::default()
     };
+
     match contents {
         Contents::Skipped => {}
         Contents::InvalidStateName(message) => found.inputs = Some(Err(InputError::Invalid(message))),
@@ -57,13 +59,17 @@ pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, content
             decisions,
             missing_repository,
         } => {
-            (found.decisions, found.missing_repository) = (Some(decisions), missing_repository);
+            found.decisions = Some(decisions);
+            found.missing_repository = missing_repository;
+
             found.stored = stored::merge(status, workspace, state, run, &subject.keys, subject.now);
             found.unreadable = found.stored.error.take();
+
             match neighbors {
                 Ok(neighbors) => found.neighbors = neighbors,
                 Err(error) => found.add_error(error),
             }
+
             match objects {
                 Ok((objects, configs)) => resolve_inputs(subject, status, &mut found, &objects, &configs),
                 // The RoleBindings of a ServiceAccount are often deleted together with the Workspace.
@@ -80,6 +86,7 @@ pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, content
 }
 
 impl Resolved {
+    /// Notes that something could not be read. Only the first error is reported.
     pub(super) fn add_error(&mut self, error: String) {
         self.unreadable.get_or_insert(error);
     }
@@ -102,6 +109,7 @@ fn resolve_inputs(
     if found.unreadable.is_none() {
         backend::track_trial(status, spec, &found.stored.state, &mut resolution, keys);
     }
+
     found.inputs = Some(match &resolution.current {
         Ok(current) => {
             let digest = &current.status.digest;
@@ -113,15 +121,19 @@ fn resolve_inputs(
         }
         Err(error) => Err(error.clone()),
     });
-    found.retainable = objects
-        .identity_error
-        .is_none()
-        .then(|| RetainedInputs::of(spec, objects, configs));
-    found.has_unreadable_outputs = objects.outputs.values().any(Result::is_err);
-    let outputs = objects.outputs.iter();
-    found.dependency_outputs = outputs
-        .filter_map(|(key, read)| Some((key.clone(), read.as_ref().ok()?.keys().cloned().collect())))
-        .collect();
+
+    if objects.identity_error.is_none() {
+        found.retainable = Some(RetainedInputs::of(spec, objects, configs));
+    }
+    for (dependency, read) in &objects.outputs {
+        match read {
+            Ok(outputs) => {
+                let names = outputs.keys().cloned().collect();
+                found.dependency_outputs.insert(dependency.clone(), names);
+            }
+            Err(_) => found.has_unreadable_outputs = true,
+        }
+    }
     found.resolution = Some(resolution);
 }
 

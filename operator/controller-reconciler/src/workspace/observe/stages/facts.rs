@@ -15,6 +15,7 @@ use ashlar_controller_model::{
     run_state::Run,
 };
 use ashlar_status::released_text;
+use jiff::Timestamp;
 
 use super::{contents::Resolved, tracking::Tracked};
 use crate::{
@@ -24,7 +25,7 @@ use crate::{
     workspace::{
         memo::Memo,
         observation::{Failure, Observation, ObservedOperation, ObservedPlan, ObservedReplica},
-        observe::{drift, holds, ordering, replica},
+        observe::{drift, holds, ordering, replica, stored::Stored},
         operations::queue::Queue,
         read::{Subject, gitops::successor_deadline, has_finalizer},
         suspension::verdict::{self, Verdict},
@@ -38,110 +39,157 @@ pub(crate) fn collect(
     operations: &Queue,
     tracked: &mut Tracked,
 ) -> Observation {
-    let (workspace, memo, keys) = (&subject.workspace, &subject.memo, &subject.keys);
-    let (spec, metadata, run) = (&workspace.spec, &workspace.metadata, subject.run.as_ref());
-    let (stored, neighbors, annotations) = (&resolved.stored, &resolved.neighbors, &mut tracked.annotations);
+    let Subject {
+        workspace,
+        memo,
+        keys,
+        ..
+    } = subject;
+    let Workspace { spec, metadata, .. } = workspace;
+    let Resolved {
+        stored, neighbors, ..
+    } = resolved;
+    let run = subject.run.as_ref();
+    let annotations = &mut tracked.annotations;
+
     let run_inputs = resolved.resolution.as_ref().and_then(Resolution::run_inputs);
     let references = run_inputs.map(|inputs| binding::references(inputs, keys));
-    let has_unstored_holds = stored.is_writable && stored.record.holds != status.holds;
-    let has_unstored_consents = stored.is_writable
-        && stored.state.entry_count > 0
-        && ordering::consents(spec, &stored.record) != stored.record.shared_with;
-    let is_namespace_terminating = subject.reference.relocation.is_some();
     let settled = annotations.settled.iter().flat_map(|list| split_addresses(list));
+    let is_requested = annotations.is_new_request(status.last_handled_reconcile_at.as_ref())
+        || annotations.provider_upgrade.is_some();
+    let can_store_rejections = stored.is_writable && stored.state.entry_count > 0;
+
+    // The confirmation of an apply can read a change that `suspension::update` has not handled yet.
     let verdict = verdict::assess(workspace, stored.record.suspension.as_deref());
+    let suspended = spec.suspend || verdict != Verdict::Inactive;
+    let suspension = match verdict {
+        Verdict::Suspended(suspension) => Some(suspension),
+        Verdict::Inactive | Verdict::Resumed => None,
+    };
+
     let mut observation = Observation {
         key: dependencies::key_of(workspace),
-        pull_request: None,
         now: subject.now,
         generation: metadata.generation.unwrap_or_default(),
-        deleting: metadata.deletion_timestamp.is_some(),
-        has_finalizer: has_finalizer(workspace),
-        deletion_policy: workspace.effective_deletion_policy(),
-        is_handed_over: workspace.is_handed_over(),
-        is_namespace_terminating,
-        deletion_protection: spec.deletion_protection,
-        // The confirmation of an apply can read a change that `suspension::update` has not handled yet.
-        suspended: spec.suspend || verdict != Verdict::Inactive,
-        suspension: match verdict {
-            Verdict::Suspended(suspension) => Some(suspension),
-            Verdict::Inactive | Verdict::Resumed => None,
-        },
         mode: spec.mode,
-        approval: spec.approval.clone(),
-        findings: take(&mut tracked.findings),
-        correction: tracked.correction,
-        revision: status.source.as_ref().and_then(|source| source.revision.clone()),
-        is_trial: status.backend.is_some(),
-        is_new_to_flux: stored.record.baseline.is_new_to_flux(&spec.plan) && spec.source.source_ref.is_some(),
-        detects_drift: drift::mode(spec) != DriftMode::Disabled
-            && (spec.plan.refresh || spec.mode == Mode::Observe),
-        blocker: neighbors.blocker.clone(),
-        dependents: neighbors.dependents.clone(),
-        handed_over_dependents: neighbors.handed_over_dependents.clone(),
-        unshared_dependents: neighbors.unshared_dependents.clone(),
-        has_unplanned_dependencies: tracked.has_unplanned_dependencies,
-        // Every other Workspace of a terminating namespace is about to be deleted.
-        successor: neighbors.successor.clone().filter(|_| !is_namespace_terminating),
-        successor_deadline: successor_deadline(workspace),
-        intent: neighbors.intent.clone(),
-        sync_wait: Default::default(),
-        state_sharers: match is_namespace_terminating {
-            true => Vec::new(),
-            false => neighbors.state_sharers.clone(),
-        },
-        has_unreadable_outputs: resolved.has_unreadable_outputs,
-        outputs_error: None,
-        replica: ObservedReplica::default(),
+        suspended,
+        suspension,
+        detects_drift: detects_drift(spec),
+
+        // Runs, and requests for them.
         run: run.filter(|run| run.result().is_none()).map(|run| run.info.kind),
         is_run_outdated: run.is_some_and(|run| Some(run.info.generation) != metadata.generation),
-        store_holds_at: (has_unstored_holds || has_unstored_consents)
-            .then(|| memo.store_holds_at.unwrap_or(subject.now)),
-        finalization: run.and_then(|run| finalization(run, workspace)),
+        is_cancelled: operations.is_cancelled,
         draining: subject.draining,
+        failure: observe_failure(status),
+        due: status.next_run_at.as_ref().map(|time| time.0),
+        requested: is_requested,
+        settled: settled.map(str::to_owned).collect(),
         operation: operations
             .current()
             .map(|operation| observe_operation(operation, resolved.inputs.as_ref())),
-        is_cancelled: operations.is_cancelled,
-        has_cancelled_hold: status
-            .holds
-            .iter()
-            .any(|hold| hold.reason == Reason::Cancelled.as_str()),
-        unread_rejections: tracked
-            .review_error
-            .take()
-            .filter(|_| stored.is_writable && stored.state.entry_count > 0),
-        continues: take(&mut tracked.continues),
+
+        // The source and the inputs.
         inputs: resolved.inputs.clone(),
         source: tracked.source.take(),
-        state: stored.state.clone(),
+        revision: status.source.as_ref().and_then(|source| source.revision.clone()),
+        is_new_to_flux: stored.record.baseline.is_new_to_flux(&spec.plan) && spec.source.source_ref.is_some(),
+        has_unreadable_outputs: resolved.has_unreadable_outputs,
         unreadable: resolved.unreadable.clone(),
+
+        // The state.
+        state: stored.state.clone(),
+        is_trial: status.backend.is_some(),
         state_owner: stored.other_owner.clone(),
         awaited_prune: neighbors.awaited_prune.clone(),
         conflict: stored.conflict.clone(),
+        lock: memo.lock.clone(),
+
+        // The latest plan, and the decisions of users and policies about it.
         plan: status
             .plan
             .as_ref()
             .map(|plan| observe_plan(plan, spec, status, references.as_ref())),
+        pull_request: None,
         last_applied: last_applied(status),
-        failure: observe_failure(status),
-        due: status.next_run_at.as_ref().map(|time| time.0),
-        requested: annotations.is_new_request(status.last_handled_reconcile_at.as_ref())
-            || annotations.provider_upgrade.is_some(),
-        lock: memo.lock.clone(),
+        approval: spec.approval.clone(),
+        findings: take(&mut tracked.findings),
         consumed_approvals: status.spent_plans.clone(),
-        settled: settled.map(str::to_owned).collect(),
+        continues: take(&mut tracked.continues),
+        correction: tracked.correction,
+        has_cancelled_hold: has_cancelled_hold(status),
+        store_holds_at: store_holds_at(subject, status, stored),
+        unread_rejections: tracked.review_error.take().filter(|_| can_store_rejections),
+
+        // Dependencies and dependents.
+        blocker: neighbors.blocker.clone(),
+        has_unplanned_dependencies: tracked.has_unplanned_dependencies,
+        dependents: neighbors.dependents.clone(),
+        handed_over_dependents: neighbors.handed_over_dependents.clone(),
+        unshared_dependents: neighbors.unshared_dependents.clone(),
+        state_sharers: neighbors.state_sharers.clone(),
+
+        // Deletion.
+        deleting: metadata.deletion_timestamp.is_some(),
+        has_finalizer: has_finalizer(workspace),
+        deletion_policy: workspace.effective_deletion_policy(),
+        deletion_protection: spec.deletion_protection,
+        is_handed_over: workspace.is_handed_over(),
+        is_namespace_terminating: subject.reference.relocation.is_some(),
+        finalization: run.and_then(|run| finalization(run, workspace)),
+        successor: neighbors.successor.clone(),
+        successor_deadline: successor_deadline(workspace),
+        intent: neighbors.intent.clone(),
+
+        // These depend on the observation, and are set later.
+        replica: ObservedReplica::default(),
+        outputs_error: None,
+        sync_wait: Default::default(),
     };
+
+    // Every other Workspace of a terminating namespace is about to be deleted.
+    if observation.is_namespace_terminating {
+        observation.successor = None;
+        observation.state_sharers.clear();
+    }
     observation.requested |= failed_before_restart(&observation, memo);
+
     annotations.replica_check = replica::check_token(workspace, observation.inputs_digest(), keys);
+    let token = annotations.replica_check.as_deref();
     let has_files = observation.inputs_digest().is_some() || observation.last_applied.is_some();
-    observation.replica = replica::observe(
-        &mut status.replica,
-        &observation,
-        annotations.replica_check.as_deref(),
-        has_files && run_inputs.is_some(),
-    );
+    let has_access = has_files && run_inputs.is_some();
+    observation.replica = replica::observe(&mut status.replica, &observation, token, has_access);
+
     observation
+}
+
+fn detects_drift(spec: &WorkspaceSpec) -> bool {
+    let refreshes = spec.plan.refresh || spec.mode == Mode::Observe;
+    refreshes && drift::mode(spec) != DriftMode::Disabled
+}
+
+fn has_cancelled_hold(status: &WorkspaceStatus) -> bool {
+    status
+        .holds
+        .iter()
+        .any(|hold| hold.reason == Reason::Cancelled.as_str())
+}
+
+/// When to update the state's record, if it has other holds or shared namespaces than the Workspace.
+fn store_holds_at(subject: &Subject<'_>, status: &WorkspaceStatus, stored: &Stored) -> Option<Timestamp> {
+    if !stored.is_writable {
+        return None;
+    }
+
+    let has_unstored_holds = stored.record.holds != status.holds;
+    let has_unstored_consents = stored.state.entry_count > 0
+        && ordering::consents(&subject.workspace.spec, &stored.record) != stored.record.shared_with;
+    if !has_unstored_holds && !has_unstored_consents {
+        return None;
+    }
+
+    // The memo has the time of the retry after a failed attempt.
+    Some(subject.memo.store_holds_at.unwrap_or(subject.now))
 }
 
 fn observe_plan(
@@ -150,9 +198,13 @@ fn observe_plan(
     status: &WorkspaceStatus,
     references: Option<&String>,
 ) -> ObservedPlan {
-    let both = plan.basis.references.as_ref().zip(references);
+    let has_outdated_references = match (&plan.basis.references, references) {
+        (Some(planned), Some(current)) => planned != current,
+        _ => false,
+    };
+
     ObservedPlan {
-        has_outdated_references: both.is_some_and(|(planned, current)| planned != current),
+        has_outdated_references,
         digest: plan.digest.clone(),
         kind: plan.kind,
         standing: plan.standing,
@@ -173,18 +225,23 @@ fn observe_operation(
     inputs: Option<&Result<String, InputError>>,
 ) -> ObservedOperation {
     let imports = operation.spec.import_id.is_some() || operation.spec.ty.copies_state();
-    let own = operation_inputs(operation);
+
+    // The plan of an import also depends on the Workspace's inputs.
+    let own_digest = operation_inputs(operation);
+    let inputs = match inputs {
+        Some(inputs) if imports => inputs.clone().map(|digest| own_digest + &digest),
+        _ => Ok(own_digest),
+    };
+
     ObservedOperation {
-        inputs: match inputs {
-            Some(inputs) if imports => inputs.clone().map(|digest| own + &digest),
-            _ => Ok(own),
-        },
+        inputs,
         imports,
         restores: operation.spec.ty.restores_state(),
     }
 }
 
-/// A restart may have brought the setting that a failed plan lacked, so the plan is retried once without its backoff.
+/// A restart may have brought the setting that a failed plan lacked, so the plan is retried once without its
+/// backoff.
 fn failed_before_restart(observation: &Observation, memo: &Memo) -> bool {
     observation.failure.as_ref().is_some_and(|failure| {
         memo.inherited_retry == Some(failure.until)
@@ -202,7 +259,7 @@ fn observe_failure(status: &WorkspaceStatus) -> Option<Failure> {
         // A newer version may have recorded a reason that this one does not know.
         reason: Reason::parse(&failure.reason).unwrap_or(Reason::PlanFailed),
         message: failure.message.clone(),
-        inputs: Some(failure.inputs.clone()).filter(|digest| !digest.is_empty()),
+        inputs: (!failure.inputs.is_empty()).then(|| failure.inputs.clone()),
         is_destroy_prevented,
         until: status.next_run_at.as_ref()?.0,
     })
@@ -213,6 +270,7 @@ fn finalization(run: &Run, workspace: &Workspace) -> Option<Result<(), String>> 
     if run.info.kind != RunKind::Finalize || Some(run.info.generation) != workspace.metadata.generation {
         return None;
     }
+
     match &run.result()?.outcome {
         Ok(_) => Some(Ok(())),
         Err(RunError::Failed { message, .. }) => Some(Err(message.clone())),

@@ -1,6 +1,6 @@
 //! Starts the draft status from the stored one and the result of a finished run.
 
-use ashlar_api::{Reason, WorkspaceStatus};
+use ashlar_api::{Reason, Workspace, WorkspaceStatus};
 
 use crate::workspace::{
     observe::{backend, continuation, drift, replica},
@@ -9,9 +9,13 @@ use crate::workspace::{
 };
 
 pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
-    let (workspace, run, keys) = (&subject.workspace, &subject.run, &subject.keys);
-    let (schedule, now) = (subject.schedule, subject.now);
-    let (spec, generation) = (&workspace.spec, workspace.metadata.generation);
+    let Subject {
+        workspace, run, keys, ..
+    } = subject;
+    let Subject { schedule, now, .. } = *subject;
+    let spec = &workspace.spec;
+    let generation = workspace.metadata.generation;
+
     let mut status = workspace.status.clone().unwrap_or_default();
     continuation::discard_forged(&mut status, keys);
     applied::merge_run(&mut status, run.as_ref(), generation.unwrap_or_default(), now);
@@ -28,24 +32,32 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
             status.last_job = Some(run.info.job_name());
         }
     }
+
     if generation != Some(status.observed_generation) {
         drift::reset_overdue(&mut status, now);
     }
-    // A deletion does not wait for the backoff of an earlier failure. Neither does an edit that may repair a Job.
-    let reported = run
-        .as_ref()
-        .map_or(status.observed_generation, |run| run.info.generation);
-    if generation != Some(reported) {
+
+    let reported_generation = match run {
+        Some(run) => run.info.generation,
+        None => status.observed_generation,
+    };
+    if generation != Some(reported_generation) {
         backend::retry_after_edit(&mut status);
-        status
-            .last_failure
-            .take_if(|failure| match Reason::parse(&failure.reason) {
-                Some(Reason::JobFailed) => true,
-                Some(Reason::RunLost) if spec.execution.is_some() => true,
-                _ => workspace.metadata.deletion_timestamp.is_some(),
-            });
+        retry_after_edit_or_deletion(&mut status, workspace);
     }
 
     outdated_crd::end_with_failure(&mut status, workspace);
     status
+}
+
+/// A deletion does not wait for the backoff of an earlier failure. Neither does an edit that may repair a
+/// Job.
+fn retry_after_edit_or_deletion(status: &mut WorkspaceStatus, workspace: &Workspace) {
+    status
+        .last_failure
+        .take_if(|failure| match Reason::parse(&failure.reason) {
+            Some(Reason::JobFailed) => true,
+            Some(Reason::RunLost) if workspace.spec.execution.is_some() => true,
+            _ => workspace.metadata.deletion_timestamp.is_some(),
+        });
 }

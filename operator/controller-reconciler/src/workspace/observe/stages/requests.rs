@@ -18,15 +18,18 @@ pub(crate) fn merge(
     resolved: &mut Resolved,
     operations: Result<Vec<Operation>, String>,
 ) -> Queue {
-    let (workspace, run, now) = (&subject.workspace, subject.run.as_ref(), subject.now);
+    let workspace = &subject.workspace;
+    let run = subject.run.as_ref();
+    let result = run.and_then(Run::result);
     let operations = operations.map_err(|error| resolved.add_error(error));
     let is_listed = operations.is_ok();
-    let result = run.and_then(Run::result);
+
     // Discard a cancellation that came too late to stop the run.
-    status
-        .cancellation
-        .take_if(|_| result.is_some_and(|result| result.outcome.is_ok()));
-    let (stored, decisions) = (&resolved.stored, resolved.decisions.as_ref());
+    if result.is_some_and(|result| result.outcome.is_ok()) {
+        status.cancellation = None;
+    }
+
+    let stored = &resolved.stored;
     let mut queue = Queue::new(
         operations.unwrap_or_default(),
         &stored.completed,
@@ -40,31 +43,44 @@ pub(crate) fn merge(
     if queue.has_recovered() {
         replica::after_recovery(status);
     }
-    resolved.ended_rejections = holds::update(status, subject, stored, decisions);
-    if is_listed && (run.is_none() || result.is_some()) {
-        merge_operations(status, &queue, run, now);
+
+    resolved.ended_rejections = holds::update(status, subject, stored, resolved.decisions.as_ref());
+    let is_run_active = run.is_some() && result.is_none();
+    if is_listed && !is_run_active {
+        merge_operations(status, &queue, run, subject.now);
     }
+
     if outdated_crd::drops_holds(status, workspace) {
         resolved.add_error(outdated_crd::MESSAGE.to_owned());
     }
     queue
 }
 
-/// Records a cancellation, and discards the plan of an Operation that has ended or was deleted. No run is active.
+/// Records a cancellation, and discards the plan of an Operation that has ended or was deleted. No run is
+/// active.
 fn merge_operations(status: &mut WorkspaceStatus, operations: &Queue, run: Option<&Run>, now: Timestamp) {
-    let is_wanted = |plan: &PlanStatus| {
-        operations
-            .current()
-            .is_some_and(|operation| is_for(operation, &plan.basis.inputs))
-    };
-    let is_withdrawn = |plan: &mut PlanStatus| {
-        (plan.kind, plan.standing) == (PlanKind::Operation, Standing::Pending) && !is_wanted(plan)
-    };
-    if status.plan.take_if(is_withdrawn).is_some() {
+    if status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| is_withdrawn(plan, operations))
+    {
+        status.plan = None;
         status.approval = None;
     }
+
     if operations.is_cancelled {
         merge_cancellation(status, run.map(|run| &run.info), now);
         status.cancellation = None;
     }
+}
+
+/// Whether this is the pending plan of an Operation that is no longer the next one.
+fn is_withdrawn(plan: &PlanStatus, operations: &Queue) -> bool {
+    if plan.kind != PlanKind::Operation || plan.standing != Standing::Pending {
+        return false;
+    }
+
+    operations
+        .current()
+        .is_none_or(|operation| !is_for(operation, &plan.basis.inputs))
 }

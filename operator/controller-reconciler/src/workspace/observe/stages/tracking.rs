@@ -1,4 +1,5 @@
-//! Updates the parts of the status that follow the source, drift, dependencies and authors, and finds the policies that apply.
+//! Updates the parts of the status that follow the source, drift, dependencies and authors, and finds the
+//! policies that apply.
 
 use ashlar_api::{PlanKind, Standing, UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::request::HandledAnnotations;
@@ -17,14 +18,15 @@ use crate::{
         observe::{
             continuation, drift, freshness, holds,
             ordering::{self, SourceCheck},
-            warnings,
+            warnings::{self, WarningFacts},
         },
         operations::queue::Queue,
-        read::Subject,
+        read::{Decisions, Subject},
         status::outdated_crd::is_crd_outdated,
     },
 };
 
+/// What this stage adds to the observation.
 pub(crate) struct Tracked {
     pub(crate) annotations: HandledAnnotations,
     pub(crate) source: Option<ObservedSource>,
@@ -47,7 +49,11 @@ pub(crate) fn update(
 ) -> Tracked {
     let Subject { workspace, keys, .. } = subject;
     let spec = &workspace.spec;
-    let (resolution, inputs) = (resolved.resolution.as_ref(), resolved.inputs.as_ref());
+    let resolution = resolved.resolution.as_ref();
+    let inputs = resolved.inputs.as_ref();
+    let inputs_digest = inputs.and_then(|inputs| inputs.as_deref().ok());
+
+    // The annotations that the next run handles.
     let upgrade = workspace.annotations().get(UPGRADE_PROVIDERS);
     let is_new_upgrade = upgrade != status.last_handled_provider_upgrade.as_ref() && !is_crd_outdated(status);
     let mut annotations = HandledAnnotations {
@@ -55,6 +61,8 @@ pub(crate) fn update(
         provider_upgrade: upgrade.filter(|_| is_new_upgrade).cloned(),
         ..resolved.requests.clone()
     };
+
+    // The source.
     let source = resolution.and_then(|resolution| resolution.source.as_ref());
     if let Some(Ok(source)) = source {
         annotations.source_check =
@@ -64,53 +72,44 @@ pub(crate) fn update(
     if let Some(source) = &mut source {
         ordering::await_comparison(&mut resolved.neighbors, source, subject.now);
     }
+
+    // Drift.
     let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
     let correction = drift::correction(spec, status, current);
+    track_synced_revision(status, spec, inputs_digest);
 
+    // Dependencies.
     let is_source_verified = source.as_ref().is_none_or(|source| !source.is_unverified);
-    let digest = inputs.and_then(|inputs| inputs.as_deref().ok());
-    track_synced_revision(status, spec, digest);
     let source_check = ordering::await_peers(&mut resolved.neighbors, spec, status);
-    let dependencies = ordering::track(status, spec.mode, &resolved.neighbors, digest, is_source_verified);
+    let dependencies = ordering::track(
+        status,
+        spec.mode,
+        &resolved.neighbors,
+        inputs_digest,
+        is_source_verified,
+    );
     annotations.dependencies = dependencies.planned_for;
 
+    // Authors.
     authorship::track_requesters(status, &resolved.stored.record, spec.mode, inputs);
     status.authorship = authorship::track(workspace, status, inputs, keys);
-    attribution::track(workspace, status, digest, keys);
-    // An earlier approval does not cover repeating an uncertain change.
-    let continues = match resolved.stored.state.uncertain.is_empty() {
-        true => continuation::continued_plans(status).to_vec(),
-        false => Vec::new(),
+    attribution::track(workspace, status, inputs_digest, keys);
+
+    // Approvals and policies. An earlier approval does not cover repeating an uncertain change.
+    let continues = if resolved.stored.state.uncertain.is_empty() {
+        continuation::continued_plans(status).to_vec()
+    } else {
+        Vec::new()
     };
-    let reviews = resolved.decisions.as_ref().map(|decisions| &decisions.reviews);
-    let review_error = reviews.and_then(|reviews| reviews.as_ref().err().cloned());
-    let (rules, findings) = resolved
-        .decisions
-        .take()
-        .map_or_else(Default::default, |mut decisions| {
-            if source.as_ref().is_some_and(ObservedSource::may_be_reverted) {
-                let reviews = decisions.reviews.as_deref_mut().unwrap_or_default();
-                decisions
-                    .merged
-                    .lapse_all("the source could not be checked for a revert", reviews);
-            }
-            let plan = PendingPlan::of(status);
-            let subject = policy::Subject {
-                workspace,
-                status,
-                plan,
-                results: ReportedResults::InStatus {
-                    reported: status.plan.as_ref().and_then(|plan| plan.rules.as_ref()),
-                    keys,
-                },
-                authorship: &authorship::of_own_plan(workspace, status, &subject.admission.automation_users),
-                rejected_at: holds::rejected_at(spec, &status.holds, plan),
-                merged: &decisions.merged,
-                continues: &continues,
-                now: subject.now,
-            };
-            policy::find(subject, &decisions.policies, decisions.reviews)
-        });
+    let decisions = resolved.decisions.take();
+    let review_error = decisions
+        .as_ref()
+        .and_then(|decisions| decisions.reviews.as_ref().err().cloned());
+    let (rules, findings) = match decisions {
+        Some(decisions) => find_policies(subject, status, decisions, source.as_ref(), &continues),
+        None => Default::default(),
+    };
+
     update_warnings(subject, status, resolved, &rules);
     Tracked {
         annotations,
@@ -125,7 +124,43 @@ pub(crate) fn update(
     }
 }
 
-/// The gate searches the merges after this revision for one that was not previewed.
+/// The rules for the next plan, and the findings for the pending one.
+fn find_policies(
+    subject: &Subject<'_>,
+    status: &WorkspaceStatus,
+    mut decisions: Decisions,
+    source: Option<&ObservedSource>,
+    continues: &[String],
+) -> (Rules, Findings) {
+    let Subject { workspace, keys, .. } = subject;
+
+    // The approvals of a merged preview do not count while the merge may have been reverted.
+    if source.is_some_and(ObservedSource::may_be_reverted) {
+        let reviews = decisions.reviews.as_deref_mut().unwrap_or_default();
+        let cause = "the source could not be checked for a revert";
+        decisions.merged.lapse_all(cause, reviews);
+    }
+
+    let plan = PendingPlan::of(status);
+    let subject = policy::Subject {
+        workspace,
+        status,
+        plan,
+        results: ReportedResults::InStatus {
+            reported: status.plan.as_ref().and_then(|plan| plan.rules.as_ref()),
+            keys,
+        },
+        authorship: &authorship::of_own_plan(workspace, status, &subject.admission.automation_users),
+        rejected_at: holds::rejected_at(&workspace.spec, &status.holds, plan),
+        merged: &decisions.merged,
+        continues,
+        now: subject.now,
+    };
+    policy::find(subject, &decisions.policies, decisions.reviews)
+}
+
+/// Records the last revision that was completely applied. The gate searches the merges after it for one that
+/// was not previewed.
 fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inputs: Option<&str>) {
     let is_synced = status.plan.as_ref().is_some_and(|plan| {
         let is_whole = plan.kind == PlanKind::Apply && !plan.partial && plan.deferred.is_empty();
@@ -133,6 +168,7 @@ fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inp
     });
     // A limited plan leaves changes of any earlier merge.
     let is_limited = status.plan.as_ref().is_some_and(|plan| plan.partial);
+
     if spec.pull_requests.is_none() || is_limited {
         status.synced_revision = None;
     } else if is_synced {
@@ -140,29 +176,42 @@ fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inp
     }
 }
 
+/// Replaces the warnings in the status. They stay the same during a deletion, and unless everything could be
+/// read.
 fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved: &Resolved, rules: &Rules) {
-    let is_reliable = resolved.unreadable.is_none() && resolved.stored.conflict.is_none();
-    if let Some((outputs, resolution)) = resolved.stored.outputs.as_ref().zip(resolved.resolution.as_ref())
-        && is_reliable
-        && subject.workspace.metadata.deletion_timestamp.is_none()
-    {
-        let fetched = status.source.as_ref().filter(|_| resolution.source.is_some());
-        let modules = fetched.map(|source| &source.modules[..]).unwrap_or_default();
-        let facts = warnings::Facts {
-            is_gate_enforced: subject.admission.restricts_spec || rules.require_approval_always(),
-            is_exposed: resolved
-                .neighbors
-                .is_exposed
-                .map(|is_exposed| is_exposed && !rules.require_approval_always()),
-            has_application: tracker::known_application(&subject.workspace.metadata).is_some(),
-            namespace: &subject.reference.namespace,
-            outputs,
-            missing_dependencies: &resolved.neighbors.missing_dependencies,
-            dependency_outputs: Some(&resolved.dependency_outputs)
-                .filter(|_| resolved.neighbors.blocker.is_none()),
-            missing_repository: resolved.missing_repository.as_deref(),
-            modules: resolution.current.is_ok().then_some(modules),
-        };
-        warnings::find(&subject.workspace.spec, status, &facts).store(status);
+    let Resolved {
+        stored, neighbors, ..
+    } = resolved;
+    let workspace = &subject.workspace;
+    let (Some(outputs), Some(resolution)) = (&stored.outputs, &resolved.resolution) else {
+        return;
+    };
+    let is_reliable = resolved.unreadable.is_none() && stored.conflict.is_none();
+    if !is_reliable || workspace.metadata.deletion_timestamp.is_some() {
+        return;
     }
+
+    let always_needs_approval = rules.require_approval_always();
+    let modules: &[_] = match (&status.source, &resolution.source) {
+        (Some(fetched), Some(_)) => &fetched.modules,
+        _ => &[],
+    };
+    let facts = WarningFacts {
+        is_gate_enforced: subject.admission.restricts_spec || always_needs_approval,
+        is_exposed: neighbors
+            .is_exposed
+            .map(|is_exposed| is_exposed && !always_needs_approval),
+        has_application: tracker::known_application(&workspace.metadata).is_some(),
+        namespace: &subject.reference.namespace,
+        outputs,
+        missing_dependencies: &neighbors.missing_dependencies,
+        dependency_outputs: neighbors
+            .blocker
+            .is_none()
+            .then_some(&resolved.dependency_outputs),
+        missing_repository: resolved.missing_repository.as_deref(),
+        modules: resolution.current.is_ok().then_some(modules),
+    };
+
+    warnings::find(&workspace.spec, status, &facts).store(status);
 }
