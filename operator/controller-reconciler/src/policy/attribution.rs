@@ -1,7 +1,7 @@
 //! Attributes a plan to the edits and the commit that it applies.
 //!
-//! `authorship` lists everyone who may be an author, so that none can approve. A record must not name the wrong user, so this
-//! module counts only edits that it has seen, and omits an author in case of doubt.
+//! `authorship` lists everyone who may be an author, so that none can approve. A record must not name the
+//! wrong user, so this module counts only edits that it has seen, and omits an author in case of doubt.
 
 use ashlar_api::{
     Attribution, Commit, EditsStatus, PlanKind, PlanStatus, SourceStatus, SpecEdit, Standing, Workspace,
@@ -14,6 +14,8 @@ use serde_json::{Value, json};
 use super::authorship::last_editor;
 
 const MAX_EDITORS: usize = 10;
+/// The length of the hashes in `status.edits`.
+const HASH_CHARS: usize = 24;
 /// The spec fields that determine the changes of a plan, as JSON pointers.
 const PLAN_FIELDS: [&str; 23] = [
     "/source/inline",
@@ -48,68 +50,93 @@ pub(crate) fn track(
     inputs: Option<&str>,
     keys: &WorkspaceKeys,
 ) {
-    let generation = workspace.metadata.generation.unwrap_or_default();
     // Without the annotation, edits are anonymous.
-    status.edits.take_if(|_| status.authorship.is_none());
-    let seen = status
-        .edits
-        .as_ref()
-        .map_or(status.observed_generation.max(0), |edits| edits.generation);
-    // The status of an earlier release has no hashes. They wait for another write, because an older CRD drops them again.
-    let is_rescheduled = |stored: &WorkspaceStatus| stored.next_run_at != status.next_run_at;
-    let adds_hashes = status.edits.is_none() && workspace.status.as_ref().is_some_and(is_rescheduled);
-    if let Some(authorship) = &status.authorship
-        && (generation != seen || adds_hashes)
-    {
-        let [plan_hash, other_hash] = hashes(&workspace.spec, keys);
-        let is_single_edit = generation == seen + 1;
-        let changes_plan = match &status.edits {
-            // The annotation names only the last of several editors, who may have changed only other fields.
-            Some(old) => old.plan_hash != plan_hash && (is_single_edit || old.other_hash == other_hash),
-            None if seen == 0 => is_single_edit,
-            None => is_single_edit && !authorship.incomplete && has_other_inputs(workspace, inputs),
-        };
-        let mut pending = status.edits.take().unwrap_or_default().pending;
-        if let Some(user) = last_editor(workspace).filter(|_| changes_plan) {
-            pending.retain(|edit| edit.user != user);
-            pending.push(SpecEdit {
-                user,
-                generation,
-                partially_applied: false,
-            });
-            pending.drain(..pending.len().saturating_sub(MAX_EDITORS));
-        }
-        status.edits = Some(EditsStatus {
-            generation,
-            plan_hash,
-            other_hash,
-            pending,
-        });
+    if status.authorship.is_none() {
+        status.edits = None;
     }
+    record_edit(workspace, status, inputs, keys);
+
     let is_current = |plan: &PlanStatus| {
         plan.kind == plan_kind(workspace.spec.mode) && Some(&*plan.basis.inputs) == inputs
     };
     if status.plan.as_ref().is_some_and(is_current) {
+        // A plan of the current inputs covers the edits of every generation.
         note_applied(status, i64::MAX);
     }
 }
 
-/// If the latest plan leaves nothing to do, later plans are not attributed to the commit, or to edits up to `generation`.
-/// A partial plan may have skipped some of their changes, so it only marks the edits.
-pub(crate) fn note_applied(status: &mut WorkspaceStatus, generation: i64) {
-    let Some(plan) = status.plan.as_ref().filter(|plan| {
-        let is_complete =
-            plan.standing != Standing::Pending && plan.deferred.is_empty() && plan.invokes.is_empty();
-        is_complete && matches!(plan.kind, PlanKind::Apply | PlanKind::Destroy)
-    }) else {
+/// Updates `status.edits` for a new generation.
+fn record_edit(
+    workspace: &Workspace,
+    status: &mut WorkspaceStatus,
+    inputs: Option<&str>,
+    keys: &WorkspaceKeys,
+) {
+    let Some(authorship) = &status.authorship else {
         return;
     };
+    let generation = workspace.metadata.generation.unwrap_or_default();
+    let seen_generation = match &status.edits {
+        Some(edits) => edits.generation,
+        None => status.observed_generation.max(0),
+    };
+
+    // The status of an earlier release has no hashes. They wait for another write, because an older CRD drops
+    // them again.
+    let is_rescheduled = |stored: &WorkspaceStatus| stored.next_run_at != status.next_run_at;
+    let adds_hashes = status.edits.is_none() && workspace.status.as_ref().is_some_and(is_rescheduled);
+    if generation == seen_generation && !adds_hashes {
+        return;
+    }
+
+    let SpecHashes {
+        plan_hash,
+        other_hash,
+    } = hashes(&workspace.spec, keys);
+    let is_single_edit = generation == seen_generation + 1;
+    let changes_plan = match &status.edits {
+        // The annotation names only the last of several editors, who may have changed only other fields.
+        Some(old) => old.plan_hash != plan_hash && (is_single_edit || old.other_hash == other_hash),
+        None if seen_generation == 0 => is_single_edit,
+        None => is_single_edit && !authorship.incomplete && has_other_inputs(workspace, inputs),
+    };
+
+    let mut pending = status.edits.take().unwrap_or_default().pending;
+    if changes_plan && let Some(user) = last_editor(workspace) {
+        pending.retain(|edit| edit.user != user);
+        pending.push(SpecEdit {
+            user,
+            generation,
+            partially_applied: false,
+        });
+        let excess = pending.len().saturating_sub(MAX_EDITORS);
+        pending.drain(..excess);
+    }
+    status.edits = Some(EditsStatus {
+        generation,
+        plan_hash,
+        other_hash,
+        pending,
+    });
+}
+
+/// If the latest plan leaves nothing to do, later plans are not attributed to the commit, or to edits up to
+/// `generation`. A partial plan may have skipped some of their changes, so it only marks the edits.
+pub(crate) fn note_applied(status: &mut WorkspaceStatus, generation: i64) {
+    let Some(plan) = &status.plan else { return };
+    let is_complete =
+        plan.standing != Standing::Pending && plan.deferred.is_empty() && plan.invokes.is_empty();
+    if !is_complete || !matches!(plan.kind, PlanKind::Apply | PlanKind::Destroy) {
+        return;
+    }
+
     if plan.partial {
         for edit in status.edits.iter_mut().flat_map(|edits| &mut edits.pending) {
             edit.partially_applied |= edit.generation <= generation;
         }
         return;
     }
+
     if let Some(edits) = &mut status.edits {
         edits.pending.retain(|edit| edit.generation > generation);
     }
@@ -127,43 +154,57 @@ pub(crate) fn commit_after_fetch(known: Option<&SourceStatus>, fetched: &SourceS
     if known.config_digest == fetched.config_digest {
         return known.commit.clone();
     }
+
     let unapplied = known.commit.as_ref().filter(|commit| !commit.already_applied);
     // An edit of the spec or a module upgrade has changed the files.
     if known.revision == fetched.revision {
         return unapplied.cloned();
     }
+
     let mut commit = fetched.commit.clone()?;
     // The next plan also has the changes of the earlier commit, which can have another author.
     commit.changed_files &= unapplied.is_none();
     Some(commit)
 }
 
+/// Whether the input digest is known to differ from the one in the stored status.
 fn has_other_inputs(workspace: &Workspace, inputs: Option<&str>) -> bool {
     let stored = workspace
         .status
         .as_ref()
         .and_then(|status| status.inputs.as_ref());
-    stored
-        .zip(inputs)
-        .is_some_and(|(stored, inputs)| stored.digest != inputs)
+    match (stored, inputs) {
+        (Some(stored), Some(inputs)) => stored.digest != inputs,
+        _ => false,
+    }
 }
 
-/// Hashes the fields that determine a plan, and the others that make their editor the author.
-fn hashes(spec: &WorkspaceSpec, keys: &WorkspaceKeys) -> [String; 2] {
-    let mut others = json!(spec);
-    let mut remove = |pointer: &str| -> Option<Value> {
-        let (parent, name) = pointer.rsplit_once('/')?;
-        others.pointer_mut(parent)?.as_object_mut()?.remove(name)
+struct SpecHashes {
+    /// Covers [`PLAN_FIELDS`].
+    plan_hash: String,
+    /// Covers the other fields that make their editor the author.
+    other_hash: String,
+}
+
+fn hashes(spec: &WorkspaceSpec, keys: &WorkspaceKeys) -> SpecHashes {
+    let mut other_fields = json!(spec);
+    remove_field(&mut other_fields, "/approval");
+    remove_field(&mut other_fields, "/suspend");
+    let plan_fields = PLAN_FIELDS.map(|pointer| remove_field(&mut other_fields, pointer));
+
+    let hash = |fields: Value| {
+        let hash = keys.keyed_hash(json!({"edited": fields}).to_string().as_bytes());
+        format!("{hash:.HASH_CHARS$}")
     };
-    remove("/approval");
-    remove("/suspend");
-    let planned = json!(PLAN_FIELDS.map(remove));
-    [planned, others].map(|fields| {
-        format!(
-            "{:.24}",
-            keys.keyed_hash(json!({"edited": fields}).to_string().as_bytes())
-        )
-    })
+    SpecHashes {
+        plan_hash: hash(json!(plan_fields)),
+        other_hash: hash(other_fields),
+    }
+}
+
+fn remove_field(object: &mut Value, pointer: &str) -> Option<Value> {
+    let (parent, name) = pointer.rsplit_once('/')?;
+    object.pointer_mut(parent)?.as_object_mut()?.remove(name)
 }
 
 /// The authors and the commit of a plan that starts now, other than an Operation's.
@@ -172,31 +213,40 @@ pub(crate) fn of_request(workspace: &Workspace, status: &WorkspaceStatus, kind: 
     if workspace.metadata.deletion_timestamp.is_some() || kind == PlanKind::Refresh {
         return Attribution::default();
     }
+
     let is_whole = workspace.spec.plan.targets.is_empty() && workspace.spec.plan.exclude.is_empty();
     let edits = status
         .edits
         .iter()
         .flat_map(|edits| &edits.pending)
         .filter(|edit| is_whole || !edit.partially_applied);
+
     let applies_source = kind == PlanKind::Apply && workspace.spec.source.is_fetched();
+    let commit = match &status.source {
+        Some(source) if applies_source => source.commit.clone(),
+        _ => None,
+    };
+
     Attribution {
         authors: edits.map(|edit| edit.user.clone()).collect(),
-        commit: status
-            .source
-            .as_ref()
-            .filter(|_| applies_source)
-            .and_then(|source| source.commit.clone()),
+        commit,
         ..Attribution::default()
     }
 }
 
 /// Combines what was known when a plan run started with its result, if it has one.
 pub(crate) fn of_result(run: &RunInfo, plan: Option<&PlanStatus>) -> Option<Attribution> {
+    // An empty plan has no changes to attribute.
+    if plan.is_some_and(|plan| plan.standing == Standing::Empty) {
+        return None;
+    }
+
     let Attribution {
         mut authors,
         mut commit,
         ..
     } = run.attribution.as_deref().cloned().unwrap_or_default();
+
     // An edit or commit without an effect can coincide with drift.
     let drift = plan
         .filter(|plan| plan.kind == PlanKind::Apply)
@@ -205,15 +255,14 @@ pub(crate) fn of_result(run: &RunInfo, plan: Option<&PlanStatus>) -> Option<Attr
         authors.clear();
         commit.take_if(|commit| !commit.already_applied);
     }
-    let inputs = plan.and_then(|plan| plan.attribution.clone()).unwrap_or_default();
+
+    let of_plan = plan.and_then(|plan| plan.attribution.clone()).unwrap_or_default();
     let attribution = Attribution {
         authors,
         commit,
-        ..inputs
+        ..of_plan
     };
-    attribution
-        .non_empty()
-        .filter(|_| plan.is_none_or(|plan| plan.standing != Standing::Empty))
+    attribution.non_empty()
 }
 
 #[cfg(test)]

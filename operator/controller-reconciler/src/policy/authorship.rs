@@ -1,7 +1,10 @@
 //! Tracks who wrote the changes that are not applied yet.
 //!
-//! The admission policy proves only who changed the spec last. Earlier authors are remembered here, so that another user's edit
-//! does not let them approve their own change.
+//! The admission policy proves only who changed the spec last. Earlier authors are remembered here, so that
+//! another user's edit does not let them approve their own change.
+//!
+//! The list is *incomplete* if an author is unknown, for example because a changed spec has skipped a
+//! generation. `excludeAuthor` then needs one more approval.
 
 use ashlar_api::{
     AUTHOR, AUTHOR_TYPE, Approval, AuthorshipStatus, Mode, PlanKind, Standing, Workspace, WorkspaceSpec,
@@ -22,7 +25,8 @@ use serde_json::json;
 const MAX_AUTHORS: usize = 32;
 const MAX_USERNAME_CHARS: usize = 512;
 
-/// The next value of `status.authorship`. `inputs` is the current input digest, or `None` if the inputs were not read.
+/// The next value of `status.authorship`. `inputs` is the current input digest, or `None` if the inputs were
+/// not read.
 pub(crate) fn track(
     workspace: &Workspace,
     status: &WorkspaceStatus,
@@ -34,37 +38,52 @@ pub(crate) fn track(
     let awaits_input = matches!(inputs, Some(Err(error)) if error.is_missing());
     let inputs = inputs.and_then(|inputs| inputs.as_deref().ok());
     let is_applied = inputs.is_some_and(|inputs| is_applied(workspace.spec.mode, status, inputs));
+
+    // Once everything is applied, the list starts again.
     let mut next = AuthorshipStatus::default();
     if !is_applied {
         next = status.authorship.clone().unwrap_or_default();
-        next.incomplete |= awaits_input
-            || is_automation(workspace)
-            || has_changed_object(workspace, status)
-            || has_fetched_changes(workspace, status)
-            || (status.authorship.is_none() && has_earlier_changes(workspace));
+        next.incomplete |= awaits_input || has_unknown_author(workspace, status);
     }
+
+    // The inputs may change with an edit of the spec. Any other change to them has an unknown author.
     let spec_hash = spec_hash(&workspace.spec, keys);
     if next.spec_hash != spec_hash {
         next.incomplete |= !is_applied && has_unseen_edits(workspace);
-        (next.spec_hash, next.inputs) = (spec_hash, None);
+        next.spec_hash = spec_hash;
+        next.inputs = None;
     }
     if let Some(inputs) = inputs {
-        next.incomplete |= next.inputs.get_or_insert_with(|| inputs.to_owned()) != inputs;
+        let inputs_after_edit = next.inputs.get_or_insert_with(|| inputs.to_owned());
+        next.incomplete |= inputs_after_edit != inputs;
     }
+
     if !is_applied && !next.authors.contains(&author) {
         if next.authors.len() < MAX_AUTHORS {
             next.authors.push(author);
         } else {
-            (next.incomplete, next.attributed_plan) = (true, None);
+            next.incomplete = true;
+            next.attributed_plan = None;
         }
     }
-    let pending = status.plan.as_ref().filter(|plan| {
-        plan.standing == Standing::Pending && Some(&*plan.basis.inputs) == inputs && !next.incomplete
-    });
-    if let Some(plan) = pending {
+
+    // Remember the pending plan while all of its authors are known.
+    if let Some(plan) = &status.plan
+        && plan.standing == Standing::Pending
+        && Some(&*plan.basis.inputs) == inputs
+        && !next.incomplete
+    {
         next.attributed_plan = Some(plan.digest.clone());
     }
     Some(next)
+}
+
+/// Whether something has changed for which the annotation does not name the author.
+fn has_unknown_author(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
+    is_automation(workspace)
+        || has_changed_object(workspace, status)
+        || has_fetched_changes(workspace, status)
+        || (status.authorship.is_none() && has_earlier_changes(workspace))
 }
 
 /// Updates `status.requesters`. An Operation such as `Taint` causes changes in the plans that follow it.
@@ -77,6 +96,7 @@ pub(crate) fn track_requesters(
     for requester in &record.requesters {
         add_requester(&mut status.requesters, requester);
     }
+
     let inputs = inputs.and_then(|inputs| inputs.as_deref().ok());
     if inputs.is_some_and(|inputs| is_applied(mode, status, inputs)) {
         status.requesters.clear();
@@ -120,7 +140,7 @@ fn known_authors<'a>(
     earlier.chain(&status.requesters).chain(author(workspace))
 }
 
-/// An entry of `automation_users` can end in `*`.
+/// The authors of the latest plan. An entry of `automation_users` can end in `*`.
 pub(crate) fn authors(
     workspace: &Workspace,
     status: &WorkspaceStatus,
@@ -133,19 +153,21 @@ pub(crate) fn authors(
             complete: !is_automated(&operation.requester),
         };
     }
-    let tracked = status.authorship.as_ref();
-    let digest = status.plan.as_ref().map(|plan| &plan.digest);
+
     // A rotated Secret adds no author to a plan that it leaves unchanged.
-    let is_attributed = |tracked: &AuthorshipStatus| {
-        !tracked.incomplete || (digest.is_some() && tracked.attributed_plan.as_ref() == digest)
-    };
+    let digest = status.plan.as_ref().map(|plan| &plan.digest);
+    let are_editors_known = status.authorship.as_ref().is_some_and(|tracked| {
+        let is_attributed = digest.is_some() && tracked.attributed_plan.as_ref() == digest;
+        !tracked.incomplete || is_attributed
+    });
+    let are_requesters_known =
+        status.requesters.len() < MAX_REQUESTERS && !status.requesters.iter().any(is_automated);
+    // The API server does not record who deletes an object.
+    let is_deleted = workspace.metadata.deletion_timestamp.is_some();
+
     Authors {
         known: known_authors(workspace, status).cloned().collect(),
-        // The API server does not record who deletes an object.
-        complete: tracked.is_some_and(is_attributed)
-            && status.requesters.len() < MAX_REQUESTERS
-            && !status.requesters.iter().any(is_automated)
-            && workspace.metadata.deletion_timestamp.is_none(),
+        complete: are_editors_known && are_requesters_known && !is_deleted,
     }
 }
 
@@ -170,25 +192,40 @@ fn is_automation(workspace: &Workspace) -> bool {
 
 /// Whether a Secret or ConfigMap differs from the one in the stored status.
 fn has_changed_object(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
-    let before = workspace
+    let stored = workspace
         .status
+        .as_ref()
+        .and_then(|status| status.inputs.as_ref());
+    let (Some(stored), Some(current)) = (stored, &status.inputs) else {
+        return false;
+    };
+
+    let mut objects = current
+        .observed
         .iter()
-        .flat_map(|status| &status.inputs)
-        .flat_map(|inputs| &inputs.observed);
-    let now = status.inputs.iter().flat_map(|inputs| &inputs.observed);
-    now.filter(|new| new.kind != OBSERVED_WORKSPACE)
-        .flat_map(|new| before.clone().map(move |old| (old, new)))
-        .any(|(old, new)| (&old.kind, &old.name) == (&new.kind, &new.name) && old.hash != new.hash)
+        .filter(|new| new.kind != OBSERVED_WORKSPACE);
+    objects.any(|new| {
+        stored
+            .observed
+            .iter()
+            .any(|old| old.kind == new.kind && old.name == new.name && old.hash != new.hash)
+    })
 }
 
-/// Whether a Git, OCI or Flux source has other files than in the stored status. The editor of the spec only selects them.
+/// Whether a Git, OCI or Flux source has other files than in the stored status. The editor of the spec only
+/// selects them.
 fn has_fetched_changes(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
+    if !workspace.spec.source.is_fetched() {
+        return false;
+    }
+
     let files = |status: &WorkspaceStatus| status.source.as_ref()?.config_digest.clone();
-    let fetched = files(status).filter(|_| workspace.spec.source.is_fetched());
+    let fetched = files(status);
     fetched.is_some() && fetched != workspace.status.as_ref().and_then(files)
 }
 
-/// Whether the spec was edited more than once since the stored status. The annotation names only the last editor.
+/// Whether the spec was edited more than once since the stored status. The annotation names only the last
+/// editor.
 fn has_unseen_edits(workspace: &Workspace) -> bool {
     let seen = workspace.status.as_ref().map_or(0, |status| {
         // An undecodable spec advances `observedGeneration`, although its author is not recorded.
@@ -204,22 +241,23 @@ fn has_earlier_changes(workspace: &Workspace) -> bool {
     let Some(stored) = stored.filter(|status| status.observed_generation > 0) else {
         return false;
     };
-    let mut inputs = stored.inputs.iter();
-    !inputs.any(|inputs| is_applied(workspace.spec.mode, stored, &inputs.digest))
+
+    let inputs = stored.inputs.as_ref();
+    inputs.is_none_or(|inputs| !is_applied(workspace.spec.mode, stored, &inputs.digest))
 }
 
 /// Whether the whole configuration is applied. A partial or refresh-only plan can hide changes.
 pub(crate) fn is_applied(mode: Mode, status: &WorkspaceStatus, inputs: &str) -> bool {
-    status.plan.as_ref().is_some_and(|plan| {
-        let is_whole = !plan.partial
-            && plan.deferred.is_empty()
-            && plan.invokes.is_empty()
-            && plan.kind != PlanKind::Refresh;
-        is_whole
-            && plan.standing != Standing::Pending
-            && plan.kind == plan_kind(mode)
-            && plan.basis.inputs == inputs
-    })
+    let Some(plan) = &status.plan else {
+        return false;
+    };
+
+    let is_whole = !plan.partial
+        && plan.deferred.is_empty()
+        && plan.invokes.is_empty()
+        && plan.kind != PlanKind::Refresh;
+    let is_current = plan.kind == plan_kind(mode) && plan.basis.inputs == inputs;
+    is_whole && is_current && plan.standing != Standing::Pending
 }
 
 /// Hashes the spec, except for the fields that anyone may change without becoming the author.

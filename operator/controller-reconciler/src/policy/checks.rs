@@ -19,10 +19,10 @@ pub(crate) struct RequiredCheck {
 }
 
 impl RequiredCheck {
-    /// `required` must be authentic.
+    /// The checks of the plan with this digest, all of them pending. `required` must be authentic.
     pub(super) fn list(rules: &Rules, required: &RequiredChecks, digest: &str) -> Vec<Self> {
         let selected = rules.checks().filter(|(name, _)| required.rules.contains(name));
-        Vec::from_iter(selected.map(|(name, rule)| Self {
+        let checks = selected.map(|(name, rule)| Self {
             rule: rule.clone(),
             result: CheckResult {
                 rule: name,
@@ -30,28 +30,32 @@ impl RequiredCheck {
                 masked: required.masked.clone(),
                 ..CheckResult::default()
             },
-        }))
+        });
+        checks.collect()
     }
 
     /// Takes the result for this rule and plan, if there is one.
     pub(super) fn update(&mut self, results: &[CheckResult]) {
         let own = &mut self.result;
-        if let Some(result) = results
+        let found = results
             .iter()
-            .find(|result| result.rule == own.rule && result.digest == own.digest)
-        {
-            *own = CheckResult {
-                masked: result.masked.clone().or(own.masked.take()),
-                ..result.clone()
-            };
-        }
+            .find(|result| result.rule == own.rule && result.digest == own.digest);
+        let Some(result) = found else { return };
+
+        *own = CheckResult {
+            masked: result.masked.clone().or(own.masked.take()),
+            ..result.clone()
+        };
     }
 
     /// The checker's message. A result that has none gets a general one.
     pub(crate) fn message(&self) -> String {
+        if !self.result.message.is_empty() {
+            return self.result.message.clone();
+        }
+
         let name = &self.result.rule;
         match self.result.phase {
-            _ if !self.result.message.is_empty() => self.result.message.clone(),
             CheckPhase::Pending => format!("The check of rule {name} has no result yet."),
             CheckPhase::Passed => format!("The check of rule {name} passed."),
             CheckPhase::Matched => format!("Rule {name} matches."),
@@ -61,8 +65,14 @@ impl RequiredCheck {
 
     /// The equivalent result of an expression, if the check matched.
     pub(super) fn to_match(&self) -> Option<RuleResult> {
-        (self.result.phase == CheckPhase::Matched).then(|| RuleResult {
-            policy: self.result.rule.split('/').next().map(str::to_owned),
+        if self.result.phase != CheckPhase::Matched {
+            return None;
+        }
+
+        // The result names its rule as `policy/rule`.
+        let policy = self.result.rule.split('/').next();
+        Some(RuleResult {
+            policy: policy.map(str::to_owned),
             rule: self.rule.name.clone(),
             effect: self.rule.effect,
             inconclusive: false,
@@ -82,16 +92,14 @@ impl RequiredCheck {
 
     /// The masked attributes for which a plan needs approval although the check passed.
     pub(crate) fn unaccepted_masks(&self) -> Option<&MaskedAttributes> {
-        let is_accepted = self.rule.effect == RuleEffect::Warn
-            || self
-                .rule
-                .check
-                .as_ref()
-                .is_some_and(|check| check.accept_masked_values);
-        self.result
-            .masked
-            .as_ref()
-            .filter(|_| self.result.phase == CheckPhase::Passed && !is_accepted)
+        let check = self.rule.check.as_ref();
+        let is_accepted =
+            self.rule.effect == RuleEffect::Warn || check.is_some_and(|check| check.accept_masked_values);
+        if is_accepted || self.result.phase != CheckPhase::Passed {
+            return None;
+        }
+
+        self.result.masked.as_ref()
     }
 }
 
@@ -113,12 +121,14 @@ pub fn disabled(request: &CheckRequest) -> CheckProgress {
         digest: request.digest.clone(),
         phase: CheckPhase::Inconclusive,
         message: format!(
-            "The check of rule {} cannot run, because checks are disabled. An administrator must set the chart value checks.namespace.",
+            "The check of rule {} cannot run, because checks are disabled. An administrator must set the \
+             chart value checks.namespace.",
             check.name
         ),
         masked: request.masked.clone(),
         ..CheckResult::default()
     });
+
     CheckProgress {
         results: results.collect(),
         is_export_missing: false,

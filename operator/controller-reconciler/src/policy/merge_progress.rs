@@ -1,6 +1,7 @@
 //! Decides whether an apply counts for the hold of a rejected preview. Pure.
 //!
-//! A plan that lacks the merge can make another change to the same object, while the rejected one is still to come.
+//! A plan that lacks the merge can make another change to the same object, while the rejected one is still to
+//! come.
 
 use std::collections::BTreeMap;
 
@@ -48,11 +49,15 @@ impl MergeProgress {
             .any(|(name, _)| matches!(self.of(name), Stage::Awaited))
     }
 
-    /// The changes that are known to be applied since the merge. The apply can end before the PullRequest records the merge.
+    /// The changes that are known to be applied since the merge. The apply can end before the PullRequest
+    /// records the merge.
     pub(crate) fn applied_changes(&self, name: &str, status: &WorkspaceStatus) -> ChangeSet {
         let Stage::Applied(previews) = self.of(name) else {
             return ChangeSet::new();
         };
+
+        // The status lists the changes of the latest plan. If a preview has the digest of the last applied
+        // plan, its changes were applied too.
         let latest = status
             .plan
             .as_ref()
@@ -63,6 +68,7 @@ impl MergeProgress {
                 change_set::extend(&mut changes, &preview.changes);
             }
         }
+
         change_set::with_implied(&changes)
     }
 }
@@ -71,11 +77,13 @@ fn stage(object: &PullRequest, workspace: &str) -> Stage {
     let Some(status) = &object.status else {
         return Stage::Awaited;
     };
+
     let entry = match (status.state, entry(status, workspace)) {
         (PullRequestState::Open, _) => return Stage::Awaited,
         (PullRequestState::Merged, Some(entry)) if entry.phase != PreviewPhase::Unaffected => entry,
         _ => return Stage::NotAwaited,
     };
+
     match entry.outcome.as_ref().map(|outcome| outcome.phase) {
         None => Stage::Awaited,
         Some(MergePhase::Applied) => {

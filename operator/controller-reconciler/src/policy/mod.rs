@@ -1,6 +1,12 @@
-//! Finds the PlanPolicies, rule results, approvals and windows that apply to a Workspace and its pending plan. Pure.
+//! Finds the PlanPolicies, rule results, approvals and windows that apply to a Workspace and its pending
+//! plan. Pure.
 //!
-//! The plan run evaluates the rules, because it has the plan's values. `workspace::obstacles` decides what the findings mean.
+//! The plan run evaluates the rules, because it has the plan's values. A MAC binds their results to the
+//! plan's digest and to the rules, and a mismatch causes a new plan. `workspace::obstacles` decides what the
+//! findings mean.
+//!
+//! A [`Review`] is a PlanApproval, which approves or rejects a plan. Reviews on a Git host are always named
+//! as such.
 
 pub(crate) mod attribution;
 pub(crate) mod authorship;
@@ -25,9 +31,12 @@ use self::{
     pull_requests::{ForeignMerge, HostApproval, MergedRequests},
 };
 
+/// When to look again after the PlanPolicies or PlanApprovals could not be read.
 const READ_RETRY: SignedDuration = SignedDuration::from_secs(10);
+/// When to ask a Git host again that has not answered.
 const HOST_RETRY: SignedDuration = SignedDuration::from_secs(30);
 
+/// Everything that PlanPolicies, users and windows say about a Workspace and its pending plan.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Findings {
     /// The PlanPolicies and approvals that are unreadable or invalid.
@@ -38,8 +47,8 @@ pub(crate) struct Findings {
     pub(crate) freezes: Vec<String>,
     /// The lists of windows that are closed, each with its origin.
     pub(crate) closures: Vec<(String, Closure)>,
-    /// Whether the pending plan must be created again, because it was not evaluated with the current rules or its checks lack
-    /// their input. If so, the fields below are incomplete.
+    /// Whether the pending plan must be created again, because it was not evaluated with the current rules or
+    /// its checks lack their input. If so, the fields below are incomplete.
     pub(crate) is_outdated: bool,
     pub(crate) rules: Vec<MatchedRule>,
     pub(crate) checks: Vec<RequiredCheck>,
@@ -48,27 +57,35 @@ pub(crate) struct Findings {
     /// Whether the Workspace records its authors.
     pub(crate) has_authorship: bool,
     pub(crate) host: HostApproval,
-    /// Why the Git host did not rule out that the plan's deletions were merged with the status of another target branch.
+    /// Why the Git host did not rule out that the plan's deletions were merged with the status of another
+    /// target branch.
     pub(crate) unconfirmed_merge: Option<String>,
     /// When the findings for the pending plan can change with time alone.
     pub(crate) recheck_at: Option<Timestamp>,
 }
 
 impl Findings {
-    /// Whether the plan is outdated only because its checks lack their input. Under other rules, it would have no checks here.
+    /// Whether the plan is outdated only because its checks lack their input. Under other rules, it would
+    /// have no checks here.
     pub(crate) fn lacks_export(&self) -> bool {
         self.is_outdated && !self.checks.is_empty()
     }
 
-    /// Adds the authentic results of checks. Call this at most once. A check that matched then counts like any other matched rule.
+    /// Adds the authentic results of checks. Call this at most once. A check that matched then counts like
+    /// any other matched rule.
     pub(crate) fn add_check_results(&mut self, results: &[CheckResult]) {
         for check in &mut self.checks {
             check.update(results);
-            self.rules.extend(check.to_match().map(|result| MatchedRule {
-                requirement: (result.effect == RuleEffect::RequireApproval).then(|| check.requirement()),
+            let Some(result) = check.to_match() else {
+                continue;
+            };
+
+            let needs_approval = result.effect == RuleEffect::RequireApproval;
+            self.rules.push(MatchedRule {
                 result,
+                requirement: needs_approval.then(|| check.requirement()),
                 is_unconditional: false,
-            }));
+            });
         }
     }
 }
@@ -109,6 +126,7 @@ pub struct Admission {
     pub automation_users: Vec<String>,
 }
 
+/// The Workspace and the plan that the findings are about.
 #[derive(Clone, Copy)]
 pub(crate) struct Subject<'a> {
     pub(crate) workspace: &'a Workspace,
@@ -125,9 +143,10 @@ pub(crate) struct Subject<'a> {
     pub(crate) now: Timestamp,
 }
 
+/// The PlanPolicies that select a Workspace's namespace, each with its name.
 type CoveringPolicies<'a> = Vec<(&'a str, &'a PlanPolicySpec)>;
 
-/// Also returns the rules for the Workspace's next plan.
+/// Returns the rules for the Workspace's next plan, and the findings for its pending one.
 pub(crate) fn find(
     subject: Subject<'_>,
     policies: &Result<Policies, String>,
@@ -138,28 +157,38 @@ pub(crate) fn find(
         covering.iter().flatten().copied(),
         &subject.workspace.spec.approval,
     );
+
     let mut findings = pauses(subject, covering.as_deref().unwrap_or_default());
     let Some(plan) = subject.plan else {
         return (rules, findings);
     };
-    let mut recheck_at = Vec::from_iter(findings.closures.iter().map(|(_, closure)| closure.recheck_at));
+
+    let mut recheck_times: Vec<_> = findings
+        .closures
+        .iter()
+        .map(|(_, closure)| closure.recheck_at)
+        .collect();
+    recheck_times.extend(subject.merged.unconfirmed_until);
+
+    // The plan is judged only if both the policies and the approvals are known.
     match covering.and(reviews.map_err(Problem::unreadable)) {
         Ok(reviews) => add_plan(&mut findings, subject, plan, &rules, reviews),
         Err(problem) => {
-            let retry_at = subject.now.checked_add(READ_RETRY).ok();
-            recheck_at.extend(retry_at.filter(|_| problem.reason == Reason::Unreadable));
+            if problem.reason == Reason::Unreadable {
+                recheck_times.extend(subject.now.checked_add(READ_RETRY).ok());
+            }
             findings.problems.insert(0, problem);
         }
     }
+
     if let ForeignMerge::Unknown(error) = &subject.merged.foreign_merge {
         findings.unconfirmed_merge = Some(error.clone());
     }
-    let retry_at = subject.now.checked_add(HOST_RETRY).ok();
-    recheck_at.extend(retry_at.filter(|_| subject.merged.needs_retry()));
-    findings.recheck_at = recheck_at
-        .into_iter()
-        .chain(subject.merged.unconfirmed_until)
-        .min();
+    if subject.merged.needs_retry() {
+        recheck_times.extend(subject.now.checked_add(HOST_RETRY).ok());
+    }
+
+    findings.recheck_at = recheck_times.into_iter().min();
     (rules, findings)
 }
 
@@ -171,15 +200,16 @@ pub fn rules(policies: &Policies, approval: &Approval) -> Result<Rules, Problem>
 fn covering(policies: &Policies) -> Result<CoveringPolicies<'_>, Problem> {
     let mut covering = Vec::new();
     for (name, policy) in &policies.by_name {
-        if covers(policy, &policies.namespace_labels)
-            .map_err(|error| invalid(&format!("PlanPolicy {name}"), &error))?
-        {
+        let is_covered = covers(policy, &policies.namespace_labels)
+            .map_err(|error| invalid(&format!("PlanPolicy {name}"), &error))?;
+        if is_covered {
             covering.push((&**name, policy));
         }
     }
     Ok(covering)
 }
 
+/// Adds the rules, checks and approvals of the pending plan, unless its results are from other rules.
 fn add_plan(
     findings: &mut Findings,
     subject: Subject<'_>,
@@ -192,11 +222,12 @@ fn add_plan(
         return;
     };
 
-    findings.rules = Vec::from_iter(results.matches.iter().map(|result| MatchedRule {
+    let matched = results.matches.iter().map(|result| MatchedRule {
         result: result.clone(),
         requirement: rules.requirement(result),
         is_unconditional: rules.is_unconditional(result),
-    }));
+    });
+    findings.rules = matched.collect();
     if let Some(required) = results.checks {
         findings.checks = RequiredCheck::list(rules, required, plan.digest);
     }
@@ -207,7 +238,7 @@ fn add_plan(
 
     if let Some(requirement) = &subject.workspace.spec.approval.pull_request_reviews {
         let own = plan.digest.to_owned();
-        let digests = Vec::from_iter([&own].into_iter().chain(subject.continues));
+        let digests: Vec<_> = [&own].into_iter().chain(subject.continues).collect();
         findings.host = subject
             .merged
             .host_approval(requirement, &digests, subject.status);
@@ -224,27 +255,42 @@ fn reviews_of(subject: Subject<'_>, plan: PendingPlan<'_>, mut reviews: Vec<Revi
         review.unverified = subject.merged.explain_outdated(review, subject.status);
         review.unverified.is_some()
     });
-    // The digests of earlier releases do not cover the environment, which can select another account or region.
-    let is_unbound = plan.basis.references.is_none() && plan.kind != PlanKind::Operation;
-    for review in reviews.iter_mut().filter(|_| is_unbound) {
+
+    disqualify_for_other_inputs(&mut reviews, plan);
+    if let Some(rejected_at) = subject.rejected_at {
+        disqualify_before_rejection(&mut reviews, rejected_at);
+    }
+    reviews
+}
+
+/// The digests of earlier releases do not cover the environment, which can select another account or region.
+/// The review of such a plan counts only for the inputs that it names.
+fn disqualify_for_other_inputs(reviews: &mut [Review], plan: PendingPlan<'_>) {
+    if plan.basis.references.is_some() || plan.kind == PlanKind::Operation {
+        return;
+    }
+
+    for review in reviews {
         let inputs = review.spec.inputs.as_ref();
         if inputs.is_some_and(|inputs| *inputs != plan.basis.inputs) {
             disqualify(review, "an input changed after it was given; approve again");
         }
     }
-    let approves =
-        |review: &&Review| review.spec.decision == ApprovalDecision::Approve && review.unverified.is_none();
-    if let Some(time) = subject.rejected_at
-        && reviews
-            .iter()
-            .filter(approves)
-            .all(|review| review.created < time)
-    {
-        for review in &mut reviews {
-            disqualify(review, "a change was rejected after it was given; approve again");
-        }
+}
+
+/// After a rejection of one of the plan's changes, no review counts until a user approves again.
+fn disqualify_before_rejection(reviews: &mut [Review], rejected_at: Timestamp) {
+    let is_approved_again = reviews.iter().any(|review| {
+        let approves = review.spec.decision == ApprovalDecision::Approve && review.unverified.is_none();
+        approves && review.created >= rejected_at
+    });
+    if is_approved_again {
+        return;
     }
-    reviews
+
+    for review in reviews {
+        disqualify(review, "a change was rejected after it was given; approve again");
+    }
 }
 
 /// A review that already does not count retains its first cause.
@@ -256,7 +302,7 @@ fn disqualify(review: &mut Review, cause: &str) {
 fn pauses(subject: Subject<'_>, covering: &[(&str, &PlanPolicySpec)]) -> Findings {
     let frozen = covering.iter().filter(|(_, policy)| policy.freeze);
     let mut findings = Findings {
-        freezes: Vec::from_iter(frozen.map(|(name, _)| (*name).to_owned())),
+        freezes: frozen.map(|(name, _)| (*name).to_owned()).collect(),
         ..Findings::default()
     };
 
@@ -281,7 +327,9 @@ fn add_closure(
     now: Timestamp,
 ) -> Result<(), Problem> {
     let closed = closure(windows, now).map_err(|error| invalid(&origin, &error))?;
-    findings.closures.extend(closed.map(|closed| (origin, closed)));
+    if let Some(closed) = closed {
+        findings.closures.push((origin, closed));
+    }
     Ok(())
 }
 

@@ -1,6 +1,8 @@
 //! Decides which approvals and reviews of a pull request count for the plan after its merge. Pure.
 //!
-//! They count only for a plan with the digest of the preview. No weaker comparison is used.
+//! They count only for a plan with the digest of the preview, and only if a PullRequest status with a valid
+//! MAC reports the merge. No weaker comparison is used. They *lapse* when the merge is reverted, or the
+//! Workspace has finished acting on it.
 
 use std::collections::BTreeMap;
 
@@ -31,7 +33,8 @@ pub(crate) struct MergedRequests {
     /// The decisions on the previews of merged and other pull requests.
     pub(crate) decisions: PreviewDecisions,
     pub(crate) progress: MergeProgress,
-    /// Why the commits after a merge keep its approvals and reviews from counting, by the name of the PullRequest.
+    /// Why the commits after a merge keep its approvals and reviews from counting, by the name of the
+    /// PullRequest.
     pub(crate) lapsed: BTreeMap<String, String>,
     /// Whether the host did not answer a question about those commits.
     pub(crate) awaits_host: bool,
@@ -40,7 +43,8 @@ pub(crate) struct MergedRequests {
     pub(crate) unconfirmed_until: Option<Timestamp>,
 }
 
-/// Whether the pending plan follows the merge of a commit that has a successful status for another target branch.
+/// Whether the pending plan follows the merge of a commit that has a successful status for another target
+/// branch.
 #[derive(Clone, Debug, Default)]
 pub(crate) enum ForeignMerge {
     /// It does not, or the safeguard does not apply to the plan.
@@ -66,13 +70,16 @@ fn is_in_progress(entry: &WorkspacePreview) -> bool {
 }
 
 impl MergedRequests {
-    /// The merged pull request on which a decision was made. An approval must not outlive its PullRequest, whose
-    /// successor may have missed a withdrawal.
+    /// The number and status of the merged pull request on which a decision was made.
     fn of(&self, review: &Review) -> Option<(i64, &PullRequestStatus)> {
         let name = review.spec.pull_request.as_ref()?;
         let object = self.objects.iter().find(|object| object.name_any() == *name)?;
-        let is_later = object.creation_timestamp()?.0 <= review.created;
-        Some((object.spec.number, object.status.as_ref()?)).filter(|_| is_later)
+
+        // An approval must not outlive its PullRequest, whose successor may have missed a withdrawal.
+        if review.created < object.creation_timestamp()?.0 {
+            return None;
+        }
+        Some((object.spec.number, object.status.as_ref()?))
     }
 
     /// Why the approvals and reviews of a merged pull request no longer count.
@@ -86,17 +93,23 @@ impl MergedRequests {
         }
     }
 
-    /// Disqualifies the approvals of pull requests that are not merged, or were reverted. A rejection always counts.
+    /// Disqualifies the approvals of pull requests that are not merged, or were reverted. A rejection always
+    /// counts.
     pub(crate) fn require_merge(&self, reviews: &mut [Review]) {
         for review in reviews {
-            let name = review.spec.pull_request.as_ref();
-            let Some(name) = name.filter(|_| review.spec.decision == ApprovalDecision::Approve) else {
+            let Some(name) = &review.spec.pull_request else {
                 continue;
             };
-            let problem = match self.of(review).map(|(_, request)| self.lapse(name, request)) {
+            if review.spec.decision != ApprovalDecision::Approve {
+                continue;
+            }
+
+            let problem = match self.of(review) {
                 None => "whose merge the operator has not seen".to_owned(),
-                Some(Some(cause)) => format!("and {cause}"),
-                Some(None) => continue,
+                Some((_, request)) => match self.lapse(name, request) {
+                    Some(cause) => format!("and {cause}"),
+                    None => continue,
+                },
             };
             let problem = format!("it was given for PullRequest {name:.100}, {problem}");
             review.unverified.get_or_insert(escape_line(&problem));
@@ -110,28 +123,42 @@ impl MergedRequests {
         self.require_merge(reviews);
     }
 
-    /// The deletions among the `changes` of the plan with this digest that no preview of a merged commit showed.
+    /// The deletions among the `changes` of the plan with this digest that no preview of a merged commit
+    /// showed.
     pub(crate) fn unpreviewed_deletions(&self, digest: &str, changes: &ChangeSet) -> ChangeSet {
         let requests = self.objects.iter().flat_map(|object| &object.status);
-        let previews = Vec::from_iter(requests.filter_map(|request| {
-            let entry = entry(request, &self.workspace)?;
-            let is_unfinished = entry
-                .outcome
-                .as_ref()
-                .is_none_or(|outcome| !outcome.phase.is_final());
-            entry
-                .plan
-                .as_ref()
-                .filter(|plan| is_unfinished && plan.head_commit == request.head_commit)
-        }));
+        let previews: Vec<_> = requests
+            .filter_map(|request| self.unfinished_preview(request))
+            .collect();
+
         // A pattern also stands for deletions that its preview does not have.
-        let shows = |preview: &&PreviewPlan, address: &str| {
-            let mut deleted = preview.changes.get(DELETE).into_iter().flatten();
-            preview.digest == digest || (!address.ends_with('*') && deleted.any(|own| own == address))
+        let shows = |preview: &PreviewPlan, address: &str| {
+            let is_listed = preview
+                .changes
+                .get(DELETE)
+                .is_some_and(|deleted| deleted.contains(address));
+            preview.digest == digest || (is_listed && !address.ends_with('*'))
         };
         change_set::filter(changes, |action, address| {
             action == DELETE && !previews.iter().any(|preview| shows(preview, address))
         })
+    }
+
+    /// The preview of the merged commit, until the Workspace has finished acting on the merge.
+    fn unfinished_preview<'a>(&self, request: &'a PullRequestStatus) -> Option<&'a PreviewPlan> {
+        let entry = entry(request, &self.workspace)?;
+        if entry
+            .outcome
+            .as_ref()
+            .is_some_and(|outcome| outcome.phase.is_final())
+        {
+            return None;
+        }
+
+        entry
+            .plan
+            .as_ref()
+            .filter(|plan| plan.head_commit == request.head_commit)
     }
 
     /// Whether the host is to be asked again.
@@ -139,7 +166,8 @@ impl MergedRequests {
         self.awaits_host || matches!(self.foreign_merge, ForeignMerge::Unknown(_))
     }
 
-    /// Why an approval with another digest does not count, if the pending plan is the one that follows its merge.
+    /// Why an approval with another digest does not count, if the pending plan is the one that follows its
+    /// merge.
     pub(crate) fn explain_outdated(&self, review: &Review, status: &WorkspaceStatus) -> Option<String> {
         let (number, request) = self.of(review)?;
         let plan = status.plan.as_ref()?;
@@ -150,6 +178,7 @@ impl MergedRequests {
         {
             return None;
         }
+
         let cause = match entry.plans().find(|preview| preview.digest == review.spec.digest) {
             Some(preview) => difference(preview, &request.head_commit, status, plan),
             None => "the preview changed afterwards".to_owned(),
@@ -168,29 +197,16 @@ impl MergedRequests {
     ) -> HostApproval {
         let mut explanation = Vec::new();
         for object in &self.objects {
-            let Some((request, entry)) = (object.status.as_ref())
-                .and_then(|request| Some((request, entry(request, &self.workspace)?)))
-            else {
+            let Some(request) = &object.status else {
                 continue;
             };
-            let is_of_head = |preview: &&PreviewPlan| preview.head_commit == request.head_commit;
-            let previews = Vec::from_iter(entry.plans().filter(is_of_head));
-            let same = previews.iter().find(|preview| digests.contains(&&preview.digest));
-            let counted = match (same, previews.first(), &status.plan) {
-                (Some(preview), ..) => match self.lapse(&object.name_any(), request) {
-                    Some(cause) => Err(cause.to_owned()),
-                    None => self.count(requirement, request, preview),
-                },
-                (None, Some(latest), Some(plan)) if is_in_progress(entry) => {
-                    let cause = difference(latest, &request.head_commit, status, plan);
-                    Err(format!("the plan differs from the preview: {cause}"))
-                }
-                _ => continue,
-            };
-            match counted {
-                Ok(reviews) => {
+
+            let name = object.name_any();
+            match self.reviews_for_plan(&name, request, requirement, digests, status) {
+                None => {}
+                Some(Ok(reviews)) => {
                     let reviews = RunReviews {
-                        pull_request: object.name_any(),
+                        pull_request: name,
                         url: request.url.clone(),
                         reviewers: reviews.into_iter().map(|review| review.user.clone()).collect(),
                     };
@@ -199,18 +215,53 @@ impl MergedRequests {
                         explanation: Vec::new(),
                     };
                 }
-                Err(cause) => explanation.push(escape_line(&format!(
+                Some(Err(cause)) => explanation.push(escape_line(&format!(
                     "The reviews of pull request {} do not approve it: {cause}.",
                     object.spec.number
                 ))),
             }
         }
+
         HostApproval {
             reviews: None,
             explanation,
         }
     }
 
+    /// The reviews of one pull request that approve the plan, or why they do not. `None` if the plan does not
+    /// follow from that pull request.
+    fn reviews_for_plan<'a>(
+        &self,
+        name: &str,
+        request: &'a PullRequestStatus,
+        requirement: &ReviewRequirement,
+        digests: &[&String],
+        status: &WorkspaceStatus,
+    ) -> Option<Result<Vec<&'a HostReview>, String>> {
+        let entry = entry(request, &self.workspace)?;
+        let previews: Vec<_> = entry
+            .plans()
+            .filter(|preview| preview.head_commit == request.head_commit)
+            .collect();
+
+        if let Some(preview) = previews.iter().find(|preview| digests.contains(&&preview.digest)) {
+            return Some(match self.lapse(name, request) {
+                Some(cause) => Err(cause.to_owned()),
+                None => self.count(requirement, request, preview),
+            });
+        }
+
+        // No preview has the plan's digest. That needs an explanation only while the Workspace acts on this
+        // merge.
+        if !is_in_progress(entry) {
+            return None;
+        }
+        let latest = previews.first()?;
+        let cause = difference(latest, &request.head_commit, status, status.plan.as_ref()?);
+        Some(Err(format!("the plan differs from the preview: {cause}")))
+    }
+
+    /// The reviews that approve `preview` if they meet the requirement, or else why they do not.
     fn count<'a>(
         &self,
         requirement: &ReviewRequirement,
@@ -231,35 +282,31 @@ impl MergedRequests {
                     .to_owned(),
             );
         }
-        let is_listed = |review: &HostReview| requirement.users.contains(&review.user.id);
-        let mut reviews = request.reviews.iter();
-        if let Some(review) = reviews.find(|review| !review.approved && is_listed(review)) {
+
+        let is_objection =
+            |review: &&HostReview| !review.approved && requirement.users.contains(&review.user.id);
+        if let Some(review) = request.reviews.iter().find(is_objection) {
             return Err(format!("{} requested changes", review.user.name));
         }
-        let (mut counted, mut problems) = (Vec::new(), Vec::new());
+
+        let mut counted = Vec::new();
+        let mut problems = Vec::new();
         for review in request.reviews.iter().filter(|review| review.approved) {
-            let times = preview.published_at.as_ref().zip(review.submitted_at.as_ref());
-            let (user, commit) = (&review.user, review.commit.as_ref());
-            let problem = if !is_listed(review) {
-                "is not listed"
-            } else if user.id == request.author.id {
-                "is the author"
-            } else if commit.is_some_and(|commit| *commit != request.head_commit) {
-                "reviewed an earlier commit"
-            } else if times.is_none_or(|(published, submitted)| submitted <= published) {
-                "did not review after this plan was reported"
-            } else if preview.superseded_at.is_some() && review.submitted_at >= preview.superseded_at {
-                "reviewed after another result had replaced this plan"
-            } else {
-                counted.push(review);
-                continue;
-            };
-            problems.push(format!("; {} (ID {}) {problem}", user.name, user.id));
+            match review_problem(review, requirement, request, preview) {
+                None => counted.push(review),
+                Some(problem) => problems.push(format!(
+                    "; {} (ID {}) {problem}",
+                    review.user.name, review.user.id
+                )),
+            }
         }
-        if counted.len() >= usize::try_from(requirement.count).unwrap_or(0).max(1) {
+
+        let needed = usize::try_from(requirement.count).unwrap_or(0).max(1);
+        if counted.len() >= needed {
             counted.sort_by_key(|review| review.user.id);
             return Ok(counted);
         }
+
         problems.truncate(MAX_EXPLAINED);
         Err(format!(
             "{} of {} count{}",
@@ -267,6 +314,38 @@ impl MergedRequests {
             requirement.count,
             problems.concat()
         ))
+    }
+}
+
+/// Why an approving review on the Git host does not count for `preview`, as a statement about its user.
+fn review_problem(
+    review: &HostReview,
+    requirement: &ReviewRequirement,
+    request: &PullRequestStatus,
+    preview: &PreviewPlan,
+) -> Option<&'static str> {
+    let is_of_other_commit = review
+        .commit
+        .as_ref()
+        .is_some_and(|commit| *commit != request.head_commit);
+    let follows_report = match (&preview.published_at, &review.submitted_at) {
+        (Some(published), Some(submitted)) => submitted > published,
+        _ => false,
+    };
+    let follows_replacement = preview.superseded_at.is_some() && review.submitted_at >= preview.superseded_at;
+
+    if !requirement.users.contains(&review.user.id) {
+        Some("is not listed")
+    } else if review.user.id == request.author.id {
+        Some("is the author")
+    } else if is_of_other_commit {
+        Some("reviewed an earlier commit")
+    } else if !follows_report {
+        Some("did not review after this plan was reported")
+    } else if follows_replacement {
+        Some("reviewed after another result had replaced this plan")
+    } else {
+        None
     }
 }
 

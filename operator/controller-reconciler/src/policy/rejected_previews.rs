@@ -1,10 +1,11 @@
-//! Interprets the decisions on previews that begin and end holds, whether or not the pull request is merged. Pure.
+//! Interprets the decisions on previews that begin and end holds, whether or not the pull request is merged.
+//! Pure.
 
 use std::collections::BTreeMap;
 
 use ashlar_api::{
     ApprovalDecision, ChangeSet, Hold, MergePhase, PreviewPlan, PullRequest, PullRequestState,
-    WorkspacePreview,
+    PullRequestStatus, WorkspacePreview,
 };
 use ashlar_controller_model::{
     change_set::{self, ACTIONS, MAX_BYTES},
@@ -12,6 +13,7 @@ use ashlar_controller_model::{
 };
 use ashlar_policy::Review;
 
+/// The PlanApprovals on the previews of one Workspace.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PreviewDecisions {
     pub(crate) rejections: Vec<Rejection>,
@@ -19,6 +21,7 @@ pub(crate) struct PreviewDecisions {
     pub(crate) approvals: Vec<(Review, ChangeSet)>,
 }
 
+/// The rejection of a preview.
 #[derive(Clone, Debug)]
 pub(crate) struct Rejection {
     pub(crate) review: Review,
@@ -26,7 +29,8 @@ pub(crate) struct Rejection {
     pub(crate) request: String,
     /// Every change counts as rejected if the preview is unknown.
     pub(crate) changes: ChangeSet,
-    /// The changes of each preview of the pull request's other commits, until the Workspace has acted on the merge.
+    /// The changes of each preview of the pull request's other commits, until the Workspace has acted on the
+    /// merge.
     related: Vec<ChangeSet>,
     is_merged: bool,
     /// Whether the Workspace has applied the merge.
@@ -38,11 +42,13 @@ pub(crate) struct Rejection {
 impl Rejection {
     /// The `planned` changes that may come from the pull request's other commits.
     ///
-    /// A Workspace can plan a merge before the PullRequest records it. Its plan then has every change of a preview.
+    /// A Workspace can plan a merge before the PullRequest records it. Its plan then has every change of a
+    /// preview.
     pub(crate) fn related(&self, planned: &ChangeSet) -> ChangeSet {
         let mut shared = ChangeSet::new();
         for changes in &self.related {
-            if self.is_merged || change_set::remainder(changes, planned, true).is_empty() {
+            let is_whole_plan = true;
+            if self.is_merged || change_set::remainder(changes, planned, is_whole_plan).is_empty() {
                 change_set::extend(&mut shared, &change_set::intersection(changes, planned));
             }
         }
@@ -51,7 +57,8 @@ impl Rejection {
 }
 
 impl PreviewDecisions {
-    /// `listed` has the changes in the annotations of rejections. An approval must not be disqualified yet for awaiting its merge.
+    /// `listed` has the changes in the annotations of rejections. An approval must not be disqualified yet
+    /// for awaiting its merge.
     pub(crate) fn new(
         objects: &[PullRequest],
         workspace: &str,
@@ -66,23 +73,22 @@ impl PreviewDecisions {
             let object = objects
                 .iter()
                 .find(|object| object.metadata.name.as_ref() == Some(name));
-            let entry = object.and_then(|object| entry(object.status.as_ref()?, workspace));
-            let own = changes_of(entry, |plan| plan.digest == review.spec.digest);
+            let request = object.and_then(|object| object.status.as_ref());
+            let entry = request.and_then(|request| entry(request, workspace));
+
             if review.spec.decision == ApprovalDecision::Reject {
-                let listed = listed.get(&review.name);
-                let state = object.and_then(|object| Some(object.status.as_ref()?.state));
-                let is_merged = state == Some(PullRequestState::Merged);
-                decisions
-                    .rejections
-                    .push(rejection(review, name, is_merged, entry, own, listed));
+                let rejection = rejection(review, name, request, entry, listed.get(&review.name));
+                decisions.rejections.push(rejection);
             } else if review.unverified.is_none() {
-                decisions.approvals.push((review.clone(), own));
+                let changes = changes_of(entry, |plan| plan.digest == review.spec.digest);
+                decisions.approvals.push((review.clone(), changes));
             }
         }
         decisions
     }
 }
 
+/// The changes of the selected previews of a Workspace's `entry` in a pull request.
 fn changes_of(entry: Option<&WorkspacePreview>, is_selected: impl Fn(&PreviewPlan) -> bool) -> ChangeSet {
     let mut changes = ChangeSet::new();
     for plan in entry.iter().flat_map(|entry| entry.plans()) {
@@ -96,33 +102,55 @@ fn changes_of(entry: Option<&WorkspacePreview>, is_selected: impl Fn(&PreviewPla
 fn rejection(
     review: &Review,
     pull_request: &str,
-    is_merged: bool,
+    request: Option<&PullRequestStatus>,
     entry: Option<&WorkspacePreview>,
-    mut changes: ChangeSet,
     listed: Option<&ChangeSet>,
 ) -> Rejection {
-    if let Some(listed) = listed {
-        change_set::extend(&mut changes, &change_set::bounded(listed, MAX_BYTES));
-    }
     // A new preview of the same commit differs only by the changes of the target branch.
-    let mut plans = entry.iter().flat_map(|entry| entry.plans());
-    let rejected = plans.find(|plan| plan.digest == review.spec.digest);
-    let head = rejected.map(|plan| &plan.head_commit);
-    let plans = entry.iter().flat_map(|entry| entry.plans());
-    let (of_head, others): (Vec<_>, Vec<_>) = plans.partition(|plan| Some(&plan.head_commit) == head);
-    let known = [changes, changes_of(entry, |_| true)]
-        .into_iter()
-        .find(|set| !set.is_empty());
+    let plans = || entry.iter().flat_map(|entry| entry.plans());
+    let rejected = plans().find(|plan| plan.digest == review.spec.digest);
+    let rejected_commit = rejected.map(|plan| &plan.head_commit);
+    let (of_same_commit, of_other_commits): (Vec<_>, Vec<_>) =
+        plans().partition(|plan| Some(&plan.head_commit) == rejected_commit);
+
     let outcome = entry.and_then(|entry| Some(entry.outcome.as_ref()?.phase));
-    let is_finished = matches!(outcome, Some(MergePhase::Applied | MergePhase::UpToDate));
-    let related = others.iter().filter(|_| !is_finished);
+    let related = match outcome {
+        Some(MergePhase::Applied | MergePhase::UpToDate) => Vec::new(),
+        _ => of_other_commits
+            .iter()
+            .map(|plan| change_set::essential(&plan.changes))
+            .collect(),
+    };
+
     Rejection {
         review: review.clone(),
         request: Hold::preview_request(pull_request, &review.name),
-        changes: known.unwrap_or_else(|| change_set::all(&ACTIONS)),
-        related: related.map(|plan| change_set::essential(&plan.changes)).collect(),
-        is_merged,
-        digests: of_head.iter().map(|plan| plan.digest.clone()).collect(),
+        changes: rejected_changes(review, entry, listed),
+        related,
+        is_merged: request.is_some_and(|request| request.state == PullRequestState::Merged),
         is_applied: outcome == Some(MergePhase::Applied),
+        digests: of_same_commit.iter().map(|plan| plan.digest.clone()).collect(),
     }
+}
+
+/// The changes of the rejected preview, and those that the rejection lists.
+///
+/// If neither is known, the changes of all previews count as rejected, or without any of those every change.
+fn rejected_changes(
+    review: &Review,
+    entry: Option<&WorkspacePreview>,
+    listed: Option<&ChangeSet>,
+) -> ChangeSet {
+    let mut changes = changes_of(entry, |plan| plan.digest == review.spec.digest);
+    if let Some(listed) = listed {
+        change_set::extend(&mut changes, &change_set::bounded(listed, MAX_BYTES));
+    }
+
+    if changes.is_empty() {
+        changes = changes_of(entry, |_| true);
+    }
+    if changes.is_empty() {
+        changes = change_set::all(&ACTIONS);
+    }
+    changes
 }

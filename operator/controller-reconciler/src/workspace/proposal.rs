@@ -1,4 +1,11 @@
 //! Builds the request that plans other files with a Workspace's settings and state. It writes nothing.
+//!
+//! Such a plan is a *preview*. It takes no lock, stores no plan that can be applied, and changes no state,
+//! hold or Workspace status. Its digest is that of the Workspace's own plan for the same files.
+//!
+//! A preview can use the planned outputs of its dependencies (`planned`). An unknown output becomes an
+//! unknown variable, and makes the preview *provisional*, which has no digest. `forecast` predicts what the
+//! gate would do with a preview's plan.
 
 mod forecast;
 mod planned;
@@ -85,18 +92,22 @@ impl From<InputError> for Problem {
 }
 
 impl<'a> Proposal<'a> {
-    /// `planned` has the outputs to use instead of the current ones, by the name of a dependency in the same namespace.
+    /// `planned` has the outputs to use instead of the current ones, by the name of a dependency in the same
+    /// namespace.
     pub async fn read(
         context: &'a Context,
         workspace: &'a Workspace,
         states: OutputStates,
         planned: &BTreeMap<String, PlannedOutputs>,
     ) -> Result<Self, Problem> {
-        let (client, reference) = (&context.cached_client, WorkspaceRef::of(workspace));
+        let client = &context.cached_client;
+        let reference = WorkspaceRef::of(workspace);
+
         let dependencies = dependencies::read_direct(client, workspace).await.ok();
         let dependencies = dependencies.map(|direct| Dependencies { states, ..direct });
         let objects = read_objects(context, client, &reference, workspace, dependencies.as_ref()).await;
         let (mut objects, configs) = objects.map_err(Problem::unreadable)?;
+
         let planned = match &dependencies {
             Some(direct) => {
                 OutputChanges::decrypt(planned, &reference.namespace, &direct.workspaces, &context.key)?
@@ -104,6 +115,7 @@ impl<'a> Proposal<'a> {
             None => OutputChanges::default(),
         };
         planned.apply(&workspace.spec, &mut objects);
+
         let keys = context.key.workspace(&reference.uid);
         let status = workspace.status.clone().unwrap_or_default();
         let history = source::History {
@@ -111,6 +123,7 @@ impl<'a> Proposal<'a> {
             record: &StateRecord::of(&status),
         };
         let fetch = resolve::fetch_request(workspace, history, &objects, &keys)?;
+
         Ok(Self {
             context,
             workspace,
@@ -129,7 +142,8 @@ impl<'a> Proposal<'a> {
         Schedule::of(self.workspace).timeout
     }
 
-    /// Whether the Workspace's status has the digest of its current inputs, including the outputs of its dependencies.
+    /// Whether the Workspace's status has the digest of its current inputs, including the outputs of its
+    /// dependencies.
     pub fn has_current_inputs(&self) -> bool {
         let history = source::History {
             status: self.status.source.as_ref(),
@@ -144,10 +158,13 @@ impl<'a> Proposal<'a> {
             capabilities,
             &self.keys,
         );
-        let both = resolution.current.ok().zip(self.status.inputs.as_ref());
+        let (Ok(current), Some(reported)) = (resolution.current, &self.status.inputs) else {
+            return false;
+        };
+
         // A trial reports another digest, and applies nothing.
         let is_trial = self.status.backend.is_some();
-        both.is_some_and(|(current, reported)| is_trial || current.status.digest == reported.digest)
+        is_trial || current.status.digest == reported.digest
     }
 
     /// Whether the last apply used a source other than Flux. An earlier release did not record it.
@@ -162,20 +179,24 @@ impl<'a> Proposal<'a> {
         settings: &PreviewSettings,
         change: ProposedSource,
     ) -> Result<RunRequest, Problem> {
-        let (context, spec) = (self.context, &self.workspace.spec);
+        let context = self.context;
+        let spec = &self.workspace.spec;
         let capabilities = &context.options.capabilities;
         self.planned.check_required(spec, &self.objects)?;
+
+        // The Workspace's own inputs determine the digest.
         let own = resolve::run_inputs(spec, &self.objects, &self.configs, capabilities, &self.keys)?;
         let inputs_digest = resolve::digest_with(spec, &self.fetch, &change.files, &own, &self.keys);
 
+        // The run receives the preview's inputs.
         let limits = (capabilities.previews, &capabilities.jobs);
         let preview_spec = preview::spec(spec, settings, limits, change.is_fork)?;
         let service_account = preview_spec.service_account_name.clone();
         let (mut inputs, current_values) = self.preview_inputs(preview_spec).await?;
+
         let state = self.state().await?;
-        inputs
-            .redactor
-            .extend(&own.redactor, &visible_text(&state.stored.state, &own));
+        let visible = visible_text(&state.stored.state, &own);
+        inputs.redactor.extend(&own.redactor, &visible);
 
         let policies = context.read_policies(&self.reference.namespace).await;
         let rules = policy::rules(&policies.map_err(Problem::unreadable)?, &spec.approval)?;
@@ -225,10 +246,11 @@ impl<'a> Proposal<'a> {
         Ok(request)
     }
 
-    /// Resolves `spec` with its own ServiceAccount, so that RBAC decides which variables the preview receives.
-    /// Also returns [`PreviewParams::current_values`].
+    /// Resolves `spec` with its own ServiceAccount, so that RBAC decides which variables the preview
+    /// receives. Also returns [`PreviewParams::current_values`].
     async fn preview_inputs(&self, spec: WorkspaceSpec) -> Result<(RunInputs, RawValues), Problem> {
-        let (context, client) = (self.context, &self.context.cached_client);
+        let context = self.context;
+        let client = &context.cached_client;
         let workspace = Workspace {
             metadata: self.workspace.metadata.clone(),
             spec,
@@ -237,12 +259,16 @@ impl<'a> Proposal<'a> {
         let dependencies = self.dependencies.as_ref();
         let objects = read_objects(context, client, &self.reference, &workspace, dependencies).await;
         let (mut objects, configs) = objects.map_err(Problem::unreadable)?;
+
+        // Resolve the variables with the current outputs of dependencies, and then with the planned ones.
         let mut current =
             variables::resolve(&workspace.spec, &objects, OnError::SkipVariable).unwrap_or_default();
         self.planned.apply(&workspace.spec, &mut objects);
         let capabilities = &context.options.capabilities;
         let inputs = resolve::run_inputs(&workspace.spec, &objects, &configs, capabilities, &self.keys)
             .map_err(|error| error.within("spec.pullRequests"))?;
+
+        // The current values are returned only if every unknown variable has one.
         let unknown = inputs.variables.iter().filter(|(_, value)| value.is_unknown());
         let values: Option<RawValues> = unknown
             .map(|(name, _)| current.variables.remove_entry(name))
@@ -252,11 +278,14 @@ impl<'a> Proposal<'a> {
 
     /// Fails if the Workspace itself could not plan with its state.
     async fn state(&self) -> Result<Box<StoredState>, Problem> {
-        let (context, client) = (self.context, &self.context.cached_client);
+        let context = self.context;
+        let client = &context.cached_client;
         let slot = self.reference.slot();
         let slot = slot.map_err(|diags| Problem::unreadable(format_errors(&diags)))?;
+
         let keys = state_keys::read(context, client, self.workspace, &slot, Ok(&self.objects)).await;
         let keys = keys.map_err(Problem::unreadable)?;
+
         let state = read_state(context, client, &self.reference, keys).await;
         let state = state.map_err(Problem::unreadable)?;
         match &state.other_owner {
@@ -266,7 +295,8 @@ impl<'a> Proposal<'a> {
     }
 }
 
-/// What a preview receives whatever its identity, as JSON. It must mask the Workspace's secrets in this, and learn no others.
+/// The state and the settings as JSON, which a preview receives whatever its identity. The preview must mask
+/// the Workspace's secrets in this text, and learn no others.
 fn visible_text(state: &State, own: &RunInputs) -> String {
     let encoded = ashlar_state::write(state, ashlar_value::Dialect::default().version()).unwrap_or_default();
     let settings = serde_json::json!(own.settings);

@@ -1,4 +1,5 @@
-//! Predicts what a merge would do, by applying a Workspace's rules to the plan of a preview. The gate never uses the result.
+//! Predicts what a merge would do, by applying a Workspace's rules to the plan of a preview. The gate never
+//! uses the result.
 
 use std::collections::BTreeMap;
 
@@ -52,7 +53,8 @@ pub struct ForecastSubject<'a> {
     pub entry: &'a WorkspacePreview,
     /// The drift in the entry's plan.
     pub drift: Option<DriftStatus>,
-    /// All entries of the pull request. Those of the Workspace's dependencies must already have their obstacles.
+    /// All entries of the pull request. Those of the Workspace's dependencies must already have their
+    /// obstacles.
     pub previews: &'a [WorkspacePreview],
 }
 
@@ -132,11 +134,8 @@ impl ForecastFacts<'_> {
         }
         observed.is_new_to_flux = *self.is_new_to_flux == Ok(true);
 
-        let read_error = self
-            .upstream
-            .as_ref()
-            .err()
-            .or(self.is_new_to_flux.as_ref().err());
+        let upstream_error = self.upstream.as_ref().err();
+        let read_error = upstream_error.or(self.is_new_to_flux.as_ref().err());
         observed.unreadable = read_error.cloned().or_else(|| source_problem(self.workspace));
         observed
     }
@@ -152,17 +151,22 @@ impl ForecastFacts<'_> {
         Some(change_set::essential(&shared))
     }
 
-    /// The decisions that would count if `request` were merged. Reviews on the Git host are read only after a merge.
+    /// The decisions that would count if `request` were merged. Reviews on the Git host are read only after a
+    /// merge.
     fn decisions(&self, request: &PullRequestSpec, workspace: &str) -> Decisions {
-        let (mut reviews, mut merged) = (self.reviews.clone(), MergedRequests::default());
+        let mut reviews = self.reviews.clone();
+        let mut merged = MergedRequests::default();
+
         if let Ok(reviews) = &mut reviews
             && !reviews.is_empty()
         {
+            merged.decisions = PreviewDecisions::new(&self.requests, workspace, reviews, &BTreeMap::new());
+
+            // The approvals of this pull request count as if it were merged.
             let is_merged = |object: &&PullRequest| {
                 let state = object.status.as_ref().map(|status| status.state);
                 object.spec == *request || state == Some(PullRequestState::Merged)
             };
-            merged.decisions = PreviewDecisions::new(&self.requests, workspace, reviews, &BTreeMap::new());
             let assumed = MergedRequests {
                 workspace: workspace.to_owned(),
                 objects: self.requests.iter().filter(is_merged).cloned().collect(),
@@ -170,6 +174,7 @@ impl ForecastFacts<'_> {
             };
             assumed.require_merge(reviews);
         }
+
         Decisions {
             policies: self.policies.clone(),
             reviews,
@@ -178,7 +183,8 @@ impl ForecastFacts<'_> {
     }
 }
 
-/// The readers of a pull request may have no access to the cluster, so they are not shown which attributes were masked.
+/// The readers of a pull request may have no access to the cluster, so they are not shown which attributes
+/// were masked.
 fn without_attribute_names(checks: &[CheckResult]) -> Vec<CheckResult> {
     let mut checks = checks.to_vec();
     for masked in checks.iter_mut().flat_map(|check| &mut check.masked) {
@@ -194,17 +200,24 @@ fn accepts_reviews(mut observed: Observation) -> bool {
     assessment.approvals.method == ApprovalMethod::PullRequestReviews && assessment.at_gate().is_none()
 }
 
-/// A source that has stopped working keeps the merge from being fetched, unless the merge fixes it. One that never worked
-/// usually lacks a directory that the pull request adds.
+/// A source that has stopped working keeps the merge from being fetched, unless the merge fixes it. One that
+/// never worked usually lacks a directory that the pull request adds.
 fn source_problem(workspace: &Workspace) -> Option<String> {
     let status = workspace.status.as_ref()?;
     let revision = status.source.as_ref()?.revision.as_ref()?;
-    let mut conditions = status.conditions.iter();
-    let is_failing =
-        conditions.any(|condition| condition.type_ == "SourceReady" && condition.status == "False");
-    is_failing.then(|| {
-        format!("The Workspace has fetched no revision after {revision:.150}, and may not fetch the merge. See its SourceReady condition.")
-    })
+
+    let is_failing = status
+        .conditions
+        .iter()
+        .any(|condition| condition.type_ == "SourceReady" && condition.status == "False");
+    if !is_failing {
+        return None;
+    }
+
+    Some(format!(
+        "The Workspace has fetched no revision after {revision:.150}, and may not fetch the merge. See its \
+         SourceReady condition."
+    ))
 }
 
 #[cfg(test)]

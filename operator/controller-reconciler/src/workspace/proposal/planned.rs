@@ -1,6 +1,7 @@
 //! Replaces the current outputs of dependencies with those that their previews plan. Pure.
 //!
-//! Only a proposal can use this module, and it builds only previews. A planned output therefore never reaches a stored plan.
+//! Only a proposal can use this module, and it builds only previews. A planned output therefore never reaches
+//! a stored plan.
 
 use std::collections::BTreeMap;
 
@@ -40,8 +41,9 @@ impl OutputChanges {
             let Some(encrypted) = planned.get(&key.name) else {
                 continue;
             };
-            let outputs = encrypted.decrypt(&operator_key.workspace(&producer.uid().unwrap_or_default()));
-            let outputs = outputs.ok_or_else(|| {
+
+            let keys = operator_key.workspace(&producer.uid().unwrap_or_default());
+            let outputs = encrypted.decrypt(&keys).ok_or_else(|| {
                 InputError::Missing(format!(
                     "The planned outputs of Workspace {key} cannot be decrypted. It needs a new preview."
                 ))
@@ -51,19 +53,23 @@ impl OutputChanges {
         Ok(changes)
     }
 
-    /// Changes only the outputs of states that were readable, so that planned outputs need the same permission as current ones.
+    /// Changes only the outputs of states that were readable, so that planned outputs need the same
+    /// permission as current ones.
     pub(super) fn apply(&self, spec: &WorkspaceSpec, objects: &mut ReferencedObjects) {
         for reference in spec.output_refs() {
             let key = key_of(reference, objects);
-            let Some((changes, read)) = self.0.get(&key).zip(objects.outputs.get_mut(&key)) else {
+            let (Some(changes), Some(read)) = (self.0.get(&key), objects.outputs.get_mut(&key)) else {
                 continue;
             };
+
+            // A dependency that was never applied has only its planned outputs.
             if matches!(read, Err(OutputsError::NoState)) {
                 *read = Ok(BTreeMap::new());
             }
             let (Ok(outputs), Some(planned)) = (read, changes.get(&reference.output)) else {
                 continue;
             };
+
             let PlannedOutput {
                 value,
                 sensitive,
@@ -71,10 +77,11 @@ impl OutputChanges {
             } = planned.clone();
             // The current secrets remain, because the diff also shows the values before the change.
             objects.withheld.extend(withheld);
-            match value.is_null() {
-                true => outputs.remove(&*reference.output),
-                false => outputs.insert(reference.output.as_str().into(), OutputState { value, sensitive }),
-            };
+            if value.is_null() {
+                outputs.remove(&*reference.output);
+            } else {
+                outputs.insert(reference.output.as_str().into(), OutputState { value, sensitive });
+            }
         }
     }
 
@@ -85,14 +92,16 @@ impl OutputChanges {
         objects: &ReferencedObjects,
     ) -> Result<(), InputError> {
         for reference in spec.output_refs().filter(|reference| !reference.optional) {
-            let (key, name) = (key_of(reference, objects), &reference.output);
+            let key = key_of(reference, objects);
+            let name = &reference.output;
+
             let planned = self.0.get(&key).and_then(|changes| changes.get(name));
-            if planned.is_some_and(|output| output.value.is_null())
-                && matches!(objects.outputs.get(&key), Some(Ok(_)))
-            {
+            let is_removed = planned.is_some_and(|output| output.value.is_null());
+            let is_readable = matches!(objects.outputs.get(&key), Some(Ok(_)));
+            if is_removed && is_readable {
                 return Err(InputError::Missing(format!(
-                    "Workspace {key} has no output {name:?} after this pull request, or it is null. Keep the output, or \
-                     first remove the outputRef or make it optional."
+                    "Workspace {key} has no output {name:?} after this pull request, or it is null. Keep the \
+                     output, or first remove the outputRef or make it optional."
                 )));
             }
         }

@@ -27,14 +27,17 @@ impl Upstream {
         let Dependencies {
             blocker, mut peers, ..
         } = dependencies;
+
         let namespace = workspace.namespace().unwrap_or_default();
         let local = peers.iter().filter(|peer| peer.key.namespace == namespace);
         let names = local.map(|peer| peer.key.name.clone()).collect();
+
         // The current revisions do not matter, because each peer fetches the merge unless it is suspended.
         for peer in peers.iter_mut().filter(|peer| peer.is_suspended) {
             peer.not_ready_reason = Some("is suspended".to_owned());
         }
         peers.retain(|peer| peer.not_ready_reason.is_some());
+
         let mut neighbors = Neighbors {
             blocker,
             peers,
@@ -43,6 +46,7 @@ impl Upstream {
         if let Some(status) = &workspace.status {
             await_peers(&mut neighbors, &workspace.spec, status);
         }
+
         Self {
             blocker: neighbors.blocker,
             peers: names,
@@ -56,13 +60,17 @@ impl Upstream {
 
     /// What the Workspace would wait for after the merge of a pull request with these `previews`.
     pub(super) fn blocker(&self, previews: &[WorkspacePreview]) -> Option<Blocker> {
-        self.blocker.clone().or_else(|| {
-            let mut peers = previews.iter().filter(|entry| self.peers.contains(&entry.name));
-            let stopped = peers.find(|entry| entry.phase == PreviewPhase::Failed || !entry.obstacles.is_empty())?;
-            Some(Blocker::NotReady(format!(
-                "This pull request also changes the dependency {}, which is not expected to apply it automatically.",
-                stopped.name
-            )))
-        })
+        if self.blocker.is_some() {
+            return self.blocker.clone();
+        }
+
+        let mut peers = previews.iter().filter(|entry| self.peers.contains(&entry.name));
+        let stopped =
+            peers.find(|entry| entry.phase == PreviewPhase::Failed || !entry.obstacles.is_empty())?;
+        Some(Blocker::NotReady(format!(
+            "This pull request also changes the dependency {}, which is not expected to apply it \
+             automatically.",
+            stopped.name
+        )))
     }
 }
