@@ -1,9 +1,11 @@
 //! Runs the checks of the pending plan, and adds their results to the observation and the draft status.
 //!
-//! A *check* is a container that examines a plan for a rule of a PlanPolicy. Its input is the *export*: the masked plan in Terraform's JSON format.
+//! A *check* is a container that examines a plan for a rule of a PlanPolicy. Its input is the *export*: the
+//! masked plan in Terraform's JSON format.
 //!
-//! `observe` finds which checks the plan needs, and treats each as pending. Only the checker authenticates a result, so the gate
-//! never reads `status.checks` itself. A Workspace without checks causes no call of the checker.
+//! `observe` finds which checks the plan needs, and treats each as pending. Only the checker authenticates a
+//! result, so the gate never reads `status.checks` itself. A Workspace without checks causes no call of the
+//! checker.
 
 use ashlar_api::{CheckPhase, CheckResult, RequiredChecks, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -45,7 +47,8 @@ pub(super) async fn advance(context: &Context, observed: &mut Observed) {
     postpone_periodic_plan(observed);
 }
 
-/// Adds `results` to the observation and the draft status. `replan_at` is when to plan again for a missing export.
+/// Adds `results` to the observation and the draft status. `replan_at` is when to plan again for a missing
+/// export.
 fn record_results(observed: &mut Observed, results: Vec<CheckResult>, replan_at: Option<Timestamp>) {
     let now = observed.observation.now;
     let findings = &mut observed.observation.findings;
@@ -104,7 +107,8 @@ fn request(observed: &Observed) -> Option<CheckRequest> {
         return None;
     }
 
-    // Each request to reconcile starts a new round of checks. The round stays the same when a plan handles the request or the annotation is removed.
+    // Each request to reconcile starts a new round of checks. The round stays the same when a plan handles
+    // the request or the annotation is removed.
     let requested_at = observed.annotations.requested_at.as_ref();
     let round = requested_at.or(status.last_handled_reconcile_at.as_ref());
     let rules = checks.iter().map(|check| CheckRule {
@@ -134,7 +138,8 @@ fn checked_digest(status: &WorkspaceStatus) -> Option<&str> {
     is_checked.then_some(&*plan.digest)
 }
 
-/// Removes the results of earlier plans. Results outlast an apply and an empty plan, but not another plan with changes.
+/// Removes the results of earlier plans. Results outlast an apply and an empty plan, but not another plan
+/// with changes.
 fn discard_replaced(status: &mut WorkspaceStatus) {
     let needs_checks = required(status).is_some();
     if let Some(plan) = &status.plan
@@ -146,7 +151,8 @@ fn discard_replaced(status: &mut WorkspaceStatus) {
     }
 }
 
-/// Delays a due periodic plan while a check is pending. That plan can have another digest, so a check that is slower than the interval might never end.
+/// Delays a due periodic plan while a check is pending. That plan can have another digest, so a check that is
+/// slower than the interval might never end.
 fn postpone_periodic_plan(observed: &mut Observed) {
     let Observed {
         observation, status, ..
@@ -166,7 +172,8 @@ fn postpone_periodic_plan(observed: &mut Observed) {
     }
 }
 
-/// Returns when to plan again, if the exported plan is missing. Each plan that does not restore it doubles the delay.
+/// Returns when to plan again, if the exported plan is missing. Each plan that does not restore it doubles
+/// the delay.
 fn schedule_export(context: &Context, observed: &Observed, is_missing: bool) -> Option<Timestamp> {
     let now = observed.observation.now;
     let outcome = observed.result().map(|result| &result.outcome);

@@ -41,7 +41,8 @@ pub trait HostReader: Send + Sync {
     /// The current reviews of the pull request.
     async fn reviews(&self, request: &PullRequest) -> Result<Vec<HostReview>, String>;
 
-    /// Whether the commits after `merge`, up to `commit`, reverted the pull request and then repeated its change.
+    /// Whether the commits after `merge`, up to `commit`, reverted the pull request and then repeated its
+    /// change.
     async fn restoration(
         &self,
         request: &PullRequest,
@@ -49,9 +50,11 @@ pub trait HostReader: Send + Sync {
         commit: &str,
     ) -> Result<Restoration, String>;
 
-    /// Whether a pull request whose head has a successful status for another target branch was merged since the Workspace was up to date.
+    /// Whether a pull request whose head has a successful status for another target branch was merged since
+    /// the Workspace was up to date.
     ///
-    /// Pull requests with a number in `previewed` do not count. `None` means that the next call continues the search.
+    /// Pull requests with a number in `previewed` do not count. `None` means that the next call continues the
+    /// search.
     async fn foreign_merge(
         &self,
         workspace: &Workspace,
@@ -168,7 +171,8 @@ impl Context {
         self.policies.read(&self.cached_client, namespace).await
     }
 
-    /// The keys that authenticate PullRequests. Their name is not a valid UID, so no Workspace has the same keys.
+    /// The keys that authenticate PullRequests. Their name is not a valid UID, so no Workspace has the same
+    /// keys.
     pub fn pull_request_keys(&self) -> WorkspaceKeys {
         self.key.workspace("pull-requests")
     }
@@ -184,7 +188,8 @@ impl Context {
         PlanStore::new(client, &self.key, &workspace.namespace, owner).without_owner()
     }
 
-    /// Releases everything that this process holds for a Workspace that is deleted or belongs to another replica.
+    /// Releases everything that this process holds for a Workspace that is deleted or belongs to another
+    /// replica.
     pub async fn forget(&self, namespace: &str, name: &str, uid: &str) {
         self.forget_name(namespace, name);
         self.memos.forget(uid);

@@ -28,7 +28,8 @@ pub(super) enum Decision {
     Settle(Vec<String>),
     /// Rewrite the state, its journal and its history with the active key.
     Reencrypt,
-    /// Copy the holds to the state. This happens only when no other run is due, and does not affect the conditions.
+    /// Copy the holds to the state. This happens only when no other run is due, and does not affect the
+    /// conditions.
     StoreHolds,
     /// Check the state's replica, and write it if necessary. Like `StoreHolds`, this yields to other runs.
     Replicate,

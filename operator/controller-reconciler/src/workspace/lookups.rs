@@ -1,10 +1,12 @@
 //! When a Workspace polls its source, and which lookup of another Workspace it may use. Pure.
 //!
-//! A *lookup* asks a Git server or a registry which revision a reference names. Workspaces with the same source share lookups.
+//! A *lookup* asks a Git server or a registry which revision a reference names. Workspaces with the same
+//! source share lookups.
 //!
-//! A lookup counts only if it began after the event that needs it. Both times come from the monotonic clock of this process, and an
-//! event counts from when the process has read it, so neither the API server's timestamps nor another replica's clock matter.
-//! Two events are common to many Workspaces: the poll of a source, and a push.
+//! A lookup counts only if it began after the event that needs it. Both times come from the monotonic clock
+//! of this process, and an event counts from when the process has read it, so neither the API server's
+//! timestamps nor another replica's clock matter. Two events are common to many Workspaces: the poll of a
+//! source, and a push.
 
 use std::time::Duration;
 
@@ -25,7 +27,8 @@ const MIN_POLL_SECONDS: u64 = 30;
 /// The part of the interval over which the first polls after a restart are spread.
 const RESTART_SPREAD: f64 = 0.9;
 
-/// The value of `ashlar.dev/check-source` for all Workspaces of a push. The time makes it unique, so reading it proves that the push has happened.
+/// The value of `ashlar.dev/check-source` for all Workspaces of a push. The time makes it unique, so reading
+/// it proves that the push has happened.
 pub fn push_request(event: &str, now: Timestamp) -> String {
     format!("{PUSH_PREFIX}{event}-{}", now.as_nanosecond())
 }
@@ -92,7 +95,8 @@ impl Lookups {
         }
     }
 
-    /// Notes the edits and requests in a Workspace that was read before `instant`. `others` belong to all other Workspaces.
+    /// Notes the edits and requests in a Workspace that was read before `instant`. `others` belong to all
+    /// other Workspaces.
     pub(super) fn note_object<'a>(
         &mut self,
         workspace: &Workspace,
@@ -131,7 +135,8 @@ impl Lookups {
         self.not_before = self.not_before.max(self.pushed_at.unwrap_or(instant));
     }
 
-    /// Notes a new generation. If the source is new, its polls join those of the Workspaces that already use it.
+    /// Notes a new generation. If the source is new, its polls join those of the Workspaces that already use
+    /// it.
     fn note_spec<'a>(
         &mut self,
         workspace: &Workspace,
@@ -176,13 +181,15 @@ impl Lookups {
         }
     }
 
-    /// Starts a fetch, and returns the time after which its lookup must begin. `interval` is `None` if the lookup must be a new one.
+    /// Starts a fetch, and returns the time after which its lookup must begin. `interval` is `None` if the
+    /// lookup must be a new one.
     pub(super) fn start(&mut self, interval: Option<Duration>, (instant, now): Now) -> Instant {
         let has_own_event = std::mem::take(&mut self.has_own_event);
         let interval = interval.filter(|_| !has_own_event);
         self.was_shared = interval.is_some();
 
-        // A poll that becomes due during a fetch follows it, but not twice in a row, or a slow server would prevent all plans.
+        // A poll that becomes due during a fetch follows it, but not twice in a row, or a slow server would
+        // prevent all plans.
         let is_on_schedule = interval.is_some_and(|interval| self.next_poll(interval) > self.finished_at);
         self.started_at = is_on_schedule.then_some(now);
 

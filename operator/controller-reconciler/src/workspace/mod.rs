@@ -2,7 +2,8 @@
 //!
 //! # A reconcile
 //!
-//! Each step is a module. `observe`, `obstacles` and `decide` are pure, and a model check covers the last two.
+//! Each step is a module. `observe`, `obstacles` and `decide` are pure, and a model check covers the last
+//! two.
 //!
 //! | Step | I/O | Result |
 //! |---|---|---|
@@ -19,15 +20,15 @@
 //! Anything slow is a *run*, which the reconciler starts through an `Executor` and never waits for. The
 //! executor retains a run's result until the status records it.
 //!
-//! Reads go through a cache, which a deletion and the confirmation of an apply bypass. A reconcile reads again
-//! if a periodic check may have to give way, or if a delayed watch could explain a problem.
+//! Reads go through a cache, which a deletion and the confirmation of an apply bypass. A reconcile reads
+//! again if a periodic check may have to give way, or if a delayed watch could explain a problem.
 //!
 //! # From an edit to an apply
 //!
 //! 1. **Resolve.** [`crate::resolve`] computes the *input digest*, a keyed hash of the files, variables,
 //!    environment and plan settings. A new input digest invalidates the current plan.
-//! 2. **Fetch.** A run downloads remote sources and modules. Nothing is applied while a newer revision is known
-//!    but not fetched.
+//! 2. **Fetch.** A run downloads remote sources and modules. Nothing is applied while a newer revision is
+//!    known but not fetched.
 //! 3. **Plan.** A run stores the encrypted plan, evaluates the rules of PlanPolicies, and reports the *plan
 //!    digest*, which a user approves.
 //! 4. **Approve.** Approvals remove the obstacles that need them. The apply starts when no other obstacle
@@ -41,9 +42,9 @@
 //!
 //! # Replicas
 //!
-//! Each Workspace has one owner among the operator's live replicas, chosen by rendezvous hashing. Ownership only
-//! divides the work: the state's Lease prevents concurrent runs while replicas disagree, and its holder reports
-//! the progress. A replica that loses a Workspace finishes its run and publishes the result.
+//! Each Workspace has one owner among the operator's live replicas, chosen by rendezvous hashing. Ownership
+//! only divides the work: the state's Lease prevents concurrent runs while replicas disagree, and its holder
+//! reports the progress. A replica that loses a Workspace finishes its run and publishes the result.
 
 mod act;
 mod checks;
@@ -115,7 +116,8 @@ const CONFLICT_RETRY: Duration = Duration::from_millis(500);
 /// The delay after any other failed reconcile.
 const ERROR_RETRY: Duration = Duration::from_secs(10);
 
-/// Reconciles a Workspace that this replica owns or still has a run for. Others are skipped without an API request.
+/// Reconciles a Workspace that this replica owns or still has a run for. Others are skipped without an API
+/// request.
 ///
 /// `version` is the resource version of its latest watch event.
 pub async fn reconcile_if_owned(
@@ -170,7 +172,8 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
     };
     context.metrics().record_reconcile(label, started.elapsed());
 
-    // Some references, such as indirect dependencies, are known only after they are read. No watch reports a change in between.
+    // Some references, such as indirect dependencies, are known only after they are read. No watch reports a
+    // change in between.
     if result.is_ok() && context.index.has_changes_since(namespace, name, change_count) {
         context.own_writes.forget(namespace, name);
         return Ok(Action::requeue(Duration::ZERO));
@@ -367,7 +370,8 @@ async fn add_sync_wait(context: &Context, observed: &mut Observed, decision: &De
     observed.observation.sync_wait = Box::pin(read).await;
 }
 
-/// The delay before the next reconcile, if no write must be retried. `check_poll` comes from [`preempt_periodic_check`].
+/// The delay before the next reconcile, if no write must be retried. `check_poll` comes from
+/// [`preempt_periodic_check`].
 fn regular_delay(observed: &Observed, decision: &Decision, check_poll: Option<Duration>) -> Duration {
     if observed.run.as_ref().is_some_and(|run| run.is_job) {
         return JOB_POLL;
@@ -421,8 +425,9 @@ async fn read_and_observe(
 
 /// Whether the status must be written before the decided run starts.
 ///
-/// A run starts only after the status records the previous result, the current state and the holds. Otherwise a result could be lost, or
-/// a state that the run deletes could look like a lost one. The confirmation of an apply also needs the recorded checks.
+/// A run starts only after the status records the previous result, the current state and the holds. Otherwise
+/// a result could be lost, or a state that the run deletes could look like a lost one. The confirmation of an
+/// apply also needs the recorded checks.
 fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
     let stored = observed.workspace.status.as_ref();
     let draft = &observed.status;

@@ -1,6 +1,7 @@
 //! Skips the reconcile that would follow the recording of a commit that does not affect a Workspace.
 //!
-//! A push causes such a status write for every Workspace of the repository. Its watch event has no new information.
+//! A push causes such a status write for every Workspace of the repository. Its watch event has no new
+//! information.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -48,7 +49,8 @@ impl OwnWrites {
         }
     }
 
-    /// Returns the delay until the next reconcile, if only the write of this resource version has happened since the last one.
+    /// Returns the delay until the next reconcile, if only the write of this resource version has happened
+    /// since the last one.
     pub(super) fn take(&self, namespace: &str, name: &str, version: Option<&str>) -> Option<Duration> {
         let entry = self.0.lock().remove(&key(namespace, name))?;
         let delay = entry.due?.checked_duration_since(Instant::now())?;

@@ -1,7 +1,7 @@
 //! Assembles every run request, both for a Workspace's own runs and for previews. Pure.
 //!
-//! An approval of a preview survives the merge only if both plans have the same digest. Everything that enters a digest is
-//! therefore set here, and a caller adds only what distinguishes its kind of run.
+//! An approval of a preview survives the merge only if both plans have the same digest. Everything that
+//! enters a digest is therefore set here, and a caller adds only what distinguishes its kind of run.
 
 use ashlar_api::{PlanKind, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{

@@ -34,7 +34,8 @@ const FINALIZER_REQUEUE: Duration = Duration::from_secs(5);
 const GITOPS_POLL: SignedDuration = SignedDuration::from_secs(15);
 /// How often a destroy that waits for something else looks for new evidence, such as a revert.
 const EVIDENCE_POLL: SignedDuration = SignedDuration::from_secs(60);
-/// How often a Workspace that waits for another object checks whether a sync has begun to wait for the Workspace.
+/// How often a Workspace that waits for another object checks whether a sync has begun to wait for the
+/// Workspace.
 const SYNC_POLL: SignedDuration = SignedDuration::from_secs(30);
 
 /// The durations in a Workspace's spec.
@@ -73,7 +74,8 @@ impl Schedule {
         Self { phase, ..self }
     }
 
-    /// The time until the next check: at most the interval, which is shortened by up to a tenth unless checks are aligned.
+    /// The time until the next check: at most the interval, which is shortened by up to a tenth unless checks
+    /// are aligned.
     pub(super) fn until_check(self, now: Timestamp) -> Duration {
         let Some(phase) = self.phase else {
             return self.interval.mul_f64(1.0 - MAX_JITTER * self.jitter);
@@ -172,7 +174,8 @@ fn next_fetch(observed: &Observation, decision: &Decision) -> Option<Timestamp> 
     }
 }
 
-/// When to read the GitOps tools again. No watch reports a change to an Application, a Kustomization or a Helm release.
+/// When to read the GitOps tools again. No watch reports a change to an Application, a Kustomization or a
+/// Helm release.
 fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
     let after = |delay| observed.now.checked_add(delay).ok();
 

@@ -1,8 +1,11 @@
 //! Decides what to do with a Workspace: a pure, total function from an observation to one decision.
 //!
-//! `step` finds the next step as if nothing were in the way, and `source` decides whether a fetch comes first. The first obstacle that stops the step then replaces it.
+//! `step` finds the next step as if nothing were in the way, and `source` decides whether a fetch comes
+//! first. The first obstacle that stops the step then replaces it.
 //!
-//! The other functions ask the same question about a changed observation. For example, the confirmation of an apply decides again under the state lock. `model` checks the gate against every interleaving of edits, runs and crashes.
+//! The other functions ask the same question about a changed observation. For example, the confirmation of an
+//! apply decides again under the state lock. `model` checks the gate against every interleaving of edits,
+//! runs and crashes.
 
 #[cfg(test)]
 mod model;
@@ -93,8 +96,8 @@ fn decide_unlocked(mut observed: Observation) -> Decision {
 
 /// Decides again for a run that now holds the state lock.
 ///
-/// A source poll or drift check that became due in the meantime is ignored. Otherwise a run that queues for longer than the interval
-/// would never start.
+/// A source poll or drift check that became due in the meantime is ignored. Otherwise a run that queues for
+/// longer than the interval would never start.
 pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     let mut observed = observed.clone();
     observed.due = None;
@@ -131,13 +134,15 @@ fn without_recheck(observed: &Observation) -> Observation {
 
 /// The state of the source's [`Recheck`] after `decision`, or `None` if it stays the same.
 ///
-/// Any wait counts, even before a plan exists: a dependency can delay the plan of a revision that is reverted meanwhile.
+/// Any wait counts, even before a plan exists: a dependency can delay the plan of a revision that is reverted
+/// meanwhile.
 pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Option<Recheck> {
     if observed.is_up_to_date() {
         return Some(Recheck::NotNeeded);
     }
 
-    // A failed check can itself stop the plan at the gate. Making it due again would repeat the fetch without its backoff.
+    // A failed check can itself stop the plan at the gate. Making it due again would repeat the fetch without
+    // its backoff.
     let has_failed = observed
         .source
         .as_ref()
@@ -172,12 +177,14 @@ pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bo
     !matches!(without_check, Decision::Apply { .. })
 }
 
-/// Whether a queued drift check has become urgent, or is no longer the next step. `observed` is the Workspace without it.
+/// Whether a queued drift check has become urgent, or is no longer the next step. `observed` is the Workspace
+/// without it.
 pub(super) fn preempts_drift_check(observed: &Observation) -> bool {
     !is_low_priority(observed, &decide_unlocked(observed.clone()))
 }
 
-/// The run to start after `decision` is reported. Other runs come first; an apply stores the holds and writes the replica itself.
+/// The run to start after `decision` is reported. Other runs come first; an apply stores the holds and writes
+/// the replica itself.
 pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<Decision> {
     let is_resting = match decision {
         Decision::Idle(Idle::Gone | Idle::Draining) => false,

@@ -1,8 +1,9 @@
 //! Decides when a fetch of the source comes before the next step.
 //!
-//! The source is checked before an edit takes effect, so that the edit meets a commit that was pushed just before it. A check that
-//! becomes due while an apply is queued needs no fetch: `act::confirm` asks the server, so that an unchanged revision keeps its place.
-//! A Flux source is treated as unchecked while it is not ready, or while Flux has not processed its current spec.
+//! The source is checked before an edit takes effect, so that the edit meets a commit that was pushed just
+//! before it. A check that becomes due while an apply is queued needs no fetch: `act::confirm` asks the
+//! server, so that an unchanged revision keeps its place. A Flux source is treated as unchecked while it is
+//! not ready, or while Flux has not processed its current spec.
 
 use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::request::Cause;
@@ -37,7 +38,8 @@ pub(super) fn precedes(
             || (is_about_to_apply && needs_recheck(observed));
     }
 
-    // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds `prevent_destroy`.
+    // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds
+    // `prevent_destroy`.
     let advances_destroy = match next {
         Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
         Decision::Apply { .. } => true,
@@ -50,10 +52,12 @@ pub(super) fn precedes(
     (is_waiting || observed.deleting) && is_fetch_due(observed, FetchFor::Polls)
 }
 
-/// Whether a failed destroy gets newer files. An edit of an inline source counts immediately, as it does if it needs no fetch.
+/// Whether a failed destroy gets newer files. An edit of an inline source counts immediately, as it does if
+/// it needs no fetch.
 ///
-/// Only a newer revision can remove the `prevent_destroy` or the error that stops a deletion. Fetching it needs a request, because
-/// the commit that removed the Workspace may also have removed the protected resource's block.
+/// Only a newer revision can remove the `prevent_destroy` or the error that stops a deletion. Fetching it
+/// needs a request, because the commit that removed the Workspace may also have removed the protected
+/// resource's block.
 fn may_repair_destroy(observed: &Observation) -> bool {
     let (Some(source), Some(failure)) = (&observed.source, &observed.failure) else {
         return false;
@@ -66,7 +70,8 @@ fn may_repair_destroy(observed: &Observation) -> bool {
 
 /// Whether the source must be checked for a revert before the apply starts.
 fn needs_recheck(observed: &Observation) -> bool {
-    // Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check waits for the run's confirmation.
+    // Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check
+    // waits for the run's confirmation.
     if observed.lock.is_some() {
         return false;
     }

@@ -24,11 +24,13 @@ pub(super) fn next(observed: &Observation) -> Decision {
     }
 }
 
-/// The last steps of a deletion. A state that is unreadable, not owned or only planned against is left untouched.
+/// The last steps of a deletion. A state that is unreadable, not owned or only planned against is left
+/// untouched.
 fn release(observed: &Observation) -> Decision {
     let is_read_only = observed.mode == Mode::PlanOnly && !observed.state.lineage.is_empty();
 
-    // Holds, a handover and a suspension must reach the state even if the inputs are unreadable. Each of these conditions implies that the state itself is readable and owned.
+    // Holds, a handover and a suspension must reach the state even if the inputs are unreadable. Each of
+    // these conditions implies that the state itself is readable and owned.
     let has_unstored_release = observed.must_record_release()
         && observed.state.is_own()
         && observed.conflict.is_none()

@@ -104,7 +104,8 @@ pub(crate) struct Observation {
     pub(crate) has_cancelled_hold: bool,
     /// When to update the state's copy of the holds and of the namespaces in `shareWith`, if it is outdated.
     pub(crate) store_holds_at: Option<Timestamp>,
-    /// Why the PlanApprovals could not be read, if the state would have to store the hold of a rejection among them.
+    /// Why the PlanApprovals could not be read, if the state would have to store the hold of a rejection
+    /// among them.
     pub(crate) unread_rejections: Option<String>,
 
     // Dependencies and dependents.
@@ -138,13 +139,16 @@ pub(crate) struct Observation {
     pub(crate) successor_deadline: Option<Timestamp>,
 
     // GitOps tools.
-    /// What the tools that track this deleted Workspace intend. It is read after `successor_deadline`, and only with safeguards.
+    /// What the tools that track this deleted Workspace intend. It is read after `successor_deadline`, and
+    /// only with safeguards.
     pub(crate) intent: Intent,
-    /// It concerns the obstacle of the decision, so it is read afterwards and affects only the status and the schedule.
+    /// It concerns the obstacle of the decision, so it is read afterwards and affects only the status and the
+    /// schedule.
     pub(crate) sync_wait: SyncWait,
 }
 
-/// The state's replica, which is a copy in an external backend. The default value means that there is nothing to do.
+/// The state's replica, which is a copy in an external backend. The default value means that there is nothing
+/// to do.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ObservedReplica {
     /// When to check it, and to write it if necessary.
@@ -163,7 +167,7 @@ pub(crate) struct ObservedOperation {
     pub(crate) inputs: Result<String, InputError>,
     /// Whether it imports an object or a whole state, and therefore needs the configuration and credentials.
     pub(crate) imports: bool,
-    /// Whether it replaces the whole state, and can therefore resolve a conflict.
+    /// Whether it can replace a state that is lost or is not the expected one.
     pub(crate) restores: bool,
 }
 
@@ -178,7 +182,8 @@ impl Observation {
         self.mode == Mode::PlanOnly || (self.mode == Mode::Observe && self.state.foreign)
     }
 
-    /// Whether `spec.approval.safeguards` is enabled, so that suspicious plans need approval under every policy.
+    /// Whether `spec.approval.safeguards` is enabled, so that suspicious plans need approval under every
+    /// policy.
     pub(crate) fn has_safeguards(&self) -> bool {
         self.approval.safeguards.unwrap_or_default() == Safeguards::Enabled
     }
@@ -218,7 +223,8 @@ impl Observation {
         plugin_command(verb, &self.key, arguments)
     }
 
-    /// A command that shows or approves the pending plan. Until the merge, it addresses a preview through its pull request.
+    /// A command that shows or approves the pending plan. Until the merge, it addresses a preview through its
+    /// pull request.
     pub(crate) fn plan_command(&self, verb: &str, arguments: &[&str]) -> String {
         let Some(pull_request) = self.pull_request else {
             return self.command(verb, arguments);
@@ -272,13 +278,15 @@ impl ObservedSource {
         self.freshness == Freshness::Outdated && self.retry_at.is_none()
     }
 
-    /// Whether the fetched revision can be applied although it may have been reverted: a check has failed, or Flux is behind.
+    /// Whether the fetched revision can be applied although it may have been reverted: a check has failed, or
+    /// Flux is behind.
     pub(crate) fn may_be_reverted(&self) -> bool {
         self.is_unverified && !self.needs_check && self.freshness != Freshness::Outdated
     }
 }
 
-/// The second check of the branch or tag before a waiting plan deletes objects or relies on a preview's approval. The commit may have been reverted during the wait.
+/// The second check of the branch or tag before a waiting plan deletes objects or relies on a preview's
+/// approval. The commit may have been reverted during the wait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Recheck {
     /// The Workspace has not waited since the last fetch, or has applied the fetched revision.

@@ -1,4 +1,5 @@
-//! What a Workspace has to do, and whether its latest plan serves that. The rules and the decision share these answers.
+//! What a Workspace has to do, and whether its latest plan serves that. The rules and the decision share
+//! these answers.
 
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing};
 use ashlar_controller_model::{
@@ -92,7 +93,8 @@ impl Observation {
             && (!self.requested || self.last_applied.is_none())
     }
 
-    /// The input digest and the configuration of the task's plan. `None` if it needs no plan, or the inputs were not read.
+    /// The input digest and the configuration of the task's plan. `None` if it needs no plan, or the inputs
+    /// were not read.
     pub(crate) fn task_inputs(&self) -> Option<Result<(String, PlanFrom), &InputError>> {
         match self.task() {
             Task::Operation(operation) => {
@@ -104,8 +106,8 @@ impl Observation {
         }
     }
 
-    /// If the source or an input is unavailable, a destroy uses the last applied plan, because inputs are often deleted together
-    /// with their Workspace.
+    /// If the source or an input is unavailable, a destroy uses the last applied plan, because inputs are
+    /// often deleted together with their Workspace.
     fn select_inputs(&self) -> Option<Result<(String, PlanFrom), &InputError>> {
         let inputs = self.inputs.as_ref()?;
         let are_inputs_gone =
@@ -121,9 +123,11 @@ impl Observation {
         Some(inputs.as_ref().map(|digest| (digest.clone(), PlanFrom::Spec)))
     }
 
-    /// The input digest of a plan that is created from the last applied plan. The format is stored in the status.
+    /// The input digest of a plan that is created from the last applied plan. The format is stored in the
+    /// status.
     ///
-    /// Unless the inputs were deleted with the Workspace, an edit or a new revision must still invalidate such a plan.
+    /// Unless the inputs were deleted with the Workspace, an edit or a new revision must still invalidate
+    /// such a plan.
     pub(crate) fn last_applied_inputs(&self) -> Option<String> {
         let plan = self.last_applied.as_ref()?;
         let inputs = self.inputs_digest();
@@ -148,8 +152,8 @@ impl Observation {
         }
     }
 
-    /// Whether a destroy plan failed to load the fetched revision. Remains true while the fallback plan is valid or awaits a
-    /// retry. `fallback` is that plan's input digest.
+    /// Whether a destroy plan failed to load the fetched revision. Remains true while the fallback plan is
+    /// valid or awaits a retry. `fallback` is that plan's input digest.
     fn is_revision_unavailable(&self, fallback: &str) -> bool {
         let has_failed = self.failure.as_ref().is_some_and(|failure| {
             let awaits_retry = failure.inputs.as_deref() == Some(fallback) && failure.until > self.now;

@@ -1,4 +1,5 @@
-//! Removes the obstacles that need approval if the pending plan has it, and otherwise says which approvals are missing.
+//! Removes the obstacles that need approval if the pending plan has it, and otherwise says which approvals
+//! are missing.
 //!
 //! A plan can be approved in three ways:
 //!
@@ -33,8 +34,8 @@ pub(crate) struct Approvals {
     pub(crate) instruction: String,
 }
 
-/// Whether the reason is the Workspace's ordinary approval policy or a rule, as opposed to a safeguard. Reviewers on a Git
-/// host have not seen the safeguards, so their reviews cover only these.
+/// Whether the reason is the Workspace's ordinary approval policy or a rule, as opposed to a safeguard.
+/// Reviewers on a Git host have not seen the safeguards, so their reviews cover only these.
 pub(crate) fn is_ordinary(reason: Reason) -> bool {
     matches!(
         reason,
@@ -85,7 +86,8 @@ impl Needs {
     }
 }
 
-/// Counts the approvals. Removes the `obstacles` that they satisfy, and adds the progress and a remedy to the others.
+/// Counts the approvals. Removes the `obstacles` that they satisfy, and adds the progress and a remedy to the
+/// others.
 pub(super) fn count(observed: &Observation, obstacles: &mut Vec<Obstacle>) -> Approvals {
     let spec = &observed.approval;
     let findings = &observed.findings;
@@ -144,7 +146,8 @@ pub(super) fn count(observed: &Observation, obstacles: &mut Vec<Obstacle>) -> Ap
     approvals
 }
 
-/// The requirements in the order of their obstacles. Without any, the default requirement of one approval applies.
+/// The requirements in the order of their obstacles. Without any, the default requirement of one approval
+/// applies.
 fn requirements(obstacles: &[Obstacle]) -> Vec<ApprovalRequirement> {
     let mut requirements: Vec<_> = obstacles
         .iter()
@@ -160,7 +163,8 @@ fn requirements(obstacles: &[Obstacle]) -> Vec<ApprovalRequirement> {
 
 /// Attaches `spec.approval.require`, which applies whenever a plan needs approval for any reason.
 ///
-/// The last obstacle without a requirement receives it. If there is none, a new one follows those that need approval.
+/// The last obstacle without a requirement receives it. If there is none, a new one follows those that need
+/// approval.
 fn attach_spec_requirement(obstacles: &mut Vec<Obstacle>, requirement: &ApprovalRequirement) {
     let requirement = Some((SPEC_REQUIREMENT.to_owned(), requirement.clone()));
     if let Some(general) = obstacles.iter_mut().rfind(|obstacle| is_general(obstacle)) {
@@ -177,8 +181,8 @@ fn attach_spec_requirement(obstacles: &mut Vec<Obstacle>, requirement: &Approval
     obstacles.insert(last_waiting.map_or(0, |last| last + 1), obstacle);
 }
 
-/// Adds the counts, and removes the rules whose own requirement is met. `shortfalls` numbers the requirements in the order of
-/// their obstacles.
+/// Adds the counts, and removes the rules whose own requirement is met. `shortfalls` numbers the requirements
+/// in the order of their obstacles.
 fn add_progress(
     observed: &Observation,
     obstacles: &mut Vec<Obstacle>,
@@ -253,7 +257,8 @@ fn describe_progress(
         text += &format!(". It normally needs {count}. It needs one more because ");
         if findings.has_authorship {
             text += "a pending change has no known author, so an approver could be the author. The author is \
-                     unknown after a deletion, an edit by automation, or a change to a source or referenced object";
+                     unknown after a deletion, an edit by automation, or a change to a source or referenced \
+                     object";
         } else {
             text += &format!("the annotation {AUTHOR} is not set, so an approver could be the author");
         }

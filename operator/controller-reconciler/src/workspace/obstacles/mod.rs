@@ -1,8 +1,10 @@
 //! Lists everything that keeps a Workspace from planning, applying or being deleted. Pure.
 //!
-//! An *obstacle* denies, needs approval or delays, and has a remedy. The decision, the conditions, the events, `status.delays` and `status.obstacles` all come from this one list, which front ends only render.
+//! An *obstacle* denies, needs approval or delays, and has a remedy. The decision, the conditions, the
+//! events, `status.delays` and `status.obstacles` all come from this one list, which front ends only render.
 //!
-//! To add a rule, write a module in `rules`, and add it to the table there and to `docs/why-a-plan-waits.md`. A mistake that blocks nothing belongs in `observe::warnings` instead.
+//! To add a rule, write a module in `rules`, and add it to the table there and to `docs/why-a-plan-waits.md`.
+//! A mistake that blocks nothing belongs in `observe::warnings` instead.
 
 pub(crate) mod approvals;
 pub(crate) mod obstacle;
@@ -37,7 +39,8 @@ pub(crate) fn assess(observed: &Observation) -> Assessment {
 impl Assessment {
     /// The first obstacle to the pending plan itself.
     ///
-    /// Uncertain changes come last, because they only add a warning to a plan that needs approval anyway. A pending check is left out, because it says nothing about the plan yet.
+    /// Uncertain changes come last, because they only add a warning to a plan that needs approval anyway. A
+    /// pending check is left out, because it says nothing about the plan yet.
     pub(crate) fn at_gate(&self) -> Option<&Obstacle> {
         let at_gate = self
             .obstacles
@@ -46,7 +49,8 @@ impl Assessment {
         at_gate.min_by_key(|obstacle| obstacle.reason == Reason::UncertainChanges)
     }
 
-    /// The pending plan, if a user may be reviewing it or have decided on it. A periodic check then tries to retain its digest.
+    /// The pending plan, if a user may be reviewing it or have decided on it. A periodic check then tries to
+    /// retain its digest.
     pub(crate) fn reviewed_plan<'a>(&self, observed: &'a Observation) -> Option<&'a ObservedPlan> {
         if observed.mode == Mode::PlanOnly {
             return None;
@@ -55,7 +59,8 @@ impl Assessment {
         let is_reviewed = match self.at_gate().map(|obstacle| obstacle.reason) {
             Some(Reason::PolicyDenied | Reason::PolicyInconclusive | Reason::UncertainChanges) => false,
             Some(_) => true,
-            // Otherwise a plan whose digest varies could never outlast a check that is slower than the interval.
+            // Otherwise a plan whose digest varies could never outlast a check that is slower than the
+            // interval.
             None => self.approvals.method.is_reviewed() || !observed.findings.checks.is_empty(),
         };
         if is_reviewed {

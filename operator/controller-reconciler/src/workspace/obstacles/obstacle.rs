@@ -14,7 +14,8 @@ pub(crate) struct Obstacle {
     pub(crate) stops: Stops,
     pub(crate) reason: Reason,
     pub(crate) message: String,
-    /// Whether `message` needs no advice, or has its own, as an error does. The condition then omits the remedy.
+    /// Whether `message` needs no advice, or has its own, as an error does. The condition then omits the
+    /// remedy.
     pub(crate) is_complete: bool,
     pub(crate) removed_by: Remover,
     pub(crate) remedy: String,
@@ -94,7 +95,8 @@ pub(crate) enum Poll {
 }
 
 impl Obstacle {
-    /// An obstacle with the defaults of its effect, and without a remedy. A rule overrides the fields that differ.
+    /// An obstacle with the defaults of its effect, and without a remedy. A rule overrides the fields that
+    /// differ.
     pub(crate) fn new(effect: Effect, stops: Stops, reason: Reason, message: impl Into<String>) -> Self {
         let (removed_by, report) = match effect {
             Effect::Deny => (Remover::Editor, Report::Stalled),
@@ -132,7 +134,8 @@ impl Obstacle {
         Self::new(Effect::Delay, stops, reason, message)
     }
 
-    /// A reason for which the pending plan needs approval. Approving it is the remedy, after following `advice`.
+    /// A reason for which the pending plan needs approval. Approving it is the remedy, after following
+    /// `advice`.
     pub(super) fn needs_approval(reason: Reason, message: impl Into<String>, advice: &str) -> Self {
         Self::new(Effect::NeedsApproval, Stops::Gate, reason, message).remedy(Remover::Approver, advice)
     }

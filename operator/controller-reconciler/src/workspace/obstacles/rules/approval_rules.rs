@@ -1,4 +1,5 @@
-//! A plan needs approval if a `RequireApproval` rule matches, a rule is inconclusive, or an `autoWhen` expression is not true.
+//! A plan needs approval if a `RequireApproval` rule matches, a rule is inconclusive, or an `autoWhen`
+//! expression is not true.
 
 use ashlar_api::{Reason, RuleEffect};
 

@@ -8,8 +8,8 @@ use crate::workspace::{
     obstacles::obstacle::{Event, Obstacle, Poll, Stops},
 };
 
-const ENDS_HOLD: &str = "kubectl ashlar reconcile plans sooner, but it ends the hold on cancelled changes and \
-                         leaves them to the approval policy.";
+const ENDS_HOLD: &str = "kubectl ashlar reconcile plans sooner, but it ends the hold on cancelled changes \
+                         and leaves them to the approval policy.";
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     // The input digest of the next run. These two tasks have none, and a request skips the backoff.

@@ -1,4 +1,5 @@
-//! A plan waits for its checks. One that is inconclusive, or that passed without seeing every changed value, is not a permission.
+//! A plan waits for its checks. One that is inconclusive, or that passed without seeing every changed value,
+//! is not a permission.
 //!
 //! A check that matched is among the matched rules, which `denial` and `approval_rules` handle.
 
@@ -92,9 +93,11 @@ fn pending(checks: &[RequiredCheck]) -> Option<Obstacle> {
     })
 }
 
-/// The approval that a check needs if it is inconclusive under a `RequireApproval` rule, or passed with masked values.
+/// The approval that a check needs if it is inconclusive under a `RequireApproval` rule, or passed with
+/// masked values.
 ///
-/// It always needs a PlanApproval, because the author who masks a value may also be able to set `approvedPlan`.
+/// It always needs a PlanApproval, because the author who masks a value may also be able to set
+/// `approvedPlan`.
 fn approval(check: &RequiredCheck) -> Option<Obstacle> {
     let name = &check.result.rule;
     let obstacle = match (check.result.phase, check.rule.effect) {

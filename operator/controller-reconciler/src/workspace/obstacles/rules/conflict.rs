@@ -1,4 +1,5 @@
-//! Planning against a missing, replaced or rolled-back state would duplicate resources or destroy unrelated ones.
+//! Planning against a missing, replaced or rolled-back state would duplicate resources or destroy unrelated
+//! ones.
 
 use ashlar_api::{Reason, Remover};
 use ashlar_controller_model::state_conflict::Divergence;

@@ -1,5 +1,5 @@
-//! No approval overrides a `Deny` rule, even an inconclusive one. Otherwise an author could escape it by marking a value as
-//! sensitive.
+//! No approval overrides a `Deny` rule, even an inconclusive one. Otherwise an author could escape it by
+//! marking a value as sensitive.
 
 use ashlar_api::{Reason, Remover, RuleEffect, RuleResult};
 use ashlar_controller_model::message::join_truncated;

@@ -1,4 +1,5 @@
-//! A held change needs approval under every policy, in whichever plan it appears. `observe::holds` maintains the holds.
+//! A held change needs approval under every policy, in whichever plan it appears. `observe::holds` maintains
+//! the holds.
 
 use ashlar_api::{ChangeSet, Hold, Reason, escape_line};
 use ashlar_controller_model::change_set;

@@ -15,8 +15,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         return Vec::new();
     }
 
-    // Another replica may still be creating resources. A user's lock delays a deletion only if holds, a handover or a
-    // suspension would be lost.
+    // Another replica may still be creating resources. A user's lock delays a deletion only if holds, a
+    // handover or a suspension would be lost.
     let and_release =
         wait.lock.by_replica || observed.store_holds_at.is_some() || observed.must_record_release();
     let stops = Stops::Locking { and_release };

@@ -1,4 +1,5 @@
-//! A destroy needs approval if another Workspace may still want the resources, but can neither take them over nor delay it.
+//! A destroy needs approval if another Workspace may still want the resources, but can neither take them over
+//! nor delay it.
 
 use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::message::join_truncated;

@@ -1,4 +1,5 @@
-//! A sync also deletes a Workspace to rename, move or recreate it. With evidence of that, the destroy needs approval.
+//! A sync also deletes a Workspace to rename, move or recreate it. With evidence of that, the destroy needs
+//! approval.
 
 use ashlar_api::{PlanKind, Reason, Remover};
 

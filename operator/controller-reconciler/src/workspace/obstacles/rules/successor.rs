@@ -15,8 +15,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         (Intent::Behind { owner, until }, _) => (
             *until,
             format!(
-                "The destroy waits, for at most ten minutes, until {owner} has seen the revision that removed this \
-                 Workspace. That revision may have moved it there."
+                "The destroy waits, for at most ten minutes, until {owner} has seen the revision that \
+                 removed this Workspace. That revision may have moved it there."
             ),
         ),
         (_, Some(deadline)) => (

@@ -1,4 +1,5 @@
-//! Suspending lets a user edit the state and the configuration without a plan in between, so Operations still run.
+//! Suspending lets a user edit the state and the configuration without a plan in between, so Operations still
+//! run.
 
 use ashlar_api::{Reason, Remover};
 

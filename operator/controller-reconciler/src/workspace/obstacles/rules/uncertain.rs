@@ -1,4 +1,5 @@
-//! A change whose outcome is unknown may have created a resource. An apply could create it again, and a deletion would lose it.
+//! A change whose outcome is unknown may have created a resource. An apply could create it again, and a
+//! deletion would lose it.
 
 use ashlar_api::{ID_PLACEHOLDER, ObstacleEffect as Effect, PlanKind, Reason, Remover, SETTLED};
 use ashlar_controller_model::message::join_truncated;

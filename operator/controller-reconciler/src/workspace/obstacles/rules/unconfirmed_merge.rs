@@ -1,4 +1,5 @@
-//! A commit status outlasts a change of the target branch, so only the Git host knows whether a merge was previewed.
+//! A commit status outlasts a change of the target branch, so only the Git host knows whether a merge was
+//! previewed.
 
 use ashlar_api::{Reason, escape_line};
 

@@ -30,7 +30,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 
 /// The remedy if the state belongs to the Workspace named `owner`.
 fn handover_remedy(observed: &Observation, owner: &str) -> String {
-    // A later sync wave can wait for this Workspace's outputs and so prevent the prune, which the operator cannot see.
+    // A later sync wave can wait for this Workspace's outputs and so prevent the prune, which the operator
+    // cannot see.
     let handover = match observed.mode {
         Mode::Manage => format!(
             "This Workspace takes the state over when that one is deleted, which destroys nothing. If this \
