@@ -6,9 +6,7 @@ use ashlar_api::{
 };
 use ashlar_controller_model::check::{CheckProgress, CheckRequest};
 use ashlar_policy::Rules;
-
-/// The number of inconclusive attempts after which a check probably needs an administrator.
-const STALLED_ATTEMPTS: i32 = 3;
+use ashlar_status::Ruling;
 
 /// A check that the pending plan needs.
 #[derive(Clone, Debug, PartialEq)]
@@ -80,9 +78,18 @@ impl RequiredCheck {
         })
     }
 
+    /// What the result means for the plan. The effect comes from the current rule, not from the result.
+    pub(crate) fn ruling(&self) -> Ruling {
+        Ruling::of_check(&CheckResult {
+            phase: self.result.phase,
+            effect: Some(self.rule.effect),
+            ..CheckResult::default()
+        })
+    }
+
     /// Whether the check matched under a `Deny` rule.
     pub(crate) fn denies(&self) -> bool {
-        (self.result.phase, self.rule.effect) == (CheckPhase::Matched, RuleEffect::Deny)
+        self.ruling() == Ruling::Denied
     }
 
     /// The PlanApprovals that can take the place of a conclusive pass.
@@ -101,16 +108,6 @@ impl RequiredCheck {
 
         self.result.masked.as_ref()
     }
-}
-
-/// Whether the check is inconclusive, and a retry is unlikely to change that.
-pub fn is_stalled(result: &CheckResult) -> bool {
-    result.phase == CheckPhase::Inconclusive && (!is_retried(result) || result.attempts >= STALLED_ATTEMPTS)
-}
-
-/// Whether an inconclusive check is tried again. It has no `retry_at` during the retry.
-pub(crate) fn is_retried(result: &CheckResult) -> bool {
-    result.attempts > 0 || result.retry_at.is_some()
 }
 
 /// The results in an installation that runs no checks.

@@ -13,10 +13,11 @@ use ashlar_controller_model::{
     result::Outcome,
     time::status_time_after,
 };
+use ashlar_status::is_check_retried;
 use jiff::{SignedDuration, Timestamp};
 
 use super::{context::Context, observe::Observed, schedule::Schedule};
-use crate::policy::checks::{disabled, is_retried};
+use crate::policy::checks::disabled;
 
 /// The end of a check triggers a reconcile. This interval covers missed events and timeouts.
 const POLL: SignedDuration = SignedDuration::from_secs(15);
@@ -200,7 +201,7 @@ fn schedule_export(context: &Context, observed: &Observed, is_missing: bool) -> 
 fn next_poll(result: &CheckResult, now: Timestamp) -> Option<Timestamp> {
     match (result.phase, &result.retry_at) {
         (CheckPhase::Passed | CheckPhase::Matched, _) => None,
-        (CheckPhase::Inconclusive, _) if !is_retried(result) => None,
+        (CheckPhase::Inconclusive, _) if !is_check_retried(result) => None,
         (CheckPhase::Inconclusive, Some(time)) if time.0 > now => Some(time.0),
         (CheckPhase::Pending | CheckPhase::Inconclusive, _) => now.checked_add(POLL).ok(),
     }

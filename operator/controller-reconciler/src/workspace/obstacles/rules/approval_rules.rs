@@ -1,7 +1,8 @@
 //! A plan needs approval if a `RequireApproval` rule matches, a rule is inconclusive, or an `autoWhen`
 //! expression is not true.
 
-use ashlar_api::{Reason, RuleEffect};
+use ashlar_api::Reason;
+use ashlar_status::Ruling;
 
 use crate::{
     policy::MatchedRule,
@@ -10,11 +11,7 @@ use crate::{
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let rules = observed.findings.rules.iter();
-    let matched = rules.filter(|rule| match rule.result.effect {
-        RuleEffect::Deny => false,
-        RuleEffect::Warn => rule.result.inconclusive,
-        RuleEffect::RequireApproval => true,
-    });
+    let matched = rules.filter(|rule| Ruling::of_rule(&rule.result) == Ruling::NeedsApproval);
     matched.map(describe).collect()
 }
 

@@ -3,11 +3,12 @@
 //!
 //! A check that matched is among the matched rules, which `denial` and `approval_rules` handle.
 
-use ashlar_api::{CheckPhase, MaskedAttributes, Reason, Remover, RuleEffect, escape_line};
+use ashlar_api::{CheckPhase, MaskedAttributes, Reason, Remover, escape_line};
 use ashlar_controller_model::message::join_truncated;
+use ashlar_status::{Ruling, is_check_retried, is_check_stalled};
 
 use crate::{
-    policy::checks::{RequiredCheck, is_retried, is_stalled},
+    policy::checks::RequiredCheck,
     workspace::{
         observation::Observation,
         obstacles::obstacle::{Event, Obstacle, Report, Stops},
@@ -49,14 +50,12 @@ pub(super) fn add_advice(obstacle: &mut Obstacle, observed: &Observation) {
 fn denial(observed: &Observation) -> Option<Obstacle> {
     let checks = observed.findings.checks.iter();
     let failed: Vec<_> = checks
-        .filter(|check| {
-            check.result.phase == CheckPhase::Inconclusive && check.rule.effect == RuleEffect::Deny
-        })
+        .filter(|check| check.ruling() == Ruling::Inconclusive)
         .collect();
     let message = join_messages(failed.iter().copied())?;
 
     let mut remedy = "No approval overrides a Deny rule.".to_owned();
-    if failed.iter().any(|check| is_retried(&check.result)) {
+    if failed.iter().any(|check| is_check_retried(&check.result)) {
         remedy += " The operator retries. If the error persists, ask an administrator to correct the check.";
     }
     if observed.deleting {
@@ -64,7 +63,7 @@ fn denial(observed: &Observation) -> Option<Obstacle> {
     }
 
     let retries = failed.iter().filter_map(|check| check.result.retry_at.as_ref());
-    let needs_administrator = failed.iter().any(|check| is_stalled(&check.result));
+    let needs_administrator = failed.iter().any(|check| is_check_stalled(&check.result));
     Some(Obstacle {
         until: retries.map(|time| time.0).min(),
         report: if needs_administrator {
@@ -79,9 +78,7 @@ fn denial(observed: &Observation) -> Option<Obstacle> {
 
 /// The checks that have no result yet.
 fn pending(checks: &[RequiredCheck]) -> Option<Obstacle> {
-    let unfinished = checks
-        .iter()
-        .filter(|check| check.result.phase == CheckPhase::Pending);
+    let unfinished = checks.iter().filter(|check| check.ruling() == Ruling::Pending);
     let message = join_messages(unfinished)?;
 
     Some(Obstacle {
@@ -100,8 +97,8 @@ fn pending(checks: &[RequiredCheck]) -> Option<Obstacle> {
 /// `approvedPlan`.
 fn approval(check: &RequiredCheck) -> Option<Obstacle> {
     let name = &check.result.rule;
-    let obstacle = match (check.result.phase, check.rule.effect) {
-        (CheckPhase::Inconclusive, RuleEffect::RequireApproval) => Obstacle {
+    let obstacle = match (check.result.phase, check.ruling()) {
+        (CheckPhase::Inconclusive, Ruling::NeedsApproval) => Obstacle {
             until: check.result.retry_at.as_ref().map(|time| time.0),
             ..Obstacle::needs_approval(Reason::CheckInconclusive, check.message(), "")
         },

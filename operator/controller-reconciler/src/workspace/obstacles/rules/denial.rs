@@ -1,8 +1,9 @@
 //! No approval overrides a `Deny` rule, even an inconclusive one. Otherwise an author could escape it by
 //! marking a value as sensitive.
 
-use ashlar_api::{Reason, Remover, RuleEffect, RuleResult};
+use ashlar_api::{Reason, Remover, RuleResult};
 use ashlar_controller_model::message::join_truncated;
+use ashlar_status::Ruling;
 
 use super::checks;
 use crate::workspace::{
@@ -13,7 +14,7 @@ use crate::workspace::{
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let results = observed.findings.rules.iter().map(|rule| &rule.result);
     let (inconclusive, matched): (Vec<_>, Vec<_>) = results
-        .filter(|result| result.effect == RuleEffect::Deny)
+        .filter(|result| Ruling::of_rule(result) == Ruling::Denied)
         .partition(|result| result.inconclusive);
 
     let mut obstacles = Vec::new();
