@@ -40,7 +40,7 @@
 //!
 //! An Operation that edits the state takes steps 3 to 6, with a plan whose stored form is the new state.
 //!
-//! # Replicas
+//! # Replicas of the operator
 //!
 //! Each Workspace has one owner among the operator's live replicas, chosen by rendezvous hashing. Ownership
 //! only divides the work: the state's Lease prevents concurrent runs while replicas disagree, and its holder

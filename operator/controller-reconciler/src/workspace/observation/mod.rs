@@ -91,7 +91,8 @@ pub(crate) struct Observation {
     pub(crate) plan: Option<ObservedPlan>,
     /// Set if `plan` is the preview of this pull request, and not yet the Workspace's own plan.
     pub(crate) pull_request: Option<i64>,
-    /// The digest of the last applied plan. A destroy can be planned from it when the inputs are gone.
+    /// The digest of the last applied plan, or before the first apply of `status.fallbackPlan`. A destroy can
+    /// be planned from it when the inputs are gone.
     pub(crate) last_applied: Option<String>,
     pub(crate) approval: Approval,
     pub(crate) findings: Findings,
