@@ -1,73 +1,79 @@
 //! Creates and stores a plan. Planning changes no infrastructure.
+//!
+//! A run plans in a private directory, which contains only files that the digest covers. It stores the
+//! encrypted plan with those files, publishes its masked diff as a Plan object, and reports the *plan digest*,
+//! which a user approves. It also evaluates the rules of the policies.
+//!
+//! `run` plans a Workspace, and passes the plan through four stages:
+//!
+//! | Stage | Purpose |
+//! |---|---|
+//! | `engine` | Loads the configuration and runs the engine once |
+//! | `explain` | Runs the engine as often as needed to separate drift from edits, and finds unintended losses |
+//! | `digest` | Determines what an approval binds, or decides that the pending plan remains valid |
+//! | `record` | Stores the plan and what it learned about the state, and builds the run's result |
+//!
+//! These modules describe a plan, each for another reader:
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `summary` | For the status and the gate: counts, addresses and warnings, without values |
+//! | `review` | For approvers: the diff, the changed inputs and the provisioners, published as Plan objects |
+//! | `rules` | For policies: evaluates their rules |
+//! | `export` | For the containers of checks: the masked plan in Terraform's JSON format |
+//! | `masking` | Finds and hides the secrets in those descriptions |
+//!
+//! The remaining modules are other kinds of plans, and parts that all kinds share:
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `preview` | Plans a proposed change, which can never be applied |
+//! | `operation` | Plans an Operation that edits the state |
+//! | `shared_check` | The first attempt of a periodic check, with shared provider processes |
+//! | `state` | Reads the state, and locks it only when necessary |
+//! | `deadline` | Cancellation and `spec.timeout` |
 
-mod assess;
-mod binding_warnings;
-mod cause;
-mod changes;
-mod create;
-mod diff;
-mod drift;
-mod exec_programs;
+mod deadline;
+mod digest;
+mod engine;
 mod explain;
 mod export;
-mod findings;
-mod further_reads;
-mod hidden_arguments;
-mod identity;
-mod input_changes;
-mod input_names;
-mod known_drift;
-mod lost_files;
-mod lost_objects;
-mod minimal;
-mod moves;
+mod masking;
 pub(super) mod operation;
-pub mod options;
-mod pending;
-mod planned_outputs;
-mod prepare;
 pub(super) mod preview;
-mod protection;
-mod provider_inputs;
-mod provisional;
-mod provisioners;
-mod public_constants;
-mod publish;
 mod record;
 mod review;
 mod rules;
-pub mod secret_copies;
 mod shared_check;
-mod source_text;
 mod state;
-mod stored_change;
 mod summary;
-mod unmatched;
 
-use ashlar_api::Reason;
+use ashlar_api::{BackendStatus, Reason};
 use ashlar_controller_model::{
     request::PlanParams,
     result::{Outcome, PlanContents, RunError, RunResult},
 };
-use ashlar_runner::until_stopped;
-use jiff::SignedDuration;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::Instant;
 
 #[cfg(test)]
-pub(super) use self::drift::tests::plan_without_changes;
+pub(super) use self::explain::drift::tests::plan_without_changes;
 use self::{
-    assess::{Assessment, assess},
-    explain::{Explained, explain},
-    record::{needs_lock, record},
-    state::PlanState,
+    deadline::run_until,
+    digest::{Assessment, assess},
+    explain::explain,
+    record::{findings, record, state_update::needs_lock},
+    state::{Access, PlanState},
+    summary::changes,
 };
+pub use self::{engine::options, masking::secret_copies};
 use super::{
     elsewhere,
     queue::Priority,
-    session::{RunSession, run_blocking},
+    session::RunSession,
     transfer::{backend_check, trial},
 };
 
+/// Plans a Workspace, once the queue admits the run.
 pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
     let admitted = match params.check.filter(|_| session.is_low_priority) {
         Some(check) => session.admit_as(Priority::Check, check.due).await,
@@ -75,125 +81,118 @@ pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunR
     };
     // A queued check gives way to another run of its Workspace, and remains due.
     let _permit = admitted.map_err(|error| params.check.map_or(error, |_| RunError::Abandoned))?;
+
     if let Some(check) = params.check {
-        let delay = u64::try_from(ashlar_clock::now().duration_since(check.due).as_millis());
+        let delay = ashlar_clock::now().duration_since(check.due);
+        let delay_ms = u64::try_from(delay.as_millis()).unwrap_or(0);
         session
             .handle
-            .measure(|measured| measured.check_delay_ms = Some(delay.unwrap_or(0)));
+            .measure(|measured| measured.check_delay_ms = Some(delay_ms));
     }
+
     // Thousands of runs can be queued, so the large future is allocated only now.
     Box::pin(run_admitted(session, params)).await
 }
 
 async fn run_admitted(session: &RunSession, mut params: PlanParams) -> Result<RunResult, RunError> {
     let mut state = PlanState::open(session, params.defer_lock).await?;
-    let mut backend = None;
-    let outcome = async {
-        let deadline = Instant::now() + session.timeout;
-        let work = elsewhere::check_vacancy(session, state.stored(), &params.configuration, &params.inputs);
-        run_until(session, deadline, Box::pin(work))?;
-        let work = backend_check::for_plan(session, state.slot(), state.stored(), &params);
-        let mut checked = run_until(session, deadline, Box::pin(work))?;
-        let records_backend = checked.is_unrecorded() && !session.history.is_read_only;
-        let work = Box::pin(trial::read(
-            session,
-            state.stored(),
-            &params,
-            &mut checked.warning,
-        ));
-        let external;
-        (external, backend) = run_until(session, deadline, work)?.unzip();
-        // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own state.
-        let planned = external.as_ref().unwrap_or(state.stored());
-        session.handle.set_total(planned.state.objects().count());
-        // Another tool may have changed any object.
-        params
-            .minimal_refresh
-            .take_if(|_| external.is_some() || checked.is_changed() == Some(true));
-        let may_share = external.is_none() && checked.warning.is_none() && !records_backend;
-        let attempt =
-            async { Ok(may_share && shared_check::finds_no_change(session, &state, &params).await) };
-        let attempted_at = Instant::now();
-        if run_until(session, deadline, Box::pin(attempt))? {
-            state.verify(session, false).await?;
-            return Ok(Outcome::Rechecked {
-                drift: None,
-                contents: None,
-            });
-        }
-        // Sharing must not make a check time out that would succeed without it.
-        let deadline = deadline + attempted_at.elapsed();
-        let work = Box::pin(explain(session, state.slot(), planned, &params));
-        let explained = run_until(session, deadline, work);
-        let explained = keep_protection(session, deadline, &state, &params, explained)?;
-        shared_check::record_private_plan(session, &explained.created.plan);
-        let work = Box::pin(assess(session, &state, &params, &explained.created, &checked));
-        let identified = match run_until(session, deadline, work)? {
-            Assessment::New(identified) => identified,
-            Assessment::Retained(pending) => {
-                let contents = PlanContents {
-                    is_backend_changed: checked.is_changed(),
-                    ..changes::contents(session, &pending, &state.stored().state, &explained.losses, None)
-                };
-                return Ok(Outcome::Rechecked {
-                    contents: Some(contents),
-                    drift: explained.drift,
-                });
-            }
-        };
-        // This is not cancelled, because an interrupted request could leave the state locked.
-        let writes = records_backend || needs_lock(session, state.stored(), &explained);
-        state.verify(session, writes).await?;
-        run_until(
-            session,
-            deadline,
-            record(session, &mut state, &params, explained, identified, &checked),
-        )
-    };
-    let outcome = outcome.await;
+    let mut trial_backend = None;
+    let outcome = plan(session, &mut state, &mut params, &mut trial_backend).await;
     Ok(RunResult {
-        backend,
+        backend: trial_backend,
         ..state.finish(outcome).await
     })
 }
 
-/// Returns `result`. If planning has failed, first stores the configuration's destroy settings.
+/// Sets `trial_backend` if the plan is a *trial*, which uses the state in the Workspace's backend instead of its
+/// own. The result reports that backend even if the plan fails.
+async fn plan(
+    session: &RunSession,
+    state: &mut PlanState,
+    params: &mut PlanParams,
+    trial_backend: &mut Option<BackendStatus>,
+) -> Result<Outcome, RunError> {
+    let deadline = Instant::now() + session.timeout;
+
+    // Look for a state outside the Secret, and for changes that another tool has made to the backend.
+    let work = elsewhere::check_vacancy(session, state.stored(), &params.configuration, &params.inputs);
+    run_until(session, deadline, Box::pin(work))?;
+    let work = backend_check::for_plan(session, state.slot(), state.stored(), params);
+    let mut backend = run_until(session, deadline, Box::pin(work))?;
+    let records_backend = backend.is_unrecorded() && !session.history.is_read_only;
+
+    // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own
+    // state.
+    let work = trial::read(session, state.stored(), params, &mut backend.warning);
+    let (trial_state, trial_status) = run_until(session, deadline, Box::pin(work))?.unzip();
+    *trial_backend = trial_status;
+    let planned_state = trial_state.as_ref().unwrap_or(state.stored());
+    session.handle.set_total(planned_state.state.objects().count());
+    if trial_state.is_some() || backend.is_changed() == Some(true) {
+        // Another tool may have changed any object.
+        params.minimal_refresh = None;
+    }
+
+    // A periodic check first tries shared provider processes, and ends here if they find no change.
+    let may_share = trial_state.is_none() && backend.warning.is_none() && !records_backend;
+    let attempt = async { Ok(may_share && shared_check::finds_no_change(session, state, params).await) };
+    let attempted_at = Instant::now();
+    if run_until(session, deadline, Box::pin(attempt))? {
+        state.verify(session, Access::Read).await?;
+        return Ok(Outcome::Rechecked {
+            drift: None,
+            contents: None,
+        });
+    }
+    // Sharing must not make a check time out that would succeed without it.
+    let deadline = deadline + attempted_at.elapsed();
+
+    let work = Box::pin(explain(session, state.slot(), planned_state, params));
+    let explained = run_until(session, deadline, work)
+        .inspect_err(|error| keep_protection(session, deadline, state, params, error))?;
+    shared_check::record_private_plan(session, &explained.created.plan);
+
+    let work = Box::pin(assess(session, state, params, &explained.created, &backend));
+    let identified = match run_until(session, deadline, work)? {
+        Assessment::New(identified) => identified,
+        Assessment::Retained(pending) => {
+            let contents = PlanContents {
+                is_backend_changed: backend.is_changed(),
+                ..changes::contents(session, &pending, &state.stored().state, &explained.losses, None)
+            };
+            return Ok(Outcome::Rechecked {
+                contents: Some(contents),
+                drift: explained.drift,
+            });
+        }
+    };
+
+    let access = if records_backend || needs_lock(session, state.stored(), &explained) {
+        Access::Write
+    } else {
+        Access::Read
+    };
+    // This is not cancelled, because an interrupted request could leave the state locked.
+    state.verify(session, access).await?;
+
+    let work = record(session, state, params, explained, identified, &backend);
+    run_until(session, deadline, work)
+}
+
+/// Stores the destroy settings of a configuration whose plan has failed with `error`, if the state is locked.
 fn keep_protection(
     session: &RunSession,
     deadline: Instant,
     state: &PlanState,
     params: &PlanParams,
-    result: Result<Explained, RunError>,
-) -> Result<Explained, RunError> {
-    if let (Err(RunError::Failed { reason, .. }), PlanState::Locked(locked)) = (&result, state)
+    error: &RunError,
+) {
+    if let RunError::Failed { reason, .. } = error
         && matches!(reason, Reason::PlanFailed | Reason::InvalidConfiguration)
+        && let PlanState::Locked(locked) = state
     {
         // This fails if the source is unavailable, which the plan's own error reports.
-        let _ = run_until(
-            session,
-            deadline,
-            Box::pin(findings::after_failure(session, locked, params)),
-        );
-    }
-    result
-}
-
-fn run_until<T>(
-    session: &RunSession,
-    deadline: Instant,
-    work: impl Future<Output = Result<T, RunError>>,
-) -> Result<T, RunError> {
-    let cancelled = || RunError::Cancelled("Planning was cancelled.".to_owned());
-    match run_blocking(until_stopped(&session.handle.stop, timeout_at(deadline, work))) {
-        Some(Ok(Err(_))) if session.handle.stop.is_set() => Err(cancelled()),
-        Some(Ok(result)) => result,
-        Some(Err(_)) => Err(RunError::failed(
-            Reason::PlanFailed,
-            format!(
-                "Planning did not finish within spec.timeout ({:#}) and will be retried.",
-                SignedDuration::try_from(session.timeout).unwrap_or_default()
-            ),
-        )),
-        None => Err(cancelled()),
+        let work = Box::pin(findings::after_failure(session, locked, params));
+        let _ = run_until(session, deadline, work);
     }
 }

@@ -1,4 +1,6 @@
 //! Evaluates the rules for a new plan, and exports the plan if they require a check.
+//!
+//! A MAC binds the results to the plan's digest and to the rules. A mismatch causes a new plan.
 
 use std::collections::BTreeMap;
 
@@ -9,9 +11,9 @@ use ashlar_policy::Rules;
 use serde_json::Value as Json;
 
 use super::{
-    create::Created,
-    diff,
+    engine::Created,
     export::{self, Export},
+    review::diff,
 };
 use crate::run::{exports, session::RunSession};
 
@@ -19,8 +21,15 @@ use crate::run::{exports, session::RunSession};
 #[derive(Default)]
 pub(super) struct Evaluation {
     results: Vec<RuleResult>,
-    /// The rules whose checks are required, and their input or the reason that there is none.
-    checks: Option<(Vec<String>, Result<Export, String>)>,
+    checks: Option<PendingChecks>,
+}
+
+/// The checks that a plan requires, before their input is stored.
+struct PendingChecks {
+    /// The names of their rules.
+    required: Vec<String>,
+    /// Their input, or a message that says why there is none.
+    export: Result<Export, String>,
 }
 
 impl Evaluation {
@@ -33,6 +42,7 @@ impl Evaluation {
         if rules.is_empty() {
             return Self::default();
         }
+
         let json = diff::for_rules(&mut created.plan, &created.schemas, causes);
         Self::new(session, rules, json, || {
             let exported = match &created.tree {
@@ -52,10 +62,16 @@ impl Evaluation {
     ) -> Self {
         let workspace = &session.workspace;
         let (results, required) = rules.evaluate_with_checks(&json, &workspace.namespace, &workspace.name);
+        // Free the document before the export, which is as large.
         drop(json);
-        let checks = match required.is_empty() {
-            true => None,
-            false => Some((required, export())),
+
+        let checks = if required.is_empty() {
+            None
+        } else {
+            Some(PendingChecks {
+                required,
+                export: export(),
+            })
         };
         Self { results, checks }
     }
@@ -69,8 +85,9 @@ impl Evaluation {
     ) -> Result<Option<RulesStatus>, RunError> {
         // Pruning first keeps the number of Secrets within a quota.
         prune_exports(session, rules, digest).await;
+
         let mut checks = None;
-        if let Some((required, export)) = self.checks {
+        if let Some(PendingChecks { required, export }) = self.checks {
             let saved = match export {
                 Ok(Export { json, masked }) => exports::save(session, digest, json.as_bytes())
                     .await
@@ -87,6 +104,7 @@ impl Evaluation {
                 Err(error) => self.results.extend(skip_checks(rules, &required, &error)?),
             }
         }
+
         let keys = &session.env.keys;
         Ok((!rules.is_empty()).then(|| rules_mac::sign(digest, rules, self.results, checks, keys)))
     }

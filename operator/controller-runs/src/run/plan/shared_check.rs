@@ -1,7 +1,8 @@
 //! The first attempt of a periodic check, with provider processes that other Workspaces use too.
 //!
-//! Such a process has seen other Workspaces' data and lacks this one's files. The attempt therefore yields one bit: whether
-//! nothing has changed. Its plan, diagnostics and refreshed state are discarded.
+//! Such a process has seen other Workspaces' data and lacks this one's files. The attempt therefore yields one
+//! bit: whether nothing has changed. Its plan, diagnostics and refreshed state are discarded. Unless nothing has
+//! changed, the check then plans as usual, with the Workspace's *private* processes.
 
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use ashlar_controller_model::request::PlanParams;
 use ashlar_plan::{CheckStatus, Plan};
 
 use super::{
-    create::{Variant, create},
+    engine::{Variant, create},
     state::PlanState,
 };
 use crate::run::{
@@ -25,7 +26,8 @@ const MAX_ATTEMPT: Duration = Duration::from_secs(600);
 
 /// Returns false if anything has changed, if the attempt fails, or if the check may not share processes.
 pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, params: &PlanParams) -> bool {
-    let (resources, uid) = (&session.env.shared, &session.workspace.uid);
+    let resources = &session.env.shared;
+    let uid = &session.workspace.uid;
     let (Some(sharing), Some(check), Ok(inputs)) = (&resources.sharing, params.check, params.inputs.get())
     else {
         return false;
@@ -38,6 +40,8 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
     {
         return false;
     }
+
+    // Workspaces with the same identity form a group, which shares processes.
     let identity = Identity {
         namespace: &session.workspace.namespace,
         account: session.settings.service_account.as_ref(),
@@ -53,6 +57,7 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
     let Some(membership) = sharing.join(files, &identity, earliest_start).await else {
         return false;
     };
+
     let tenant = membership.group.name.clone();
     let variant = Variant {
         preserved: Preserved::always(&session.settings.ignored_drift),
@@ -64,7 +69,11 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
     if let Some(pool) = &resources.pool {
         pool.expire_after(&tenant, retention::of_shared(check.interval));
     }
-    let is_unchanged = created.is_ok_and(|created| created.is_ok_and(|created| is_unchanged(created.plan)));
+
+    let is_unchanged = match created {
+        Ok(Ok(created)) => is_unchanged(created.plan),
+        Ok(Err(_)) | Err(_) => false,
+    };
     sharing.eligibility.record_attempt(uid, is_unchanged);
     session
         .handle
@@ -72,6 +81,7 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
     is_unchanged
 }
 
+/// Records a plan with private processes, which affects whether later checks may share.
 pub(super) fn record_private_plan(session: &RunSession, plan: &Plan) {
     if let Some(sharing) = &session.env.shared.sharing {
         let uid = &session.workspace.uid;
@@ -87,11 +97,13 @@ fn conditions_pass(plan: &Plan) -> bool {
     checks.all(|check| !matches!(check.status, CheckStatus::Fail | CheckStatus::Error))
 }
 
-/// Data sources may differ if nothing else does. Every plan reads them again, and many name the current session or time.
+/// Data sources may differ if nothing else does. Every plan reads them again, and many name the current
+/// session or time.
 fn is_unchanged(mut plan: Plan) -> bool {
     if plan.wants_approval() || !plan.is_complete() || !plan.drift.is_empty() || !conditions_pass(&plan) {
         return false;
     }
+
     for state in [&mut plan.previous_state, &mut plan.prior_state] {
         state
             .resources

@@ -1,4 +1,7 @@
-//! The state during a plan. A plan that is expected to change nothing takes the lock only once it has something to write.
+//! Holds the state during a plan.
+//!
+//! A first plan or a drift check is expected to change nothing, so it takes the lock only once it has something
+//! to write. It then verifies that the state has not changed since it was read.
 
 use ashlar_api::Reason;
 use ashlar_controller_model::result::{Outcome, RunError, RunResult};
@@ -13,25 +16,43 @@ use crate::run::{
     session::RunSession,
 };
 
+/// The operation that a plan names in the state's lock, as Terraform spells it.
 pub(super) const OPERATION: &str = "OperationTypePlan";
 
 pub(super) enum PlanState {
     Locked(Box<LockedState>),
-    /// The store is not opened, because that writes the state Secret. The lock, if there is one, keeps other tools from changing it.
+    /// The store is not opened, because that writes the state Secret.
     Unopened(Box<UnopenedState>),
 }
 
 pub(super) struct UnopenedState {
     slot: Slot,
     stored: Recovered,
+    /// If held, keeps other tools from changing the state.
     lock: Option<Lock>,
     _marker: RunMarker,
+}
+
+/// What a plan does with the state after planning.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Access {
+    Read,
+    /// The plan writes the state or prunes stored plans, so it needs the lock.
+    Write,
+}
+
+/// Whether to wait, under the lock, until the reconciler confirms the plan.
+#[derive(PartialEq)]
+enum Confirmation {
+    Await,
+    AlreadyGiven,
 }
 
 impl PlanState {
     /// Reads the state and waits until the reconciler confirms that the plan is still wanted.
     pub(super) async fn open(session: &RunSession, defer_lock: bool) -> Result<Self, RunError> {
         let (marker, was_lost) = RunMarker::create(&session.env.shared.markers, &session.workspace.uid);
+
         let (slot, lock, stored) = if defer_lock && let Some((slot, stored)) = read_if_idle(session).await {
             session.handle.await_confirmation(None).await?;
             if was_lost {
@@ -39,13 +60,14 @@ impl PlanState {
             }
             (slot, None, stored)
         } else if session.history.is_read_only {
-            let (slot, lock, stored) = read_under_lock(session, true).await?;
+            let (slot, lock, stored) = read_under_lock(session, Confirmation::Await).await?;
             (slot, Some(lock), stored)
         } else {
             drop(marker);
             let locked = LockedState::acquire_confirmed(session, OPERATION).await?;
             return Ok(Self::Locked(Box::new(locked)));
         };
+
         Ok(Self::Unopened(Box::new(UnopenedState {
             slot,
             stored,
@@ -69,21 +91,25 @@ impl PlanState {
     }
 
     pub(super) fn holds_lock(&self) -> bool {
-        !matches!(self, Self::Unopened(state) if state.lock.is_none())
+        match self {
+            Self::Locked(_) => true,
+            Self::Unopened(state) => state.lock.is_some(),
+        }
     }
 
-    /// Checks that the state is still the one that was planned, under the lock if `needs_lock` is set.
-    pub(super) async fn verify(&mut self, session: &RunSession, needs_lock: bool) -> Result<(), RunError> {
+    /// Checks that the state is still the one that was planned. For [`Access::Write`], first takes the lock.
+    pub(super) async fn verify(&mut self, session: &RunSession, access: Access) -> Result<(), RunError> {
         let Self::Unopened(state) = self else {
             return Ok(());
         };
+
         let is_unchanged = if state.lock.is_some() {
             true
-        } else if needs_lock && session.history.is_read_only {
-            let (_, lock, stored) = read_under_lock(session, false).await?;
+        } else if access == Access::Write && session.history.is_read_only {
+            let (_, lock, stored) = read_under_lock(session, Confirmation::AlreadyGiven).await?;
             state.lock = Some(lock);
             is_same(&state.stored, &stored)
-        } else if needs_lock {
+        } else if access == Access::Write {
             let locked = LockedState::acquire(session, OPERATION).await?;
             let is_unchanged = is_same(&state.stored, &locked.stored);
             *self = Self::Locked(Box::new(locked));
@@ -93,7 +119,12 @@ impl PlanState {
             let current = current.map_err(RunError::with_reason(Reason::PlanFailed))?;
             is_same(&state.stored, &current)
         };
-        is_unchanged.then_some(()).ok_or(RunError::Abandoned)
+
+        if is_unchanged {
+            Ok(())
+        } else {
+            Err(RunError::Abandoned)
+        }
     }
 
     /// Releases the lock, if it is held, and reports the outcome together with the state.
@@ -105,6 +136,7 @@ impl PlanState {
         if let Some(lock) = state.lock {
             release(lock).await;
         }
+
         match outcome {
             Ok(_) => result_with_state(outcome, &state.slot, &state.stored),
             Err(_) => outcome.into(),
@@ -112,8 +144,11 @@ impl PlanState {
     }
 }
 
-/// With `confirms`, also waits until the reconciler confirms the plan.
-async fn read_under_lock(session: &RunSession, confirms: bool) -> Result<(Slot, Lock, Recovered), RunError> {
+/// Takes the lock and reads the state without opening the store. Releases the lock on an error.
+async fn read_under_lock(
+    session: &RunSession,
+    confirmation: Confirmation,
+) -> Result<(Slot, Lock, Recovered), RunError> {
     let (slot, lock, lock_id) = take_lock(session, OPERATION).await?;
     let read = async {
         let stored = peek(session.client(), &slot)
@@ -122,11 +157,12 @@ async fn read_under_lock(session: &RunSession, confirms: bool) -> Result<(Slot, 
         if diverges(session, &stored) {
             return Err(RunError::Abandoned);
         }
-        if confirms {
+        if confirmation == Confirmation::Await {
             confirm_under_lock(session, &lock, &lock_id).await?;
         }
         Ok(stored)
     };
+
     match read.await {
         Ok(stored) => Ok((slot, lock, stored)),
         Err(error) => {
@@ -136,18 +172,26 @@ async fn read_under_lock(session: &RunSession, confirms: bool) -> Result<(Slot, 
     }
 }
 
-/// Returns `None` if the state is locked, needs recovery or cannot be read. Acquiring the lock then handles or reports that.
+/// Returns `None` if the state is locked, needs recovery or cannot be read. Acquiring the lock then handles
+/// or reports that.
 async fn read_if_idle(session: &RunSession) -> Option<(Slot, Recovered)> {
     let slot = session.slot().ok()?;
     if !is_unlocked(session.client(), &slot).await.ok()? {
         return None;
     }
+
     let stored = peek(session.cached_client(), &slot).await.ok()?;
     let is_clean = !stored.changed && stored.uncertain.is_empty() && stored.warnings.is_empty();
-    (is_clean && !diverges(session, &stored)).then_some((slot, stored))
+    if !is_clean || diverges(session, &stored) {
+        return None;
+    }
+    Some((slot, stored))
 }
 
+/// Whether nothing that a plan depends on has changed between two reads of the state.
 pub(super) fn is_same(planned: &Recovered, current: &Recovered) -> bool {
-    (&planned.state, &planned.begun, &planned.owner, &planned.uncertain)
-        == (&current.state, &current.begun, &current.owner, &current.uncertain)
+    planned.state == current.state
+        && planned.begun == current.begun
+        && planned.owner == current.owner
+        && planned.uncertain == current.uncertain
 }

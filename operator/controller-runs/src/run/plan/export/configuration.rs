@@ -1,4 +1,7 @@
 //! Masks the `configuration` and `variables` of a JSON plan, which have no marks.
+//!
+//! A constant is masked if its argument or variable is secret, or if it contains a known secret. A variable or
+//! local value also counts as secret if it is the only input of a secret expression.
 
 use std::collections::BTreeSet;
 
@@ -14,22 +17,19 @@ use serde_json::Value as Json;
 use super::{
     instance_keys::InstanceKeys,
     mask::{Mask, children, is_blank},
+    module_source::without_credentials,
     secrets::Secrets,
     shape::{Shape, schema},
 };
-use crate::run::plan::diff::{elements, hide};
-
-/// The query parameters of a module source that select its content.
-const SOURCE_PARAMETERS: [&str; 8] = [
-    "archive", "checksum", "depth", "digest", "ref", "region", "tag", "version",
-];
+use crate::run::plan::masking::json::{elements, hide};
 
 /// The endings of variable names that denote a credential, even if the variable is not declared sensitive.
 const CREDENTIAL_NAMES: [&str; 6] = ["apikey", "password", "privatekey", "secret", "secretkey", "token"];
 
-/// Returns the names of the masked sources of modules with changes.
+/// Masks the document, and returns the names of the masked sources of modules with changes.
 ///
-/// Masked constants are not returned: any function call hides a constant too, and the changes have the evaluated value.
+/// Masked constants are not returned: any function call hides a constant too, and the changes have the evaluated
+/// value.
 pub(super) fn mask(
     document: &mut Json,
     plan: &Plan,
@@ -51,6 +51,7 @@ pub(super) fn mask(
             .collect(),
         hidden_sources: Vec::new(),
     };
+
     for (_, provider) in members(&mut document["configuration"], "provider_config") {
         masker.provider(provider);
     }
@@ -58,6 +59,7 @@ pub(super) fn mask(
     for (name, variable) in members(document, "variables") {
         masker.constant(variable.get_mut("value"), masker.variable_shape(&root, name));
     }
+
     let has_changes = |module: &&Module| {
         let mut written = plan
             .changes
@@ -81,13 +83,12 @@ struct Masker<'a> {
 
 impl Masker<'_> {
     fn provider(&mut self, json: &mut Json) {
-        let (tree, schemas) = (self.tree, self.schemas);
         let address = json["module_address"].as_str().unwrap_or_default();
-        let path = tree.members.keys().find(|path| path.to_string() == address);
+        let path = self.tree.members.keys().find(|path| path.to_string() == address);
         let provider = json["full_name"]
             .as_str()
             .and_then(|name| name.parse::<Provider>().ok());
-        let block = provider.and_then(|provider| Some(&schemas.get(&provider)?.provider.block));
+        let block = provider.and_then(|provider| Some(&self.schemas.get(&provider)?.provider.block));
         self.settings(&path.cloned().unwrap_or_default(), json, block);
     }
 
@@ -96,33 +97,16 @@ impl Masker<'_> {
         let tree = self.tree;
         let module = tree.members.get(path).map(|member| &member.module);
         for resource in elements(json, "resources") {
-            let [kind, name] = ["type", "name"].map(|name| resource[name].as_str().unwrap_or_default());
-            let mode = if resource["mode"] == "data" {
-                Mode::Data
-            } else {
-                Mode::Managed
-            };
-            let config = module.and_then(|module| module.resources.get(&Resource::new(mode, kind, name)));
-            let schema =
-                config.and_then(|config| schema(self.schemas, &config.provider_config.provider, mode, kind));
-            for (_, shape, expression) in arguments(
-                resource.get_mut("expressions"),
-                schema.map(|schema| &schema.block),
-            ) {
-                self.expression(path, expression, shape);
-            }
-            for provisioner in elements(resource, "provisioners") {
-                let block = provisioner_schema(provisioner["type"].as_str().unwrap_or_default());
-                self.settings(path, provisioner, block);
-            }
-            self.meta_arguments(path, resource);
+            self.resource(path, resource);
         }
+
         for action in elements(json, "actions") {
             self.meta_arguments(path, action);
         }
         for (name, call) in members(json, "module_calls") {
             self.call(path, path.child(name.as_str()), call);
         }
+
         for (name, output) in members(json, "outputs") {
             let declared = module.and_then(|module| module.outputs.get(name.as_str()));
             let is_secret = declared.is_none_or(|output| output.sensitive || output.ephemeral);
@@ -136,12 +120,38 @@ impl Masker<'_> {
         }
     }
 
+    fn resource(&mut self, path: &Module, json: &mut Json) {
+        let kind = json["type"].as_str().unwrap_or_default();
+        let name = json["name"].as_str().unwrap_or_default();
+        let mode = if json["mode"] == "data" {
+            Mode::Data
+        } else {
+            Mode::Managed
+        };
+        let member = self.tree.members.get(path);
+        let config = member.and_then(|member| member.module.resources.get(&Resource::new(mode, kind, name)));
+        let schema =
+            config.and_then(|config| schema(self.schemas, &config.provider_config.provider, mode, kind));
+        let block = schema.map(|schema| &schema.block);
+
+        for argument in arguments(json.get_mut("expressions"), block) {
+            self.expression(path, argument.expression, argument.shape);
+        }
+        for provisioner in elements(json, "provisioners") {
+            let block = provisioner_schema(provisioner["type"].as_str().unwrap_or_default());
+            self.settings(path, provisioner, block);
+        }
+        self.meta_arguments(path, json);
+    }
+
+    /// Masks a `module` block in module `path`, and the module `callee` that it calls.
     fn call(&mut self, path: &Module, callee: Module, json: &mut Json) {
         self.module(&callee, &mut json["module"]);
         for (name, expression) in members(json, "expressions") {
             self.expression(path, expression, self.variable_shape(&callee, name));
         }
         self.meta_arguments(path, json);
+
         if let Some(Json::String(source)) = json.get_mut("source") {
             *source = without_credentials(source);
             if source.split(REDACTED).any(|part| self.secrets.occur_in(part)) {
@@ -151,23 +161,27 @@ impl Masker<'_> {
         }
     }
 
-    /// Must follow the block's other arguments.
+    /// Masks `count` and `for_each`. Call it after the block's other arguments, which show whether
+    /// `each.value` is secret.
     fn meta_arguments(&mut self, path: &Module, json: &mut Json) {
         let has_secret_values = self.secret_names.remove(&(path.clone(), "each.value".to_owned()));
-        for (name, is_secret) in [
-            ("count_expression", false),
-            ("for_each_expression", has_secret_values),
-        ] {
-            if let Some(expression) = json.get_mut(name) {
-                self.expression(path, expression, secret_if(is_secret));
-            }
+        if let Some(count) = json.get_mut("count_expression") {
+            self.expression(path, count, Shape::Plain);
+        }
+        if let Some(for_each) = json.get_mut("for_each_expression") {
+            self.expression(path, for_each, secret_if(has_secret_values));
         }
         self.keys.mask_members(json, self.secrets);
     }
 
     /// Masks a provider or provisioner. Their schemas often do not mark credentials.
     fn settings(&mut self, path: &Module, json: &mut Json, block: Option<&Block>) {
-        for (names, shape, expression) in arguments(json.get_mut("expressions"), block) {
+        for Argument {
+            names,
+            shape,
+            expression,
+        } in arguments(json.get_mut("expressions"), block)
+        {
             if names.iter().any(|name| is_secret_name(name)) {
                 self.add_origin(path, expression);
             }
@@ -193,13 +207,16 @@ impl Masker<'_> {
         }
     }
 
-    /// If a secret expression has only one input, that input is secret too. Local values are followed in the same way.
+    /// If a secret expression has only one input, that input is secret too. Local values are followed in the
+    /// same way.
     fn add_origin(&mut self, path: &Module, expression: &Json) {
         let listed = children(&expression["references"]).filter_map(|(_, reference)| reference.as_str());
-        let subject = |reference: &str| Vec::from_iter(reference.split(['.', '[']).take(2)).join(".");
-        let mut names = BTreeSet::from_iter(listed.map(subject));
+        // The subject of `var.a.b[0]` is `var.a`.
+        let subject = |reference: &str| reference.split(['.', '[']).take(2).collect::<Vec<_>>().join(".");
+        let mut names: BTreeSet<_> = listed.map(subject).collect();
         names.remove("each.key");
         names.remove("count.index");
+
         let tree = self.tree;
         while names.len() == 1
             && let Some(name) = names.pop_first()
@@ -210,16 +227,13 @@ impl Masker<'_> {
                 .get(path)
                 .and_then(|member| member.module.locals.get(name))
         {
-            names.extend(
-                references(&local.expr)
-                    .0
-                    .iter()
-                    .map(|reference| match &reference.subject {
-                        Subject::Var(name) => format!("var.{name}"),
-                        Subject::Local(name) => format!("local.{name}"),
-                        _ => String::new(),
-                    }),
-            );
+            let (found, _) = references(&local.expr);
+            names.extend(found.iter().map(|reference| match &reference.subject {
+                Subject::Var(name) => format!("var.{name}"),
+                Subject::Local(name) => format!("local.{name}"),
+                // Any other reference counts as an input, but is not followed.
+                _ => String::new(),
+            }));
         }
     }
 
@@ -259,11 +273,16 @@ fn members<'a>(
         .flatten()
 }
 
-/// The expressions of a block at any depth, each with its name and those of its nested blocks. Without a schema, they are removed.
-fn arguments<'a>(
-    json: Option<&'a mut Json>,
-    block: Option<&'a Block>,
-) -> Vec<(Vec<&'a str>, Shape<'a>, &'a mut Json)> {
+/// An argument of a block, or of one of its nested blocks.
+struct Argument<'a> {
+    /// Its own name, followed by those of the nested blocks around it.
+    names: Vec<&'a str>,
+    shape: Shape<'a>,
+    expression: &'a mut Json,
+}
+
+/// The arguments of a block at any depth. Without a schema, they are removed from `json`.
+fn arguments<'a>(json: Option<&'a mut Json>, block: Option<&'a Block>) -> Vec<Argument<'a>> {
     let mut found = Vec::new();
     let Some(Json::Object(members)) = json else {
         return found;
@@ -272,22 +291,28 @@ fn arguments<'a>(
         members.clear();
         return found;
     };
+
     for (name, member) in members {
         let Some(nested) = block.blocks.get(name.as_str()) else {
-            found.push((vec![name.as_str()], Shape::of_block(block).child(name), member));
+            found.push(Argument {
+                names: vec![name.as_str()],
+                shape: Shape::of_block(block).child(name),
+                expression: member,
+            });
             continue;
         };
-        let bodies = match (nested.nesting.is_one(), member) {
-            (false, Json::Array(bodies)) => Vec::from_iter(bodies),
-            (false, Json::Object(bodies)) => Vec::from_iter(bodies.values_mut()),
+
+        let is_repeated = !nested.nesting.is_one();
+        let bodies = match (is_repeated, member) {
+            (true, Json::Array(bodies)) => bodies.iter_mut().collect(),
+            (true, Json::Object(bodies)) => bodies.values_mut().collect(),
             (_, body) => vec![body],
         };
-        for mut argument in bodies
-            .into_iter()
-            .flat_map(|body| arguments(Some(body), Some(&nested.block)))
-        {
-            argument.0.push(name.as_str());
-            found.push(argument);
+        for body in bodies {
+            for mut argument in arguments(Some(body), Some(&nested.block)) {
+                argument.names.push(name.as_str());
+                found.push(argument);
+            }
         }
     }
     found
@@ -305,38 +330,13 @@ fn possible_credentials(value: &Json, names: &[&str]) -> Mask {
         Json::Number(_) => is_named_secret(),
         _ => false,
     };
-    match is_credential && !is_blank(value) {
-        true => Mask::whole(),
-        false => Mask::of_parts(value, |key, part| {
-            possible_credentials(part, &[names, &[key]].concat())
-        }),
-    }
-}
 
-/// Masks the user information and the unknown query parameters of a module source. Its host and path remain.
-pub(super) fn without_credentials(source: &str) -> String {
-    let (location, query) = source.split_at(source.find('?').unwrap_or(source.len()));
-    let head = &location[..location.find(['/', '@']).unwrap_or(location.len())];
-    let start = match head.ends_with(':') && location[head.len()..].starts_with("//") {
-        true => head.len() + 2,
-        false => head.find("::").map_or(0, |at| at + 2),
-    };
-    let authority = location[start..]
-        .split(['/', '\\', '#'])
-        .next()
-        .unwrap_or_default();
-    let mut masked = location.to_owned();
-    if let Some((user, _)) = authority.rsplit_once('@').filter(|(user, _)| *user != "git") {
-        masked.replace_range(start..start + user.len(), REDACTED);
+    if is_credential && !is_blank(value) {
+        return Mask::whole();
     }
-    let Some(query) = query.strip_prefix('?') else {
-        return masked;
-    };
-    let parameters = query.split('&').map(|parameter| match parameter.split_once('=') {
-        Some((name, _)) if SOURCE_PARAMETERS.contains(&name) => parameter.to_owned(),
-        _ => REDACTED.to_owned(),
-    });
-    format!("{masked}?{}", Vec::from_iter(parameters).join("&"))
+    Mask::of_parts(value, |key, part| {
+        possible_credentials(part, &[names, &[key]].concat())
+    })
 }
 
 #[cfg(test)]

@@ -1,11 +1,12 @@
-//! Lists the resources, outputs and actions in all sections of a JSON plan, and reduces each to an allow-list of members.
+//! Lists the resources, outputs and actions in all sections of a JSON plan, and reduces each to an allow-list
+//! of members.
 
 use ashlar_addr::{Mode, Provider};
 use ashlar_plan::Schemas;
 use serde_json::Value as Json;
 
 use super::shape::{Shape, schema};
-use crate::run::plan::diff::{hide, retain};
+use crate::run::plan::masking::json::{hide, retain};
 
 /// Identities are omitted, because they copy attributes without their marks.
 const MEMBERS: [&str; 23] = [
@@ -44,8 +45,32 @@ const CHANGE_MEMBERS: [&str; 8] = [
     "importing",
 ];
 
-/// The names of the members with a value, its sensitive parts and its unknown parts. The last can be empty.
-pub(super) type Side = [&'static str; 3];
+/// One value of an entry, such as that before a change, together with its trees of flags.
+///
+/// Each field is the name of a member of the entry's body.
+#[derive(Clone, Copy)]
+pub(super) struct Side {
+    pub(super) value: &'static str,
+    pub(super) sensitive: &'static str,
+    /// Empty if the value is always known.
+    pub(super) unknown: &'static str,
+}
+
+impl Side {
+    const BEFORE: Self = Self::new("before", "before_sensitive", "");
+    const AFTER: Self = Self::new("after", "after_sensitive", "after_unknown");
+    const RESOURCE: Self = Self::new("values", "sensitive_values", "");
+    const ACTION: Self = Self::new("config_values", "config_sensitive", "config_unknown");
+    const OUTPUT: Self = Self::new("value", "sensitive", "");
+
+    const fn new(value: &'static str, sensitive: &'static str, unknown: &'static str) -> Self {
+        Self {
+            value,
+            sensitive,
+            unknown,
+        }
+    }
+}
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Kind {
@@ -59,6 +84,7 @@ pub(super) enum Kind {
     Output,
 }
 
+/// A resource, output or action in one section of a JSON plan.
 pub(super) struct Entry<'a> {
     pub(super) kind: Kind,
     /// Equal for the entries of one object in all sections.
@@ -74,11 +100,15 @@ impl<'a> Entry<'a> {
             retain(change, &CHANGE_MEMBERS);
             // The ID of a password is the password itself.
             for member in ["/importing/id", "/importing/identity"] {
-                change.pointer_mut(member).into_iter().for_each(hide);
+                if let Some(value) = change.pointer_mut(member) {
+                    hide(value);
+                }
             }
         }
-        let [address, provider, ty] =
-            ["address", "provider_name", "type"].map(|name| json[name].as_str().unwrap_or_default());
+
+        let address = json["address"].as_str().unwrap_or_default();
+        let provider = json["provider_name"].as_str().unwrap_or_default();
+        let ty = json["type"].as_str().unwrap_or_default();
         let mode = if json["mode"] == "data" {
             Mode::Data
         } else {
@@ -111,13 +141,10 @@ impl<'a> Entry<'a> {
     /// The planned side is the last.
     pub(super) fn sides(&self) -> &'static [Side] {
         match self.kind {
-            Kind::Change | Kind::UnappliedChange | Kind::OutputChange => &[
-                ["before", "before_sensitive", ""],
-                ["after", "after_sensitive", "after_unknown"],
-            ],
-            Kind::Resource => &[["values", "sensitive_values", ""]],
-            Kind::Action => &[["config_values", "config_sensitive", "config_unknown"]],
-            Kind::Output => &[["value", "sensitive", ""]],
+            Kind::Change | Kind::UnappliedChange | Kind::OutputChange => &[Side::BEFORE, Side::AFTER],
+            Kind::Resource => &[Side::RESOURCE],
+            Kind::Action => &[Side::ACTION],
+            Kind::Output => &[Side::OUTPUT],
         }
     }
 
@@ -137,7 +164,7 @@ impl<'a> Entry<'a> {
     }
 }
 
-/// Also accepts the nested objects of a document, whose members have other names than its own.
+/// All entries of a JSON plan. It calls itself for the nested objects, whose members have distinct names.
 pub(super) fn of_document<'a>(json: &'a mut Json, schemas: &'a Schemas) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
     for (name, member) in json.as_object_mut().into_iter().flatten() {

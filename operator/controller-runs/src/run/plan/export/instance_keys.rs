@@ -41,25 +41,36 @@ impl InstanceKeys {
 
     fn mask_address(&mut self, address: &mut Json, secrets: &Secrets) {
         let Json::String(address) = address else { return };
+
         let mut is_escaped = false;
         let parts = address.split(|character: char| {
             let is_quote = character == '"' && !is_escaped;
             is_escaped = character == '\\' && !is_escaped;
             is_quote
         });
-        let parts = Vec::from_iter(parts.enumerate().map(|(index, part)| {
-            let key = (index % 2 == 1).then(|| unescape(part));
-            let masked = key.and_then(|key| self.replacement(&key, secrets));
-            masked.unwrap_or_else(|| part.to_owned())
-        }));
-        *address = parts.join("\"");
+
+        let mut masked = Vec::new();
+        for (index, part) in parts.enumerate() {
+            // Every second part is between quotes, and so is a key.
+            let is_key = index % 2 == 1;
+            let replacement = if is_key {
+                self.replacement(&unescape(part), secrets)
+            } else {
+                None
+            };
+            masked.push(replacement.unwrap_or_else(|| part.to_owned()));
+        }
+        *address = masked.join("\"");
     }
 
+    /// The text that replaces `key`, if it contains a secret.
     fn replacement(&mut self, key: &str, secrets: &Secrets) -> Option<String> {
+        if !secrets.occur_in(key) {
+            return None;
+        }
         let next = self.0.len() + 1;
-        secrets
-            .occur_in(key)
-            .then(|| format!("{REDACTED} {}", self.0.entry(key.to_owned()).or_insert(next)))
+        let number = self.0.entry(key.to_owned()).or_insert(next);
+        Some(format!("{REDACTED} {number}"))
     }
 }
 

@@ -4,13 +4,15 @@ use std::{borrow::Cow, collections::BTreeMap};
 
 use serde_json::Value as Json;
 
+/// The selected parts of a JSON value: all of it, or some parts of its members or elements.
 #[derive(Default)]
 pub(super) struct Mask {
     pub(super) is_whole: bool,
-    /// None of them is empty.
+    /// The masks of members or elements, by key. None of them is empty.
     parts: BTreeMap<String, Mask>,
 }
 
+/// The mask that selects nothing.
 pub(super) static NONE: Mask = Mask {
     is_whole: false,
     parts: BTreeMap::new(),
@@ -32,6 +34,7 @@ impl Mask {
         }
     }
 
+    /// Builds a mask by calling `select` with the key and the value of each child of `value`.
     pub(super) fn of_parts(value: &Json, mut select: impl FnMut(&str, &Json) -> Self) -> Self {
         let mut mask = Self::default();
         for (key, part) in children(value) {
@@ -52,10 +55,10 @@ impl Mask {
     }
 
     pub(super) fn child(&self, key: &str) -> &Self {
-        match self.is_whole {
-            true => self,
-            false => self.parts.get(key).unwrap_or(&NONE),
+        if self.is_whole {
+            return self;
         }
+        self.parts.get(key).unwrap_or(&NONE)
     }
 
     pub(super) fn add(&mut self, other: Self) {
@@ -93,6 +96,7 @@ impl Mask {
     }
 }
 
+/// The elements of an array or the members of an object, with their keys.
 pub(super) fn children(value: &Json) -> impl Iterator<Item = (Cow<'_, str>, &Json)> {
     let items = value.as_array().into_iter().flatten().enumerate();
     let members = value.as_object().into_iter().flatten();

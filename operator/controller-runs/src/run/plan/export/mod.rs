@@ -1,11 +1,23 @@
 //! Converts a plan to the format of `terraform show -json` for checks, with every secret masked. Pure.
 //!
-//! The document is masked in place. Types, names and actions are never masked, so a secret that equals one cannot hide it.
+//! The document is masked in place. Types, names and actions are never masked, so a secret that equals one cannot
+//! hide it. The attributes that masking hides from a check are called *unchecked*, and the status lists them.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `entries` | Lists the resources, outputs and actions of the document |
+//! | `objects` | Masks their values |
+//! | `configuration`, `module_source` | Mask the configuration and the variables |
+//! | `instance_keys` | Masks the keys in addresses |
+//! | `secrets` | Recognizes unmarked copies of secrets |
+//! | `unchecked` | Lists the unchecked attributes |
+//! | `mask`, `shape` | Select parts of a value, and describe them by their schema |
 
 mod configuration;
 mod entries;
 mod instance_keys;
 mod mask;
+mod module_source;
 mod objects;
 mod secrets;
 mod shape;
@@ -30,12 +42,15 @@ use self::{
     objects::Objects,
     secrets::{Collector, Secrets},
 };
-use super::diff::{elements, hide, retain};
+use super::masking::json::{elements, hide, retain};
 
+/// The summary of the error for a plan that cannot be exported.
 pub(super) const FAILED: &str = "Failed to export the plan";
+/// The number of unchecked attributes that the status lists.
 const MAX_LISTED: usize = 10;
 const MAX_NAME_BYTES: usize = 200;
 
+/// The members of the document that are exported.
 const MEMBERS: [&str; 17] = [
     "format_version",
     "terraform_version",
@@ -56,9 +71,18 @@ const MEMBERS: [&str; 17] = [
     "checks",
 ];
 
+/// The input of the checks of one plan.
 pub(super) struct Export {
     pub(super) json: String,
+    /// The unchecked attributes, if there are any.
     pub(super) masked: Option<MaskedAttributes>,
+}
+
+/// What masking the objects of a document has found.
+struct MaskedObjects {
+    secrets: Secrets,
+    keys: InstanceKeys,
+    unchecked: BTreeSet<String>,
 }
 
 pub(super) fn of_plan(
@@ -70,35 +94,24 @@ pub(super) fn of_plan(
     let mut document = whole_plan_json(plan, tree, schemas)
         .or_else(|_| whole_plan_json(&without_undecodable_objects(plan, schemas), tree, schemas))?;
     retain(&mut document, &MEMBERS);
-    // The document does not have the marks of these values.
-    let mut collector = Collector::default();
-    let imports = plan.changes.iter().filter_map(|change| change.importing.as_ref());
-    let imports = imports.map(|(Importing::Id(value) | Importing::Identity(value))| value);
-    for value in plan.variables.values().chain(plan.given.values()).chain(imports) {
-        collector.add_marked(value);
-    }
-    let (secrets, mut keys, mut unchecked) = mask_objects(&mut document, schemas, collector, redactor)?;
-    unchecked.extend(configuration::mask(
-        &mut document,
-        plan,
-        tree,
-        schemas,
-        &secrets,
-        &mut keys,
-    ));
+
+    let collector = collect_input_secrets(plan);
+    let MaskedObjects {
+        secrets,
+        mut keys,
+        mut unchecked,
+    } = mask_objects(&mut document, schemas, collector, redactor)?;
+    let hidden_sources = configuration::mask(&mut document, plan, tree, schemas, &secrets, &mut keys);
+    unchecked.extend(hidden_sources);
     mask_conditions(&mut document, &secrets, &mut keys);
-    for relevant in elements(&mut document, "relevant_attributes") {
-        keys.mask_members(relevant, &secrets);
-        // The first step is a name from the schema.
-        let steps = elements(relevant, "attribute").skip(1);
-        steps.filter(|step| secrets.occur_in_json(step)).for_each(hide);
-    }
+    mask_relevant_attributes(&mut document, &secrets, &mut keys);
     Ok(Export::new(&document, &unchecked))
 }
 
 /// Exports the `resource_changes` of a state edit. No schema shows which values are public, so all are masked.
 ///
-/// Every object is listed, whatever its action: a policy can protect an object by a value that the edit does not change.
+/// Every object is listed, whatever its action: a policy can protect an object by a value that the edit does
+/// not change.
 pub(super) fn of_state_edit(mut changes: Vec<Json>) -> Result<Export, Diags> {
     for change in &mut changes {
         for side in ["before", "after"] {
@@ -109,6 +122,7 @@ pub(super) fn of_state_edit(mut changes: Vec<Json>) -> Result<Export, Diags> {
         }
         change["change"]["after_unknown"] = json!({});
     }
+
     let mut document = json!({
         "format_version": "1.2",
         "terraform_version": Dialect::Terraform.version(),
@@ -120,6 +134,7 @@ pub(super) fn of_state_edit(mut changes: Vec<Json>) -> Result<Export, Diags> {
         "configuration": {"root_module": {}},
     });
     document["resource_changes"] = Json::Array(changes);
+
     mask_objects(
         &mut document,
         &Schemas::new(),
@@ -145,42 +160,73 @@ impl Export {
     }
 }
 
-/// Masks all resources, outputs and actions. Also returns the attributes that this hides from a check.
+/// Collects the sensitive variables and import IDs, whose marks the document does not have.
+fn collect_input_secrets(plan: &Plan) -> Collector {
+    let imports = plan.changes.iter().filter_map(|change| change.importing.as_ref());
+    let imports = imports.map(|(Importing::Id(value) | Importing::Identity(value))| value);
+
+    let mut collector = Collector::default();
+    for value in plan.variables.values().chain(plan.given.values()).chain(imports) {
+        collector.add_marked(value);
+    }
+    collector
+}
+
+/// Masks all resources, outputs and actions.
 fn mask_objects(
     document: &mut Json,
     schemas: &Schemas,
     mut collector: Collector,
     redactor: &Redactor,
-) -> Result<(Secrets, InstanceKeys, BTreeSet<String>), Diags> {
+) -> Result<MaskedObjects, Diags> {
     let entries = entries::of_document(document, schemas);
     let objects = Objects::collect(&entries, &mut collector);
-    let secrets = collector.finish(redactor);
-    let secrets = secrets
-        .ok_or_else(|| Diag::error(FAILED, "It has too many sensitive values. Split the Workspace."))?;
-    let (mut keys, mut unchecked) = (InstanceKeys::default(), BTreeSet::new());
+    let Some(secrets) = collector.finish(redactor) else {
+        return Err(Diag::error(FAILED, "It has too many sensitive values. Split the Workspace.").into());
+    };
+
+    let mut keys = InstanceKeys::default();
+    let mut unchecked = BTreeSet::new();
     for mut entry in entries {
         let attributes = objects.mask(&mut entry, &secrets);
         keys.mask_members(entry.json, &secrets);
+
+        // A masked key hides which object the change is for.
         let address = entry.json["address"].as_str().unwrap_or_default();
         if entry.is_effective() && entry.id != address {
             unchecked.insert(address.to_owned());
         }
         unchecked.extend(attributes.iter().map(|attribute| format!("{address}{attribute}")));
     }
+
+    // The addresses of modules have keys too.
     for root in ["/planned_values/root_module", "/prior_state/values/root_module"] {
-        let mut pending = Vec::from_iter(document.pointer_mut(root));
+        let mut pending: Vec<_> = document.pointer_mut(root).into_iter().collect();
         while let Some(module) = pending.pop() {
             keys.mask_members(module, &secrets);
             pending.extend(elements(module, "child_modules"));
         }
     }
-    Ok((secrets, keys, unchecked))
+    Ok(MaskedObjects {
+        secrets,
+        keys,
+        unchecked,
+    })
 }
 
 fn mask_conditions(document: &mut Json, secrets: &Secrets, keys: &mut InstanceKeys) {
     for instance in elements(document, "checks").flat_map(|check| elements(check, "instances")) {
         keys.mask_members(instance, secrets);
         elements(instance, "problems").for_each(|problem| secrets.mask_member(problem, "message"));
+    }
+}
+
+fn mask_relevant_attributes(document: &mut Json, secrets: &Secrets, keys: &mut InstanceKeys) {
+    for relevant in elements(document, "relevant_attributes") {
+        keys.mask_members(relevant, secrets);
+        // The first step is a name from the schema.
+        let steps = elements(relevant, "attribute").skip(1);
+        steps.filter(|step| secrets.occur_in_json(step)).for_each(hide);
     }
 }
 
@@ -193,6 +239,7 @@ fn without_undecodable_objects(plan: &Plan, schemas: &Schemas) -> Plan {
         };
         let resource = &address.resource.resource;
         let schema = shape::schema(schemas, &stored.provider.provider, resource.mode, &resource.kind);
+
         let is_decodable = schema.is_some_and(|schema| {
             let mut identity = schema.identity.iter();
             object.schema_version == schema.version

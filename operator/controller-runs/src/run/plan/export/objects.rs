@@ -1,19 +1,20 @@
 //! Masks the values of resources, outputs and actions.
 //!
-//! A part that is marked in one section, or on one side of a change, is masked in all, because the values are often equal.
+//! A part that is marked in one section, or on one side of a change, is masked in all, because the values are
+//! often equal.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use serde_json::{Value as Json, json};
 
 use super::{
-    entries::{Entry, Kind},
+    entries::{Entry, Kind, Side},
     mask::{Mask, child, children, is_blank, text},
-    secrets::{Collector, Secrets},
+    secrets::{Collector, FlaggedValue, Secrets},
     shape::Shape,
     unchecked,
 };
-use crate::run::plan::diff::{collapse, elements, hide};
+use crate::run::plan::masking::json::{collapse, elements, hide};
 
 /// The start of gzip data in Base64.
 const GZIP: &str = "H4sI";
@@ -34,7 +35,8 @@ impl Objects {
         let mut objects = BTreeMap::<String, Object>::new();
         for entry in entries {
             for side in entry.sides() {
-                let [value, flags, _] = side.map(|name| &entry.body()[name]);
+                let value = &entry.body()[side.value];
+                let flags = &entry.body()[side.sensitive];
                 let mut marked = Mask::of_flags(flags);
                 // The write-only input has the mark, and the output has the value.
                 if entry.json["type"] == "terraform_data" && flags["store"]["input"] == true {
@@ -43,18 +45,15 @@ impl Objects {
                 if marked.is_empty() {
                     continue;
                 }
+
                 let object = objects.entry(entry.id.clone()).or_default();
                 // A sensitive output often contains a whole resource, whose other attributes are public.
                 if !entry.is_output() || value.is_string() {
                     object.add_secrets(value, &marked, collector);
                 }
                 // `cloudinit_config` returns its marked arguments compressed, and without a mark.
-                for (name, attribute) in children(value).filter(|_| !object.secrets.is_empty()) {
-                    if matches!(entry.shape.child(&name), Shape::Computed)
-                        && attribute.as_str().is_some_and(|text| text.starts_with(GZIP))
-                    {
-                        collector.add(attribute);
-                    }
+                if !object.secrets.is_empty() {
+                    add_compressed(value, entry.shape, collector);
                 }
                 object.marked.add(marked);
             }
@@ -62,33 +61,28 @@ impl Objects {
         Self(objects)
     }
 
-    /// Returns the attributes that this hides from a check, such as `.rule.port`.
+    /// Masks an entry, and returns the attributes that this hides from a check, such as `.rule.port`.
     pub(super) fn mask(&self, entry: &mut Entry<'_>, secrets: &Secrets) -> BTreeSet<String> {
         let unmarked = Object::default();
-        let (object, sides) = (self.0.get(&entry.id).unwrap_or(&unmarked), entry.sides());
-        let masks = Vec::from_iter(sides.iter().map(|side| {
-            let trees = side.map(|name| &entry.body()[name]);
-            let mask = secrets.find(trees, entry.shape, &object.marked, &object.secrets);
-            // An output has only one flag.
-            if entry.is_output() && !mask.is_empty() {
-                Mask::whole()
-            } else {
-                mask
-            }
-        }));
-        let hidden = masks.last().map(|mask| unchecked::attributes(entry, mask));
-        let mut hidden = hidden.unwrap_or_default();
-        hidden.extend(
-            masks
-                .first()
-                .into_iter()
-                .flat_map(|mask| unchecked::prior_attributes(entry, mask)),
-        );
-        let (kind, body) = (entry.kind, entry.body_mut());
-        for (&[value, sensitive, unknown], mask) in sides.iter().zip(&masks) {
-            mask.apply(body.get_mut(value), hide);
-            mask.apply(body.get_mut(unknown), collapse);
-            mask.set_flags(&mut body[sensitive]);
+        let object = self.0.get(&entry.id).unwrap_or(&unmarked);
+        let sides = entry.sides();
+        let masks: Vec<_> = sides
+            .iter()
+            .map(|side| object.select(entry, side, secrets))
+            .collect();
+
+        let mut hidden = BTreeSet::new();
+        if let (Some(prior), Some(planned)) = (masks.first(), masks.last()) {
+            hidden = unchecked::attributes(entry, planned);
+            hidden.extend(unchecked::prior_attributes(entry, prior));
+        }
+
+        let kind = entry.kind;
+        let body = entry.body_mut();
+        for (side, mask) in sides.iter().zip(&masks) {
+            mask.apply(body.get_mut(side.value), hide);
+            mask.apply(body.get_mut(side.unknown), collapse);
+            mask.set_flags(&mut body[side.sensitive]);
             elements(body, "replace_paths").for_each(|path| shorten(path, mask));
             // The type of an object has its keys.
             if kind == Kind::Output && mask.is_whole {
@@ -100,6 +94,24 @@ impl Objects {
 }
 
 impl Object {
+    /// The parts to mask on one side of an entry of this object.
+    fn select(&self, entry: &Entry<'_>, side: &Side, secrets: &Secrets) -> Mask {
+        let body = entry.body();
+        let flagged = FlaggedValue {
+            value: &body[side.value],
+            sensitive: &body[side.sensitive],
+            unknown: &body[side.unknown],
+        };
+        let mask = secrets.find(flagged, entry.shape, &self.marked, &self.secrets);
+
+        // An output has only one flag.
+        if entry.is_output() && !mask.is_empty() {
+            Mask::whole()
+        } else {
+            mask
+        }
+    }
+
     fn add_secrets(&mut self, value: &Json, marked: &Mask, collector: &mut Collector) {
         if !marked.is_whole {
             for (key, part) in marked.parts() {
@@ -112,18 +124,35 @@ impl Object {
     }
 }
 
+/// Adds the computed attributes of an object that contain gzip data.
+fn add_compressed(object: &Json, shape: Shape<'_>, collector: &mut Collector) {
+    for (name, attribute) in children(object) {
+        if matches!(shape.child(&name), Shape::Computed)
+            && attribute.as_str().is_some_and(|text| text.starts_with(GZIP))
+        {
+            collector.add(attribute);
+        }
+    }
+}
+
 /// Ends a path at the first masked value.
 fn shorten(path: &mut Json, mut mask: &Mask) {
     let Json::Array(steps) = path else { return };
     for index in 0..steps.len() {
+        if mask.is_empty() {
+            return;
+        }
+
         // The step into a set is the element itself.
         let is_element = |key: &str| {
             mask.child(key).is_empty() && mask.parts().any(|(part, _)| part.parse::<usize>().is_ok())
         };
         match text(&steps[index]).map(String::from) {
-            _ if mask.is_empty() => return,
             Some(key) if !mask.is_whole && !is_element(&key) => mask = mask.child(&key),
-            _ => return steps.truncate(index),
+            _ => {
+                steps.truncate(index);
+                return;
+            }
         }
     }
 }

@@ -14,7 +14,7 @@ use super::{
     mask::{Mask, NONE, child, children, is_blank, text},
     shape::Shape,
 };
-use crate::run::plan::diff::hide;
+use crate::run::plan::masking::json::hide;
 
 /// A shorter secret occurs in too much other text. It is recognized only as a whole value of the same resource.
 pub(super) const MIN_SECRET_BYTES: usize = 4;
@@ -22,6 +22,30 @@ pub(super) const MIN_SECRET_BYTES: usize = 4;
 /// The keys of each sensitive map, by its first key and value.
 type Maps = BTreeMap<String, HashMap<Json, BTreeSet<Vec<String>>>>;
 
+/// A value with its two trees of flags, which also have the keys of its unknown elements.
+#[derive(Clone, Copy)]
+pub(super) struct FlaggedValue<'a> {
+    pub(super) value: &'a Json,
+    pub(super) sensitive: &'a Json,
+    pub(super) unknown: &'a Json,
+}
+
+impl<'a> FlaggedValue<'a> {
+    fn child(self, key: &str) -> Self {
+        Self {
+            value: child(self.value, key),
+            sensitive: child(self.sensitive, key),
+            unknown: child(self.unknown, key),
+        }
+    }
+
+    fn keys(self) -> impl Iterator<Item = &'a String> {
+        let trees = [self.value, self.sensitive, self.unknown];
+        trees.into_iter().filter_map(Json::as_object).flat_map(Map::keys)
+    }
+}
+
+/// Gathers the secrets of a plan, from which it builds [`Secrets`].
 #[derive(Default)]
 pub(super) struct Collector {
     texts: BTreeSet<String>,
@@ -44,6 +68,7 @@ impl Collector {
         children(secret).for_each(|(_, part)| self.add_texts(part));
     }
 
+    /// Adds the parts of `value` that have any mark.
     pub(super) fn add_marked(&mut self, value: &Value) {
         value.walk(&mut |_, part| {
             if part.marks().is_empty() {
@@ -60,8 +85,10 @@ impl Collector {
 
     /// Returns `None` if the secrets are too large to search for.
     pub(super) fn finish(mut self, redactor: &Redactor) -> Option<Secrets> {
+        // The redactor already finds these.
         self.texts.retain(|text| redactor.redact(text) != REDACTED);
-        let forms = Vec::from_iter(self.texts.iter().flat_map(|text| secret_forms(text)));
+
+        let forms: Vec<_> = self.texts.iter().flat_map(|text| secret_forms(text)).collect();
         let patterns = self.texts.iter().chain(&forms);
         Some(Secrets {
             redactor: redactor.clone(),
@@ -71,6 +98,7 @@ impl Collector {
     }
 }
 
+/// Searches values for the secrets of a plan.
 pub(super) struct Secrets {
     redactor: Redactor,
     texts: AhoCorasick,
@@ -96,24 +124,29 @@ impl Secrets {
     }
 
     pub(super) fn find_in_constant(&self, value: &Json, shape: Shape<'_>) -> Mask {
-        self.find([value, &Json::Null, &Json::Null], shape, &NONE, &HashSet::new())
+        let flagged = FlaggedValue {
+            value,
+            sensitive: &Json::Null,
+            unknown: &Json::Null,
+        };
+        self.find(flagged, shape, &NONE, &HashSet::new())
     }
 
-    /// Selects the parts of a value that are `marked`, secret by their schema, or copies. `own` has the secrets of its resource.
+    /// Selects the parts of a value that are `marked`, secret by their schema, or copies of secrets.
     ///
-    /// `trees` are the value and its two trees of flags, which also have the keys of unknown elements.
+    /// `own` has the secrets of the value's resource.
     pub(super) fn find(
         &self,
-        trees: [&Json; 3],
+        flagged: FlaggedValue<'_>,
         shape: Shape<'_>,
         marked: &Mask,
         own: &HashSet<Json>,
     ) -> Mask {
-        let value = trees[0];
-        let keys = || trees.into_iter().filter_map(Json::as_object).flat_map(Map::keys);
-        if is_blank(value) && keys().next().is_none() {
+        let value = flagged.value;
+        if is_blank(value) && flagged.keys().next().is_none() {
             return Mask::default();
         }
+
         let is_secret = match shape {
             Shape::Secret | Shape::Unclassified => true,
             // Tools expect a resource to be an object.
@@ -123,23 +156,18 @@ impl Secrets {
                 marked.is_whole
                     || own.contains(value)
                     || text(value).is_some_and(|text| self.occur_in(&text))
-                    || keys().any(|key| self.occur_in(key))
+                    || flagged.keys().any(|key| self.occur_in(key))
                     || value
                         .as_object()
                         .is_some_and(|members| self.includes_map(members))
             }
         };
-        match is_secret {
-            true => Mask::whole(),
-            false => Mask::of_parts(value, |key, _| {
-                self.find(
-                    trees.map(|tree| child(tree, key)),
-                    shape.child(key),
-                    marked.child(key),
-                    own,
-                )
-            }),
+        if is_secret {
+            return Mask::whole();
         }
+        Mask::of_parts(value, |key, _| {
+            self.find(flagged.child(key), shape.child(key), marked.child(key), own)
+        })
     }
 
     /// Whether a sensitive map was merged into this one, as `tags` is into `tags_all`.

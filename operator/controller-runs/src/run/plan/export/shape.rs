@@ -6,6 +6,7 @@ use ashlar_addr::{Mode, Provider};
 use ashlar_plan::Schemas;
 use ashlar_value::schema::{Attribute, AttributeType, Block, NestedBlock, Nesting, Schema};
 
+/// The schema of a resource type or data source.
 pub(super) fn schema<'s>(
     schemas: &'s Schemas,
     provider: &Provider,
@@ -19,6 +20,7 @@ pub(super) fn schema<'s>(
     }
 }
 
+/// What the schema says about one part of a value.
 #[derive(Clone, Copy)]
 pub(super) enum Shape<'s> {
     /// An object whose names come from the schema.
@@ -37,6 +39,7 @@ pub(super) enum Shape<'s> {
     Unclassified,
 }
 
+/// The attributes and nested blocks of an object.
 #[derive(Clone, Copy)]
 pub(super) struct Members<'s> {
     attributes: &'s BTreeMap<Arc<str>, Attribute>,
@@ -63,12 +66,14 @@ impl<'s> Shape<'s> {
         blocks: Option<&'s BTreeMap<Arc<str>, NestedBlock>>,
     ) -> Self {
         let members = Members { attributes, blocks };
-        match nesting.is_one() {
-            true => Self::Object(members),
-            false => Self::Collection(members),
+        if nesting.is_one() {
+            Self::Object(members)
+        } else {
+            Self::Collection(members)
         }
     }
 
+    /// The shape of the member or element with this key.
     pub(super) fn child(self, key: &str) -> Self {
         match self {
             Self::Object(Members { attributes, blocks }) => {

@@ -19,7 +19,10 @@ use ashlar_value::{
 use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use super::*;
-use crate::run::plan::{drift::tests::plan_without_changes, known_drift::tests::update, stored_change};
+use crate::run::plan::{
+    explain::{drift::tests::plan_without_changes, known_drift::tests::update},
+    review::stored_change,
+};
 
 fn block(names: &[&str]) -> Block {
     let attribute = |name: &str| Attribute {
@@ -331,7 +334,7 @@ fn a_source_loses_its_credentials_but_not_its_host() {
         ("hashicorp/consul/aws", None),
         ("./a@b", None),
     ] {
-        let masked = configuration::without_credentials(source).replace(REDACTED, "*");
+        let masked = module_source::without_credentials(source).replace(REDACTED, "*");
         assert_eq!(masked, expected.unwrap_or(source));
     }
     let mut fixture = Fixture::new(r#"module "m" { source = "./CANARY-env" }"#);

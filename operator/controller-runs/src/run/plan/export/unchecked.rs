@@ -1,7 +1,8 @@
-//! Lists the attributes that a change hides from a check, other than those that the provider's schema declares secret.
+//! Lists the attributes that masking hides from a check, other than those that the schema declares secret.
 //!
-//! An unchanged attribute of an update counts too, unless an earlier plan listed it. Otherwise, an author could hide an open
-//! address range in the plan that changes its port, by marking the range or by making an equal value a secret.
+//! An unchanged attribute of an update counts too, unless an earlier plan listed it. Otherwise, an author could
+//! hide an open address range in the plan that changes its port, by marking the range or by making an equal value
+//! a secret.
 
 use std::collections::BTreeSet;
 
@@ -15,53 +16,80 @@ use super::{
     shape::Shape,
 };
 
-/// `mask` selects the hidden parts of the planned side. The names contain no keys or indexes.
+/// The hidden attributes of the planned side, which `mask` selects. The names contain no keys or indexes.
 pub(super) fn attributes(entry: &Entry<'_>, mask: &Mask) -> BTreeSet<String> {
+    if mask.is_empty() || entry.json["action_reason"] == Reason::ReadBecauseCheckNested.as_str() {
+        return BTreeSet::new();
+    }
+
     let body = entry.body();
     let has_action = |action: &str| children(&body["actions"]).any(|(_, word)| word == action);
     let is_new = has_action("create") || has_action("read") || !body["importing"].is_null();
     let (before, after) = match entry.kind {
-        _ if mask.is_empty() || entry.json["action_reason"] == Reason::ReadBecauseCheckNested.as_str() => {
-            return BTreeSet::new();
-        }
         Kind::Action => (&Json::Null, &body["config_values"]),
         Kind::Change if is_new => (&Json::Null, &body["after"]),
         Kind::Change => (&body["before"], &body["after"]),
         _ => return BTreeSet::new(),
     };
-    let marked_before = Mask::of_flags(&body["before_sensitive"]);
-    let mut search = Search {
-        is_update: has_action("update"),
-        listed_earlier: Vec::new(),
-        names: BTreeSet::new(),
+
+    let search = Search {
+        lists_unchanged: has_action("update"),
+        ..Search::default()
     };
-    search.add_earlier(before, entry.shape, &marked_before);
-    search.visit("", entry.shape, [before, after], [&marked_before, mask]);
-    search.names
+    search.run(Part {
+        shape: entry.shape,
+        before,
+        after,
+        marked_before: &Mask::of_flags(&body["before_sensitive"]),
+        mask,
+    })
 }
 
 /// Like [`attributes`], for the prior side. A policy can protect an object by a value that it had, such as a tag.
 pub(super) fn prior_attributes(entry: &Entry<'_>, mask: &Mask) -> BTreeSet<String> {
-    let before = &entry.body()["before"];
-    let marked = Mask::of_flags(&entry.body()["before_sensitive"]);
-    let mut search = Search {
-        is_update: entry.is_effective(),
-        listed_earlier: Vec::new(),
-        names: BTreeSet::new(),
+    let body = entry.body();
+    let search = Search {
+        lists_unchanged: entry.is_effective(),
+        ..Search::default()
     };
-    search.add_earlier(before, entry.shape, &marked);
-    search.visit("", entry.shape, [before; 2], [&marked, mask]);
-    search.names
+    search.run(Part {
+        shape: entry.shape,
+        before: &body["before"],
+        after: &body["before"],
+        marked_before: &Mask::of_flags(&body["before_sensitive"]),
+        mask,
+    })
 }
 
+/// One part of an object, before and after its change.
+#[derive(Clone, Copy)]
+struct Part<'a> {
+    shape: Shape<'a>,
+    before: &'a Json,
+    after: &'a Json,
+    /// The parts of `before` that the configuration had marked.
+    marked_before: &'a Mask,
+    /// The parts of `after` that the export hides.
+    mask: &'a Mask,
+}
+
+/// Collects the names of the hidden attributes of one object.
+#[derive(Default)]
 struct Search<'a> {
-    is_update: bool,
+    /// Whether an attribute that does not change is listed if it is newly hidden.
+    lists_unchanged: bool,
     /// The values that the configuration had marked before the change.
     listed_earlier: Vec<&'a Json>,
     names: BTreeSet<String>,
 }
 
 impl<'a> Search<'a> {
+    fn run(mut self, object: Part<'a>) -> BTreeSet<String> {
+        self.add_earlier(object.before, object.shape, object.marked_before);
+        self.visit("", object);
+        self.names
+    }
+
     fn add_earlier(&mut self, before: &'a Json, shape: Shape<'_>, marked: &Mask) {
         if marked.is_whole && !shape.is_secret() {
             self.listed_earlier.push(before);
@@ -71,18 +99,32 @@ impl<'a> Search<'a> {
         }
     }
 
-    fn visit(&mut self, name: &str, shape: Shape<'_>, values: [&Json; 2], [marked_before, mask]: [&Mask; 2]) {
-        for (key, part) in mask.parts() {
-            let name = match shape.has_names() {
-                true => format!("{name}.{key}"),
-                false => name.to_owned(),
+    fn visit(&mut self, name: &str, part: Part<'_>) {
+        let Part {
+            shape,
+            before,
+            after,
+            marked_before,
+            mask,
+        } = part;
+        for (key, inner_mask) in mask.parts() {
+            let name = if shape.has_names() {
+                format!("{name}.{key}")
+            } else {
+                name.to_owned()
             };
-            let values = values.map(|value| child(value, key));
-            self.visit(&name, shape.child(key), values, [marked_before.child(key), part]);
+            let inner = Part {
+                shape: shape.child(key),
+                before: child(before, key),
+                after: child(after, key),
+                marked_before: marked_before.child(key),
+                mask: inner_mask,
+            };
+            self.visit(&name, inner);
         }
-        let [before, after] = values;
+
         let is_newly_hidden = || {
-            self.is_update
+            self.lists_unchanged
                 && !marked_before.is_whole
                 && !matches!(shape, Shape::Computed)
                 && !self.listed_earlier.iter().any(|earlier| is_copy(after, earlier))
@@ -106,6 +148,7 @@ fn differs(shape: Shape<'_>, before: &Json, after: &Json) -> bool {
     }
 }
 
+/// Whether `value` equals `original`, or contains it as a merged map or as a substring.
 fn is_copy(value: &Json, original: &Json) -> bool {
     match (value, original) {
         (Json::Object(merged), Json::Object(members)) => {
@@ -115,12 +158,10 @@ fn is_copy(value: &Json, original: &Json) -> bool {
                     .all(|(key, member)| merged.get(key) == Some(member))
         }
         (_, Json::Bool(_)) => false,
-        _ => {
-            let part = text(original).filter(|part| part.len() >= MIN_SECRET_BYTES);
-            value == original
-                || text(value)
-                    .zip(part)
-                    .is_some_and(|(whole, part)| whole.contains(&*part))
-        }
+        _ if value == original => true,
+        _ => match (text(value), text(original)) {
+            (Some(whole), Some(part)) => part.len() >= MIN_SECRET_BYTES && whole.contains(&*part),
+            _ => false,
+        },
     }
 }

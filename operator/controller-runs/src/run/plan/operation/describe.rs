@@ -1,6 +1,7 @@
 //! Describes the plan of an Operation for the status, for reviewers and for policies. Pure.
 //!
-//! No provider supplies a schema. Rules see the values that the state does not mark as sensitive, and the diff and checks get no values.
+//! No provider supplies a schema. Rules therefore see the values that the state does not mark as sensitive, and
+//! the diff and checks get no values.
 
 use std::fmt::Write;
 
@@ -23,8 +24,8 @@ use serde_json::{Value as Json, json};
 
 use super::edit::Effect;
 use crate::run::plan::{
-    diff::{Rendered, masked_json},
-    stored_change,
+    masking::json::masked_json,
+    review::{diff::Rendered, stored_change},
     summary::{MAX_CHANGES, clip},
 };
 
@@ -51,6 +52,7 @@ impl Effect {
     }
 }
 
+/// The value of `status.plan`. `resolves` has the addresses of the uncertain changes that the Operation resolves.
 pub(super) fn status(
     params: &OperationPlanParams,
     changes: &Changes,
@@ -58,16 +60,6 @@ pub(super) fn status(
     digest: String,
     basis: Basis,
 ) -> PlanStatus {
-    let actions = changes.iter().map(|(_, effect)| effect.action());
-    let count = |action: &str| actions.clone().filter(|other| *other == action).count();
-    let counts =
-        ["move", "forget", "import", "taint", "untaint", "restore"].map(|action| (count(action), action));
-    let counts = counts.into_iter().chain([(resolves.len(), "resolve")]);
-    let counts = counts.filter(|(count, _)| *count > 0);
-    let mut text = Vec::from_iter(counts.map(|(count, action)| format!("{count} to {action}"))).join(", ");
-    if text.is_empty() {
-        text += "no resources";
-    }
     let listed = changes
         .iter()
         .take(MAX_CHANGES)
@@ -91,10 +83,10 @@ pub(super) fn status(
         created_at: status_time(ashlar_clock::now()),
         cause: None,
         summary: PlanSummary {
-            moves: api_int(count("move")),
-            forgets: api_int(count("forget")),
-            imports: api_int(count("import")),
-            text,
+            moves: api_int(count(changes, "move")),
+            forgets: api_int(count(changes, "forget")),
+            imports: api_int(count(changes, "import")),
+            text: summary_text(changes, resolves),
             ..PlanSummary::default()
         },
         diff: None,
@@ -114,6 +106,33 @@ pub(super) fn status(
     }
 }
 
+fn count(changes: &Changes, action: &str) -> usize {
+    changes
+        .iter()
+        .filter(|(_, effect)| effect.action() == action)
+        .count()
+}
+
+/// A text such as `2 to move, 1 to resolve`.
+fn summary_text(changes: &Changes, resolves: &[String]) -> String {
+    let mut parts = Vec::new();
+    for action in ["move", "forget", "import", "taint", "untaint", "restore"] {
+        let count = count(changes, action);
+        if count > 0 {
+            parts.push(format!("{count} to {action}"));
+        }
+    }
+    if !resolves.is_empty() {
+        parts.push(format!("{} to resolve", resolves.len()));
+    }
+
+    if parts.is_empty() {
+        return "no resources".to_owned();
+    }
+    parts.join(", ")
+}
+
+/// Describes the edit for the gate. A move is listed under both of its addresses.
 pub(super) fn contents(changes: &Changes, operation: &OperationSpec) -> PlanContents {
     let mut set = ChangeSet::new();
     for (address, effect) in changes {
@@ -124,11 +143,12 @@ pub(super) fn contents(changes: &Changes, operation: &OperationSpec) -> PlanCont
     }
     PlanContents {
         changes: change_set::bounded(&set, MAX_BYTES),
-        moves: Vec::from_iter(Move::of_operation(operation)),
+        moves: Move::of_operation(operation).into_iter().collect(),
         ..PlanContents::default()
     }
 }
 
+/// The first lines of the diff, which name the Operation and its requester.
 pub(super) fn heading(StateOperation { name, spec, .. }: &StateOperation, resolves: &[String]) -> String {
     let mut text = format!(
         "Operation {name} ({:?}), requested by {:?}, changes only the state.\n",
@@ -176,26 +196,47 @@ pub(super) fn origin(location: &str, before: &State, copied: &State) -> String {
 }
 
 pub(super) fn diff(ty: OperationType, changes: &Changes, before: &State, after: &State) -> Rendered {
-    let text = changes.chunk_by(|a, b| a.0 == b.0).filter_map(|group| Some((group.first()?, group.len()))).map(|((address, effect), count)| {
-        let description = match effect {
-            _ if count > 1 && ty.copies_state() => "will refer to another object; its current object will no longer be managed",
-            Effect::Restore if ty.copies_state() => "will get the attributes that the copy records",
-            _ if count > 1 => "will refer to an earlier object, which may no longer exist; its current object will no longer be managed",
-            Effect::Move(from) => &*format!("will be the new address of {from}"),
-            Effect::Forget => "will no longer be managed, and its object will not be destroyed",
-            Effect::Import => "will be added to the state",
-            Effect::Taint => "will be tainted, so that the next plan replaces it",
-            Effect::Untaint => "will no longer be tainted",
-            Effect::Restore => "will revert to its earlier recorded attributes",
+    let mut text = String::new();
+    // An address has two changes if its object is exchanged for another.
+    for group in changes.chunk_by(|(one, _), (other, _)| one == other) {
+        let Some((address, effect)) = group.first() else {
+            continue;
         };
-        format!("  # {address} {description}\n")
-    });
+        let description = if group.len() > 1 {
+            describe_exchange(ty).to_owned()
+        } else {
+            describe_effect(ty, effect)
+        };
+        let _ = writeln!(text, "  # {address} {description}");
+    }
+
     let mut resources = resource_changes(changes, before, after);
     resources.iter_mut().for_each(stored_change::mask_all);
     Rendered {
-        text: text.collect(),
+        text,
         json: document(&resources),
     }
+}
+
+fn describe_exchange(ty: OperationType) -> &'static str {
+    if ty.copies_state() {
+        "will refer to another object; its current object will no longer be managed"
+    } else {
+        "will refer to an earlier object, which may no longer exist; its current object will no longer be managed"
+    }
+}
+
+fn describe_effect(ty: OperationType, effect: &Effect) -> String {
+    let description = match effect {
+        Effect::Move(from) => return format!("will be the new address of {from}"),
+        Effect::Forget => "will no longer be managed, and its object will not be destroyed",
+        Effect::Import => "will be added to the state",
+        Effect::Taint => "will be tainted, so that the next plan replaces it",
+        Effect::Untaint => "will no longer be tainted",
+        Effect::Restore if ty.copies_state() => "will get the attributes that the copy records",
+        Effect::Restore => "will revert to its earlier recorded attributes",
+    };
+    description.to_owned()
 }
 
 /// A plan with these changes, in which the marked values are masked.
@@ -203,7 +244,7 @@ pub(super) fn document(resources: &[Json]) -> Json {
     masked_json(json!({"format_version": "1.2", "resource_changes": resources}))
 }
 
-/// The values are not masked.
+/// The changes in the format of `terraform show -json`. The values are not masked.
 pub(super) fn resource_changes(changes: &Changes, before: &State, after: &State) -> Vec<Json> {
     changes
         .iter()
@@ -218,6 +259,7 @@ fn resource_change(address: &ResourceInstance, effect: &Effect, before: &State, 
         Effect::Import => ("no-op", [Some((after, address)); 2]),
         _ => ("no-op", [Some((before, address)), Some((after, address))]),
     };
+
     let mut json = stored_change::entry(address, None, action, sides);
     json["cause"] = json!(ChangeCause::StateEdit);
     if let Some(previous) = effect.previous_address() {

@@ -16,6 +16,7 @@ pub(super) enum Source {
     Replacement(State),
 }
 
+/// The result of an Operation.
 pub(super) struct Edit {
     pub(super) state: State,
     pub(super) changes: Vec<(ResourceInstance, Effect)>,
@@ -23,6 +24,7 @@ pub(super) struct Edit {
     pub(super) resolves: Vec<String>,
 }
 
+/// What an Operation does to one resource instance.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Effect {
     /// A move from this previous address.
@@ -35,11 +37,13 @@ pub(super) enum Effect {
     Restore,
 }
 
-/// An error is a message for the requester.
+/// Applies the Operation to a copy of the state. An error is a message for the requester.
 pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) -> Result<Edit, String> {
-    let (before, mut state) = (&stored.state, stored.state.clone());
+    let before = &stored.state;
+    let mut state = before.clone();
     let failed = |diags| format_errors(&diags);
     let mut resolves = Vec::new();
+
     let changes = match (spec.ty, source) {
         (_, Source::Imported(source)) => {
             let address = import_address(spec, stored)?;
@@ -108,6 +112,7 @@ pub(super) fn import_address(spec: &OperationSpec, stored: &Recovered) -> Result
     if spec.ty == OperationType::Resolve {
         uncertain(stored, &address.to_string())?;
     }
+
     if address.resource.resource.mode != Mode::Managed {
         Err(format!(
             "{address} is not a managed resource, so nothing can be imported into it."
@@ -121,6 +126,7 @@ pub(super) fn import_address(spec: &OperationSpec, stored: &Recovered) -> Result
     }
 }
 
+/// Returns `address` if it has an uncertain change.
 fn uncertain(stored: &Recovered, address: &str) -> Result<String, String> {
     let mut addresses = stored.uncertain.iter().map(|intent| intent.subject.to_string());
     addresses.find(|uncertain| uncertain == address).ok_or_else(|| {
@@ -142,20 +148,24 @@ fn only_in<'a>(state: &'a State, other: &'a State) -> impl Iterator<Item = Resou
 /// An address whose objects change identity counts as both forgotten and imported, so that policies see it.
 fn differences(before: &State, after: &State) -> Vec<(ResourceInstance, Effect)> {
     let addresses = instances(before).chain(instances(after));
-    let addresses =
-        BTreeSet::from_iter(addresses.filter(|address| address.resource.resource.mode == Mode::Managed));
+    let addresses: BTreeSet<_> = addresses
+        .filter(|address| address.resource.resource.mode == Mode::Managed)
+        .collect();
+
     let mut changes = Vec::new();
     for address in addresses {
         if before.instance(&address) == after.instance(&address) {
             continue;
         }
+
         let ids = |state: &State| {
             let objects = state.instance(&address).into_iter();
             let objects =
                 objects.flat_map(|instance| instance.current.iter().chain(instance.deposed.values()));
-            BTreeSet::from_iter(objects.map(object_id))
+            objects.map(object_id).collect::<BTreeSet<_>>()
         };
-        let (old, new) = (ids(before), ids(after));
+        let old = ids(before);
+        let new = ids(after);
         if !old.is_subset(&new) {
             changes.push((address.clone(), Effect::Forget));
         }

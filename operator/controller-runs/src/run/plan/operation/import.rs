@@ -1,4 +1,6 @@
-//! Reads an existing object, with a plan that has one more `import` block and does not compare the object with the configuration.
+//! Reads the existing object that an Operation imports.
+//!
+//! It uses a plan that has one more `import` block, and that does not compare the object with the configuration.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::ChangeCause;
@@ -12,24 +14,34 @@ use crate::run::{
     elsewhere,
     lock::LockedState,
     plan::{
-        create::{Variant, create},
-        diff,
+        engine::{Variant, create},
+        review::{self, diff::Rendered},
         rules::Evaluation,
     },
     session::RunSession,
 };
 
-/// Returns a state that contains the object, and the rule results and the diff for only its import.
+/// An object that was read for an import.
+pub(super) struct Imported {
+    /// A state that contains the object.
+    pub(super) state: State,
+    /// The results of the rules for only this import.
+    pub(super) evaluation: Evaluation,
+    pub(super) diff: Rendered,
+}
+
+/// Reads the object with this `id` into `address`.
 pub(super) async fn read(
     session: &RunSession,
     locked: &LockedState,
     params: &PlanParams,
     address: &ResourceInstance,
     id: &str,
-) -> Result<(State, Evaluation, diff::Rendered), Error> {
+) -> Result<Imported, Error> {
     let vacant =
         elsewhere::check_vacancy(session, &locked.stored, &params.configuration, &params.inputs).await;
     vacant.map_err(|error| Error::of_read(session, error))?;
+
     let block = format!(
         "import {{\n  to = {address}\n  id = {}\n}}\n",
         source_text(&Value::string(id))
@@ -43,6 +55,8 @@ pub(super) async fn read(
     };
     let created = create(session, &locked.slot, &locked.stored, params, variant).await;
     let mut created = created.map_err(|error| Error::of_read(session, error))?;
+
+    // Reduce the plan to the import, because the Operation applies nothing else.
     let plan = &mut created.plan;
     let state = plan.prior_state.clone();
     plan.changes
@@ -56,7 +70,12 @@ pub(super) async fn read(
     plan.outputs.clear();
     plan.invocations.clear();
     plan.previous_state = state.clone();
+
     let causes = [(address.to_string(), ChangeCause::StateEdit)].into();
     let evaluation = Evaluation::of_plan(session, &params.rules, &mut created, &causes);
-    Ok((state, evaluation, created.render(&causes)))
+    Ok(Imported {
+        state,
+        evaluation,
+        diff: review::render(created, &causes),
+    })
 }

@@ -1,11 +1,13 @@
 //! Plans an Operation that edits the state. The plan has a digest, a diff and rule results, like any other.
+//!
+//! Its stored form is the new state. [`edit`] computes that state, [`import`] reads the object of an import, and
+//! [`describe`] reports the changes.
 
 mod describe;
 mod edit;
 mod error;
 mod import;
 
-use ashlar_addr::ResourceInstance;
 use ashlar_api::{OperationType, Reason};
 use ashlar_controller_model::{
     bundle::engine_dialect,
@@ -23,7 +25,14 @@ use self::{
     edit::{Edit, Source},
     error::Error,
 };
-use super::{export, publish, record::prune_plans, review, rules::Evaluation, run_until};
+use super::{
+    deadline::run_until,
+    export,
+    record::prune_plans,
+    review::{self, publish},
+    rules::Evaluation,
+    state::OPERATION,
+};
 use crate::run::{lock::LockedState, session::RunSession, stored_edit::StoredEdit, transfer::copy};
 
 pub(in crate::run) async fn run(
@@ -31,6 +40,7 @@ pub(in crate::run) async fn run(
     params: &OperationPlanParams,
 ) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
+
     // Locking writes to the Secret, which another tool may be managing in `PlanOnly` mode.
     if params.backend.is_some()
         && let Ok(slot) = session.slot()
@@ -39,7 +49,8 @@ pub(in crate::run) async fn run(
     {
         return Ok(Ok(Outcome::OperationFailed(message)).into());
     }
-    let locked = LockedState::acquire_confirmed(session, "OperationTypePlan").await?;
+
+    let locked = LockedState::acquire_confirmed(session, OPERATION).await?;
     let work = async {
         match plan(session, &locked, params).await {
             Ok(outcome) => Ok(outcome),
@@ -56,24 +67,29 @@ async fn plan(
     locked: &LockedState,
     params: &OperationPlanParams,
 ) -> Result<Outcome, Error> {
-    let (operation, stored) = (&params.operation, &locked.stored);
+    let operation = &params.operation;
+    let stored = &locked.stored;
     if let Some(message) = copy::obstacle(session, operation.spec.ty, stored) {
         return Err(Error::Invalid(message));
     }
-    let (mut imported, mut copied, mut warnings) = (None, None, Vec::new());
+
+    // Read the objects that the Operation adds to the state.
+    let mut import_report = None;
+    let mut copied = None;
+    let mut warnings = Vec::new();
     let source = match (&params.import, &params.backend) {
         (Some(import), _) => {
-            let address: ResourceInstance =
-                edit::import_address(&operation.spec, stored).map_err(Error::Invalid)?;
+            let address = edit::import_address(&operation.spec, stored).map_err(Error::Invalid)?;
             let id = operation.spec.import_id.as_deref().unwrap_or_default();
-            let (state, evaluation, diff) = import::read(session, locked, import, &address, id).await?;
-            imported = Some((evaluation, diff));
-            Source::Imported(state)
+            let imported = import::read(session, locked, import, &address, id).await?;
+            import_report = Some((imported.evaluation, imported.diff));
+            Source::Imported(imported.state)
         }
         (None, Some(backend)) => {
             let read = copy::read(session, params, backend, stored).await;
             let (state, version, advice) = read.map_err(|error| Error::of_read(session, error))?;
-            (copied, warnings) = (Some(version), advice);
+            copied = Some(version);
+            warnings = advice;
             Source::Replacement(state)
         }
         (None, None) if operation.spec.ty == OperationType::RestoreState => {
@@ -81,6 +97,7 @@ async fn plan(
         }
         (None, None) => Source::None,
     };
+
     let Edit {
         state,
         changes,
@@ -93,19 +110,20 @@ async fn plan(
         copied,
     };
     let digest = edit.digest(session, operation, stored);
-    let (evaluation, mut rendered) = match imported {
-        Some(imported) => imported,
+
+    // Only an import has a provider's schema for its rules and its diff.
+    let (evaluation, mut rendered) = match import_report {
+        Some(report) => report,
         None => {
             let resources = describe::resource_changes(&changes, &stored.state, &state);
             let evaluation = Evaluation::new(session, &params.rules, describe::document(&resources), || {
                 export::of_state_edit(resources).map_err(|diags| format_errors(&diags))
             });
-            (
-                evaluation,
-                describe::diff(operation.spec.ty, &changes, &stored.state, &state),
-            )
+            let diff = describe::diff(operation.spec.ty, &changes, &stored.state, &state);
+            (evaluation, diff)
         }
     };
+
     let results = evaluation
         .record(session, &params.rules, &digest)
         .await
@@ -116,6 +134,7 @@ async fn plan(
     let basis = plan_basis(&params.inputs_digest, stored);
     let mut status = describe::status(params, &changes, &edit.resolves, digest, basis);
     status.rules = results;
+
     let mut text = describe::heading(operation, &edit.resolves);
     if let Some(version) = &edit.copied {
         text += &describe::origin(&version.location, &stored.state, &state);
@@ -125,6 +144,7 @@ async fn plan(
     rendered.text.insert_str(0, &text);
     let review = review::of_operation(session, &status.digest).await;
     publish::submit(session, &mut status, &review, rendered).await;
+
     Ok(Outcome::Planned {
         plan: Box::new(status),
         outputs: None,
@@ -138,6 +158,7 @@ fn failed(diags: Diags) -> Error {
     Error::Run(RunError::with_reason(Reason::PlanFailed)(diags))
 }
 
+/// The archived state with the serial that the Operation names.
 async fn archived(
     session: &RunSession,
     locked: &LockedState,
@@ -148,22 +169,32 @@ async fn archived(
     if let Some(lineage) = &params.lineage {
         versions.retain(|version| version.lineage == *lineage);
     }
+
     let serial = params.operation.spec.serial.unwrap_or_default();
     let Some(version) = versions
         .iter()
         .find(|version| i64::try_from(version.serial) == Ok(serial))
     else {
-        let available = Vec::from_iter(versions.iter().map(|version| version.serial.to_string())).join(", ");
-        return Err(Error::Invalid(match &*available {
-            "" => "The state has no earlier versions. See spec.history.states.".to_owned(),
-            _ => format!(
-                "The history has no state with serial {serial}. The available serials are {available}."
-            ),
-        }));
+        let serials: Vec<_> = versions
+            .iter()
+            .map(|version| version.serial.to_string())
+            .collect();
+        return Err(Error::Invalid(describe_missing_serial(serial, &serials)));
     };
+
     let state = history
         .load(version)
         .await
         .and_then(|bytes| ashlar_state::read(&bytes));
     state.map_err(|diags| Error::Invalid(format_errors(&diags)))
+}
+
+fn describe_missing_serial(serial: i64, available: &[String]) -> String {
+    if available.is_empty() {
+        return "The state has no earlier versions. See spec.history.states.".to_owned();
+    }
+    format!(
+        "The history has no state with serial {serial}. The available serials are {}.",
+        available.join(", ")
+    )
 }

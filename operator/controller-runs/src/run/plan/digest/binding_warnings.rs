@@ -1,0 +1,132 @@
+//! Warns about the settings that an approval cannot bind, and about changed destinations.
+
+use std::collections::BTreeSet;
+
+use ashlar_controller_model::request::PlanParams;
+use ashlar_diag::Diag;
+use ashlar_provenance::Provenance;
+use ashlar_store::Recovered;
+
+use super::{further_reads::FurtherReads, identity::EarlierDestinations};
+use crate::run::{
+    bound_arguments::{BoundDestinations, Unbound, list},
+    plan::engine::{Created, Variant, create},
+    session::RunSession,
+};
+
+/// One warning for each reason that leaves provider arguments unbound.
+pub(crate) fn unbound(bound: &BoundDestinations) -> impl Iterator<Item = Diag> + use<> {
+    bound.unbound_names().into_iter().map(|(cause, names)| {
+        let cause = match cause {
+            Unbound::Unknown => "are not known until the apply",
+            Unbound::Applying => "depend on terraform.applying",
+            Unbound::Varying => "differ at every read",
+        };
+        let detail = format!(
+            "These arguments {cause}, so the apply accepts any value for them: {}.",
+            list(names)
+        );
+        Diag::warning("An approval cannot bind some provider arguments", detail)
+    })
+}
+
+/// Warns if the providers may reach another destination than in an unapplied plan, or else in the last apply.
+pub(crate) fn changed(bound: &BoundDestinations, earlier: &EarlierDestinations) -> Option<Diag> {
+    let (names, since) = if bound.moved.is_empty() {
+        (bound.changes(earlier.applied.as_ref()?, true), "the last apply")
+    } else {
+        (bound.moved.clone(), "an earlier plan, which was not applied")
+    };
+    if names.is_empty() {
+        return None;
+    }
+
+    let detail = format!(
+        "These settings differ from those of {since}: {}. Check that the providers reach the intended destination.",
+        list(&names)
+    );
+    Some(Diag::warning("Provider settings have changed", detail))
+}
+
+/// Warns if a preview may have reached another destination than the Workspace will.
+///
+/// `elsewhere` names the settings that prove it.
+pub(crate) fn of_preview(
+    elsewhere: &[&str],
+    bound: &BoundDestinations,
+    earlier: &EarlierDestinations,
+) -> Option<Diag> {
+    let detail = if elsewhere.is_empty() {
+        let changed = bound.changed_arguments(earlier.applied.as_ref()?, true);
+        if changed.is_empty() {
+            return None;
+        }
+        format!(
+            "These settings differ from those of the last apply: {}. If the preview's identity is the cause, the merge needs \
+             approval again.",
+            list(changed)
+        )
+    } else {
+        format!(
+            "The preview's identity selects another destination in {}, so the merge needs approval again.",
+            list(elsewhere)
+        )
+    };
+    Some(Diag::warning("The preview reached another destination", detail))
+}
+
+/// Warns if a value that differs at every read reaches a resource. A failed read only omits the warning.
+pub(crate) async fn varying_data(
+    session: &RunSession,
+    stored: &Recovered,
+    params: &PlanParams,
+    created: &Created,
+    further: &mut FurtherReads<'_>,
+) -> Option<Diag> {
+    let varying = further.varying().await.ok()?;
+    if varying.is_empty() {
+        return None;
+    }
+
+    // A change can refer to a whole document and use only its stable parts, so compare the results.
+    let variant = Variant {
+        preserved: created.preserved.clone(),
+        is_hypothetical: true,
+        uses_new_processes: true,
+        ..Variant::default()
+    };
+    let slot = session.slot().ok()?;
+    let again = Box::pin(create(session, &slot, stored, params, variant))
+        .await
+        .ok()?;
+    let affected = describe_differences(&created.provenance, &again.provenance)?;
+
+    let sources: BTreeSet<_> = varying.iter().map(|attribute| &attribute.address).collect();
+    let detail = format!(
+        "A value of {} differs at every read, and reaches {affected}. The apply uses the value in this plan, which may have \
+         expired by then. For a credential, use an ephemeral resource and a write-only argument.",
+        list(sources)
+    );
+    Some(Diag::warning(
+        "A resource uses a value that keeps changing",
+        detail,
+    ))
+}
+
+/// Names the resources whose arguments differ between two plans, or "the apply" if only another value does.
+fn describe_differences(first: &Provenance, second: &Provenance) -> Option<String> {
+    let mut addresses = Vec::new();
+    for (address, hash) in &first.arguments {
+        if second.arguments.get(address).is_some_and(|other| other != hash) {
+            addresses.push(address);
+        }
+    }
+
+    if !addresses.is_empty() {
+        Some(list(addresses))
+    } else if first.arguments == second.arguments && first.fingerprint != second.fingerprint {
+        Some("the apply".to_owned())
+    } else {
+        None
+    }
+}

@@ -1,0 +1,154 @@
+//! Determines what an approval of a new plan binds, and computes the plan's digest.
+//!
+//! The *destinations* of a plan are the provider settings that select a host, an account or a role.
+
+use ashlar_api::Reason;
+use ashlar_controller_model::{destinations::Destinations, request::PlanParams, result::RunError};
+use ashlar_plan::Mode;
+use ashlar_store::Recovered;
+use serde_json::json;
+
+use super::further_reads::FurtherReads;
+use crate::run::{
+    bound_arguments::{Binder, BoundDestinations},
+    plan::engine::Created,
+    session::{RunSession, require_inputs},
+    stored_plan::{self, Coverage},
+};
+
+/// The destinations of the plans that came before a new one, if they are stored and recorded any.
+#[derive(Default)]
+pub(crate) struct EarlierDestinations {
+    pub(crate) unapplied: Option<BoundDestinations>,
+    pub(crate) applied: Option<BoundDestinations>,
+}
+
+impl EarlierDestinations {
+    pub(crate) async fn load(session: &RunSession, params: &PlanParams) -> Self {
+        let load =
+            async |digest: Option<&String>| stored_plan::load_notes(session, digest?).await?.destinations;
+        Self {
+            unapplied: load(params.unapplied_plan.as_ref()).await,
+            applied: load(session.history.applied_plan()).await,
+        }
+    }
+
+    /// The earlier plan whose settings need no further reads.
+    ///
+    /// An unapplied plan counts only while this run checks it again. Otherwise its own settings may be the reason
+    /// that it was not applied.
+    fn evidence(&self, params: &PlanParams, mode: Mode) -> Option<&BoundDestinations> {
+        match &self.unapplied {
+            Some(pending) if params.recheck.is_some() => Some(pending),
+            None if mode == Mode::Normal => self.applied.as_ref(),
+            _ => None,
+        }
+    }
+}
+
+/// Classifies the arguments of the plan's providers. `own` has the destinations of the Workspace's own inputs.
+pub(crate) async fn bind(
+    session: &RunSession,
+    params: &PlanParams,
+    created: &Created,
+    own: &Destinations,
+    earlier: &EarlierDestinations,
+    further: &mut FurtherReads<'_>,
+) -> Result<BoundDestinations, RunError> {
+    let keys = &session.env.keys;
+    let plan = &created.plan;
+    let binder = Binder {
+        keys,
+        plan,
+        origins: &created.provenance.origins,
+        variables: &require_inputs(&params.inputs, Reason::PlanFailed)?.variables,
+        earlier: earlier.evidence(params, plan.options.mode),
+    };
+
+    let mut draft = binder.draft(&created.block_arguments);
+    let mut reads = 0;
+    while draft.needs_read() {
+        draft.add_read(&further.reading(reads).await?.arguments, keys);
+        reads += 1;
+    }
+
+    let mut bound = BoundDestinations {
+        secrets: own.secrets.clone(),
+        blocks: draft.blocks,
+        ..BoundDestinations::default()
+    };
+    if let Some(unapplied) = &earlier.unapplied {
+        bound.moved = bound.changes(unapplied, false);
+        bound.moved.extend(unapplied.moved.iter().cloned());
+    }
+    Ok(bound)
+}
+
+/// The hash that version 2 of the digest covers.
+///
+/// `elsewhere` names the settings with which a preview reached another destination.
+pub(crate) fn evaluated(
+    session: &RunSession,
+    created: &Created,
+    own: &Destinations,
+    bound: &BoundDestinations,
+    elsewhere: &[&str],
+) -> String {
+    let covered = json!([
+        created.provenance.fingerprint,
+        bound.for_digest(&own.variables),
+        elsewhere
+    ]);
+    session.env.keys.keyed_hash(covered.to_string().as_bytes())
+}
+
+/// A digest, and what it covers in addition to the plan and its files.
+pub(crate) struct Identity {
+    pub(crate) digest: String,
+    pub(crate) coverage: Coverage,
+}
+
+impl Identity {
+    pub(crate) fn new(
+        session: &RunSession,
+        stored: &Recovered,
+        created: &Created,
+        coverage: Coverage,
+    ) -> Self {
+        let Created {
+            plan,
+            bundle,
+            written,
+            ..
+        } = created;
+        Self {
+            digest: stored_plan::digest(session, stored, plan, bundle, written, &coverage),
+            coverage,
+        }
+    }
+
+    /// The identity with version 1 of the digest, if that digest is already known.
+    ///
+    /// A plan keeps the digest that an earlier release gave it, so that its approvals survive the upgrade.
+    pub(crate) fn released(
+        session: &RunSession,
+        stored: &Recovered,
+        params: &PlanParams,
+        created: &Created,
+        binding: &str,
+    ) -> Option<Self> {
+        if params.known_digests.is_empty() {
+            return None;
+        }
+
+        let coverage = Coverage {
+            binding: Some(binding.to_owned()),
+            evaluated: None,
+        };
+        let candidate = Self::new(session, stored, created, coverage);
+        params
+            .known_digests
+            .contains(&candidate.digest)
+            .then_some(candidate)
+    }
+}

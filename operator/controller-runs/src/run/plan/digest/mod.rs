@@ -1,0 +1,138 @@
+//! Gives the new plan of a Workspace its digest, or decides that the pending plan remains valid.
+//!
+//! A plan can wait for longer than its credentials last. So an approval *binds* the provider settings that
+//! select a *destination*, such as a host, an account or a role, and the apply may renew the others.
+//!
+//! The digest has two versions. Version 1 hashes whole objects. Version 2 hashes the bound settings and the
+//! values that the apply evaluates again. A new plan keeps version 1 if an approval may name that digest, and a
+//! plan without changes always uses it.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `identity` | Binds the settings and computes the digest |
+//! | `further_reads` | Finds the values that differ at every read |
+//! | `pending` | Compares the new plan with the one that awaits approval |
+//! | `binding_warnings` | Warns about settings that are not bound, or that have changed |
+
+pub(super) mod binding_warnings;
+pub(super) mod further_reads;
+pub(super) mod identity;
+mod pending;
+
+use ashlar_api::Reason;
+use ashlar_controller_model::{destinations::Destinations, request::PlanParams, result::RunError};
+use ashlar_diag::Diag;
+use ashlar_plan::Plan;
+
+use self::{
+    further_reads::FurtherReads,
+    identity::{EarlierDestinations, Identity},
+};
+use super::{engine::Created, state::PlanState};
+use crate::run::{
+    bound_arguments::BoundDestinations,
+    session::{RunSession, require_inputs},
+    stored_plan::{self, Coverage},
+    transfer::backend_check::BackendCheck,
+};
+
+pub(super) enum Assessment {
+    /// The plan that awaits approval is still valid.
+    Retained(Box<Plan>),
+    /// The new plan takes the place of any earlier one.
+    New(Identified),
+}
+
+/// The digest of a new plan, and what an approval of it binds.
+pub(super) struct Identified {
+    pub(super) identity: Identity,
+    /// Set if the plan needs an apply.
+    pub(super) destinations: Option<BoundDestinations>,
+    pub(super) warnings: Vec<Diag>,
+}
+
+pub(super) async fn assess(
+    session: &RunSession,
+    state: &PlanState,
+    params: &PlanParams,
+    created: &Created,
+    backend: &BackendCheck,
+) -> Result<Assessment, RunError> {
+    let stored = state.stored();
+    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
+    let binding = session.binding(inputs, &created.plan) + &backend.binding(session);
+    let identify =
+        |binding, evaluated| Identity::new(session, stored, created, Coverage { binding, evaluated });
+    if !created.plan.wants_approval() {
+        return Ok(Assessment::New(Identified {
+            identity: identify(Some(binding), None),
+            destinations: None,
+            warnings: Vec::new(),
+        }));
+    }
+
+    // The plan that awaits approval, if this run checks it again.
+    let rechecked = match &params.recheck {
+        Some(digest) => stored_plan::load(session, digest).await.ok().flatten(),
+        None => None,
+    };
+    let earlier = EarlierDestinations::load(session, params).await;
+    let own = Destinations::of(inputs, &session.env.keys);
+    let rechecked_reads = rechecked
+        .as_ref()
+        .map(|rechecked| (&rechecked.plan.prior_state, &rechecked.notes.reads));
+    let mut further = FurtherReads::new(session, params, &stored.state, created, rechecked_reads);
+    let bound = identity::bind(session, params, created, &own, &earlier, &mut further).await?;
+
+    // An approval may name the digest that an earlier release gave this plan, with or without a binding.
+    let mut released = None;
+    if let Some(digest) = &params.unbound_digest
+        && backend.is_changed() != Some(true)
+    {
+        let unbound = identify(None, None);
+        if unbound.digest == *digest {
+            released = Some(unbound);
+        }
+    }
+    let released = released.or_else(|| Identity::released(session, stored, params, created, &binding));
+
+    // Those digests do not cover every destination, so they cannot be kept once one has moved.
+    let has_moved = !bound.moved.is_empty();
+    let identity = match released {
+        Some(released) if !has_moved => released,
+        _ => {
+            let evaluated = identity::evaluated(session, created, &own, &bound, &[]);
+            identify(Some(binding), Some(evaluated))
+        }
+    };
+
+    if let Some(rechecked) = rechecked
+        && pending::has_same_settings(session, &rechecked, created, backend)
+        && !pending::has_outdated_provider_inputs(&rechecked.plan, created)
+    {
+        let has_version_2 = rechecked.notes.evaluated.is_some();
+        let is_retained = if params.recheck.as_ref() == Some(&identity.digest) {
+            true
+        } else if has_version_2 {
+            pending::is_equivalent(session, &rechecked, created, &bound, &mut further).await?
+        } else {
+            !has_moved
+                && pending::is_equivalent_as_released(session, state, params, &rechecked.plan, created)
+                    .await?
+        };
+        if is_retained {
+            return Ok(Assessment::Retained(Box::new(rechecked.plan)));
+        }
+    }
+
+    let mut warnings = Vec::new();
+    warnings.extend(binding_warnings::changed(&bound, &earlier));
+    warnings.extend(created.program_warnings.clone());
+    warnings.extend(binding_warnings::unbound(&bound));
+    warnings.extend(binding_warnings::varying_data(session, stored, params, created, &mut further).await);
+    Ok(Assessment::New(Identified {
+        identity,
+        destinations: Some(bound),
+        warnings,
+    }))
+}

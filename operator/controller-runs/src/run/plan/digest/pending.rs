@@ -1,0 +1,136 @@
+//! Decides whether a check retains the plan that awaits approval, although the new plan has another digest.
+//!
+//! `plantimestamp()` and data sources that differ at every read change the digest each time, which would void
+//! every approval.
+
+use std::collections::BTreeSet;
+
+use ashlar_addr::Mode;
+use ashlar_controller_model::{request::PlanParams, result::RunError};
+use ashlar_plan::Plan;
+use ashlar_state::Object;
+
+use super::further_reads::{FurtherReads, PlanWithFiles};
+use crate::run::{
+    bound_arguments::BoundDestinations,
+    plan::{
+        engine::{Created, Variant, create},
+        state::PlanState,
+    },
+    session::RunSession,
+    stored_plan::StoredPlan,
+    transfer::backend_check::BackendCheck,
+};
+
+/// Whether both plans have the same providers and preserved drift, and `pending` covers the backend's version.
+pub(super) fn has_same_settings(
+    session: &RunSession,
+    pending: &StoredPlan,
+    created: &Created,
+    backend: &BackendCheck,
+) -> bool {
+    pending.plan.providers == created.plan.providers
+        && pending.notes.preserved == created.preserved
+        && backend.is_covered_by(session, pending.notes.binding.as_deref())
+}
+
+/// An apply does not read managed resources again, so a credential from one of them is renewed only by
+/// storing the new plan.
+pub(super) fn has_outdated_provider_inputs(pending: &Plan, created: &Created) -> bool {
+    let reads = &created.provenance.provider_reads;
+    reads.observe(&pending.prior_state) != reads.observe(&created.plan.prior_state)
+}
+
+/// Whether only the time and values that differ at every read distinguish the new plan from `pending`.
+pub(super) async fn is_equivalent(
+    session: &RunSession,
+    pending: &StoredPlan,
+    created: &Created,
+    bound: &BoundDestinations,
+    further: &mut FurtherReads<'_>,
+) -> Result<bool, RunError> {
+    let (Some(reviewed), Some(written)) = (&pending.notes.destinations, &pending.written) else {
+        return Ok(false);
+    };
+    if reviewed.secrets != bound.secrets
+        || bound.has_undetected_change(reviewed)
+        || !has_same_changed_objects(&pending.plan, &created.plan)
+    {
+        return Ok(false);
+    }
+
+    let differences = further.differences(&pending.plan.prior_state);
+    if !differences.is_empty() && !differences.is_subset(&further.varying().await?) {
+        return Ok(false);
+    }
+
+    let no_variables = Default::default();
+    if reviewed.for_digest(&no_variables) == bound.for_digest(&no_variables) {
+        return Ok(true);
+    }
+
+    // An argument can depend on the plan's own time, so evaluate the arguments as the apply of `pending` would.
+    let subject = PlanWithFiles {
+        plan: &pending.plan,
+        bundle: &pending.bundle,
+        written,
+    };
+    let reading = further.read(subject, &[]).await?;
+    let mut blocks = reading.arguments.iter();
+    Ok(blocks.all(|(block, value)| {
+        reviewed
+            .contradictions(block, value, &session.env.keys)
+            .is_empty()
+    }))
+}
+
+/// Whether both plans found the same objects among those that either would change or record.
+fn has_same_changed_objects(one: &Plan, other: &Plan) -> bool {
+    if one.options.mode == ashlar_plan::Mode::RefreshOnly {
+        return one.found_same_objects(other, Mode::Managed);
+    }
+    let attributes = |object: &Object| serde_json::from_slice::<serde_json::Value>(&object.attributes).ok();
+
+    let changes = one
+        .changes
+        .iter()
+        .chain(&other.changes)
+        .filter(|change| change.is_effective());
+    let managed = changes.filter(|change| change.address.resource.resource.mode == Mode::Managed);
+    let objects: BTreeSet<_> = managed.map(|change| (&change.address, change.deposed)).collect();
+
+    one.vanished() == other.vanished()
+        && objects.into_iter().all(|(address, deposed)| {
+            let found = |plan: &Plan| {
+                plan.prior_state
+                    .object(address, deposed)
+                    .map(|object| attributes(object))
+            };
+            found(one) == found(other)
+        })
+}
+
+/// The rule for a plan with version 1 of the digest, which does not record the attributes that it uses.
+pub(super) async fn is_equivalent_as_released(
+    session: &RunSession,
+    state: &PlanState,
+    params: &PlanParams,
+    pending: &Plan,
+    created: &Created,
+) -> Result<bool, RunError> {
+    let found_same = |other: &Plan, mode| created.plan.found_same_objects(other, mode);
+    if !found_same(pending, Mode::Managed) {
+        return Ok(false);
+    }
+    if found_same(pending, Mode::Data) {
+        return Ok(true);
+    }
+
+    // A second plan shows whether the data has changed, or is different every time.
+    let variant = Variant {
+        preserved: created.preserved.clone(),
+        ..Variant::default()
+    };
+    let again = Box::pin(create(session, state.slot(), state.stored(), params, variant)).await?;
+    Ok(!found_same(&again.plan, Mode::Data))
+}

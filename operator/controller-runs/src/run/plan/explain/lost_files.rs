@@ -1,0 +1,188 @@
+//! Finds the deletions that may result from a file that the operator lost or could not keep. Pure.
+//!
+//! The operator keeps the files that an apply writes, and restores them for later runs. If one is missing, a
+//! plan may replace the resources that depend on it. A killed apply or an unreadable file leaves no record,
+//! so the plan itself is the first evidence: it creates a file again.
+
+use std::collections::BTreeSet;
+
+use ashlar_addr::{ConfigResource, ResourceInstance};
+use ashlar_controller_model::bundle::Bundle;
+use ashlar_plan::{Action, Change, Drifted, Mode, Plan, Reason};
+use ashlar_value::Value;
+
+use super::cause::changed_data_sources;
+use crate::run::{kept_files::Completeness, workdir::count_format_1_names};
+
+/// The resources and data sources of these providers read and write the working directory.
+const FILE_PROVIDERS: [&str; 2] = ["archive", "local"];
+
+/// What a plan knows about the files in its working directory.
+pub(super) struct Files<'a> {
+    pub(super) completeness: Completeness,
+    pub(super) bundle: &'a Bundle,
+    /// The stored instances, of any provider, that name a file which was not kept.
+    pub(super) users: &'a BTreeSet<ResourceInstance>,
+}
+
+/// The addresses of the deletions and replacements to hold. `drift` is what the plan reverts, and
+/// `with_files` is the plan that the Workspace would have if no file were missing.
+pub(super) fn deletions(
+    plan: &Plan,
+    drift: &[Drifted],
+    with_files: Option<&Plan>,
+    files: &Files<'_>,
+) -> BTreeSet<String> {
+    if plan.options.mode != Mode::Normal {
+        return BTreeSet::new();
+    }
+
+    // The objects that have drifted because their file is missing. Another provider than those for files may
+    // report that as changed attributes.
+    let users = file_users(plan, files);
+    let affected: BTreeSet<_> = drift
+        .iter()
+        .filter(|drifted| {
+            let is_missing_file =
+                drifted.attributes.is_empty() && has_file_provider(&drifted.address.resource.config());
+            is_missing_file || users.contains(&drifted.address)
+        })
+        .map(|drifted| &drifted.address)
+        .collect();
+    let missing: BTreeSet<_> = affected.iter().map(|address| address.resource.config()).collect();
+
+    // The data sources that may read such a file, and whose results have changed.
+    let mut readers: BTreeSet<_> = users.iter().map(|address| address.resource.config()).collect();
+    let waiting = plan
+        .changes
+        .iter()
+        .filter(|change| change.action == Action::Read && uses(change, &missing));
+    readers.extend(waiting.map(|change| change.address.resource.config()));
+    let changed_readers = |plan: &Plan| {
+        let mut changed = changed_data_sources(plan);
+        changed.retain(|resource| has_file_provider(resource) || readers.contains(resource));
+        changed
+    };
+    let reread = match files.completeness {
+        Completeness::Partial => changed_readers(plan),
+        Completeness::Complete | Completeness::Lost => BTreeSet::new(),
+    };
+
+    // A deletion that `with_files` also has is intended. But that plan's directory lacks the files too, so it
+    // proves nothing if a function or a data source can notice their absence.
+    let mut noticed = BTreeSet::new();
+    let mut intended = BTreeSet::new();
+    if let Some(with_files) = with_files
+        && !missing.is_empty()
+        && !may_notice_absence(files.bundle)
+    {
+        noticed = changed_readers(with_files);
+        intended.extend(consequences(with_files).map(|change| &change.address));
+    }
+
+    let may_result = |change: &Change| {
+        let follows_file = affected.contains(&change.address) || uses(change, &missing);
+        // A function such as `fileexists` reads a file without a dependency.
+        files.completeness == Completeness::Lost
+            || uses(change, &reread)
+            || (follows_file && (uses(change, &noticed) || !intended.contains(&change.address)))
+    };
+    consequences(plan)
+        .filter(|change| may_result(change))
+        .map(|change| change.address.to_string())
+        .collect()
+}
+
+/// The instances that name a file which was not kept, under both their stored and their new addresses.
+fn file_users<'a>(plan: &'a Plan, files: &Files<'a>) -> BTreeSet<&'a ResourceInstance> {
+    let mut users: BTreeSet<_> = files.users.iter().collect();
+    for change in plan.drift.iter().chain(&plan.changes) {
+        if let Some(previous) = &change.previous_address
+            && files.users.contains(previous)
+        {
+            users.insert(&change.address);
+        }
+    }
+    users
+}
+
+/// Whether the plan removes the path of a working directory, as releases with format 1 named it, from an object.
+///
+/// The state alone is no evidence of a move, because `ignore_changes` can retain such a path indefinitely.
+pub(super) fn removes_format_1_path(plan: &Plan, workspace_uid: &str) -> bool {
+    let count_paths = |object: &Value| {
+        let mut count = 0_usize;
+        object.walk(&mut |_, value| {
+            if let Some(text) = value.as_str() {
+                count += count_format_1_names(workspace_uid, text);
+            }
+            true
+        });
+        count
+    };
+
+    plan.changes
+        .iter()
+        .filter(|change| change.action != Action::NoOp)
+        .any(|change| count_paths(&change.before) > count_paths(&change.after))
+}
+
+fn has_file_provider(resource: &ConfigResource) -> bool {
+    FILE_PROVIDERS.contains(&resource.resource.implied_provider())
+}
+
+fn uses(change: &Change, resources: &BTreeSet<ConfigResource>) -> bool {
+    change
+        .dependencies
+        .iter()
+        .any(|resource| resources.contains(resource))
+}
+
+/// Whether an expression can have another value, as opposed to an error, because a file is missing.
+///
+/// A template can have any name, so this searches all files but documentation.
+fn may_notice_absence(bundle: &Bundle) -> bool {
+    let files = bundle.files.iter().filter(|(path, _)| !path.ends_with(".md"));
+    let mut texts = files.filter_map(|(_, bytes)| str::from_utf8(bytes).ok());
+    texts.any(|text| {
+        let mut catches = false;
+        let mut reads = false;
+        for name in called_functions(text) {
+            match name {
+                "fileexists" | "fileset" => return true,
+                "try" | "can" => catches = true,
+                "file" | "filemd5" | "templatefile" => reads = true,
+                _ => reads |= name.starts_with("filebase64") || name.starts_with("filesha"),
+            }
+        }
+        catches && reads
+    })
+}
+
+/// The word before each opening parenthesis. That of a script's method includes its receiver.
+fn called_functions(text: &str) -> impl Iterator<Item = &str> {
+    let is_separator = |character: char| !character.is_alphanumeric() && !matches!(character, '_' | '.');
+    text.match_indices('(')
+        .filter_map(move |(end, _)| text[..end].trim_end().rsplit(is_separator).next())
+}
+
+fn consequences(plan: &Plan) -> impl Iterator<Item = &Change> {
+    plan.changes.iter().filter(|change| is_consequence(change))
+}
+
+/// Whether the change destroys an object because of a value, as opposed to a request or a removed block.
+fn is_consequence(change: &Change) -> bool {
+    let is_requested = matches!(
+        change.reason,
+        Some(
+            Reason::ReplaceBecauseTainted
+                | Reason::ReplaceByRequest
+                | Reason::DeleteBecauseNoResourceConfig
+                | Reason::DeleteBecauseNoMoveTarget
+        )
+    );
+    change.action.destroys() && change.deposed.is_none() && !is_requested
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,86 @@
+//! Stores what a plan has found out, even if that plan is never applied.
+//!
+//! Two kinds of findings enter the stored baseline without an apply:
+//!
+//! - Settings such as `prevent_destroy`, which must also stop a destroy that uses an earlier configuration.
+//! - The hashes of provider inputs with which every object was found. If an object is deleted later, these inputs
+//!   are then not suspected of selecting another account.
+
+use ashlar_controller_model::{
+    baseline::Baseline,
+    message::format_errors,
+    request::{Configuration, PlanParams},
+    result::RunError,
+    state_record::StateRecord,
+};
+
+use crate::run::{
+    destroy_settings::text,
+    fetch,
+    lock::LockedState,
+    plan::{engine::prepare::inspect, explain::Explained},
+    session::RunSession,
+};
+
+/// Adds the findings of a plan to the stored baseline. Only an apply or an empty plan removes a loaded
+/// setting from it.
+pub(crate) fn add(stored: &mut Baseline, explained: &Explained) {
+    let Explained {
+        created,
+        losses,
+        baseline,
+        ..
+    } = explained;
+
+    if baseline.protected.is_some() {
+        stored.protected.clone_from(&baseline.protected);
+    }
+
+    stored.destroy_settings.retain(|id| text::setting(id).is_none());
+    stored
+        .destroy_settings
+        .extend(baseline.destroy_settings.iter().cloned());
+
+    // A baseline without any hashes comes from a release that did not record `prevent_destroy`, and must stay
+    // recognizable as such.
+    if created.refreshes_all && losses.objects.is_empty() && !stored.providers.is_empty() {
+        stored.providers.extend(baseline.providers.clone());
+    }
+}
+
+/// Stores the protection of a configuration whose plan has failed, possibly because of that protection.
+pub(crate) async fn after_failure(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &PlanParams,
+) -> Result<(), RunError> {
+    let stored = &locked.stored;
+    let mut record = StateRecord::read(stored);
+    let is_owner = matches!(&stored.owner, Some(owner) if owner.uid == session.workspace.uid);
+    if !is_owner || stored.record.is_none() {
+        return Ok(());
+    }
+    let (Ok(inputs), Configuration::Current(files)) = (params.inputs.get(), &params.configuration) else {
+        return Ok(());
+    };
+
+    let bundle = fetch::load_source(session, files).await?;
+    let (settings, protected) = inspect(session, bundle, inputs, &stored.state);
+    let earlier = record.baseline.clone();
+    let baseline = &mut record.baseline;
+    baseline.destroy_settings.retain(|id| text::setting(id).is_none());
+    baseline.destroy_settings.extend(settings);
+    if baseline.protected.is_none() {
+        baseline.protected = protected;
+    }
+
+    if record.baseline != earlier
+        && let Err(diags) = locked.store.replace_record(record.encode()).await
+    {
+        tracing::warn!(
+            error = format_errors(&diags),
+            "failed to record lifecycle settings"
+        );
+    }
+    Ok(())
+}

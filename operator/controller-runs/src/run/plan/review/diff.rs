@@ -1,0 +1,198 @@
+//! Renders a plan for reviewers, with sensitive values masked. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::ResourceInstance;
+use ashlar_api::ChangeCause;
+use ashlar_config::Tree;
+use ashlar_controller_model::message::Redactor;
+use ashlar_diag::Style;
+use ashlar_plan::{
+    Mode, Plan, Schemas,
+    show::{is_visible, plan_json},
+    text::render_with_config,
+};
+use serde_json::{Value as Json, json};
+
+use super::stored_change;
+use crate::run::plan::{
+    masking::{
+        json::{elements, masked_json},
+        secret_copies::mark_secret_copies,
+    },
+    summary::moves,
+};
+
+/// The reader of a JSON plan.
+#[derive(Clone, Copy, PartialEq)]
+enum Audience {
+    /// The plan is published in a Plan object.
+    Reviewers,
+    /// The plan does not leave the run.
+    Rules,
+}
+
+/// A plan for reviewers.
+pub(crate) struct Rendered {
+    pub(crate) text: String,
+    pub(crate) json: Json,
+}
+
+/// Renders the text and the JSON of a plan. `causes` has the cause of each change, by its address.
+pub(crate) fn render(
+    mut plan: Plan,
+    config: Option<&Tree>,
+    schemas: &Schemas,
+    redactor: &Redactor,
+    causes: &BTreeMap<String, ChangeCause>,
+) -> Rendered {
+    mark_secret_copies(&mut plan, redactor);
+    let text = render_with_config(&plan, config, schemas, Style::Plain);
+
+    plan.changes.retain(is_visible);
+    Rendered {
+        text: text.trim_start_matches('\n').to_owned() + &describe_causes(causes, plan.options.mode),
+        json: document(&plan, schemas, causes, Audience::Reviewers),
+    }
+}
+
+/// The plan for rules. Only marked values are masked: masking copies of secrets would make rules inconclusive.
+///
+/// `plan` is unchanged afterwards.
+pub(crate) fn for_rules(plan: &mut Plan, schemas: &Schemas, causes: &BTreeMap<String, ChangeCause>) -> Json {
+    let visible = plan
+        .changes
+        .iter()
+        .filter(|change| is_visible(change))
+        .cloned()
+        .collect();
+    let all = std::mem::replace(&mut plan.changes, visible);
+    let json = document(plan, schemas, causes, Audience::Rules);
+    plan.changes = all;
+    json
+}
+
+fn document(
+    plan: &Plan,
+    schemas: &Schemas,
+    causes: &BTreeMap<String, ChangeCause>,
+    audience: Audience,
+) -> Json {
+    let mut json = plan_json(plan, schemas);
+    add_dropped_objects(&mut json, plan, audience);
+    let mut json = masked_json(json);
+    add_causes(&mut json, causes);
+    json
+}
+
+/// Terraform's JSON omits the missing objects of a destroy, and missing deposed objects. The apply still
+/// drops them.
+fn add_dropped_objects(json: &mut Json, plan: &Plan, audience: Audience) {
+    let listed = listed_missing_objects(json);
+    let moves = moves::of_plan(plan);
+    let has_moved = |address: &ResourceInstance| {
+        let mut destinations = moves
+            .iter()
+            .filter_map(|moved| moved.destination(&address.to_string()));
+        destinations.any(|to| {
+            to.parse()
+                .is_ok_and(|to| plan.prior_state.object(&to, None).is_some())
+        })
+    };
+
+    for (address, deposed) in plan.vanished() {
+        // In a destroy, an object that moved also seems to have vanished.
+        let object = (address.to_string(), deposed.map(|key| key.to_string()));
+        if has_moved(&address) || listed.contains(&object) {
+            continue;
+        }
+
+        let sides = [Some((&plan.previous_state, &address)), None];
+        let mut entry = stored_change::entry(&address, deposed, "delete", sides);
+        if audience == Audience::Reviewers {
+            stored_change::mask_all(&mut entry);
+        }
+        match &mut json["resource_drift"] {
+            Json::Array(drift) => drift.push(entry),
+            absent => *absent = json!([entry]),
+        }
+    }
+}
+
+/// The stored address and the deposed key of each object that `resource_drift` lists as deleted.
+fn listed_missing_objects(json: &mut Json) -> BTreeSet<(String, Option<String>)> {
+    let mut listed = BTreeSet::new();
+    for drift in elements(json, "resource_drift") {
+        let address = drift.get("previous_address").unwrap_or(&drift["address"]);
+        if drift["change"]["actions"] == json!(["delete"])
+            && let Some(address) = address.as_str()
+        {
+            let deposed = drift["deposed"].as_str().map(str::to_owned);
+            listed.insert((address.to_owned(), deposed));
+        }
+    }
+    listed
+}
+
+/// Adds a `cause` member to each change and action. An action has the cause of the change that triggers it.
+fn add_causes(plan: &mut Json, causes: &BTreeMap<String, ChangeCause>) {
+    let cause_of = |address: &Json, deposed: &Json| {
+        let mut subject = address.as_str().unwrap_or_default().to_owned();
+        subject.extend(deposed.as_str().map(|key| format!(" (deposed {key})")));
+        json!(causes.get(&subject).unwrap_or(&ChangeCause::Request))
+    };
+
+    for resource in elements(plan, "resource_changes") {
+        resource["cause"] = cause_of(&resource["address"], &resource["deposed"]);
+    }
+    for action in elements(plan, "action_invocations") {
+        let trigger = &action["lifecycle_action_trigger"];
+        action["cause"] = cause_of(&trigger["triggering_resource_address"], &trigger["deposed"]);
+    }
+}
+
+/// The section that follows Terraform's text. It lists addresses only if the causes differ.
+fn describe_causes(causes: &BTreeMap<String, ChangeCause>, mode: Mode) -> String {
+    let mut by_cause = BTreeMap::<_, Vec<_>>::new();
+    for (address, cause) in causes {
+        by_cause.entry(cause).or_default().push(address.as_str());
+    }
+
+    let sections = by_cause.iter().map(|(cause, addresses)| {
+        let cause = match cause {
+            ChangeCause::Configuration => "the configuration, its variables or its data sources",
+            ChangeCause::Drift => "drift",
+            ChangeCause::Missing => "a missing object",
+            // Both the deletion of the Workspace and `spec.mode: Destroy` are such a request.
+            ChangeCause::Request if mode == Mode::Destroy => "a request to destroy the Workspace's resources",
+            ChangeCause::Request => "a tainted object, or a request to replace an object",
+            ChangeCause::StateEdit => "a state edit",
+        };
+        match by_cause.len() {
+            1 => format!("\nAll changes are caused by {cause}.\n"),
+            _ => format!("\nCaused by {cause}:\n  {}\n", addresses.join("\n  ")),
+        }
+    });
+    sections.collect()
+}
+
+#[cfg(test)]
+mod group_tests;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_destroy_plan_names_a_request_to_destroy_as_its_cause() {
+        let causes = BTreeMap::from([("random_pet.name".to_owned(), ChangeCause::Request)]);
+        assert_eq!(
+            describe_causes(&causes, Mode::Destroy),
+            "\nAll changes are caused by a request to destroy the Workspace's resources.\n"
+        );
+        assert_eq!(
+            describe_causes(&causes, Mode::Normal),
+            "\nAll changes are caused by a tainted object, or a request to replace an object.\n"
+        );
+    }
+}
