@@ -58,6 +58,18 @@ fn a_reviewer_sees_the_verified_output_of_checks_as_text() -> Result<()> {
     browser.wait_for("#checks code", "terraform_data.rule.input")?;
     check_page(&browser)?;
 
+    // The plan's Run has the same results.
+    let run = namespace.kubectl(&["get", "runs", "-o=jsonpath={.items[0].metadata.name}"])?;
+    let run_page = format!("/namespaces/{}/runs/{run}", namespace.name);
+    browser.open(&console.url(&run_page))?;
+    browser.wait_for("#checks [open] pre", FINDING)?;
+    check_page(&browser)?;
+    let log = stderr("bob", "ashlar logs app")?;
+    assert!(
+        log.contains("(RequireApproval): Matched") && log.contains(FINDING),
+        "{log}"
+    );
+
     let name = namespace.kubectl(&[
         "get",
         "workspace",
@@ -77,8 +89,15 @@ fn a_reviewer_sees_the_verified_output_of_checks_as_text() -> Result<()> {
     }
 
     let console = open_local(&browser, namespace, "viewer")?;
-    browser.open(&console.url(&app_path(namespace, "/plan")))?;
-    for text in [browser.text("#checks")?, stderr("viewer", "ashlar plan app")?] {
+    let mut texts = vec![
+        stderr("viewer", "ashlar plan app")?,
+        stderr("viewer", "ashlar logs app")?,
+    ];
+    for path in [app_path(namespace, "/plan"), run_page] {
+        browser.open(&console.url(&path))?;
+        texts.push(browser.text("#checks")?);
+    }
+    for text in texts {
         assert!(
             text.contains("Matched") && text.contains("ashlar-plan-viewer") && !text.contains(FINDING),
             "{text}"

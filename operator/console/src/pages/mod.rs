@@ -3,6 +3,7 @@
 mod actions;
 mod activity;
 pub(crate) mod assets;
+mod checks;
 pub(crate) mod escaper;
 mod events;
 mod fleet;

@@ -1,4 +1,4 @@
-//! The progress, errors and log of one Run.
+//! The progress, errors, checks and log of one Run.
 
 use ashlar_api::{PULL_REQUEST_LABEL, ProgressStatus, Run, RunOutcome, RunReport, RunSpec, Workspace};
 use askama::Template;
@@ -8,6 +8,7 @@ use kube::ResourceExt;
 
 use super::{
     actions::Allowed,
+    checks::{self, CheckView},
     events::Topic,
     layout::{Layout, render},
     state::{Target, check_name},
@@ -29,6 +30,7 @@ struct RunPage<'a> {
     report: &'a RunReport,
     workspace_url: String,
     review_url: Option<String>,
+    checks: Vec<CheckView<'a>>,
     timeline: Timeline<'a>,
     duration_millis: Option<i64>,
     progress: Option<ProgressStatus>,
@@ -77,6 +79,10 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
         ActiveRun::default()
     };
 
+    let results = checks::of_run(spec, &report);
+    let results: Vec<_> = results.iter().collect();
+    let checks = checks::read(access, namespace, &results).await;
+
     let topic = Topic {
         run: Some(target.name.clone()),
         ..Topic::of_workspace(namespace, &spec.workspace)
@@ -105,6 +111,7 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
         target: &target,
         spec,
         report: &report,
+        checks,
         timeline: Timeline::of(&report, now),
         duration_millis: start
             .zip(end)

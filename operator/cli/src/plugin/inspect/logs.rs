@@ -3,7 +3,10 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{PULL_REQUEST_LABEL, Run, RunOutcome, RunReport, RunType, escape_line, escape_message};
+use ashlar_api::{
+    CheckResult, PULL_REQUEST_LABEL, Run, RunCheck, RunOutcome, RunReport, RunSpec, RunType, escape_line,
+    escape_message,
+};
 use ashlar_status::{ReasonClass, StatusView, Work, released_text::omitted_errors};
 use kube::{Api, Client, ResourceExt};
 
@@ -11,7 +14,7 @@ use crate::{
     plugin::{
         cluster::{self, Scope, api_error},
         names,
-        review::{explain, pull_request::lookup, selection::parse_number},
+        review::{checks, explain, pull_request::lookup, selection::parse_number},
         run_records,
     },
     ui::Printer,
@@ -64,6 +67,7 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
         let report = run.status.unwrap_or_default();
         print_new_lines(&report, &mut printed, printer);
         if report.outcome != RunOutcome::Running || !args.follow {
+            print_checks(&client, &run.spec, &report, printer).await;
             printer.result(&conclusion(&report));
 
             // The plan that follows a failed apply succeeds, and would hide the failure.
@@ -149,6 +153,24 @@ fn print_new_lines(report: &RunReport, printed: &mut i64, printer: &Printer) {
         printer.result(&format!("{}\n", escape_line(line)));
         *printed += 1;
     }
+}
+
+/// Prints the recorded checks with their output, which needs the permission to read Plans.
+async fn print_checks(client: &Client, spec: &RunSpec, report: &RunReport, printer: &Printer) {
+    let to_result = |check: &RunCheck| CheckResult {
+        rule: check.rule.clone(),
+        effect: check.effect,
+        digest: spec.digest.clone().unwrap_or_default(),
+        phase: check.phase,
+        message: check.message.clone(),
+        masked: check.masked.clone(),
+        output: check.output.clone(),
+        ..CheckResult::default()
+    };
+    let results: Vec<_> = report.checks.iter().map(to_result).collect();
+
+    let results: Vec<_> = results.iter().collect();
+    checks::print(client, &results, printer).await;
 }
 
 /// The diagnostics, followed by the outcome of a run that has ended.

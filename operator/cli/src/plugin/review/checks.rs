@@ -8,7 +8,7 @@ use super::explain::field;
 use crate::ui::Printer;
 
 /// Prints one paragraph for each check to standard error. Unreadable output does not hide the result.
-pub(super) async fn print(client: &Client, results: &[&CheckResult], printer: &Printer) {
+pub(in crate::plugin) async fn print(client: &Client, results: &[&CheckResult], printer: &Printer) {
     for result in results {
         let output = match &result.output {
             Some(reference) => read_output(client, reference, &result.digest).await,

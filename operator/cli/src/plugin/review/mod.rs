@@ -1,7 +1,7 @@
 //! The commands that show a plan and its obstacles, and that approve or reject it.
 
 mod approvals;
-mod checks;
+pub(super) mod checks;
 pub(super) mod decide;
 mod differences;
 pub(super) mod dismiss;

@@ -1,6 +1,5 @@
 //! The review of one plan. Its address contains the digest, so the page never turns into that of another plan.
 
-mod checks;
 mod decide;
 mod decisions;
 mod rows;
@@ -30,6 +29,7 @@ use self::{
     view::{Comparison, Review},
 };
 use super::{
+    checks,
     layout::{Layout, redirect, render},
     state::{Console, Shared, Target},
     workspace::Header,

@@ -14,7 +14,6 @@ use jiff::Timestamp;
 use kube::ResourceExt;
 
 use super::{
-    checks::CheckView,
     decisions::Decision,
     rows::Row,
     selection::{ROOT, ReviewQuery, Selection},
@@ -24,6 +23,7 @@ use crate::{
     cluster::diffs::Differences,
     model::{checks, diff_lines::excerpt, text},
     pages::{
+        checks::CheckView,
         layout::{Layout, link},
         tone::Tone,
         workspace::Header,

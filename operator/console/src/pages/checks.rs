@@ -1,6 +1,6 @@
 //! Reads the output of a plan's checks, with the permission that its diff needs.
 
-use ashlar_api::{CheckPhase, CheckResult};
+use ashlar_api::{CheckPhase, CheckResult, RunCheck, RunReport, RunSpec};
 use ashlar_client::checks;
 
 use crate::{
@@ -22,6 +22,21 @@ impl CheckView<'_> {
     pub(super) fn has_passed(&self) -> bool {
         self.result.phase == CheckPhase::Passed
     }
+}
+
+/// The results that a Run has recorded.
+pub(super) fn of_run(spec: &RunSpec, report: &RunReport) -> Vec<CheckResult> {
+    let to_result = |check: &RunCheck| CheckResult {
+        rule: check.rule.clone(),
+        effect: check.effect,
+        digest: spec.digest.clone().unwrap_or_default(),
+        phase: check.phase,
+        message: check.message.clone(),
+        masked: check.masked.clone(),
+        output: check.output.clone(),
+        ..CheckResult::default()
+    };
+    report.checks.iter().map(to_result).collect()
 }
 
 /// The checks that passed come last.
