@@ -20,6 +20,14 @@ impl Branch {
         Some(reference.branch.clone().map_or(Self::Default, Self::Named))
     }
 
+    /// The branch's name in a repository whose default branch is `default`.
+    pub fn name<'a>(&'a self, default: &'a str) -> &'a str {
+        match self {
+            Self::Default => default,
+            Self::Named(name) => name,
+        }
+    }
+
     pub fn reference(&self) -> GitRef {
         let branch = match self {
             Self::Default => None,

@@ -126,8 +126,8 @@ fn the_default_branch_is_ordered_with_or_without_its_name_and_another_branch_is_
         fleet.create(name, "", json!({"source": source, "dependsOn": dependencies}))?;
     }
 
-    move_next(&commit("green")?)?;
-    commit("blue")?;
+    // Both branches are at one commit, which does not make them one branch.
+    move_next(&commit("blue")?)?;
     for (name, expected) in [("canary", "canary"), ("app", "canary net db app")] {
         fleet.namespace.request(name, "now")?;
         eventually("the object is updated", || {

@@ -75,6 +75,17 @@ impl Fetcher {
         self.run_git(source, credentials, GitClient::revision).await
     }
 
+    /// Returns the name of the default branch of the source's repository, such as `main`. The source's reference has no effect.
+    ///
+    /// Returns `None` if the repository is empty, if its `HEAD` is detached, or if the server does not report the name.
+    pub async fn git_default_branch(
+        &self,
+        source: &GitSource,
+        credentials: &Credentials,
+    ) -> Result<Option<String>> {
+        self.run_git(source, credentials, GitClient::default_branch).await
+    }
+
     async fn run_git<T: Send + 'static>(
         &self,
         source: &GitSource,

@@ -77,6 +77,13 @@ impl GitClient {
         }
     }
 
+    /// Asks the server for the name of the repository's default branch.
+    pub(crate) fn default_branch(&self, source: &GitSource) -> Result<Option<String>> {
+        let address = self.validate(source)?;
+        let (_, refs) = self.refs(&address, &Reference::Head.prefixes())?;
+        Ok(refs.default_branch().map(str::to_owned))
+    }
+
     /// Returns the source's files from the cache, or downloads them.
     pub(crate) fn content(&self, source: &GitSource) -> Result<Content> {
         let address = self.validate(source)?;

@@ -72,7 +72,8 @@ impl<'a> GitCommand<'a> {
     /// Lists references with `git ls-remote`.
     pub(crate) fn refs(&self, prefixes: &[String]) -> Result<Refs> {
         let mut git = self.git();
-        git.args(["ls-remote", "--"]).arg(self.address.with_userinfo());
+        git.args(["ls-remote", "--symref", "--"])
+            .arg(self.address.with_userinfo());
         // Patterns match the end of a name, so a namespace needs a wildcard. `NAME^{}` selects the target of an
         // annotated tag.
         for prefix in prefixes {
@@ -209,10 +210,17 @@ impl<'a> GitCommand<'a> {
 /// Parses the lines `ID<tab>NAME` of `git ls-remote`. The target of an annotated tag follows it as `NAME^{}`.
 fn parse_refs(output: &str) -> Refs {
     let mut refs = Vec::<Ref>::new();
+    let mut symbolic_target = None;
     for line in output.lines() {
         let Some((id, name)) = line.split_once('\t') else {
             continue;
         };
+        // The target of a symbolic reference is on the line before its ID.
+        if let Some(target) = id.strip_prefix("ref: ") {
+            symbolic_target = Some(target.to_owned());
+            continue;
+        }
+
         let Ok(id) = ObjectId::from_hex(id.as_bytes()) else {
             continue;
         };
@@ -226,6 +234,7 @@ fn parse_refs(output: &str) -> Refs {
                 name: name.to_owned(),
                 id,
                 peeled: None,
+                symbolic_target: symbolic_target.take(),
             }),
         }
     }

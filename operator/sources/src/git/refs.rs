@@ -34,6 +34,8 @@ pub(crate) struct Ref {
     pub(crate) id: ObjectId,
     /// The target of an annotated tag.
     pub(crate) peeled: Option<ObjectId>,
+    /// The full name of the reference that a symbolic one points to, if the server reports it.
+    pub(crate) symbolic_target: Option<String>,
 }
 
 /// The object to request from the server.
@@ -133,6 +135,12 @@ impl Refs {
         }
     }
 
+    /// The name of the branch that `HEAD` points to, if the server reports one.
+    pub(crate) fn default_branch(&self) -> Option<&str> {
+        let head = self.0.iter().find(|entry| entry.name == "HEAD")?;
+        head.symbolic_target.as_ref()?.strip_prefix("refs/heads/")
+    }
+
     fn find(&self, name: &str) -> Option<FetchTarget> {
         let entry = self.0.iter().find(|entry| entry.name == name)?;
         Some(FetchTarget::Advertised {
@@ -200,6 +208,7 @@ mod tests {
             name: name.to_owned(),
             id: id(digit),
             peeled: peeled.map(id),
+            symbolic_target: None,
         };
         let refs = Refs(vec![
             entry("HEAD", "a", None),

@@ -239,10 +239,16 @@ impl Negotiate for WantsOnly {
 
 fn convert_ref(advertised: AdvertisedRef) -> Option<Ref> {
     let (name, id, peeled) = advertised.unpack();
+    let symbolic_target = match &advertised {
+        AdvertisedRef::Symbolic { target, .. } => Some(target.to_string()),
+        _ => None,
+    };
+
     Some(Ref {
         name: name.to_string(),
         id: id?.to_owned(),
         peeled: peeled.map(ToOwned::to_owned),
+        symbolic_target,
     })
 }
 

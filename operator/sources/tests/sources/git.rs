@@ -7,7 +7,7 @@ use ashlar_sources::{
 use crate::{
     file_map, files, fixture, fixture_with,
     git_server::{Work, http_backend, serve},
-    server::{Server, redirect},
+    server::{RecordedRequest, Server, redirect},
     ssh_server::{SshServer, key},
 };
 
@@ -269,6 +269,47 @@ async fn host_and_user_keys_may_be_of_any_common_type() {
         .await
         .unwrap_err();
     assert!(!error.text.contains("s3cret"), "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_default_branch_is_the_target_of_head_in_every_protocol_version() {
+    let fixture = fixture();
+    let root = fixture.root.path().join("repos");
+    let repo = Work::new(root.join("r"));
+    repo.write("main.tf", "one");
+    repo.commit();
+    repo.git(&["branch", "release/next"]);
+
+    for protocol in ["version=0", "version=1", "version=2"] {
+        let root = root.clone();
+        let server = Server::start(move |request| {
+            let mut headers = request.headers.clone();
+            headers.insert("git-protocol", protocol.parse().unwrap());
+            let request = RecordedRequest {
+                headers,
+                ..request.clone()
+            };
+            http_backend(&root, &request)
+        })
+        .await;
+        let source = GitSource::new(server.url("/r/.git"), Reference::Head);
+
+        for fetcher in [
+            fixture.fetcher.clone(),
+            fixture.fetcher.clone().with_git_program(),
+        ] {
+            for (target, expected) in [
+                ("main", Some("main")),
+                ("release/next", Some("release/next")),
+                ("--detach", None),
+            ] {
+                repo.git(&["checkout", "--quiet", target]);
+                let found = fetcher.git_default_branch(&source, &anonymous()).await;
+
+                assert_eq!(found.unwrap().as_deref(), expected, "{protocol} {target}");
+            }
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -29,7 +29,7 @@ async fn fetching(own: Value, dependency: Value) -> Fixture {
     fixture
 }
 
-/// Completes fetches until `app` does something else. `is_same` is whether both branches are at one commit.
+/// Completes fetches until `app` does something else. `is_same` is whether both follow one branch.
 async fn fetch(fixture: &Fixture, is_same: bool) {
     for _ in 0..3 {
         if fixture.run_kind() == FETCH {

@@ -1,18 +1,18 @@
 //! Finds out whether a named branch is the repository's default branch, so that Workspaces which spell one branch
 //! differently are still applied in order.
 //!
-//! The Git client reports commits and not the name of the default branch. Two branches therefore count as one for as long
-//! as they are at the same commit, and every fetch compares them again.
+//! The server reports the name of the default branch. If it does not, two branches count as one for as long as they are at
+//! the same commit. Every fetch compares them again, because a repository can change its default branch.
 
 use ashlar_controller_model::{
-    branch::ComparedBranches,
+    branch::{Branch, ComparedBranches},
     source::{FetchRequest, SourceLocation},
 };
 use ashlar_sources::FetchErrorKind;
 
 use super::{download::git_location, error::FetchError, shared::SharedFetcher};
 
-type Lookup = Result<String, ashlar_sources::FetchError>;
+type Lookup<T> = Result<T, ashlar_sources::FetchError>;
 
 /// Compares the source's branch, which was at `revision` before this call, with each of its possible aliases.
 pub(super) async fn compare(
@@ -25,20 +25,26 @@ pub(super) async fn compare(
         return Ok(compared);
     };
 
+    let Some(own_branch) = Branch::of(reference) else {
+        return Ok(compared);
+    };
+
     let credentials = request.source_credentials()?;
     let own = git_location(url, reference);
     for branch in &request.possible_aliases {
         let other = git_location(url, &branch.reference());
         let comparison = is_same_branch(
-            revision,
-            fetcher.git_revision(&other, &credentials),
-            fetcher.git_revision(&own, &credentials),
+            [&own_branch, branch],
+            fetcher.git_default_branch(&own, &credentials),
+            is_at_same_commit(
+                revision,
+                fetcher.git_revision(&other, &credentials),
+                fetcher.git_revision(&own, &credentials),
+            ),
         );
 
-        if fetcher
-            .share_comparison(request, revision, branch, Box::pin(comparison))
-            .await?
-        {
+        let shared = fetcher.share_comparison(request, revision, branch, Box::pin(comparison));
+        if shared.await? {
             compared.same.insert(branch.clone());
         } else {
             compared.different.insert(branch.clone());
@@ -48,10 +54,21 @@ pub(super) async fn compare(
 }
 
 async fn is_same_branch(
+    [own, other]: [&Branch; 2],
+    look_up_default: impl Future<Output = Lookup<Option<String>>>,
+    compare_commits: impl Future<Output = Lookup<bool>>,
+) -> Lookup<bool> {
+    match look_up_default.await? {
+        Some(default) => Ok(own.name(&default) == other.name(&default)),
+        None => compare_commits.await,
+    }
+}
+
+async fn is_at_same_commit(
     revision: &str,
-    look_up_other: impl Future<Output = Lookup>,
-    look_up_own: impl Future<Output = Lookup>,
-) -> Result<bool, ashlar_sources::FetchError> {
+    look_up_other: impl Future<Output = Lookup<String>>,
+    look_up_own: impl Future<Output = Lookup<String>>,
+) -> Lookup<bool> {
     match look_up_other.await {
         Ok(other) if other == revision => Ok(true),
         // A push between the lookups makes one branch look like two. If the own branch has moved, the next fetch decides.
@@ -70,6 +87,26 @@ mod tests {
     use super::*;
 
     #[tokio::test]
+    async fn commits_decide_only_if_the_server_does_not_name_the_default_branch() {
+        let default = |name: &str| Ok(Some(name.to_owned()));
+        let main = Branch::Named("main".to_owned());
+        for (answer, has_same_commit, expected) in [
+            (default("main"), false, Some(true)),
+            (default("trunk"), true, Some(false)),
+            (Ok(None), true, Some(true)),
+            (Ok(None), false, Some(false)),
+            (Err(FetchError::unreachable("Timeout.")), false, None),
+        ] {
+            for branches in [[&main, &Branch::Default], [&Branch::Default, &main]] {
+                let is_same =
+                    is_same_branch(branches, ready(answer.clone()), ready(Ok(has_same_commit))).await;
+
+                assert_eq!(is_same.ok(), expected, "{answer:?} {branches:?}");
+            }
+        }
+    }
+
+    #[tokio::test]
     async fn branches_differ_only_if_no_push_explains_the_difference() {
         let at = |commit: &str| Ok(commit.to_owned());
         for (other, own, expected) in [
@@ -81,7 +118,7 @@ mod tests {
             (Err(FetchError::unreachable("Timeout.")), at("a"), None),
             (at("b"), Err(FetchError::unreachable("Timeout.")), None),
         ] {
-            let is_same = is_same_branch("a", ready(other.clone()), ready(own.clone())).await;
+            let is_same = is_at_same_commit("a", ready(other.clone()), ready(own.clone())).await;
 
             assert_eq!(is_same.ok(), expected, "{other:?} {own:?}");
         }
