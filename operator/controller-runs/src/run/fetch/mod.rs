@@ -23,6 +23,8 @@ mod selection;
 pub mod shared;
 pub mod variable_files;
 
+use std::time::Duration;
+
 use ashlar_api::{Commit, Reason, SourceStatus, escape_line};
 use ashlar_controller_model::{
     bundle::Bundle,
@@ -30,8 +32,10 @@ use ashlar_controller_model::{
     result::{Outcome, RunError},
     source::{FetchRequest, SourceLocation},
     source_mac::FetchedRevision,
+    workspace_ref::WorkspaceRef,
 };
 use ashlar_runner::{until_stopped, with_evaluation_limits};
+use ashlar_store::kube::WorkspaceKeys;
 use tokio::time::{Instant, timeout};
 
 pub(super) use self::load::module_directories;
@@ -40,6 +44,7 @@ use self::{
     error::FetchError,
     known::{Purpose, Summary},
     load::{Loaded, Scope, load_blocking, load_matching},
+    shared::SharedFetcher,
 };
 use super::session::RunSession;
 
@@ -88,7 +93,7 @@ async fn fetch(
         |revision| request.location.at(revision),
     );
     let download = download(&session.env.shared.fetcher, request, &location).await?;
-    let summary = summarize(session, &download.package, request).await?;
+    let summary = Loader::of(session).summarize(&download.package, request).await?;
     let fetched = FetchedRevision {
         revision: download.revision,
         digest: download.digest,
@@ -118,33 +123,6 @@ fn commit(request: &FetchRequest, package: &RootPackage) -> Option<Commit> {
         commit.changed_files = metadata.parent.is_none() || metadata.parent.as_ref() == previous;
     }
     Some(commit)
-}
-
-/// Loads a package, unless an earlier load shows the result.
-async fn summarize(
-    session: &RunSession,
-    package: &RootPackage,
-    request: &FetchRequest,
-) -> Result<Summary, FetchError> {
-    let (known, workspace) = (session.env.shared.fetcher.known(), &session.workspace);
-    if let RootPackage::Cached(content) = package
-        && let Some(summary) = known.find(workspace, request, content).await
-    {
-        return Ok(summary);
-    }
-    let loaded = load_modules(session, package.clone(), request, Scope::Readable).await?;
-    let summary = loaded.summary(|content| session.env.keys.keyed_hash(content));
-    if let RootPackage::Cached(content) = package {
-        known
-            .record(
-                (workspace, Purpose::Fetch),
-                request,
-                (content, &loaded.reads),
-                &summary,
-            )
-            .await;
-    }
-    Ok(summary)
 }
 
 /// Loads the current files of the Workspace.
@@ -182,25 +160,83 @@ async fn load_fetched(
             download.package
         }
     };
-    let load = |scope| load_modules(session, package.clone(), request, scope);
+    let loader = Loader::of(session);
+    let load = |scope| loader.load(package.clone(), request, scope);
     let hash = |content: &[u8]| session.env.keys.keyed_hash(content);
     load_matching(load, hash, &fetched.config_digest)
         .await?
         .ok_or_else(changed)
 }
 
-/// Loads the module tree, downloads remote modules, and collects the files that a run can read.
-async fn load_modules(
-    session: &RunSession,
-    package: RootPackage,
-    request: &FetchRequest,
-    scope: Scope,
-) -> Result<Loaded, FetchError> {
-    let (fetcher, request) = (session.env.shared.fetcher.clone(), request.clone());
-    let workspace = session.workspace.terraform_workspace.clone();
-    let deadline = Instant::now() + session.timeout;
-    tokio::task::spawn_blocking(move || {
-        with_evaluation_limits(|| load_blocking(&package, &request, &workspace, scope, fetcher, deadline))
-    })
-    .await?
+/// Loads packages for one Workspace.
+pub struct Loader<'a> {
+    pub fetcher: &'a SharedFetcher,
+    pub workspace: &'a WorkspaceRef,
+    pub keys: &'a WorkspaceKeys,
+    /// The time that one load may take.
+    pub timeout: Duration,
+}
+
+impl<'a> Loader<'a> {
+    fn of(session: &'a RunSession) -> Self {
+        Self {
+            fetcher: &session.env.shared.fetcher,
+            workspace: &session.workspace,
+            keys: &session.env.keys,
+            timeout: session.timeout,
+        }
+    }
+
+    /// The digest of the Workspace's files that a fetch of `revision` would record.
+    pub async fn config_digest_at(
+        &self,
+        request: &FetchRequest,
+        revision: &str,
+    ) -> Result<String, FetchError> {
+        let download = download(self.fetcher, request, &request.location.at(revision)).await?;
+        let summary = self.summarize(&download.package, request).await?;
+        Ok(summary.config_digest)
+    }
+
+    /// Loads a package, unless an earlier load shows the result.
+    async fn summarize(&self, package: &RootPackage, request: &FetchRequest) -> Result<Summary, FetchError> {
+        let known = self.fetcher.known();
+        if let RootPackage::Cached(content) = package
+            && let Some(summary) = known.find(self.workspace, request, content).await
+        {
+            return Ok(summary);
+        }
+
+        let loaded = self.load(package.clone(), request, Scope::Readable).await?;
+        let summary = loaded.summary(|content| self.keys.keyed_hash(content));
+        if let RootPackage::Cached(content) = package {
+            known
+                .record(
+                    (self.workspace, Purpose::Fetch),
+                    request,
+                    (content, &loaded.reads),
+                    &summary,
+                )
+                .await;
+        }
+        Ok(summary)
+    }
+
+    /// Loads the module tree, downloads remote modules, and collects the files that a run can read.
+    async fn load(
+        &self,
+        package: RootPackage,
+        request: &FetchRequest,
+        scope: Scope,
+    ) -> Result<Loaded, FetchError> {
+        let fetcher = self.fetcher.clone();
+        let request = request.clone();
+        let workspace = self.workspace.terraform_workspace.clone();
+        let deadline = Instant::now() + self.timeout;
+
+        tokio::task::spawn_blocking(move || {
+            with_evaluation_limits(|| load_blocking(&package, &request, &workspace, scope, fetcher, deadline))
+        })
+        .await?
+    }
 }
