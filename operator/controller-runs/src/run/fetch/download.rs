@@ -76,7 +76,8 @@ pub(super) async fn download(
             });
         }
         SourceLocation::Artifact(artifact) => {
-            let (revision, digest) = (artifact.revision.clone(), artifact.digest.clone());
+            let revision = artifact.revision.clone();
+            let digest = artifact.digest.clone();
             let download = Box::pin(fetcher.artifact(&artifact.url, &digest, &revision));
             let content = fetcher.share_download(request, location, download).await?;
             return Ok(Download {
@@ -101,6 +102,7 @@ pub(super) async fn download(
             fetcher.share_download(request, location, download).await?
         }
     };
+
     Ok(Download {
         revision: content.revision.clone(),
         digest: content.digest.clone(),
@@ -108,27 +110,35 @@ pub(super) async fn download(
     })
 }
 
+/// If several fields of the reference are set, the most specific one counts.
 pub(super) fn git_location(url: &str, reference: &GitRef) -> GitSource {
-    let GitRef {
-        commit,
-        semver,
-        tag,
-        branch,
-    } = reference.clone();
-    let reference = commit
-        .map(Reference::Commit)
-        .or(semver.map(Reference::Semver))
-        .or(tag.map(Reference::Tag))
-        .or(branch.map(Reference::Branch));
-    GitSource::new(url, reference.unwrap_or(Reference::Head))
+    let reference = match reference.clone() {
+        GitRef {
+            commit: Some(commit), ..
+        } => Reference::Commit(commit),
+        GitRef {
+            semver: Some(range), ..
+        } => Reference::Semver(range),
+        GitRef { tag: Some(tag), .. } => Reference::Tag(tag),
+        GitRef {
+            branch: Some(branch), ..
+        } => Reference::Branch(branch),
+        _ => Reference::Head,
+    };
+    GitSource::new(url, reference)
 }
 
 fn oci_location(url: &str, reference: &OciRef) -> OciSource {
-    let OciRef { digest, semver, tag } = reference.clone();
-    let reference = digest
-        .map(OciReference::Digest)
-        .or(semver.map(OciReference::Semver))
-        .unwrap_or_else(|| OciReference::Tag(tag.unwrap_or_else(|| "latest".to_owned())));
+    let reference = match reference.clone() {
+        OciRef {
+            digest: Some(digest), ..
+        } => OciReference::Digest(digest),
+        OciRef {
+            semver: Some(range), ..
+        } => OciReference::Semver(range),
+        OciRef { tag: Some(tag), .. } => OciReference::Tag(tag),
+        _ => OciReference::Tag("latest".to_owned()),
+    };
     OciSource {
         url: url.to_owned(),
         reference,
@@ -156,17 +166,20 @@ impl RootPackage {
         if Path::new(path).is_absolute() || escapes(path) {
             return Err(FetchError::PathEscapes(path.to_owned()));
         }
+
         let content = match self {
             Self::Inline(bundle) => return Ok((bundle.root_files(dialect), bundle.tfvars_files())),
             Self::Cached(content) => content,
         };
-        let (directory, revision) = (content.folder.join(path), content.revision.clone());
+
+        let directory = content.folder.join(path);
         if !directory.is_dir() {
             return Err(FetchError::NoDirectory {
                 path: path.to_owned(),
-                revision,
+                revision: content.revision.clone(),
             });
         }
+
         ashlar_sources::check_unpacked(&directory)?;
         let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
         let files = read_config_files(&directory, "", dialect).map_err(unreadable)?;
@@ -175,25 +188,37 @@ impl RootPackage {
             return Err(FetchError::NoConfiguration {
                 message: no_configuration(dialect),
                 path: path.to_owned(),
-                revision,
+                revision: content.revision.clone(),
             });
         }
+
         let automatic = read_auto_tfvars(&directory).map_err(unreadable)?;
         let mut tfvars = overlay(automatic, in_memory.tfvars_files());
         tfvars.sort_by_key(|(name, _)| auto_tfvars_order(name));
-        let mut on_disk = listed.to_vec();
-        on_disk.retain(|name| in_memory.relative_file(name).is_none());
-        let mut on_disk = variable_files::read(&content.folder, path, &on_disk)?.into_iter();
-        tfvars.extend(
-            listed
-                .iter()
-                .filter_map(|name| match in_memory.relative_file(name) {
-                    Some(bytes) => Some(text_file(name, bytes)),
-                    None => on_disk.next(),
-                }),
-        );
+        tfvars.extend(read_listed(content, path, listed, in_memory)?);
+
         Ok((overlay(files, in_memory.root_files(dialect)), tfvars))
     }
+}
+
+/// Reads the `listed` variable files in their order. A file in memory takes the place of the source's file.
+fn read_listed(
+    content: &Content,
+    path: &str,
+    listed: &[String],
+    in_memory: &Bundle,
+) -> Result<Files, FetchError> {
+    let mut on_disk = listed.to_vec();
+    on_disk.retain(|name| in_memory.relative_file(name).is_none());
+    let mut on_disk = variable_files::read(&content.folder, path, &on_disk)?.into_iter();
+
+    let files = listed
+        .iter()
+        .filter_map(|name| match in_memory.relative_file(name) {
+            Some(bytes) => Some(text_file(name, bytes)),
+            None => on_disk.next(),
+        });
+    Ok(files.collect())
 }
 
 #[cfg(test)]

@@ -1,4 +1,7 @@
 //! Tables of limited size, through which Workspaces share work and its results.
+//!
+//! A *flight* is one execution of a piece of work, such as a download. A caller joins the latest flight for its key if that is
+//! recent enough, and otherwise begins a new one.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -14,7 +17,9 @@ pub(super) fn key_of(parts: &serde_json::Value) -> Key {
 }
 
 /// Holds the `CAPACITY` most recently used values.
-pub(super) struct Recent<K, V, const CAPACITY: usize>(Mutex<BTreeMap<K, (Instant, V)>>);
+pub(super) struct Recent<K, V, const CAPACITY: usize>(Mutex<BTreeMap<K, (UsedAt, V)>>);
+
+type UsedAt = Instant;
 
 impl<K, V, const CAPACITY: usize> Default for Recent<K, V, CAPACITY> {
     fn default() -> Self {
@@ -34,12 +39,14 @@ impl<K: Ord + Clone, V: Clone, const CAPACITY: usize> Recent<K, V, CAPACITY> {
     pub(super) fn update(&self, key: K, choose: impl FnOnce(Option<V>) -> V) -> V {
         let mut entries = self.0.lock();
         let value = choose(entries.remove(&key).map(|(_, value)| value));
+
         if entries.len() >= CAPACITY {
             let oldest = entries.iter().min_by_key(|(_, (used_at, _))| *used_at);
             if let Some(oldest) = oldest.map(|(key, _)| key.clone()) {
                 entries.remove(&oldest);
             }
         }
+
         entries.insert(key, (Instant::now(), value.clone()));
         value
     }
@@ -51,9 +58,31 @@ pub(super) struct Flight<T, E> {
     result: OnceCell<Result<T, E>>,
 }
 
+impl<T, E> Flight<T, E> {
+    fn begin() -> Self {
+        Self {
+            began_at: Instant::now(),
+            result: OnceCell::new(),
+        }
+    }
+
+    fn is_acceptable(&self, accept: Accept) -> bool {
+        let result = self.result.get();
+        let has_succeeded = matches!(result, Some(Ok(_)));
+        let has_failed = matches!(result, Some(Err(_)));
+
+        match accept {
+            Accept::BegunAfter(time) => self.began_at > time,
+            Accept::Immutable(time) => !has_failed || self.began_at > time,
+            Accept::SucceededOrBegunAfter(time) => has_succeeded || self.began_at > time,
+        }
+    }
+}
+
 /// Which execution a caller can use.
 #[derive(Clone, Copy)]
 pub(super) enum Accept {
+    /// One that began after this time.
     BegunAfter(Instant),
     /// A successful result never changes, so the time applies only to an execution that has failed.
     Immutable(Instant),
@@ -73,24 +102,14 @@ impl<K: Ord + Clone, T: Clone, E: Clone, const CAPACITY: usize> Flights<K, T, E,
         accept: Accept,
         work: impl Future<Output = Result<T, E>>,
     ) -> Result<T, E> {
-        let is_acceptable = |flight: &Arc<Flight<T, E>>| match accept {
-            Accept::Immutable(_) if flight.result.get().is_none_or(Result::is_ok) => true,
-            Accept::SucceededOrBegunAfter(_) if flight.result.get().is_some_and(Result::is_ok) => true,
-            Accept::Immutable(time) | Accept::SucceededOrBegunAfter(time) | Accept::BegunAfter(time) => {
-                flight.began_at > time
-            }
-        };
-        let begin = || {
-            Arc::new(Flight {
-                began_at: Instant::now(),
-                result: OnceCell::new(),
-            })
-        };
-        let flight = self.update(key.clone(), |latest| {
-            latest.filter(is_acceptable).unwrap_or_else(begin)
+        let flight = self.update(key.clone(), |latest| match latest {
+            Some(flight) if flight.is_acceptable(accept) => flight,
+            _ => Arc::new(Flight::begin()),
         });
         let result = flight.result.get_or_init(|| work).await.clone();
-        if result.is_ok() && !matches!(accept, Accept::BegunAfter(_)) {
+
+        let is_immutable = !matches!(accept, Accept::BegunAfter(_));
+        if result.is_ok() && is_immutable {
             // A later execution may have replaced this one, and cannot have a better result.
             self.update(key, |_| flight);
         }

@@ -1,7 +1,8 @@
 //! Fetches a source and its modules. A fetch takes no lock and does not read the state.
 //!
 //! The files stay in the source cache, and the result holds only their revision and digests. A later plan reads them from the
-//! cache, or downloads that same revision again.
+//! cache, or downloads that same revision again. The digests cover `extraFiles`, the downloaded modules, and only those files of the
+//! source that the configuration can use.
 //!
 //! Workspaces share lookups and downloads (`shared`), and skip the load of a revision that leaves their files alone (`known`).
 
@@ -49,20 +50,25 @@ use self::{
 use super::session::RunSession;
 
 pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<Outcome, RunError> {
+    let fetcher = &session.env.shared.fetcher;
+    // A failure names the revision, if the lookup has found one.
     let mut latest = None;
     let work = async {
         let _permit = session.env.queue.admit(&session.workspace.namespace).await;
-        latest = latest_revision(&session.env.shared.fetcher, request).await?;
-        let branches = branches::compare(&session.env.shared.fetcher, request, latest.as_deref()).await?;
+        latest = latest_revision(fetcher, request).await?;
+        let branches = branches::compare(fetcher, request, latest.as_deref()).await?;
         let source = fetch(session, request, latest.as_deref()).await?;
         Ok((source, branches))
     };
-    let result = until_stopped(&session.handle.stop, timeout(session.timeout, work))
-        .await
-        .ok_or(RunError::Abandoned)?;
-    let (mut source, branches) = result
-        .unwrap_or(Err(FetchError::Timeout("the source and its modules".to_owned())))
-        .map_err(|error| RunError::fetch_failed(request, latest, error.to_string()))?;
+
+    let result = match until_stopped(&session.handle.stop, timeout(session.timeout, work)).await {
+        Some(Ok(result)) => result,
+        Some(Err(_)) => Err(FetchError::Timeout("the source and its modules".to_owned())),
+        None => return Err(RunError::Abandoned),
+    };
+    let (mut source, branches) =
+        result.map_err(|error| RunError::fetch_failed(request, latest, error.to_string()))?;
+
     source.last_handled_upgrade.clone_from(&request.upgrade);
     Ok(Outcome::Fetched {
         source: Box::new(source),
@@ -71,6 +77,7 @@ pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<
     })
 }
 
+/// Downloads and loads the `latest` revision, unless the last fetch has done so.
 async fn fetch(
     session: &RunSession,
     request: &FetchRequest,
@@ -88,12 +95,14 @@ async fn fetch(
     {
         return Ok(request.key.sign(fetched, request.pins.clone(), keys));
     }
-    let location = latest.map_or_else(
-        || request.location.clone(),
-        |revision| request.location.at(revision),
-    );
+
+    let location = match latest {
+        Some(revision) => request.location.at(revision),
+        None => request.location.clone(),
+    };
     let download = download(&session.env.shared.fetcher, request, &location).await?;
     let summary = Loader::of(session).summarize(&download.package, request).await?;
+
     let fetched = FetchedRevision {
         revision: download.revision,
         digest: download.digest,
@@ -114,6 +123,7 @@ fn commit(request: &FetchRequest, package: &RootPackage) -> Option<Commit> {
         (SourceLocation::Artifact(artifact), _) => return artifact.commit.as_deref().cloned(),
         _ => return None,
     };
+
     let mut commit = Commit::new(url, &content.revision)?;
     if let Some(metadata) = content.commit() {
         commit.subject = metadata.subject.as_deref().map(escape_line);
@@ -144,6 +154,7 @@ async fn load_fetched(
     let fetcher = &session.env.shared.fetcher;
     let location = request.location.at(&fetched.revision);
     let changed = || FetchError::Changed(fetched.revision.clone());
+
     let cached = match location {
         SourceLocation::Git { .. } | SourceLocation::Oci { .. } => {
             fetcher.cached(&fetched.digest, &fetched.revision).await?
@@ -160,6 +171,7 @@ async fn load_fetched(
             download.package
         }
     };
+
     let loader = Loader::of(session);
     let load = |scope| loader.load(package.clone(), request, scope);
     let hash = |content: &[u8]| session.env.keys.keyed_hash(content);

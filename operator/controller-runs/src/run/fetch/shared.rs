@@ -1,4 +1,7 @@
 //! Shares lookups and downloads among the Workspaces with the same URL, reference and credentials.
+//!
+//! A *lookup* asks a server for the revision of a branch or tag. It counts only if it began after the request's `not_before`,
+//! the time at which the process read the event that needs the lookup.
 
 use std::{ops::Deref, sync::Arc, time::Duration};
 
@@ -27,8 +30,16 @@ pub struct SharedFetcher {
     tables: Arc<Tables>,
 }
 
-/// A download is stored as its digest and revision, because a [`Content`] would prevent its eviction from the cache.
-type Downloads<K, T, E> = Flights<K, (String, String, T), E, MAX_RESULTS>;
+type Downloads<K, T, E> = Flights<K, Downloaded<T>, E, MAX_RESULTS>;
+
+/// Identifies a download in the cache. A stored [`Content`] would prevent its eviction.
+#[derive(Clone)]
+struct Downloaded<T> {
+    digest: String,
+    revision: String,
+    /// What the cache does not store: a commit's metadata, or a module's pin.
+    details: T,
+}
 
 #[derive(Default)]
 struct Tables {
@@ -66,10 +77,8 @@ impl SharedFetcher {
         request: &FetchRequest,
         lookup: impl Future<Output = Result<String, FetchError>>,
     ) -> Result<String, FetchError> {
-        let (key, accept) = (
-            source_key(request, &request.location),
-            Accept::BegunAfter(not_before(request)),
-        );
+        let key = source_key(request, &request.location);
+        let accept = Accept::BegunAfter(not_before(request));
         self.tables.lookups.join(key, accept, lookup).await
     }
 
@@ -99,18 +108,15 @@ impl SharedFetcher {
             _ if request.is_requested => Accept::SucceededOrBegunAfter(not_before(request)),
             _ => Accept::Immutable(not_before(request)),
         };
+
         let download = async {
             let content = download.await?;
             let commit = content.commit().cloned();
             Ok((content, commit))
         };
-        let shared = self.share(
-            &self.tables.sources,
-            source_key(request, location),
-            accept,
-            download,
-        );
-        let (content, commit) = shared.await?;
+
+        let key = source_key(request, location);
+        let (content, commit) = self.share(&self.tables.sources, key, accept, download).await?;
         Ok(content.with_commit(commit))
     }
 
@@ -122,14 +128,16 @@ impl SharedFetcher {
         download: impl Future<Output = Result<(Content, Pin), ModuleError>>,
     ) -> Result<(Content, Pin), ModuleError> {
         let secrets = request.module_credentials.iter();
-        let secrets = Vec::from_iter(secrets.map(|(host, secret)| (host, &secret.data)));
+        let secrets: Vec<_> = secrets.map(|(host, secret)| (host, &secret.data)).collect();
         let version = format!("{:?}", call.version);
         let key = key_of(&json!([version, pins, request.has_untrusted_pins, secrets]));
+
         let accept = Accept::BegunAfter(not_before(request));
         self.share(&self.tables.modules, (call.source.clone(), key), accept, download)
             .await
     }
 
+    /// Performs `download`, or takes the content of another caller's download from the cache.
     async fn share<K: Ord + Clone, T: Clone, E: Clone + From<FetchError>>(
         &self,
         table: &Downloads<K, T, E>,
@@ -137,23 +145,31 @@ impl SharedFetcher {
         accept: Accept,
         download: impl Future<Output = Result<(Content, T), E>>,
     ) -> Result<(Content, T), E> {
-        let (mut download, mut own) = (Box::pin(download), None);
+        let mut download = Box::pin(download);
+        let mut own_content = None;
         let work = async {
             let (content, details) = download.as_mut().await?;
-            let content = own.insert(content);
-            Ok((content.digest.clone(), content.revision.clone(), details))
+            let content = own_content.insert(content);
+            Ok(Downloaded {
+                digest: content.digest.clone(),
+                revision: content.revision.clone(),
+                details,
+            })
         };
-        let (digest, revision, details) = table.join(key, accept, work).await?;
-        if own.is_none() {
-            own = self.fetcher.cached(&digest, &revision).await?;
+        let shared = table.join(key, accept, work).await?;
+
+        if let Some(content) = own_content {
+            return Ok((content, shared.details));
         }
-        match own {
-            Some(content) => Ok((content, details)),
+        match self.fetcher.cached(&shared.digest, &shared.revision).await? {
+            Some(content) => Ok((content, shared.details)),
+            // The cache has evicted the other caller's download.
             None => download.await,
         }
     }
 }
 
+/// The time after which shared work must have begun to serve this request.
 fn not_before(request: &FetchRequest) -> Instant {
     let now = Instant::now();
     let oldest = now.checked_sub(MAX_AGE).unwrap_or(now);
