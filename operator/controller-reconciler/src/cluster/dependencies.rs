@@ -1,6 +1,9 @@
 //! Reads the Workspaces that a Workspace depends on.
 //!
 //! A Workspace in another namespace is treated as missing unless it lists the reader's namespace in `shareWith`.
+//!
+//! A *peer* is a direct or indirect dependency with the same source. One commit can change both Workspaces, so the dependent
+//! waits until its peers are ready at its own revision.
 
 pub mod dependents;
 mod sources;
@@ -21,6 +24,7 @@ use super::{index::ObjectKey, output_states::OutputStates};
 
 /// The search of indirect dependencies reads at most this many Workspaces.
 const MAX_SEARCHED: usize = 500;
+const MAX_MESSAGE_LENGTH: usize = 800;
 
 /// Why the dependencies of a Workspace do not let it proceed.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,6 +65,27 @@ pub(crate) struct Peer {
     pub(crate) not_ready_reason: Option<String>,
 }
 
+impl Peer {
+    fn of(key: &WorkspaceKey, workspace: &Workspace) -> Self {
+        let mut not_ready_reason = not_ready_reason(workspace);
+        if not_ready_reason.is_none() && !is_planned(workspace) {
+            not_ready_reason = Some("has not planned its revision yet".to_owned());
+        }
+
+        let source = workspace
+            .status
+            .as_ref()
+            .and_then(|status| status.source.as_ref());
+        Self {
+            key: key.clone(),
+            generation: workspace.metadata.generation,
+            revision: source.and_then(|source| source.revision.clone()),
+            is_suspended: workspace.is_suspended(),
+            not_ready_reason,
+        }
+    }
+}
+
 /// Compares the states that peers have saved with those that they have read.
 ///
 /// A peer whose files did not change is still ready just after its own dependency's apply, although it is about to change its outputs.
@@ -73,8 +98,10 @@ struct Serials {
 impl Serials {
     fn add(&mut self, key: &WorkspaceKey, peer: &Workspace) {
         let state = peer.status.as_ref().and_then(|status| status.state.as_ref());
-        self.saved
-            .extend(state.map(|state| (key.to_string(), state.serial)));
+        if let Some(state) = state {
+            self.saved.insert(key.to_string(), state.serial);
+        }
+
         let read = observed_serials(peer).map(|(name, serial)| (name.to_owned(), serial));
         self.read.insert(key.clone(), read.collect());
     }
@@ -109,10 +136,8 @@ async fn visible(
     key: &WorkspaceKey,
     reader_namespace: &str,
 ) -> Result<Option<Workspace>, String> {
-    match Api::<Workspace>::namespaced(client.clone(), &key.namespace)
-        .get_opt(&key.name)
-        .await
-    {
+    let api = Api::<Workspace>::namespaced(client.clone(), &key.namespace);
+    match api.get_opt(&key.name).await {
         Ok(found) => Ok(found.filter(|workspace| {
             key.namespace == reader_namespace || shares_with(workspace, reader_namespace)
         })),
@@ -127,6 +152,7 @@ pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Resul
     let own = key_of(workspace);
     let mut dependencies = Dependencies::default();
     let mut waits = Vec::new();
+
     for key in workspace.spec.dependencies(&own.namespace) {
         let found = visible(client, &key, &own.namespace).await?;
         let problem = match &found {
@@ -141,28 +167,40 @@ pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Resul
             waits.push(format!("Waiting for Workspace {key}, which {problem}."));
             dependencies.awaited.push(key.clone());
         }
+
         match found {
-            Some(dependency) => drop(dependencies.workspaces.insert(key, dependency)),
+            Some(dependency) => {
+                dependencies.workspaces.insert(key, dependency);
+            }
             None => dependencies.missing.push(key),
         }
     }
-    dependencies.blocker = (!waits.is_empty()).then(|| Blocker::NotReady(join_truncated(&waits, " ", 800)));
+
+    if !waits.is_empty() {
+        let message = join_truncated(&waits, " ", MAX_MESSAGE_LENGTH);
+        dependencies.blocker = Some(Blocker::NotReady(message));
+    }
     Ok(dependencies)
 }
 
-/// `branches` is the result of the Workspace's last fetch.
+/// Reads the direct and indirect dependencies. `branches` is the result of the Workspace's last fetch.
 pub(crate) async fn read(
     client: &Client,
     workspace: &Workspace,
     branches: &ComparedBranches,
 ) -> Result<Dependencies, String> {
-    let (own, mut dependencies) = (key_of(workspace), read_direct(client, workspace).await?);
-    let (mut reached, mut peers, mut successors) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
+    let own = key_of(workspace);
+    let mut dependencies = read_direct(client, workspace).await?;
+
+    let mut reached = BTreeSet::new();
+    let mut peers = BTreeMap::new();
     let mut serials = Serials::default();
     let visit = |key: &WorkspaceKey, other: &Workspace| {
         reached.insert(key.to_string());
         if awaits_handover(other) {
-            successors.insert(key.clone(), WorkspaceRef::of(other));
+            dependencies
+                .successors
+                .insert(key.clone(), WorkspaceRef::of(other));
         }
 
         let is_peer = match sources::relate(workspace, other) {
@@ -178,43 +216,49 @@ pub(crate) async fn read(
             }
         };
         if is_peer {
-            let peer = Peer {
-                key: key.clone(),
-                generation: other.metadata.generation,
-                revision: other
-                    .status
-                    .as_ref()
-                    .and_then(|status| status.source.as_ref()?.revision.clone()),
-                is_suspended: other.is_suspended(),
-                not_ready_reason: not_ready_reason(other)
-                    .or_else(|| (!is_planned(other)).then(|| "has not planned its revision yet".to_owned())),
-            };
-            peers.insert(key.clone(), peer);
+            peers.insert(key.clone(), Peer::of(key, other));
             serials.add(key, other);
         }
     };
     if let Some(cycle) = search(client, &own, &dependencies.workspaces, visit).await? {
         dependencies.blocker = Some(Blocker::Cycle(cycle));
     }
-    let prefix = format!("{}/", own.namespace);
-    // Include the recorded dependencies: resources may still use a Workspace that was removed from a spec.
+
+    dependencies.used = used_names(workspace, &dependencies.workspaces, reached);
+    for mut peer in peers.into_values() {
+        if peer.not_ready_reason.is_none() {
+            peer.not_ready_reason = serials.lag_of(&peer.key);
+        }
+        dependencies.peers.push(peer);
+    }
+    Ok(dependencies)
+}
+
+/// The names of the direct dependencies, and of the Workspaces in their `status.dependencies`.
+///
+/// A name from another namespace counts only if the search has `reached` it, or if the Workspace has recorded it already.
+fn used_names(
+    workspace: &Workspace,
+    direct: &BTreeMap<WorkspaceKey, Workspace>,
+    mut reached: BTreeSet<String>,
+) -> BTreeSet<String> {
+    // Resources may still use a Workspace that was removed from a spec.
     if let Some(status) = &workspace.status {
         reached.extend(status.dependencies.clone());
     }
-    for (key, dependency) in &dependencies.workspaces {
+
+    let own = key_of(workspace);
+    let prefix = format!("{}/", own.namespace);
+    let is_visible = |name: &&String| name.starts_with(&prefix) || reached.contains(*name);
+
+    let mut used = BTreeSet::new();
+    for (key, dependency) in direct {
         let indirect = dependency.status.iter().flat_map(|status| &status.dependencies);
-        let indirect = indirect.filter(|name| name.starts_with(&prefix) || reached.contains(*name));
-        dependencies
-            .used
-            .extend(indirect.cloned().chain([key.to_string()]));
+        used.extend(indirect.filter(is_visible).cloned());
+        used.insert(key.to_string());
     }
-    dependencies.used.remove(&own.to_string());
-    dependencies.peers = peers.into_values().collect();
-    for peer in &mut dependencies.peers {
-        peer.not_ready_reason = peer.not_ready_reason.take().or_else(|| serials.lag_of(&peer.key));
-    }
-    dependencies.successors = successors;
-    Ok(dependencies)
+    used.remove(&own.to_string());
+    used
 }
 
 fn awaits_handover(workspace: &Workspace) -> bool {
@@ -226,77 +270,93 @@ fn awaits_handover(workspace: &Workspace) -> bool {
         })
 }
 
-/// Describes a Workspace that is not ready. The text omits the condition's reason, so that it rarely changes.
+/// Describes a Workspace that is not ready. The text omits the condition's message, so that it rarely changes.
 fn not_ready_reason(workspace: &Workspace) -> Option<String> {
-    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    let ready = conditions.find(|condition| condition.type_ == "Ready");
-    let is_ready = ready.is_some_and(|ready| {
-        ready.status == "True" && ready.observed_generation == workspace.metadata.generation
-    });
-    let is_destroyed = ready.is_some_and(|ready| ready.reason == Reason::Destroyed.as_str());
     if workspace.metadata.deletion_timestamp.is_some() {
         return Some("is being deleted".to_owned());
     }
-    if is_destroyed {
-        return Some("has been destroyed".to_owned());
+
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    let Some(ready) = conditions.find(|condition| condition.type_ == "Ready") else {
+        return Some("is not ready".to_owned());
+    };
+
+    if ready.reason == Reason::Destroyed.as_str() {
+        Some("has been destroyed".to_owned())
+    } else if ready.status != "True" {
+        Some(format!("is not ready ({:.64})", ready.reason))
+    } else if ready.observed_generation != workspace.metadata.generation {
+        Some("is not ready".to_owned())
+    } else {
+        None
     }
-    let failed = ready.filter(|ready| ready.status != "True");
-    let reason = failed.map(|ready| format!(" ({:.64})", ready.reason));
-    (!is_ready).then(|| format!("is not ready{}", reason.unwrap_or_default()))
 }
 
-/// Visits the dependencies that are visible to `own`, and returns a shortest cycle. It omits the names that other tenants have not shared.
+/// Visits the dependencies that are visible to `own`, breadth first, and returns a shortest cycle.
+///
+/// The cycle omits the names that other tenants have not shared.
 async fn search(
     client: &Client,
     own: &WorkspaceKey,
     direct: &BTreeMap<WorkspaceKey, Workspace>,
     mut visit: impl FnMut(&WorkspaceKey, &Workspace),
 ) -> Result<Option<Vec<WorkspaceKey>>, String> {
-    direct.iter().for_each(|(key, workspace)| visit(key, workspace));
-    // Whether a Workspace is visible depends on the namespace that asks.
-    let mut seen = BTreeSet::from_iter(direct.keys().map(|key| (key.clone(), own.namespace.clone())));
+    // Each key with the namespace that asked for it, because that determines whether the Workspace is visible.
+    let mut seen = BTreeSet::new();
+    // Each path from `own`, with the dependencies of its last Workspace.
+    let mut queue = VecDeque::new();
+    for (key, workspace) in direct {
+        visit(key, workspace);
+        seen.insert((key.clone(), own.namespace.clone()));
+        let path = vec![own.clone(), key.clone()];
+        queue.push_back((path, workspace.spec.dependencies(&key.namespace)));
+    }
+
     let mut hidden = BTreeSet::new();
-    let mut queue = VecDeque::from_iter(direct.iter().map(|(key, workspace)| {
-        (
-            vec![own.clone(), key.clone()],
-            workspace.spec.dependencies(&key.namespace),
-        )
-    }));
     while let Some((path, next)) = queue.pop_front() {
         let Some(last) = path.last() else { continue };
         if last == own {
-            let masked = |key| {
-                if hidden.contains(&key) {
-                    WorkspaceKey::new("(not shared)", None, "(another namespace)")
-                } else {
-                    key
-                }
-            };
-            return Ok(Some(path.into_iter().map(masked).collect()));
+            return Ok(Some(mask(path, &hidden)));
         }
+
         for key in next {
-            if seen.len() < MAX_SEARCHED
-                && seen.insert((key.clone(), last.namespace.clone()))
-                && let Some(workspace) = visible(client, &key, &last.namespace).await?
-            {
-                if key.namespace == own.namespace || shares_with(&workspace, &own.namespace) {
-                    visit(&key, &workspace);
-                } else if !workspace.spec.dependencies(&key.namespace).contains(own) {
-                    hidden.insert(key.clone());
-                }
-                let dependencies = workspace.spec.dependencies(&key.namespace);
-                queue.push_back(([&path[..], &[key]].concat(), dependencies));
+            if seen.len() >= MAX_SEARCHED || !seen.insert((key.clone(), last.namespace.clone())) {
+                continue;
             }
+            let Some(workspace) = visible(client, &key, &last.namespace).await? else {
+                continue;
+            };
+
+            let dependencies = workspace.spec.dependencies(&key.namespace);
+            if key.namespace == own.namespace || shares_with(&workspace, &own.namespace) {
+                visit(&key, &workspace);
+            } else if !dependencies.contains(own) {
+                hidden.insert(key.clone());
+            }
+            queue.push_back(([&path[..], &[key]].concat(), dependencies));
         }
     }
     Ok(None)
 }
 
+fn mask(mut path: Vec<WorkspaceKey>, hidden: &BTreeSet<WorkspaceKey>) -> Vec<WorkspaceKey> {
+    for key in &mut path {
+        if hidden.contains(key) {
+            *key = WorkspaceKey::new("(not shared)", None, "(another namespace)");
+        }
+    }
+    path
+}
+
 /// Whether the latest plan has the current inputs. `Ready` does not show this: it stays true during a source check.
 fn is_planned(workspace: &Workspace) -> bool {
-    let status = workspace.status.as_ref();
-    let both = status.and_then(|status| status.plan.as_ref().zip(status.inputs.as_ref()));
-    both.is_some_and(|(plan, inputs)| plan.basis.inputs == inputs.digest)
+    let Some(status) = &workspace.status else {
+        return false;
+    };
+    match (&status.plan, &status.inputs) {
+        (Some(plan), Some(inputs)) => plan.basis.inputs == inputs.digest,
+        _ => false,
+    }
 }
 
 #[cfg(test)]

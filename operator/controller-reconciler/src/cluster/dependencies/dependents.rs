@@ -1,10 +1,13 @@
 //! Finds the Workspaces whose resources may use those of a Workspace that is about to be destroyed.
+//!
+//! The destroy waits for these *dependents*, even if they cannot be decoded. A namespace *consents* to dependents in another one
+//! by listing it in `spec.outputs.shareWith`. Only such namespaces are searched, and each is read when the search reaches it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{DeletionPolicy, InputKind, Mode, Reason, Workspace, WorkspaceKey, WorkspaceSpec};
 use ashlar_controller_model::{origin, state_record::StateRecord, workspace_ref::WorkspaceRef};
-use ashlar_store::kube::StateEntry;
+use ashlar_store::{StateOwner, kube::StateEntry};
 use kube::{Client, ResourceExt};
 
 use super::key_of;
@@ -42,10 +45,21 @@ pub(crate) struct Dependents {
 /// The nodes of each namespace that has been read.
 type Namespaces = BTreeMap<String, Vec<Node>>;
 
+/// A namespace that the search has reached, and that [`Namespaces`] lacks.
+#[derive(Debug)]
+struct UnreadNamespace(String);
+
 impl Node {
     fn of(workspace: &Workspace) -> Self {
-        let (key, spec, status) = (key_of(workspace), &workspace.spec, workspace.status.as_ref());
+        let key = key_of(workspace);
+        let spec = &workspace.spec;
+        let status = workspace.status.as_ref();
         let shared = spec.outputs.iter().flat_map(|outputs| &outputs.share_with);
+
+        let has_run = status.is_some_and(|status| status.run.is_some());
+        let state = status.and_then(|status| status.state.as_ref());
+        let has_resources = state.is_some_and(|state| state.resource_count > 0);
+
         Self {
             names: [key.to_string()].into(),
             namespaces: shared.chain([&key.namespace]).cloned().collect(),
@@ -60,14 +74,7 @@ impl Node {
                 .collect(),
             reads: input_objects(spec),
             writes: output_objects(spec),
-            may_have_resources: has_state_elsewhere(workspace)
-                || status.is_some_and(|status| {
-                    status.run.is_some()
-                        || status
-                            .state
-                            .as_ref()
-                            .is_some_and(|state| state.resource_count > 0)
-                }),
+            may_have_resources: has_resources || has_run || has_state_elsewhere(workspace),
             is_destroyed: is_destroyed(workspace),
             is_handed_over: false,
             key,
@@ -103,25 +110,36 @@ impl Node {
 }
 
 pub fn input_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
-    let sources = (spec.variables.iter().map(|variable| &variable.value_from))
-        .chain(spec.env.iter().map(|variable| &variable.value_from))
-        .chain(spec.credential_files.iter().map(|file| &file.value_from));
-    let whole = spec.variables_from.iter();
-    let mut objects = BTreeSet::from_iter(whole.map(|from| (from.kind, from.name.clone())));
-    for source in sources.flatten() {
-        let (secret, map) = (source.secret_key_ref.as_ref(), source.config_map_key_ref.as_ref());
-        objects.extend(secret.map(|key| (InputKind::Secret, key.name.clone())));
-        objects.extend(map.map(|key| (InputKind::ConfigMap, key.name.clone())));
+    let mut objects = BTreeSet::new();
+    for from in &spec.variables_from {
+        objects.insert((from.kind, from.name.clone()));
+    }
+
+    let variables = spec.variables.iter().map(|variable| &variable.value_from);
+    let environment = spec.env.iter().map(|variable| &variable.value_from);
+    let files = spec.credential_files.iter().map(|file| &file.value_from);
+    for source in variables.chain(environment).chain(files).flatten() {
+        if let Some(key) = &source.secret_key_ref {
+            objects.insert((InputKind::Secret, key.name.clone()));
+        }
+        if let Some(key) = &source.config_map_key_ref {
+            objects.insert((InputKind::ConfigMap, key.name.clone()));
+        }
     }
     objects
 }
 
 pub fn output_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
     let mut objects = BTreeSet::new();
-    if let Some(outputs) = &spec.outputs {
-        let (secret, map) = (outputs.secret_ref.as_ref(), outputs.config_map_ref.as_ref());
-        objects.extend(secret.map(|secret| (InputKind::Secret, secret.name.clone())));
-        objects.extend(map.map(|map| (InputKind::ConfigMap, map.name.clone())));
+    let Some(outputs) = &spec.outputs else {
+        return objects;
+    };
+
+    if let Some(secret) = &outputs.secret_ref {
+        objects.insert((InputKind::Secret, secret.name.clone()));
+    }
+    if let Some(map) = &outputs.config_map_ref {
+        objects.insert((InputKind::ConfigMap, map.name.clone()));
     }
     objects
 }
@@ -134,7 +152,14 @@ pub(crate) fn has_state_elsewhere(workspace: &Workspace) -> bool {
         status.backend.iter().any(|backend| backend.resource_count > 0)
             || failure.is_some_and(|failure| failure.reason == Reason::StateElsewhere.as_str())
     });
-    is_reported || (status.is_none_or(|status| status.state.is_none()) && origin::has_own_marker(workspace))
+    is_reported || (lacks_state(workspace) && origin::has_own_marker(workspace))
+}
+
+fn lacks_state(workspace: &Workspace) -> bool {
+    workspace
+        .status
+        .as_ref()
+        .is_none_or(|status| status.state.is_none())
 }
 
 pub(crate) fn is_destroyed(workspace: &Workspace) -> bool {
@@ -155,6 +180,7 @@ pub(crate) async fn find(
         Some(namespace) => list_states(client, namespace).await?,
         None => Vec::new(),
     };
+
     let key = key_of(workspace);
     let local = nodes(client, &key.namespace, local, &moved).await?;
     let own = local
@@ -162,11 +188,12 @@ pub(crate) async fn find(
         .find(|node| node.key == key)
         .cloned()
         .unwrap_or_else(|| Node::of(workspace));
+
     let mut namespaces = BTreeMap::from([(key.namespace, local)]);
     loop {
         let unread = match find_dependents(&own, &namespaces) {
             Ok(dependents) => return Ok(dependents),
-            Err(unread) => unread,
+            Err(UnreadNamespace(namespace)) => namespace,
         };
         let others = read_nodes(client, &unread, &moved).await?;
         namespaces.insert(unread, others);
@@ -183,6 +210,8 @@ pub(crate) async fn find_unshared(
     record: &StateRecord,
 ) -> Result<Vec<String>, String> {
     let mut own = Node::of(workspace);
+
+    // The name of a former owner of the state is an alias, unless a Workspace with another state has it now.
     let is_reused = |name: &str| {
         let mut others = local.iter();
         others.any(|other| other.name_any() == name && secret_of(other) != secret_of(workspace))
@@ -192,21 +221,29 @@ pub(crate) async fn find_unshared(
             own.names.insert(format!("{}/{name}", own.key.namespace));
         }
     }
+
     // A Workspace without resources can pass the outputs on to a third namespace.
     let may_use = |node: &Node| node.may_have_resources || (node.namespaces.len() > 1 && !node.is_destroyed);
-    // A tenant can edit the record, and must not choose the path of a request.
-    let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+
     let mut found = Vec::new();
-    for namespace in BTreeSet::from_iter(&record.shared_with) {
-        let is_valid = (1..=63).contains(&namespace.len()) && namespace.bytes().all(is_allowed);
-        if is_valid && !own.namespaces.contains(namespace) {
-            let others = read_nodes(client, namespace, &[]).await?;
-            if others.iter().any(|node| node.has_applied(&own) && may_use(node)) {
-                found.push(namespace.clone());
-            }
+    let once_shared: BTreeSet<_> = record.shared_with.iter().collect();
+    for namespace in once_shared {
+        // A tenant can edit the record, and must not choose the path of a request.
+        if !is_namespace_name(namespace) || own.namespaces.contains(namespace) {
+            continue;
+        }
+
+        let others = read_nodes(client, namespace, &[]).await?;
+        if others.iter().any(|node| node.has_applied(&own) && may_use(node)) {
+            found.push(namespace.clone());
         }
     }
     Ok(found)
+}
+
+fn is_namespace_name(name: &str) -> bool {
+    let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+    (1..=63).contains(&name.len()) && name.bytes().all(is_allowed)
 }
 
 /// The name of the Workspace's state Secret, unless it would be invalid.
@@ -230,76 +267,108 @@ async fn nodes(
     workspaces: &[Workspace],
     moved: &[StateEntry],
 ) -> Result<Vec<Node>, String> {
-    let states = list_states(client, namespace).await?;
-    let mut states = BTreeMap::from_iter(states.iter().map(|state| (state.slot.secret(), state)));
-    let uids = BTreeMap::from_iter(
-        workspaces
-            .iter()
-            .map(|workspace| (workspace.name_any(), workspace.uid().unwrap_or_default())),
-    );
-    states.extend(moved.iter().filter_map(|state| {
-        let ((origin, secret), owner) = (state.moved_from.as_ref()?, state.owner.as_ref()?);
-        (origin == namespace && uids.get(&owner.name) == Some(&owner.uid)).then(|| (secret.clone(), state))
-    }));
-    let secrets = BTreeMap::from_iter(
-        workspaces
-            .iter()
-            .filter_map(|workspace| Some((workspace.name_any(), secret_of(workspace)?))),
-    );
-    let nodes = workspaces.iter().map(|workspace| {
-        let mut node = Node::of(workspace);
-        let secret = secrets.get(&node.key.name);
-        let state = secret.and_then(|secret| states.get(secret));
-        let Some((state, owner)) = state.and_then(|state| Some((state, state.owner.as_ref()?))) else {
-            return node;
+    let listed = list_states(client, namespace).await?;
+    let owners = StateOwners::of(workspaces);
+    let mut states: BTreeMap<_, _> = listed.iter().map(|state| (state.slot.secret(), state)).collect();
+
+    // The states of a terminating namespace are in the operator's namespace. One that was handed over stays there until it is adopted.
+    let mut unadopted = Vec::new();
+    for state in moved {
+        let (Some((origin, secret)), Some(owner)) = (&state.moved_from, &state.owner) else {
+            continue;
         };
-        let StateRecord {
-            dependencies,
-            baseline,
-            ..
-        } = StateRecord::parse(state.record.as_deref());
-        let is_inherited = uids.get(&owner.name) != Some(&owner.uid)
-            || (owner.name == node.key.name && !baseline.former_owners.is_empty());
-        if is_inherited
-            && workspace
-                .status
-                .as_ref()
-                .is_none_or(|status| status.state.is_none())
-        {
-            node.applied.extend(dependencies);
-            node.may_have_resources = true;
+        if origin != namespace {
+            continue;
         }
-        // A former owner may still exist. Its name is an alias of this node unless it now uses another state.
-        let former = baseline
-            .former_owners
-            .iter()
-            .filter(|name| secrets.get(*name).is_none_or(|other| Some(other) == secret));
-        node.names
-            .extend(former.map(|name| format!("{namespace}/{name}")));
-        node
-    });
-    let named = BTreeSet::from_iter(secrets.values());
-    // A state that was handed over in a terminating namespace stays in the operator's namespace until it is adopted.
-    let unadopted = moved.iter().filter_map(|state| {
-        let ((origin, secret), owner) = (state.moved_from.as_ref()?, state.owner.as_ref()?);
-        (origin == namespace && uids.get(&owner.name) != Some(&owner.uid)).then_some((secret, state))
-    });
+
+        if owners.exists(owner) {
+            states.insert(secret.clone(), state);
+        } else {
+            unadopted.push((secret, state));
+        }
+    }
+
+    let mut nodes: Vec<_> = workspaces
+        .iter()
+        .map(|workspace| owners.node(workspace, &states))
+        .collect();
+
+    // A state that no Workspace names is a node if it was handed over.
+    let named: BTreeSet<_> = owners.secrets.values().collect();
     let unnamed = states.iter().filter(|(secret, _)| !named.contains(secret));
     let unused = unnamed.map(|(secret, state)| (secret, *state)).chain(unadopted);
-    let handed_over = unused.filter_map(|(secret, state)| Node::of_state(namespace, secret, state));
-    Ok(nodes.chain(handed_over).collect())
+    nodes.extend(unused.filter_map(|(secret, state)| Node::of_state(namespace, secret, state)));
+    Ok(nodes)
 }
 
-/// Finds the dependents of `own`. The error is a namespace that the caller must add to `namespaces` before it calls again.
-fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, String> {
-    let (mut workspaces, mut handed_over) = (BTreeSet::new(), BTreeSet::new());
+/// The UID and the state Secret of each Workspace in a namespace, by its name.
+struct StateOwners {
+    uids: BTreeMap<String, String>,
+    secrets: BTreeMap<String, String>,
+}
+
+impl StateOwners {
+    fn of(workspaces: &[Workspace]) -> Self {
+        let mut uids = BTreeMap::new();
+        let mut secrets = BTreeMap::new();
+        for workspace in workspaces {
+            uids.insert(workspace.name_any(), workspace.uid().unwrap_or_default());
+            if let Some(secret) = secret_of(workspace) {
+                secrets.insert(workspace.name_any(), secret);
+            }
+        }
+        Self { uids, secrets }
+    }
+
+    fn exists(&self, owner: &StateOwner) -> bool {
+        self.uids.get(&owner.name) == Some(&owner.uid)
+    }
+
+    /// The node of a Workspace, with the dependencies and former owners that its state records.
+    fn node(&self, workspace: &Workspace, states: &BTreeMap<String, &StateEntry>) -> Node {
+        let mut node = Node::of(workspace);
+        let Some(secret) = self.secrets.get(&node.key.name) else {
+            return node;
+        };
+        let Some(state) = states.get(secret) else {
+            return node;
+        };
+        let Some(owner) = &state.owner else { return node };
+
+        let record = StateRecord::parse(state.record.as_deref());
+        let former_owners = &record.baseline.former_owners;
+        let is_inherited = !self.exists(owner) || (owner.name == node.key.name && !former_owners.is_empty());
+        if is_inherited && lacks_state(workspace) {
+            node.applied.extend(record.dependencies);
+            node.may_have_resources = true;
+        }
+
+        // A former owner may still exist. Its name is an alias of this node unless it now uses another state.
+        for name in former_owners {
+            if self.secrets.get(name).is_none_or(|other| other == secret) {
+                node.names.insert(format!("{}/{name}", node.key.namespace));
+            }
+        }
+        node
+    }
+}
+
+/// Finds the dependents of `own`. After an error, the caller must add that namespace to `namespaces` and call again.
+fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, UnreadNamespace> {
+    let mut workspaces = BTreeSet::new();
+    let mut handed_over = BTreeSet::new();
     for (node, shown) in users(own, namespaces)? {
         if node.is_handed_over {
             handed_over.insert(shown.to_string());
-        } else if !(own.is_destroyed && node.is_destroyed && is_deadlock(own, node, namespaces)?) {
+            continue;
+        }
+
+        let would_deadlock = own.is_destroyed && node.is_destroyed && is_deadlock(own, node, namespaces)?;
+        if !would_deadlock {
             workspaces.insert(shown.clone());
         }
     }
+
     Ok(Dependents {
         workspaces: workspaces.into_iter().collect(),
         handed_over: handed_over.into_iter().collect(),
@@ -309,9 +378,11 @@ fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, St
 /// Whether the destroy of `dependent` waits for that of `own` in turn, directly or through other destroys.
 ///
 /// A cycle is broken at its references that were never applied, if it has any. The resources are then still destroyed in order.
-fn is_deadlock(own: &Node, dependent: &Node, namespaces: &Namespaces) -> Result<bool, String> {
+fn is_deadlock(own: &Node, dependent: &Node, namespaces: &Namespaces) -> Result<bool, UnreadNamespace> {
     let is_applied = dependent.has_applied(own);
-    let (mut pending, mut seen) = (vec![dependent], BTreeSet::from([&dependent.key]));
+    let mut pending = vec![dependent];
+    let mut seen = BTreeSet::from([&dependent.key]);
+
     while let Some(used) = pending.pop() {
         for (node, _) in users(used, namespaces)? {
             if !node.is_destroyed || (is_applied && !node.has_applied(used)) {
@@ -330,17 +401,27 @@ fn is_deadlock(own: &Node, dependent: &Node, namespaces: &Namespaces) -> Result<
 
 /// The Workspaces that depend on `own` and may have resources, directly or through dependents without any. Each comes with the
 /// name under which it may be reported.
-fn users<'a>(own: &'a Node, namespaces: &'a Namespaces) -> Result<Vec<(&'a Node, &'a WorkspaceKey)>, String> {
-    let (mut found, mut seen) = (Vec::new(), BTreeSet::from([&own.key]));
+fn users<'a>(
+    own: &'a Node,
+    namespaces: &'a Namespaces,
+) -> Result<Vec<(&'a Node, &'a WorkspaceKey)>, UnreadNamespace> {
+    let mut found = Vec::new();
+    let mut seen = BTreeSet::from([&own.key]);
     let mut pending = vec![(own, &own.key)];
+
     while let Some((used, shown)) = pending.pop() {
         for namespace in &used.namespaces {
-            for node in namespaces.get(namespace).ok_or(namespace)? {
+            let Some(nodes) = namespaces.get(namespace) else {
+                return Err(UnreadNamespace(namespace.clone()));
+            };
+
+            for node in nodes {
                 // If an edit has reversed a dependency, follow the applied direction to avoid a deadlock.
                 let goes_last = node.is_destroyed && own.has_applied(node);
                 if goes_last || !node.uses(used) || !seen.insert(&node.key) {
                     continue;
                 }
+
                 // Do not reveal names from a namespace that `own` does not share with: they belong to another tenant.
                 let shown = if own.namespaces.contains(namespace) {
                     &node.key

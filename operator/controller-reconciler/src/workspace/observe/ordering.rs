@@ -1,4 +1,9 @@
 //! Orders Workspaces by what they have applied, not only by their specs. Pure.
+//!
+//! A dependency enters `status.dependencies` with the first plan that uses it, and leaves after a plan that does not. A destroy
+//! waits for the Workspaces that list this one there.
+//!
+//! A *peer* is a dependency with the same source. A Workspace waits until its peers are ready at its own revision.
 
 use std::collections::BTreeSet;
 
@@ -68,21 +73,25 @@ pub(crate) fn track(
     let (Some(inputs), Some(used), Mode::Manage) = (inputs, &neighbors.used, mode) else {
         return Tracking::default();
     };
+
     let hash = short_hash(&json!(used));
+    // The plan without the removed dependencies has taken effect, so the list starts again.
     let is_planned = status.planned_dependencies.as_ref() == Some(&hash);
     if is_planned && is_applied(mode, status, inputs) {
         status.dependencies.clear();
         status.planned_dependencies = None;
     }
+
     let has_plan = status
         .plan
         .as_ref()
         .is_some_and(|plan| plan.kind == PlanKind::Apply && plan.basis.inputs == inputs);
     // Nothing is applied in a cycle. The list keeps the direction that orders the destroys of its members.
     if has_plan && !matches!(neighbors.blocker, Some(Blocker::Cycle(_))) {
-        let all = BTreeSet::from_iter(used.iter().chain(&status.dependencies).cloned());
+        let all: BTreeSet<_> = used.iter().chain(&status.dependencies).cloned().collect();
         status.dependencies = all.into_iter().take(MAX_DEPENDENCIES).collect();
     }
+
     // A dependency that is missing or not ready may not show what it uses.
     let removes = has_unused(status, neighbors) && neighbors.blocker.is_none() && is_source_current;
     Tracking {
@@ -93,7 +102,11 @@ pub(crate) fn track(
 
 /// The next value of [`StateRecord::shared_with`]. A dependent can outlast the consent of its namespace.
 pub(crate) fn consents(spec: &WorkspaceSpec, record: &StateRecord) -> Vec<String> {
-    let current = Vec::from_iter(spec.outputs.iter().flat_map(|outputs| &outputs.share_with));
+    let current: Vec<_> = spec
+        .outputs
+        .iter()
+        .flat_map(|outputs| &outputs.share_with)
+        .collect();
     let former = record.shared_with.iter().filter(|name| !current.contains(name));
     let all = current.iter().copied().chain(former.take(MAX_FORMER_CONSENTS));
     all.cloned().collect()
@@ -132,38 +145,60 @@ pub(crate) fn await_peers(
     spec: &WorkspaceSpec,
     status: &WorkspaceStatus,
 ) -> Option<SourceCheck> {
-    let own = status.source.as_ref()?.revision.as_ref()?;
-    let differs = |peer: &&Peer| peer.revision.as_ref() != Some(own);
-    let awaited = neighbors.peers.iter().find_map(|peer| {
-        let problem = match (&peer.not_ready_reason, peer.is_suspended) {
-            (Some(problem), _) => problem.clone(),
-            _ if !differs(&peer) => return None,
-            (None, true) => format!("is suspended, and has not processed revision {own:.150}"),
-            (None, false) => format!("has the same source, but is not at revision {own:.150}"),
-        };
-        Some((&peer.key, problem))
-    });
-    if let Some((key, problem)) = awaited
-        && neighbors.blocker.is_none()
-    {
-        neighbors.blocker = Some(Blocker::NotReady(format!(
-            "Waiting for Workspace {key}, which {problem}."
-        )));
-        neighbors.awaited_dependencies.push(key.clone());
+    let revision = status.source.as_ref()?.revision.as_ref()?;
+
+    if neighbors.blocker.is_none() {
+        let mut peers = neighbors.peers.iter();
+        let awaited = peers.find_map(|peer| Some((&peer.key, reason_to_wait(peer, revision)?)));
+        if let Some((key, problem)) = awaited {
+            neighbors.blocker = Some(Blocker::NotReady(format!(
+                "Waiting for Workspace {key}, which {problem}."
+            )));
+            neighbors.awaited_dependencies.push(key.clone());
+        }
     }
 
-    // A dependency without a revision is about to fetch, and Flux reports its revisions to all Workspaces.
-    let fetched = neighbors.peers.iter().filter(|peer| peer.revision.is_some());
-    let others = Vec::from_iter(fetched.filter(differs));
-    let asked = others
+    // Flux reports its revisions to all Workspaces, and the members of a cycle would overwrite each other's requests endlessly.
+    let is_cycle = matches!(neighbors.blocker, Some(Blocker::Cycle(_)));
+    if spec.source.source_ref.is_some() || is_cycle {
+        return None;
+    }
+    source_check(neighbors, status, revision)
+}
+
+/// Why the peer is not ready at `revision`, as a phrase such as "is not ready".
+fn reason_to_wait(peer: &Peer, revision: &str) -> Option<String> {
+    if let Some(problem) = &peer.not_ready_reason {
+        Some(problem.clone())
+    } else if peer.revision.as_deref() == Some(revision) {
+        None
+    } else if peer.is_suspended {
+        Some(format!(
+            "is suspended, and has not processed revision {revision:.150}"
+        ))
+    } else {
+        Some(format!(
+            "has the same source, but is not at revision {revision:.150}"
+        ))
+    }
+}
+
+/// The request to the peers that have fetched another revision. A peer without a revision is about to fetch anyway.
+fn source_check(neighbors: &Neighbors, status: &WorkspaceStatus, revision: &str) -> Option<SourceCheck> {
+    let has_other_revision = |peer: &&Peer| peer.revision.as_ref().is_some_and(|other| other != revision);
+    let others: Vec<_> = neighbors.peers.iter().filter(has_other_revision).collect();
+    if others.is_empty() {
+        return None;
+    }
+
+    let asked: Vec<_> = others
         .iter()
-        .map(|peer| (peer.key.to_string(), peer.generation, &peer.revision));
+        .map(|peer| json!([peer.key.to_string(), peer.generation, peer.revision]))
+        .collect();
     // After a rollback, the same revisions can differ again.
     let last_plan = status.plan.as_ref().map(|plan| &plan.created_at);
-    // The members of a cycle would overwrite each other's requests endlessly.
-    let is_cycle = matches!(neighbors.blocker, Some(Blocker::Cycle(_)));
-    (!others.is_empty() && !is_cycle && spec.source.source_ref.is_none()).then(|| SourceCheck {
-        token: short_hash(&json!([own, Vec::from_iter(asked), last_plan])),
+    Some(SourceCheck {
+        token: short_hash(&json!([revision, asked, last_plan])),
         dependencies: others.iter().map(|peer| peer.key.clone()).collect(),
         delays_removal: has_unused(status, neighbors),
     })
