@@ -1,4 +1,6 @@
 //! Scheduling facts that are held in memory, because writing them to the status would change it constantly.
+//!
+//! A *memo* has those of one Workspace. It is lost at a restart, so each field starts with the value that assumes the least.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -6,7 +8,7 @@ use ashlar_api::Workspace;
 use ashlar_clock::Instant;
 use ashlar_controller_model::{
     branch::ComparedBranches,
-    request::{RunId, RunKind},
+    request::{RunId, RunInfo, RunKind},
     result::{Outcome, RunError},
     run_state::Run,
 };
@@ -22,6 +24,8 @@ use crate::cluster::gitops::tracker::{Tracker, trackers};
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
 pub(super) const FIRST_RETRY: Duration = Duration::from_secs(2);
+/// An early retry follows after this fraction of the time for which the Workspace has been blocked.
+const EARLY_RETRY_DIVISOR: u32 = 8;
 const REVIEW_RETRY: Duration = Duration::from_secs(60);
 const STORE_RETRY: Duration = Duration::from_secs(30);
 /// A plan and its apply have waited if together they take longer than this to reach the confirmation.
@@ -83,6 +87,41 @@ impl Memo {
             logged: None,
         }
     }
+
+    fn record_result(&mut self, run: &RunInfo, outcome: &Result<Outcome, RunError>, now: Timestamp) {
+        self.lock = match outcome {
+            Err(RunError::LockHeld(lock)) => Some(LockWait {
+                lock: lock.clone(),
+                until: now.checked_add(LOCK_RETRY).unwrap_or(now),
+            }),
+            _ => None,
+        };
+
+        match run.kind {
+            RunKind::StoreHolds if outcome.is_ok() => self.store_holds_at = None,
+            RunKind::StoreHolds => self.store_holds_at = now.checked_add(STORE_RETRY).ok(),
+            RunKind::Fetch(_) => self.record_fetch(run, outcome, now),
+            _ => {}
+        }
+    }
+
+    fn record_fetch(&mut self, run: &RunInfo, outcome: &Result<Outcome, RunError>, now: Timestamp) {
+        self.lookups.finished_at = now;
+        if let Ok(Outcome::Fetched { branches, .. }) = outcome {
+            self.branches.clone_from(branches);
+        }
+
+        // The result of a Job can be from before a restart, and a shared lookup from before the end of a wait.
+        let is_from_this_process = run.id.requested_at >= self.first_seen;
+        if outcome.is_ok() && self.lookups.was_shared {
+            self.recheck = Recheck::Due;
+        } else if outcome.is_ok() && is_from_this_process {
+            self.recheck = Recheck::NotNeeded;
+            self.unchecked_since = Some(Instant::now());
+        } else if self.recheck == Recheck::Started {
+            self.recheck = Recheck::Failed;
+        }
+    }
 }
 
 /// The memo of each Workspace, by UID.
@@ -95,6 +134,7 @@ impl Memos {
         let mut memos = self.0.lock();
         let uid = workspace.uid().unwrap_or_default();
         let mut memo = memos.remove(&uid).unwrap_or_else(|| Memo::new(workspace, now));
+
         let others = memos.values().map(|other| &other.lookups);
         memo.lookups.note_object(workspace, others, (Instant::now(), now));
         if workspace.metadata.deletion_timestamp.is_none() {
@@ -103,35 +143,9 @@ impl Memos {
         if let Some(run) = run
             && let Some(result) = run.result()
         {
-            memo.lock = match &result.outcome {
-                Err(RunError::LockHeld(lock)) => Some(LockWait {
-                    lock: lock.clone(),
-                    until: now.checked_add(LOCK_RETRY).unwrap_or(now),
-                }),
-                _ => None,
-            };
-            if run.info.kind == RunKind::StoreHolds {
-                memo.store_holds_at = now
-                    .checked_add(STORE_RETRY)
-                    .ok()
-                    .filter(|_| result.outcome.is_err());
-            }
-            if let Ok(Outcome::Fetched { branches, .. }) = &result.outcome {
-                memo.branches.clone_from(branches);
-            }
-            if matches!(run.info.kind, RunKind::Fetch(_)) {
-                memo.lookups.finished_at = now;
-                // The result of a Job can be from before a restart, and a shared lookup from before the end of a wait.
-                if result.outcome.is_ok() && memo.lookups.was_shared {
-                    memo.recheck = Recheck::Due;
-                } else if result.outcome.is_ok() && run.info.id.requested_at >= memo.first_seen {
-                    memo.recheck = Recheck::NotNeeded;
-                    memo.unchecked_since = Some(Instant::now());
-                } else if memo.recheck == Recheck::Started {
-                    memo.recheck = Recheck::Failed;
-                }
-            }
+            memo.record_result(&run.info, &result.outcome, now);
         }
+
         memos.insert(uid, memo.clone());
         memo
     }
@@ -146,18 +160,33 @@ impl Memos {
 
     /// Whether the run has logged anything since the last call.
     pub(super) fn take_new_lines(&self, run: &Run) -> bool {
+        let line_count = run.transcript.line_count();
+        if line_count == 0 {
+            return false;
+        }
+
         let mut memos = self.0.lock();
-        let current = (run.info.id.clone(), run.transcript.line_count());
-        let memo = memos.get_mut(&run.info.id.workspace_uid);
-        current.1 > 0 && memo.is_some_and(|memo| memo.logged.replace(current.clone()) != Some(current))
+        let Some(memo) = memos.get_mut(&run.info.id.workspace_uid) else {
+            return false;
+        };
+        let current = Some((run.info.id.clone(), line_count));
+        let is_new = memo.logged != current;
+        memo.logged = current;
+        is_new
     }
 
     /// The retry delay while `is_blocked` is true. It starts short, because no watch reports a corrected permission.
     pub(super) fn early_retry(&self, uid: &str, is_blocked: bool, now: Timestamp) -> Option<Duration> {
         let mut memos = self.0.lock();
-        let since = &mut memos.get_mut(uid)?.blocked_since;
-        *since = since.or(Some(now)).filter(|_| is_blocked);
-        Some(FIRST_RETRY.max(now.duration_since((*since)?).unsigned_abs() / 8))
+        let memo = memos.get_mut(uid)?;
+        if !is_blocked {
+            memo.blocked_since = None;
+            return None;
+        }
+
+        let since = *memo.blocked_since.get_or_insert(now);
+        let waited = now.duration_since(since).unsigned_abs();
+        Some(FIRST_RETRY.max(waited / EARLY_RETRY_DIVISOR))
     }
 
     pub(super) fn set_recheck(&self, uid: &str, recheck: Recheck) {

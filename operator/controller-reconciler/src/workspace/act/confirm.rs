@@ -2,6 +2,9 @@
 //!
 //! A run can wait a long time for its turn. Meanwhile the approval can be revoked, an input can change, or another replica can
 //! do the same work. The commit can also be reverted. An unconfirmed run releases the lock and changes nothing.
+//!
+//! For an apply, the reconciler reads everything again without its cache, and decides again. It then either records a Run and
+//! confirms, or cancels. A run that gets no answer in two minutes releases the lock.
 
 use std::time::Duration;
 
@@ -11,7 +14,10 @@ use ashlar_controller_runs::executor::ExecutorError;
 use kube::Api;
 use tokio::time::{Instant, timeout};
 
-use super::request::{run_request, unchanged};
+use super::{
+    fetch,
+    request::{run_request, unchanged},
+};
 use crate::workspace::{
     checks,
     context::Context,
@@ -38,6 +44,7 @@ pub(crate) async fn answer(
         Some(Precondition::Approved { .. }) => Box::pin(confirm_apply(context, run, is_job)).await.is_some(),
         expected => expected.as_ref() == Some(&unchanged(&cached)),
     };
+
     if is_confirmed {
         context.executor.confirm(run).await
     } else {
@@ -49,20 +56,25 @@ pub(crate) async fn answer(
 /// Evaluates the gate on uncached reads. Returns `None` if the precondition has changed or anything cannot be read.
 async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option<()> {
     let api: Api<Workspace> = Api::namespaced(context.client.clone(), &run.workspace.namespace);
-    let workspace = api.get(&run.workspace.name).await.ok();
-    let workspace =
-        workspace.filter(|workspace| workspace.metadata.uid.as_ref() == Some(&run.workspace.uid))?;
+    let workspace = api.get(&run.workspace.name).await.ok()?;
+    if workspace.metadata.uid.as_ref() != Some(&run.workspace.uid) {
+        return None;
+    }
     let is_deleted = workspace.metadata.deletion_timestamp.is_some();
     let version = workspace.metadata.resource_version.clone();
+
     let now = ashlar_clock::now();
     context.memos.expire_source_check(&run.workspace.uid);
     let memo = context.memos.update(&workspace, None, now);
     let uncached = Uncached::Confirmation { is_job };
     let mut snapshot = read_snapshot(context, uncached, workspace, None, &memo, now).await;
+
+    // If reviews on the Git host have approved the plan, the host must still have them.
     let reviews = run.approval().and_then(|approval| approval.reviews.as_ref());
     if let (Some(reviews), Contents::Read { decisions, .. }) = (reviews, &mut snapshot.contents) {
         pull_requests::read_again(context, &mut decisions.merged, reviews).await;
     }
+
     let mut observed = observe(snapshot);
     checks::confirm(context, &mut observed).await;
     if reviews.is_some() && reviews != observed.observation.findings.host.reviews.as_ref() {
@@ -74,16 +86,23 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let unchecked = decide_under_lock(&observed.observation);
     observed.observation = with_checked_source(&observed.observation);
     let decision = decide_under_lock(&observed.observation);
-    run_request(&observed, &decision).filter(|current| current.info.precondition == run.precondition)?;
+    if run_request(&observed, &decision)?.info.precondition != run.precondition {
+        return None;
+    }
 
     let needs_recheck = unchecked != decision;
     if needs_recheck && !has_latest_revision(context, &observed, &memo).await? {
         return None;
     }
+
     // Listing the Applications can take long enough for a handover or a claim to arrive.
-    if is_deleted && api.get(&run.workspace.name).await.ok()?.metadata.resource_version != version {
-        return None;
+    if is_deleted {
+        let latest = api.get(&run.workspace.name).await.ok()?;
+        if latest.metadata.resource_version != version {
+            return None;
+        }
     }
+
     // Record the approvers before anything changes.
     history::begin_apply(context, &observed, run).await;
     Some(())
@@ -94,8 +113,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
 /// If the apply is cancelled, a fetch follows and reports the new revision or the error.
 async fn has_latest_revision(context: &Context, observed: &Observed, memo: &Memo) -> Option<bool> {
     let reader = context.options.revision_reader.as_ref()?;
-    let source = observed.resolution.as_ref()?.source.as_ref()?;
-    let request = &source.as_ref().ok()?.request;
+    let request = &fetch::resolved(observed)?.request;
 
     let limit = if memo.is_source_slow {
         SLOW_SOURCE_TIMEOUT

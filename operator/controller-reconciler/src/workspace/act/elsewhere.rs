@@ -21,18 +21,29 @@ use crate::{
 
 /// Looks for evidence of another state, unless the Workspace already has resources or has applied a plan.
 pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Option<Elsewhere>, String> {
-    let (workspace, reference, observation) =
-        (&observed.workspace, &observed.reference, &observed.observation);
-    let own = match observation.state.has_managed_resources {
-        true => OwnState::WithResources,
-        false => OwnState::WithoutResources,
+    let Observed {
+        workspace,
+        reference,
+        observation,
+        ..
+    } = observed;
+
+    let own = if observation.state.has_managed_resources {
+        OwnState::WithResources
+    } else {
+        OwnState::WithoutResources
     };
     let has_applied = observed.status.last_applied_plan.is_some();
     let counts = Evidence::Cluster.counts(&RunSettings::of(&workspace.spec), own, has_applied);
-    let Some(slot) = reference.slot().ok().filter(|_| counts && !observation.deleting) else {
+    if !counts || observation.deleting {
+        return Ok(None);
+    }
+    let Ok(slot) = reference.slot() else {
         return Ok(None);
     };
+
     let mut states = list_states(&context.client, &reference.namespace).await?;
+
     // An explicit suffix is the user's choice among the states with the same name.
     let related = states
         .iter()
@@ -47,6 +58,8 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
             is_of_provider_objects: false,
         }));
     }
+
+    // The remaining candidates are the namespace's other states, including those that were moved to the operator's namespace.
     states.retain(|state| state.moved_from.is_none() && state.slot.secret() != slot.secret());
     if context.options.protects_namespaces {
         // Other tenants' states are not evidence.
@@ -54,6 +67,8 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
         moved.retain(|state| state.moved_from.is_some() && state.origin() == reference.namespace);
         states.extend(moved);
     }
+
+    // A candidate must have the same origin: the same source and variables.
     let own_origin = origin::of(&workspace.spec);
     let own_secret = (reference.namespace.clone(), slot.secret());
     states.retain(|state| match StateRecord::parse(state.record.as_deref()).origin {
@@ -61,6 +76,7 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
         // An earlier release recorded only the name.
         None => state.moved_from.as_ref() == Some(&own_secret),
     });
+
     let text = match first_abandoned(context, &reference.namespace, states).await? {
         Some(state) => {
             let secret = format!("{}/{}", state.slot.namespace(), state.slot.secret());
@@ -83,15 +99,20 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
 
 /// The event for a deletion that destroyed nothing, because the Workspace was restored without its state.
 pub(crate) fn deletion_notice(observed: &Observed) -> Option<Notice> {
-    let (observation, status) = (&observed.observation, &observed.status);
+    let Observed {
+        observation, status, ..
+    } = observed;
     let lacks_state = observation.is_state_empty() && status.state.is_none() && status.spent_plans.is_empty();
     let destroys = observation.deletion_policy == DeletionPolicy::Destroy;
+    if !(destroys && lacks_state && origin::has_own_marker(&observed.workspace)) {
+        return None;
+    }
+
     let message = format!(
         "Nothing was destroyed despite deletionPolicy Destroy, because the Workspace has no state. Its annotation {HAS_STATE} \
          shows that it had one, so its resources may still exist."
     );
-    (destroys && lacks_state && origin::has_own_marker(&observed.workspace))
-        .then(|| Notice::warning(Reason::ResourcesRetained, message))
+    Some(Notice::warning(Reason::ResourcesRetained, message))
 }
 
 /// The first state with objects that no Workspace manages any longer.
@@ -103,16 +124,19 @@ async fn first_abandoned(
     if states.is_empty() {
         return Ok(None);
     }
+
     let mut users = StateUsers::default();
     let loaded = users.load(&context.client, namespace).await;
     loaded.map_err(failed_to("list the Workspaces"))?;
+
     for state in states {
+        if users.is_managed(&state.slot) {
+            continue;
+        }
+
         // A state that cannot be read may have objects.
-        if !users.is_managed(&state.slot)
-            && peek(&context.client, &state.slot)
-                .await
-                .map_or(true, |stored| has_provider_objects(&stored))
-        {
+        let stored = peek(&context.client, &state.slot).await;
+        if stored.map_or(true, |stored| has_provider_objects(&stored)) {
             return Ok(Some(state));
         }
     }

@@ -1,4 +1,6 @@
-//! Passes a Workspace's events to its [`Lookups`](crate::workspace::lookups::Lookups).
+//! Tells a Workspace's [`Lookups`](crate::workspace::lookups::Lookups) about changed inputs and starting fetches.
+//!
+//! It derives from them whether a fetch may use another Workspace's lookup of the revision.
 
 use ashlar_clock::Instant;
 use serde_json::json;
@@ -8,7 +10,7 @@ use crate::{
     workspace::{context::Context, observation::Recheck, observe::Observed},
 };
 
-fn resolved(observed: &Observed) -> Option<&ResolvedSource> {
+pub(super) fn resolved(observed: &Observed) -> Option<&ResolvedSource> {
     observed.resolution.as_ref()?.source.as_ref()?.as_ref().ok()
 }
 
@@ -20,6 +22,7 @@ pub(crate) fn note_inputs(context: &Context, observed: &Observed) {
         .map(|operation| &operation.metadata.uid);
     let inputs = json!([source.request.attempt, operation]);
     let revision = source.request.fetched.as_ref().map(|fetched| &fetched.revision);
+
     context.memos.with(&observed.reference.uid, |memo| {
         memo.lookups.note_inputs(&inputs, revision, Instant::now())
     });
@@ -28,15 +31,19 @@ pub(crate) fn note_inputs(context: &Context, observed: &Observed) {
 /// The time after which the lookup of a starting fetch must begin. It is in the past only for a poll or a push.
 /// The check before an apply has none, and makes its own lookup once it leaves the queue.
 pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Instant> {
-    let (source, state) = (resolved(observed)?, observed.observation.source.as_ref()?);
+    let source = resolved(observed)?;
+    let state = observed.observation.source.as_ref()?;
+
     context.memos.with(&observed.reference.uid, |memo| {
         let is_routine = !state.requested
             && state.error.is_none()
             && matches!(memo.recheck, Recheck::NotNeeded | Recheck::Due);
-        let interval = source.poll_interval.filter(|_| is_routine);
+        let interval = if is_routine { source.poll_interval } else { None };
+
         let time = memo
             .lookups
             .start(interval, (Instant::now(), ashlar_clock::now()));
-        (memo.recheck != Recheck::Started).then_some(time)
+        let precedes_apply = memo.recheck == Recheck::Started;
+        if precedes_apply { None } else { Some(time) }
     })?
 }

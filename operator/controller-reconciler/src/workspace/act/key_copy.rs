@@ -12,10 +12,12 @@ use crate::{
 
 /// Call this before a run starts. A failure is only logged, because the keys are in their Secret at this moment.
 pub(crate) async fn update(context: &Context, observed: &Observed) {
-    let (observation, StateKeys { current, copy, .. }) = (&observed.observation, &observed.state_keys);
+    let observation = &observed.observation;
+    let StateKeys { current, copy, .. } = &observed.state_keys;
     let (Some(current), Ok(slot)) = (current, observed.reference.slot()) else {
         return;
     };
+
     // Nothing can be created in a terminating namespace, and a finalized state may be gone.
     let is_leaving = observation.is_namespace_terminating
         || observation.state.awaits_move
@@ -23,15 +25,20 @@ pub(crate) async fn update(context: &Context, observed: &Observed) {
     if !observation.is_reliable() || !observation.has_finalizer || observation.is_read_only() || is_leaving {
         return;
     }
+
+    // Until the state is encrypted again, it may still need the keys that have left the spec.
+    let needs_reencryption = observation.state.needs_reencryption;
     let wanted = match copy {
-        Some(copy) if observation.state.needs_reencryption => Some(current.clone().with_retired(copy)),
-        _ => {
-            Some(current.clone()).filter(|keys| keys.active.is_some() || observation.state.needs_reencryption)
-        }
+        Some(copy) if needs_reencryption => Some(current.clone().with_retired(copy)),
+        _ if needs_reencryption || current.active.is_some() => Some(current.clone()),
+        _ => None,
     };
+    if wanted == *copy {
+        return;
+    }
+
     let store = KeyCopy::new(&context.client, &context.key, &slot);
     let result = match wanted.as_ref().map(rmp_serde::to_vec_named) {
-        _ if wanted == *copy => return,
         Some(bytes) => store.save(&bytes.unwrap_or_default()).await,
         None => store.remove().await,
     };

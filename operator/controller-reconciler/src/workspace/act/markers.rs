@@ -1,4 +1,7 @@
 //! Maintains the annotations that the operator sets on Workspaces.
+//!
+//! [`HAS_STATE`] shows after a restore that the Workspace had a state. With [`CHECK_SOURCE`], Workspaces that share a source ask
+//! each other to fetch it.
 
 use ashlar_api::{CHECK_SOURCE, HAS_STATE, Workspace, WorkspaceKey};
 use ashlar_controller_model::{field_manager::patch_params, origin};
@@ -21,17 +24,24 @@ pub(crate) async fn update(
     observed: &Observed,
     decision: &Decision,
 ) -> Result<(), ReconcileError> {
-    let (workspace, observation) = (&observed.workspace, &observed.observation);
-    let (own, state) = (key_of(workspace), &observation.state);
+    let Observed {
+        workspace,
+        observation,
+        ..
+    } = observed;
     if observation.deleting || matches!(decision, Decision::Idle(Idle::Draining)) {
         return Ok(());
     }
+
+    let own = key_of(workspace);
+    let state = &observation.state;
     if observation.is_reliable() && !state.lineage.is_empty() && !state.foreign {
         let wanted = state.has_provider_objects.then(|| origin::marker(workspace));
         if workspace.annotations().get(HAS_STATE) != wanted.as_ref() {
             annotate(context, &own, HAS_STATE, wanted.as_deref()).await?;
         }
     }
+
     // Ask both sides to fetch, because either may be behind. Annotating this Workspace last marks the request as sent.
     if let Some(check) = &observed.source_check
         && check.is_awaited(decision)
@@ -52,6 +62,7 @@ pub async fn annotate(
 ) -> Result<(), ReconcileError> {
     let patch = Patch::Merge(json!({"metadata": {"annotations": {name: value}}}));
     let api = Api::<Workspace>::namespaced(context.client.clone(), &key.namespace);
+
     // The response fills the cache. It is not decoded, because a push annotates many Workspaces.
     let patched = match Request::new(api.resource_url()).patch(&key.name, &patch_params(), &patch) {
         Ok(request) => context.client.request_text(request).await,

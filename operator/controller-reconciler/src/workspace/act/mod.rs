@@ -42,12 +42,14 @@ pub(super) async fn act(
 ) -> Result<ActionOutcome, ReconcileError> {
     let workspace = &observed.workspace;
     if matches!(decision, Decision::Finalize { .. } | Decision::RemoveFinalizer) {
-        let handed = outputs::handover::hand_over(context, observed).await;
-        handed.map_err(ReconcileError::api("hand the outputs over"))?;
+        outputs::handover::hand_over(context, observed)
+            .await
+            .map_err(ReconcileError::api("hand the outputs over"))?;
     }
     if matches!(decision, Decision::RemoveFinalizer | Decision::Idle(Idle::Gone)) {
         checks::release(context, observed).await;
     }
+
     Ok(match decision {
         Decision::Idle(Idle::Gone) => forget(context, &observed.reference).await,
         Decision::Watch(_) | Decision::Idle(_) | Decision::Wait(_) => ActionOutcome::PublishStatus,
@@ -58,30 +60,13 @@ pub(super) async fn act(
             ActionOutcome::PublishStatus
         }
         Decision::AddFinalizer => {
-            set_finalizer(context, workspace, true).await?;
+            let mut finalizers = other_finalizers(workspace);
+            finalizers.push(FINALIZER);
+            set_finalizers(context, workspace, &finalizers).await?;
             ActionOutcome::SkipStatus
         }
         Decision::RemoveFinalizer => {
-            let released = Box::pin(outputs::anchor::release(context, observed)).await;
-            released.map_err(ReconcileError::Outputs)?;
-            retained::discard(context, observed).await?;
-            let discarded = Box::pin(ownerless::discard(&context.client, workspace)).await;
-            discarded.map_err(ReconcileError::api("delete the Plans and Runs"))?;
-            key_copy::discard(context, observed).await;
-            if let Some(protection) = &context.options.namespace_protection {
-                protection.release(&observed.reference).await;
-            }
-            set_finalizer(context, workspace, false).await?;
-            // Rejections and the approvals of the destroy have no owner, so the garbage collector leaves them.
-            let (approvals, client) = (&context.approvals, &context.client);
-            if let Err(error) = approvals.prune(client, &observed.reference, &[]).await {
-                tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
-            }
-            if let Some(notice) =
-                retention_notice(&observed.observation).or_else(|| elsewhere::deletion_notice(observed))
-            {
-                context.events.publish(workspace, notice).await;
-            }
+            Box::pin(finish_deletion(context, observed)).await?;
             forget(context, &observed.reference).await
         }
         Decision::Fetch(_) => {
@@ -108,14 +93,48 @@ pub(super) async fn act(
     })
 }
 
+/// Deletes the objects that the garbage collector would leave, and removes the finalizer.
+async fn finish_deletion(context: &Context, observed: &Observed) -> Result<(), ReconcileError> {
+    let workspace = &observed.workspace;
+
+    Box::pin(outputs::anchor::release(context, observed))
+        .await
+        .map_err(ReconcileError::Outputs)?;
+    retained::discard(context, observed).await?;
+    Box::pin(ownerless::discard(&context.client, workspace))
+        .await
+        .map_err(ReconcileError::api("delete the Plans and Runs"))?;
+    key_copy::discard(context, observed).await;
+    if let Some(protection) = &context.options.namespace_protection {
+        protection.release(&observed.reference).await;
+    }
+
+    set_finalizers(context, workspace, &other_finalizers(workspace)).await?;
+
+    // Rejections and the approvals of the destroy have no owner, so the garbage collector leaves them.
+    let pruned = context.approvals.prune(&context.client, &observed.reference, &[]);
+    if let Err(error) = pruned.await {
+        tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
+    }
+
+    let notice = retention_notice(&observed.observation).or_else(|| elsewhere::deletion_notice(observed));
+    if let Some(notice) = notice {
+        context.events.publish(workspace, notice).await;
+    }
+    Ok(())
+}
+
+/// Completes the request with the parts that need the API server or this process's memory, and starts the run.
 async fn start(context: &Context, observed: &Observed, decision: &Decision) -> Result<(), ReconcileError> {
     let mut request = run_request(observed, decision).ok_or(ReconcileError::Unresolved)?;
     request.settings.file_keys = context.file_keys(&observed.reference);
+
     if let RunAction::Fetch(action) = &mut request.action {
         action.not_before = fetch::not_before(context, observed);
         action.is_requested = observed.observation.source.iter().any(|source| source.requested);
         action.possible_aliases.clone_from(&observed.possible_aliases);
     }
+
     if let Decision::Plan { kind, .. } | Decision::Apply { kind, .. } = decision
         && *kind != PlanKind::Operation
     {
@@ -123,8 +142,10 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
         request.history.elsewhere = elsewhere::find(context, observed)
             .await
             .map_err(ReconcileError::Search)?;
+
         // Without the admission policy, an editor can name any author. An Operation's requester is verified already.
-        let (client, namespace) = (&context.cached_client, &observed.reference.namespace);
+        let client = &context.cached_client;
+        let namespace = &observed.reference.namespace;
         if let Some(attribution) = &mut request.info.attribution
             && !attribution.authors.is_empty()
             && !Box::pin(context.approvals.verifies_users(client, namespace)).await
@@ -132,6 +153,7 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
             attribution.authors.clear();
         }
     }
+
     Ok(context.executor.start(request, observed.keys.clone()).await?)
 }
 
@@ -142,22 +164,22 @@ async fn forget(context: &Context, workspace: &WorkspaceRef) -> ActionOutcome {
     ActionOutcome::Deleted
 }
 
+fn other_finalizers(workspace: &Workspace) -> Vec<&str> {
+    let finalizers = workspace.finalizers().iter().map(String::as_str);
+    finalizers.filter(|finalizer| *finalizer != FINALIZER).collect()
+}
+
 /// The patch is conditional on the resource version, so that it cannot drop another controller's finalizer.
-async fn set_finalizer(
+async fn set_finalizers(
     context: &Context,
     workspace: &Workspace,
-    present: bool,
+    finalizers: &[&str],
 ) -> Result<(), ReconcileError> {
-    let others = workspace
-        .finalizers()
-        .iter()
-        .map(String::as_str)
-        .filter(|finalizer| *finalizer != FINALIZER);
-    let finalizers: Vec<&str> = others.chain(present.then_some(FINALIZER)).collect();
     let patch =
         json!({"metadata": {"resourceVersion": workspace.resource_version(), "finalizers": finalizers}});
     let api: Api<Workspace> =
         Api::namespaced(context.client.clone(), &workspace.namespace().unwrap_or_default());
+
     let patched = api
         .patch(&workspace.name_any(), &patch_params(), &Patch::Merge(patch))
         .await;

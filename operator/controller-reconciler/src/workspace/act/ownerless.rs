@@ -15,7 +15,7 @@ use serde::de::DeserializeOwned;
 
 use crate::cluster::{api_errors::ignore_not_found, identity::Identity};
 
-/// Deletes those that were created during the deletion.
+/// Deletes the Plans and Runs that were created during the deletion.
 pub(super) async fn discard(client: &Client, workspace: &Workspace) -> kube::Result<()> {
     discard_kind::<Plan>(client, workspace).await?;
     discard_kind::<Run>(client, workspace).await
@@ -40,18 +40,21 @@ where
     Ok(())
 }
 
+/// Lists the Workspace's objects of this kind that have no owner.
 async fn list<K>(client: &Client, workspace: &Workspace) -> kube::Result<Vec<ObjectMeta>>
 where
     K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned,
 {
     let api: Api<K> = Api::namespaced(client.clone(), &workspace.namespace().unwrap_or_default());
     let selector = format!("{WORKSPACE_LABEL}={}", workspace.uid().unwrap_or_default());
+
     let objects = match api.list_metadata(&ListParams::default().labels(&selector)).await {
         Ok(list) => list.items.into_iter().map(|object| object.metadata),
         // The installation lacks this kind.
         Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => return Ok(Vec::new()),
         Err(error) => return Err(error),
     };
+
     Ok(objects
         .filter(|object| object.owner_references.iter().all(Vec::is_empty))
         .collect())

@@ -1,4 +1,4 @@
-//! Deletes the rejections of previews whose holds have ended, which would otherwise begin them again.
+//! Deletes the PlanApprovals that reject a preview, once their holds have ended. Otherwise they would begin the holds again.
 
 use ashlar_api::Reason;
 
@@ -13,6 +13,7 @@ pub(crate) async fn conclude(context: &Context, observed: &Observed) -> Result<(
         let notice = Notice::normal(Reason::RejectionDismissed, message);
         context.events.publish(&observed.workspace, notice).await;
     }
+
     for name in &ended.names {
         let deleted = approvals::delete(&context.cached_client, &observed.reference, name).await;
         deleted.map_err(ReconcileError::api("delete a rejection whose hold has ended"))?;

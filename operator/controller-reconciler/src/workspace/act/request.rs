@@ -1,4 +1,7 @@
 //! Builds the run request for a decision. Pure.
+//!
+//! A request has an *action*, which says what the run does. A plan or an apply also has a *precondition*, which `confirm` compares
+//! with the Workspace when the run leaves the queue.
 
 use ashlar_api::{
     ApprovalMethod, Attribution, OperationSpec, OperationType, PlanKind, PlanSettings, ReplicaPhase,
@@ -18,6 +21,7 @@ use ashlar_controller_model::{
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
+use super::fetch;
 use crate::{
     policy::attribution,
     workspace::{
@@ -151,6 +155,7 @@ fn precondition(observed: &Observed, action: &RunAction) -> Option<(String, Prec
         values_hash,
         approval: approval(&observed.observation),
     };
+
     let (inputs_digest, precondition) = match action {
         RunAction::Plan(params) => (&params.inputs_digest, unchanged(&observed.workspace)),
         RunAction::PlanOperation(params) => (&params.inputs_digest, unchanged(&observed.workspace)),
@@ -178,7 +183,9 @@ fn precondition(observed: &Observed, action: &RunAction) -> Option<(String, Prec
 
 /// Adds what the run stores with the state.
 fn add_history(history: &mut History, observed: &Observed, decision: &Decision) {
-    let (spec, status, observation) = (&observed.workspace.spec, &observed.status, &observed.observation);
+    let status = &observed.status;
+    let observation = &observed.observation;
+
     if let Decision::Apply { digest, kind } = decision {
         let mut started = status.clone();
         record_started_apply(&mut started, digest);
@@ -192,7 +199,8 @@ fn add_history(history: &mut History, observed: &Observed, decision: &Decision) 
         history.record.providers.clear();
         history.record.last_handled_provider_upgrade = Some(upgrade.clone());
     }
-    history.record.origin = Some(origin::of(spec));
+
+    history.record.origin = Some(origin::of(&observed.workspace.spec));
     if matches!(decision, Decision::Finalize { .. }) {
         history.record.handed_over = observation.is_handed_over;
         history.record.suspension = observation.inheritable_suspension().map(str::to_owned);
@@ -204,21 +212,22 @@ fn add_history(history: &mut History, observed: &Observed, decision: &Decision) 
 fn approval(observation: &Observation) -> RunApproval {
     let approvals = assess(observation).approvals;
     let method = approvals.method;
-    let approvers = match method {
-        ApprovalMethod::PlanApproval => approvals.tally.approvers,
-        _ => Vec::new(),
-    };
-    RunApproval {
+    let mut approval = RunApproval {
         method,
-        approvers,
-        reviews: (observation.findings.host.reviews.clone())
-            .filter(|_| method == ApprovalMethod::PullRequestReviews),
-        continues: observation
-            .continues
-            .first()
-            .filter(|_| method.is_reviewed())
-            .cloned(),
+        approvers: Vec::new(),
+        reviews: None,
+        continues: None,
+    };
+
+    match method {
+        ApprovalMethod::PlanApproval => approval.approvers = approvals.tally.approvers,
+        ApprovalMethod::PullRequestReviews => approval.reviews.clone_from(&observation.findings.host.reviews),
+        _ => {}
     }
+    if method.is_reviewed() {
+        approval.continues = observation.continues.first().cloned();
+    }
+    approval
 }
 
 fn cause(observed: &Observed, decision: &Decision) -> Option<String> {
@@ -270,8 +279,10 @@ fn defers_lock(observation: &Observation, cause: Cause) -> bool {
 }
 
 fn check(observed: &Observed) -> Option<Check> {
-    let (workspace, status) = (&observed.workspace, &observed.status);
-    let (due, schedule) = (observed.observation.due?, Schedule::of(workspace));
+    let workspace = &observed.workspace;
+    let status = &observed.status;
+    let due = observed.observation.due?;
+
     // A shared check only confirms the latest plan, so it would not end the holds that a minimal plan has left.
     let is_empty = status
         .plan
@@ -279,10 +290,11 @@ fn check(observed: &Observed) -> Option<Check> {
         .any(|plan| plan.standing == Standing::Empty && !plan.minimal_refresh);
     let plan = &workspace.spec.plan;
     let is_whole = plan.targets.is_empty() && plan.exclude.is_empty();
+
     Some(Check {
         due,
         has_warnings: status.plan.as_ref().is_some_and(|plan| !plan.warnings.is_empty()),
-        interval: schedule.interval,
+        interval: Schedule::of(workspace).interval,
         may_share: is_empty && is_whole && status.last_failure.is_none(),
     })
 }
@@ -301,63 +313,14 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     let Observed {
         observation, status, ..
     } = observed;
-    let resolution = observed.resolution.as_ref();
-    let current = observed.current_inputs();
-    let inputs = || match current {
-        Some(current) => Some(Inputs::Complete(current.inputs.clone())),
-        None => resolution?.remaining.clone().map(Inputs::Remaining),
-    };
+
     Some(match decision {
-        Decision::Fetch(_) => {
-            let source = resolution?.source.as_ref()?.as_ref().ok()?;
-            RunAction::Fetch(Box::new(source.request.clone()))
-        }
+        Decision::Fetch(_) => RunAction::Fetch(Box::new(fetch::resolved(observed)?.request.clone())),
         Decision::Plan { kind, from, cause } => {
-            let (inputs_digest, configuration) = match from {
-                PlanFrom::Spec => (
-                    current?.status.digest.clone(),
-                    Configuration::Current(current?.files.clone()),
-                ),
-                PlanFrom::LastApplied => (
-                    observation.last_applied_inputs()?,
-                    Configuration::LastApplied(observation.last_applied.clone()?),
-                ),
-            };
-            let unbound = status.plan.as_ref().filter(|plan| {
-                plan.standing == Standing::Pending
-                    && plan.basis.references.is_none()
-                    && plan.basis.inputs == inputs_digest
-            });
-            let source = PlanSource {
-                configuration,
-                inputs: inputs()?,
-                inputs_digest,
-            };
-            RunAction::Plan(Box::new(PlanParams {
-                unbound_digest: unbound.map(|plan| plan.digest.clone()),
-                known_digests: observed.known_digests.clone(),
-                unapplied_plan: status.unapplied_plans.first().map(|plan| plan.digest.clone()),
-                latest: latest_source(observed),
-                minimal_refresh: minimal_refresh::permit(&observed.workspace, status, observation.now)
-                    .filter(|_| *cause == Cause::InputsChanged && !observation.requested),
-                defer_lock: defers_lock(observation, *cause),
-                check: check(observed).filter(|_| *cause == Cause::Interval),
-                replaced_check_interval: replaces_check(observed, *cause)
-                    .then(|| Schedule::of(&observed.workspace).interval),
-                recheck: assess(observation)
-                    .reviewed_plan(observation)
-                    .filter(|_| *cause == Cause::Interval)
-                    .map(|plan| plan.digest.clone()),
-                ..requester(observed).plan(*kind, source, &observed.rules)
-            }))
+            let source = plan_source(observed, *from)?;
+            RunAction::Plan(Box::new(plan_params(observed, *kind, source, *cause)))
         }
-        Decision::Apply { digest, .. } => RunAction::Apply(Box::new(ApplyParams {
-            digest: digest.clone(),
-            inputs: inputs()?,
-            inputs_digest: status.plan.as_ref()?.basis.inputs.clone(),
-            reviewed: assess(observation).approvals.method.is_reviewed() && observation.continues.is_empty(),
-            planned_at: Some(status.plan.as_ref()?.created_at.0),
-        })),
+        Decision::Apply { digest, .. } => RunAction::Apply(Box::new(apply_params(observed, digest)?)),
         Decision::Settle(addresses) => RunAction::Settle {
             addresses: addresses.clone(),
         },
@@ -376,6 +339,97 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     })
 }
 
+/// The variables and the environment, or the part of them that can still be read.
+fn inputs(observed: &Observed) -> Option<Inputs> {
+    match observed.current_inputs() {
+        Some(current) => Some(Inputs::Complete(current.inputs.clone())),
+        None => observed
+            .resolution
+            .as_ref()?
+            .remaining
+            .clone()
+            .map(Inputs::Remaining),
+    }
+}
+
+fn plan_source(observed: &Observed, from: PlanFrom) -> Option<PlanSource> {
+    let observation = &observed.observation;
+    Some(match from {
+        PlanFrom::Spec => {
+            let current = observed.current_inputs()?;
+            PlanSource {
+                configuration: Configuration::Current(current.files.clone()),
+                inputs: inputs(observed)?,
+                inputs_digest: current.status.digest.clone(),
+            }
+        }
+        PlanFrom::LastApplied => PlanSource {
+            configuration: Configuration::LastApplied(observation.last_applied.clone()?),
+            inputs: inputs(observed)?,
+            inputs_digest: observation.last_applied_inputs()?,
+        },
+    })
+}
+
+fn plan_params(observed: &Observed, kind: PlanKind, source: PlanSource, cause: Cause) -> PlanParams {
+    let Observed {
+        workspace,
+        observation,
+        status,
+        ..
+    } = observed;
+
+    // A pending plan of an earlier release, whose digest does not cover the provider settings.
+    let unbound = status.plan.as_ref().filter(|plan| {
+        plan.standing == Standing::Pending
+            && plan.basis.references.is_none()
+            && plan.basis.inputs == source.inputs_digest
+    });
+
+    PlanParams {
+        unbound_digest: unbound.map(|plan| plan.digest.clone()),
+        known_digests: observed.known_digests.clone(),
+        unapplied_plan: status.unapplied_plans.first().map(|plan| plan.digest.clone()),
+        latest: latest_source(observed),
+        minimal_refresh: match cause {
+            Cause::InputsChanged if !observation.requested => {
+                minimal_refresh::permit(workspace, status, observation.now)
+            }
+            _ => None,
+        },
+        defer_lock: defers_lock(observation, cause),
+        check: match cause {
+            Cause::Interval => check(observed),
+            _ => None,
+        },
+        replaced_check_interval: replaces_check(observed, cause).then(|| Schedule::of(workspace).interval),
+        recheck: match cause {
+            Cause::Interval => reviewed_digest(observation),
+            _ => None,
+        },
+        ..requester(observed).plan(kind, source, &observed.rules)
+    }
+}
+
+fn reviewed_digest(observation: &Observation) -> Option<String> {
+    assess(observation)
+        .reviewed_plan(observation)
+        .map(|plan| plan.digest.clone())
+}
+
+fn apply_params(observed: &Observed, digest: &str) -> Option<ApplyParams> {
+    let observation = &observed.observation;
+    let plan = observed.status.plan.as_ref()?;
+
+    Some(ApplyParams {
+        digest: digest.to_owned(),
+        inputs: inputs(observed)?,
+        inputs_digest: plan.basis.inputs.clone(),
+        reviewed: assess(observation).approvals.method.is_reviewed() && observation.continues.is_empty(),
+        planned_at: Some(plan.created_at.0),
+    })
+}
+
 fn latest_source(observed: &Observed) -> LatestSource {
     let resolution = observed.resolution.as_ref();
     // `status.source` outlasts a change to a source that needs no fetch.
@@ -390,9 +444,10 @@ fn latest_source(observed: &Observed) -> LatestSource {
 }
 
 fn uses_earlier_configuration(observed: &Observed, action: &RunAction) -> bool {
-    observed.current_inputs().is_none_or(
-        |current| matches!(action, RunAction::Apply(params) if params.inputs_digest != current.status.digest),
-    )
+    let Some(current) = observed.current_inputs() else {
+        return true;
+    };
+    matches!(action, RunAction::Apply(params) if params.inputs_digest != current.status.digest)
 }
 
 fn backend_params(observed: &Observed) -> Option<BackendParams> {
@@ -410,10 +465,12 @@ fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunActio
     let operation = StateOperation::of(observed.operations.current()?);
     let inputs_digest = observed.observation.operation.as_ref()?.inputs.clone().ok()?;
     let expected = observed.status.state.as_ref();
-    let backend = match operation.spec.ty.copies_state() {
-        true => Some(backend_params(observed)?),
-        false => None,
+    let backend = if operation.spec.ty.copies_state() {
+        Some(backend_params(observed)?)
+    } else {
+        None
     };
+
     if let Decision::Apply { digest, .. } = decision {
         return Some(RunAction::ApplyOperation(Box::new(OperationApplyParams {
             operation,
@@ -425,6 +482,7 @@ fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunActio
                 .unwrap_or(0),
         })));
     }
+
     let import = match operation.spec.import_id {
         Some(_) => match action(observed, decision)? {
             RunAction::Plan(params) => Some(*params),

@@ -21,33 +21,43 @@ pub(crate) async fn update(context: &Context, observed: &Observed) {
 }
 
 async fn try_update(context: &Context, observed: &Observed) -> Result<(), Diags> {
-    let (observation, Some(current)) = (&observed.observation, &observed.retainable) else {
+    let observation = &observed.observation;
+    let Some(current) = &observed.retainable else {
         return Ok(());
     };
     if observation.deleting || !observation.has_finalizer {
         return Ok(());
     }
+
     let store = context.retained_store(&context.cached_client, &observed.reference);
-    let destroys = observation.deletion_policy == DeletionPolicy::Destroy;
-    let (mut current, stored) = (current.clone(), store.load(RETAINED_INPUTS).await);
+    let stored = store.load(RETAINED_INPUTS).await;
+
+    // While the inputs cannot be resolved, the earlier copy supplies the missing objects.
+    let mut current = current.clone();
     if observation.inputs_digest().is_none()
         && let Ok(Some(bytes)) = &stored
         && let Some(earlier) = RetainedInputs::decode(bytes)
     {
         current = current.or(earlier);
     }
-    match (current.encode().filter(|_| destroys), stored) {
-        (wanted, Ok(stored)) if wanted == stored => {}
-        (Some(bytes), _) => store.save(RETAINED_INPUTS, &bytes).await?,
-        (None, _) => store.remove(RETAINED_INPUTS).await?,
+
+    let destroys = observation.deletion_policy == DeletionPolicy::Destroy;
+    let wanted = if destroys { current.encode() } else { None };
+    if !stored.is_ok_and(|stored| stored == wanted) {
+        match wanted {
+            Some(bytes) => store.save(RETAINED_INPUTS, &bytes).await?,
+            None => store.remove(RETAINED_INPUTS).await?,
+        }
     }
+
+    // Without an owner, these entries outlast a foreground deletion of the Workspace.
     if destroys {
         store.disown(&kept_files::entry_name(store.keys())).await?;
+        if let Some(digest) = &observation.last_applied {
+            store.disown(digest).await?;
+        }
     }
-    match &observation.last_applied {
-        Some(digest) if destroys => store.disown(digest).await,
-        _ => Ok(()),
-    }
+    Ok(())
 }
 
 /// Deletes the copy and all stored plans, including those that were exported for checks.
@@ -55,6 +65,7 @@ pub(crate) async fn discard(context: &Context, observed: &Observed) -> Result<()
     let workspace = &observed.reference;
     let has_checks = observed.rules.checks().next().is_some() || !observed.status.checks.is_empty();
     let failed = |diags: Diags| ReconcileError::Cleanup(format_errors(&diags));
+
     let relocated = workspace
         .relocation
         .iter()

@@ -95,6 +95,7 @@ impl Anchor {
         let Ok(Some(mut object)) = api.get_opt(name).await else {
             return;
         };
+
         let is_owned = object
             .owner_references()
             .iter()
@@ -104,6 +105,7 @@ impl Anchor {
             && !object.owner_references().is_empty()
             && self.former_anchor(object.meta()).is_none();
         let is_anchored = object.owner_references().iter().any(|owner| self.matches(owner));
+
         if (is_owned || is_adopted)
             && !is_anchored
             && let Some(reference) = self.ensure().await
@@ -124,6 +126,7 @@ impl Anchor {
         let Some(former) = self.former_anchor(object) else {
             return Ok(false);
         };
+
         let namespace = self.slot.namespace();
         let local = outline::list(&self.client, namespace).await;
         let local = local.map_err(failed_to("list the Workspaces"))?;
@@ -136,6 +139,7 @@ impl Anchor {
         if is_used {
             return Ok(false);
         }
+
         let states = list_states(&self.client, namespace).await?;
         Ok(!states.iter().any(|state| {
             lease_name(&state.slot.secret()) == former
@@ -208,6 +212,7 @@ pub(crate) async fn release(context: &Context, observed: &Observed) -> Result<()
     let Some(anchor) = anchor.filter(|_| !observed.observation.is_handed_over) else {
         return Ok(());
     };
+
     let leases = anchor.leases();
     let found = leases.get_opt(&anchor.name).await;
     if found.map_err(failed_to("read their Lease"))?.is_none()
@@ -216,6 +221,7 @@ pub(crate) async fn release(context: &Context, observed: &Observed) -> Result<()
     {
         return Ok(());
     }
+
     let deleted = leases.delete(&anchor.name, &DeleteParams::default()).await;
     ignore_not_found(deleted).map_err(failed_to("delete their Lease"))
 }
@@ -228,9 +234,11 @@ async fn has_next_user(context: &Context, observed: &Observed, slot: &Slot) -> R
     if owner.is_some_and(|owner| owner.uid != own.uid) {
         return Ok(true);
     }
+
     if observed.observation.is_state_empty() {
         return Ok(false);
     }
+
     let local = outline::list(&context.client, &own.namespace).await;
     let local = local.map_err(failed_to("list the Workspaces"))?;
     let is_named = !state_sharers(workspace, &local).is_empty();
@@ -240,14 +248,11 @@ async fn has_next_user(context: &Context, observed: &Observed, slot: &Slot) -> R
 /// Whether the deletion has `--cascade=orphan`. The output objects cannot show that, because a foreground deletion also removes
 /// their reference to the Workspace. It deletes the Runs, however.
 async fn is_orphaning(context: &Context, observed: &Observed) -> Result<bool, String> {
-    if observed
-        .workspace
-        .finalizers()
-        .iter()
-        .any(|name| name == "orphan")
-    {
+    let finalizers = observed.workspace.finalizers();
+    if finalizers.iter().any(|name| name == "orphan") {
         return Ok(true);
     }
+
     let found = has_orphaned_run(&context.client, &observed.workspace).await;
     found.map_err(failed_to("list the Runs"))
 }

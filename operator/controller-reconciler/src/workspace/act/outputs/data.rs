@@ -6,12 +6,15 @@ use ashlar_api::Outputs;
 use ashlar_state::OutputState;
 use ashlar_value::{Data, Value, json};
 
-/// Finds a selection that would silently lose an output.
+/// Fails if the spec's selection would silently lose an output.
 pub(super) fn check(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -> Result<(), String> {
     let mut names = BTreeMap::new();
     for entry in &spec.include {
-        let (name, key) = (&entry.name, entry.key.as_ref().unwrap_or(&entry.name));
-        if let Some(other) = names.insert(key, name).filter(|other| *other != name) {
+        let name = &entry.name;
+        let key = entry.key.as_ref().unwrap_or(name);
+        if let Some(other) = names.insert(key, name)
+            && other != name
+        {
             return Err(format!(
                 "spec.outputs.include gives the key {key} to both {other} and {name}. Choose another key."
             ));
@@ -22,6 +25,7 @@ pub(super) fn check(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -
             ));
         }
     }
+
     for (key, _) in type_entries(spec, outputs) {
         if selected(spec, outputs).iter().any(|(other, _)| *other == key) {
             return Err(format!(
@@ -32,28 +36,26 @@ pub(super) fn check(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -
     Ok(())
 }
 
-/// An output that is missing or null has no entry.
-pub(super) fn entries(
+/// The entries for the outputs that are not sensitive.
+pub(super) fn config_map_entries(
     spec: &Outputs,
     outputs: &BTreeMap<Arc<str>, OutputState>,
-    with_sensitive: bool,
 ) -> BTreeMap<String, String> {
-    let visible = selected(spec, outputs)
-        .into_iter()
-        .filter(|(_, output)| with_sensitive || !output.sensitive);
-    visible
-        .filter_map(|(key, output)| Some((key.to_owned(), text(&output.value)?)))
-        .collect()
+    let selected = selected(spec, outputs).into_iter();
+    let public = selected.filter(|(_, output)| !output.sensitive);
+    public.filter_map(entry).collect()
 }
 
 pub(super) fn secret_entries(
     spec: &Outputs,
     outputs: &BTreeMap<Arc<str>, OutputState>,
 ) -> BTreeMap<String, String> {
-    type_entries(spec, outputs)
-        .into_iter()
-        .chain(entries(spec, outputs, true))
-        .collect()
+    let values = selected(spec, outputs).into_iter().filter_map(entry);
+    type_entries(spec, outputs).into_iter().chain(values).collect()
+}
+
+fn entry((key, output): (&str, &OutputState)) -> Option<(String, String)> {
+    Some((key.to_owned(), text(&output.value)?))
 }
 
 /// tofu-controller reads a value as a string unless the key `KEY__type` has its type.
@@ -87,21 +89,23 @@ fn selected<'a>(
 
 /// Strings are stored unquoted, and all other values as JSON.
 fn text(value: &Value) -> Option<String> {
-    match value.data() {
-        Data::String(text) => Some(text.to_string()),
-        _ => Some(escape_for_hcl(
-            &String::from_utf8(json::encode(value, &value.ty()).ok()?).ok()?,
-        )),
+    if let Data::String(text) = value.data() {
+        return Some(text.to_string());
     }
+
+    let encoded = json::encode(value, &value.ty()).ok()?;
+    Some(escape_for_hcl(&String::from_utf8(encoded).ok()?))
 }
 
 /// Escapes JSON so that a variable can also read it as HCL, in which `${` and `%{` start a template, and `\b` and `\f`
 /// are invalid. Unicode escapes mean the same in both languages.
 fn escape_for_hcl(json: &str) -> String {
-    let parts = json
+    // Splitting at escaped backslashes keeps the `b` in `\\b` from being read as an escape.
+    let parts: Vec<_> = json
         .split(r"\\")
-        .map(|part| part.replace(r"\b", r"\u0008").replace(r"\f", r"\u000c"));
-    Vec::from_iter(parts)
+        .map(|part| part.replace(r"\b", r"\u0008").replace(r"\f", r"\u000c"))
+        .collect();
+    parts
         .join(r"\\")
         .replace("${", r"$\u007b")
         .replace("%{", r"%\u007b")

@@ -1,6 +1,6 @@
 //! Passes the outputs Secret and ConfigMap of a deleted Workspace to the one that names its state.
 //!
-//! An object without the anchor would otherwise be deleted before the new Workspace can write it.
+//! An object without the [anchor](super::anchor) as an owner would otherwise be deleted before the new Workspace can write it.
 
 use std::fmt::Debug;
 
@@ -27,24 +27,31 @@ pub(crate) async fn hand_over(context: &Context, observed: &Observed) -> kube::R
 }
 
 async fn transfer_all(context: &Context, observed: &Observed) -> kube::Result<()> {
-    let (workspace, observation, own) = (&observed.workspace, &observed.observation, &observed.reference);
+    let Observed {
+        workspace,
+        observation,
+        reference: own,
+        ..
+    } = observed;
     let is_retained = observation.state.entry_count > 0 && !observation.is_namespace_terminating;
     let Some(outputs) = workspace.spec.outputs.as_ref().filter(|_| is_retained) else {
         return Ok(());
     };
+
+    // A Workspace that manages the state is preferred as the successor.
     let local = outline::list(&context.client, &own.namespace).await?;
     let sharers = state_sharers(workspace, &local).into_iter();
     let Some(successor) = sharers.min_by_key(|other| other.spec.mode != Mode::Manage) else {
         return Ok(());
     };
     let successor = WorkspaceRef::of(successor);
-    let (accounts, account) = (
-        &context.options.service_accounts,
-        workspace.spec.service_account_name.as_deref(),
-    );
+
+    let accounts = &context.options.service_accounts;
+    let account = workspace.spec.service_account_name.as_deref();
     let Ok(client) = accounts.client(&context.client, &own.namespace, account).await? else {
         return Ok(());
     };
+
     if let Some(target) = &outputs.secret_ref {
         ignore_rejection(transfer::<Secret>(&client, &target.name, own, &successor).await)?;
     }
@@ -80,6 +87,7 @@ where
     let Some(mut object) = api.get_opt(name).await? else {
         return Ok(());
     };
+
     let mut is_own = object.annotations().get(OUTPUTS_OF) == Some(&from.name);
     for owner in object.meta_mut().owner_references.iter_mut().flatten() {
         if owner.uid == from.uid {
@@ -90,6 +98,7 @@ where
     if !is_own {
         return Ok(());
     }
+
     object
         .annotations_mut()
         .insert(OUTPUTS_OF.to_owned(), to.name.clone());

@@ -1,18 +1,23 @@
 //! Keeps the outputs Secret and ConfigMap equal to the outputs in the state, independently of any run.
+//!
+//! These *output objects* have two owners: the Workspace, and the [`anchor`] of its state. They are written with the Workspace's
+//! ServiceAccount. A Workspace *adopts* an existing object that has its anchor or its name in the annotation [`OUTPUTS_OF`].
 
 pub(crate) mod anchor;
 mod data;
 pub(crate) mod handover;
 
-use std::{collections::BTreeMap, fmt::Debug};
+use std::{collections::BTreeMap, fmt::Debug, sync::Arc};
 
 use ashlar_api::Outputs;
 use ashlar_controller_model::{field_manager::post_params, message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_state::OutputState;
 use k8s_openapi::{
     ByteString, NamespaceResourceScope,
     api::core::v1::{ConfigMap, Secret},
+    apimachinery::pkg::apis::meta::v1::OwnerReference,
 };
-use kube::{Api, Client, Resource, ResourceExt};
+use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
 use serde::{Serialize, de::DeserializeOwned};
 
 use self::{anchor::Anchor, handover::OUTPUTS_OF};
@@ -24,6 +29,28 @@ const OWN_LABELS: &str = "ashlar.dev/output-labels";
 const ONBOARD_ADVICE: &str = " If the Secret comes from kubectl ashlar onboard, apply that manifest again. A sync that waits for \
                               this Workspace must be terminated first.";
 
+/// A Secret or a ConfigMap.
+trait OutputObject:
+    Resource<DynamicType = (), Scope = NamespaceResourceScope>
+    + Clone
+    + Debug
+    + Default
+    + PartialEq
+    + Serialize
+    + DeserializeOwned
+{
+    /// Follows the error if the ServiceAccount may not create the object.
+    const FORBIDDEN_ADVICE: &str;
+}
+
+impl OutputObject for Secret {
+    const FORBIDDEN_ADVICE: &str = ONBOARD_ADVICE;
+}
+
+impl OutputObject for ConfigMap {
+    const FORBIDDEN_ADVICE: &str = "";
+}
+
 /// For whom, and how, the output objects are written.
 struct Publication<'a> {
     workspace: &'a WorkspaceRef,
@@ -34,12 +61,55 @@ struct Publication<'a> {
     is_deleted: bool,
 }
 
+impl Publication<'_> {
+    fn is_owner(&self, object: &ObjectMeta) -> bool {
+        let mut owners = object.owner_references.iter().flatten();
+        owners.any(|owner| owner.uid == self.workspace.uid)
+    }
+
+    fn is_anchor(&self, owner: &OwnerReference) -> bool {
+        self.anchor.is_some_and(|anchor| anchor.matches(owner))
+    }
+
+    /// Whether the Workspace owns an existing object, or may adopt it.
+    async fn may_write(&self, object: &impl OutputObject) -> Result<bool, String> {
+        let has_anchor = object
+            .owner_references()
+            .iter()
+            .any(|owner| self.is_anchor(owner));
+        let names_workspace = object.annotations().get(OUTPUTS_OF) == Some(&self.workspace.name);
+        if self.is_owner(object.meta()) || has_anchor || names_workspace {
+            return Ok(true);
+        }
+
+        match self.anchor {
+            Some(anchor) => Box::pin(anchor.is_abandoned(object.meta())).await,
+            None => Ok(false),
+        }
+    }
+
+    /// The message for the status. `problem` is a phrase that follows the object's name.
+    fn error<K: OutputObject>(&self, name: &str, problem: &str) -> String {
+        let namespace = &self.workspace.namespace;
+        format!(
+            "Failed to write outputs: {} \"{namespace}/{name}\" {problem}.",
+            K::kind(&())
+        )
+    }
+
+    fn request_error<K: OutputObject>(&self, name: &str, cause: &kube::Error) -> String {
+        self.error::<K>(name, &format!("could not be written: {}", api_error(cause)))
+    }
+}
+
 /// The error is a message for the status.
 pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<(), String> {
-    let (workspace, observation) = (&observed.reference, &observed.observation);
+    let workspace = &observed.reference;
+    let observation = &observed.observation;
     let Some(spec) = &observed.workspace.spec.outputs else {
         return Ok(());
     };
+
     let anchor = Anchor::new(&context.cached_client, workspace);
     let publication = Publication {
         workspace,
@@ -48,12 +118,16 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
         is_deleted: observation.deleting,
     };
     let written = Box::pin(write_objects(context, observed, &publication)).await;
-    if let (Some(anchor), Some(target)) = (publication.anchor, &spec.secret_ref) {
-        Box::pin(anchor.attach::<Secret>(&target.name, workspace)).await;
+
+    if let Some(anchor) = publication.anchor {
+        if let Some(target) = &spec.secret_ref {
+            Box::pin(anchor.attach::<Secret>(&target.name, workspace)).await;
+        }
+        if let Some(target) = &spec.config_map_ref {
+            Box::pin(anchor.attach::<ConfigMap>(&target.name, workspace)).await;
+        }
     }
-    if let (Some(anchor), Some(target)) = (publication.anchor, &spec.config_map_ref) {
-        Box::pin(anchor.attach::<ConfigMap>(&target.name, workspace)).await;
-    }
+
     // The ServiceAccount and its permissions are often deleted together with the Workspace.
     if publication.is_deleted { Ok(()) } else { written }
 }
@@ -63,142 +137,187 @@ async fn write_objects(
     observed: &Observed,
     publication: &Publication<'_>,
 ) -> Result<(), String> {
-    let (workspace, spec) = (publication.workspace, publication.spec);
     let Some(outputs) = &observed.outputs else {
         return Ok(());
     };
-    data::check(spec, outputs)?;
-    let account = observed.workspace.spec.service_account_name.as_deref();
-    let write_all = async |client: &Client| {
-        let client = context
-            .options
-            .service_accounts
-            .client(client, &workspace.namespace, account)
-            .await;
-        let client = client
+    data::check(publication.spec, outputs)?;
+
+    let write_with = async |client: &Client| {
+        let accounts = &context.options.service_accounts;
+        let account = observed.workspace.spec.service_account_name.as_deref();
+        let client = accounts
+            .client(client, &publication.workspace.namespace, account)
+            .await
             .map_err(|error| api_error(&error))?
             .map_err(|error| error.to_string())?;
-        let mut result = Ok(());
-        if let Some(target) = &spec.secret_ref {
-            let entries = data::secret_entries(spec, outputs).into_iter();
-            let entries =
-                BTreeMap::from_iter(entries.map(|(key, text)| (key, ByteString(text.into_bytes()))));
-            let fill = |secret: &mut Secret| secret.data = (!entries.is_empty()).then_some(entries);
-            result = write(&client, publication, &target.name, fill).await;
-        }
-        if let Some(target) = &spec.config_map_ref {
-            let mut public = outputs.clone();
-            public.retain(|name, _| !observed.withheld_outputs.contains(&**name));
-            let entries = data::entries(spec, &public, false);
-            let fill = |map: &mut ConfigMap| {
-                (map.data, map.binary_data) = ((!entries.is_empty()).then_some(entries), None)
-            };
-            result = result.and(write(&client, publication, &target.name, fill).await);
-        }
-        result
+
+        // A failure of the Secret does not prevent the ConfigMap.
+        let secret = write_secret(&client, publication, outputs).await;
+        let config_map = write_config_map(&client, publication, outputs, observed).await;
+        secret.and(config_map)
     };
-    // A write that is based on an outdated copy fails.
-    match write_all(&context.cached_client).await {
-        Ok(()) => Ok(()),
-        Err::<(), String>(_) => write_all(&context.client).await,
+
+    // A write that is based on an outdated copy fails, so the second attempt bypasses the cache.
+    if write_with(&context.cached_client).await.is_ok() {
+        return Ok(());
     }
+    write_with(&context.client).await
+}
+
+async fn write_secret(
+    client: &Client,
+    publication: &Publication<'_>,
+    outputs: &BTreeMap<Arc<str>, OutputState>,
+) -> Result<(), String> {
+    let Some(target) = &publication.spec.secret_ref else {
+        return Ok(());
+    };
+
+    let entries = data::secret_entries(publication.spec, outputs).into_iter();
+    let entries = entries
+        .map(|(key, text)| (key, ByteString(text.into_bytes())))
+        .collect();
+    let fill = |secret: &mut Secret| secret.data = non_empty(entries);
+    write(client, publication, &target.name, fill).await
+}
+
+async fn write_config_map(
+    client: &Client,
+    publication: &Publication<'_>,
+    outputs: &BTreeMap<Arc<str>, OutputState>,
+    observed: &Observed,
+) -> Result<(), String> {
+    let Some(target) = &publication.spec.config_map_ref else {
+        return Ok(());
+    };
+
+    let mut public = outputs.clone();
+    public.retain(|name, _| !observed.withheld_outputs.contains(&**name));
+    let entries = data::config_map_entries(publication.spec, &public);
+
+    let fill = |map: &mut ConfigMap| {
+        map.data = non_empty(entries);
+        map.binary_data = None;
+    };
+    write(client, publication, &target.name, fill).await
+}
+
+/// The API server omits an empty map, which would otherwise look like a change.
+fn non_empty<V>(map: BTreeMap<String, V>) -> Option<BTreeMap<String, V>> {
+    if map.is_empty() { None } else { Some(map) }
 }
 
 /// Never overwrites an object that the Workspace neither owns nor may adopt.
-async fn write<K>(
+async fn write<K: OutputObject>(
     client: &Client,
     publication: &Publication<'_>,
     name: &str,
     fill: impl FnOnce(&mut K),
-) -> Result<(), String>
-where
-    K: Resource<DynamicType = (), Scope = NamespaceResourceScope>
-        + Clone
-        + Debug
-        + Default
-        + PartialEq
-        + Serialize
-        + DeserializeOwned,
-{
-    let (workspace, anchor) = (publication.workspace, publication.anchor);
+) -> Result<(), String> {
+    let workspace = publication.workspace;
     let api: Api<K> = Api::namespaced(client.clone(), &workspace.namespace);
-    let error = |problem: &str| {
-        format!(
-            "Failed to write outputs: {} \"{}/{name}\" {problem}.",
-            K::kind(&()),
-            workspace.namespace
-        )
-    };
-    let failed = |cause| error(&format!("could not be written: {}", api_error(&cause)));
+    let failed = |cause| publication.request_error::<K>(name, &cause);
+
     let found = api.get_opt(name).await.map_err(failed)?;
-    if found.is_some() && publication.is_deleted {
-        return Ok(());
+    if let Some(found) = &found {
+        if publication.is_deleted {
+            return Ok(());
+        }
+        if !publication.may_write(found).await? {
+            return Err(publication.error::<K>(
+                name,
+                "already exists and does not belong to this Workspace. Delete it, or choose another name in spec.outputs",
+            ));
+        }
     }
+
     let mut object = found.clone().unwrap_or_default();
-    let mut anchors = object.owner_references().to_vec();
-    let is_owned = anchors.iter().any(|owner| owner.uid == workspace.uid);
-    anchors.retain(|owner| anchor.is_some_and(|anchor| anchor.matches(owner)));
-    let may_adopt = !anchors.is_empty() || object.annotations().get(OUTPUTS_OF) == Some(&workspace.name);
-    let is_foreign = match anchor {
-        _ if found.is_none() || is_owned || may_adopt => false,
-        Some(anchor) => !Box::pin(anchor.is_abandoned(object.meta())).await?,
-        None => true,
-    };
-    if is_foreign {
-        return Err(error(
-            "already exists and does not belong to this Workspace. Delete it, or choose another name in spec.outputs",
-        ));
-    }
     object.meta_mut().name = Some(name.to_owned());
     object
         .annotations_mut()
         .insert(OUTPUTS_OF.to_owned(), workspace.name.clone());
     set_labels(&mut object, &publication.spec.labels);
     fill(&mut object);
-    let params = post_params();
-    if found.is_none() {
-        let mut owners = Vec::from_iter((!publication.is_deleted).then(|| workspace.owner_reference()));
-        if let Some(anchor) = anchor {
-            owners.extend(anchor.ensure().await);
-        }
-        if owners.is_empty() {
+
+    let Some(found) = found else {
+        return create(&api, publication, object).await;
+    };
+    if !publication.is_owner(object.meta()) {
+        let is_written = replace_as_owner(&api, publication, &object)
+            .await
+            .map_err(failed)?;
+        if is_written {
             return Ok(());
         }
-        object.meta_mut().owner_references = Some(owners);
-        return api.create(&params, &object).await.map(drop).map_err(|cause| {
-            let is_forbidden = matches!(&cause, kube::Error::Api(status) if status.code == 403);
-            match is_forbidden && K::kind(&()) == "Secret" {
-                true => failed(cause) + ONBOARD_ADVICE,
-                false => failed(cause),
-            }
-        });
     }
-    if !is_owned {
-        let mut owned = object.clone();
-        owned.meta_mut().owner_references = Some([vec![workspace.owner_reference()], anchors].concat());
-        match api.replace(name, &params, &owned).await {
-            // With OwnerReferencesPermissionEnforcement, changing the owner needs the verb delete. The annotation or the anchor
-            // permits later writes, and `Anchor::attach` makes a Secret outlast its other owners.
-            Err(kube::Error::Api(status)) if status.code == 403 => {
-                if let Some(anchor) = anchor
-                    && let Err(error) = Box::pin(anchor.retain_former(object.meta())).await
-                {
-                    tracing::warn!(
-                        error = api_error(&error),
-                        "failed to add an owner to the Lease that owns the outputs"
-                    );
-                }
-            }
-            adopted => return adopted.map(drop).map_err(failed),
-        }
+    if found != object {
+        api.replace(name, &post_params(), &object).await.map_err(failed)?;
     }
-    if found.as_ref() == Some(&object) {
+    Ok(())
+}
+
+/// Creates the object, unless it would have no owner.
+async fn create<K: OutputObject>(
+    api: &Api<K>,
+    publication: &Publication<'_>,
+    mut object: K,
+) -> Result<(), String> {
+    let mut owners = Vec::new();
+    if !publication.is_deleted {
+        owners.push(publication.workspace.owner_reference());
+    }
+    if let Some(anchor) = publication.anchor {
+        owners.extend(anchor.ensure().await);
+    }
+    if owners.is_empty() {
         return Ok(());
     }
-    api.replace(name, &params, &object)
-        .await
-        .map(drop)
-        .map_err(failed)
+
+    object.meta_mut().owner_references = Some(owners);
+    let Err(cause) = api.create(&post_params(), &object).await else {
+        return Ok(());
+    };
+
+    let mut message = publication.request_error::<K>(&object.name_any(), &cause);
+    if is_forbidden(&cause) {
+        message += K::FORBIDDEN_ADVICE;
+    }
+    Err(message)
+}
+
+/// Writes an adopted object with the Workspace as its owner. Returns false if the ServiceAccount may not change the owners.
+///
+/// With `OwnerReferencesPermissionEnforcement`, that change needs the verb `delete`. The annotation or the anchor then permits
+/// later writes, and [`Anchor::attach`] makes a Secret outlast its other owners.
+async fn replace_as_owner<K: OutputObject>(
+    api: &Api<K>,
+    publication: &Publication<'_>,
+    object: &K,
+) -> kube::Result<bool> {
+    let mut owned = object.clone();
+    let owners = owned.owner_references_mut();
+    owners.retain(|owner| publication.is_anchor(owner));
+    owners.insert(0, publication.workspace.owner_reference());
+
+    match api.replace(&object.name_any(), &post_params(), &owned).await {
+        Ok(_) => return Ok(true),
+        Err(error) if !is_forbidden(&error) => return Err(error),
+        Err(_) => {}
+    }
+
+    if let Some(anchor) = publication.anchor
+        && let Err(error) = Box::pin(anchor.retain_former(object.meta())).await
+    {
+        tracing::warn!(
+            error = api_error(&error),
+            "failed to add an owner to the Lease that owns the outputs"
+        );
+    }
+    Ok(false)
+}
+
+fn is_forbidden(error: &kube::Error) -> bool {
+    matches!(error, kube::Error::Api(status) if status.code == 403)
 }
 
 fn set_labels(object: &mut impl Resource, wanted: &BTreeMap<String, String>) {
@@ -206,12 +325,13 @@ fn set_labels(object: &mut impl Resource, wanted: &BTreeMap<String, String>) {
     let mut labels = object.labels().clone();
     labels.retain(|key, _| previous.split(',').all(|own| own != key));
     labels.extend(wanted.clone());
-    object.meta_mut().labels = (!labels.is_empty()).then_some(labels);
+    object.meta_mut().labels = non_empty(labels);
+
     if !wanted.is_empty() {
-        object.annotations_mut().insert(
-            OWN_LABELS.to_owned(),
-            Vec::from_iter(wanted.keys().cloned()).join(","),
-        );
+        let keys: Vec<_> = wanted.keys().map(String::as_str).collect();
+        object
+            .annotations_mut()
+            .insert(OWN_LABELS.to_owned(), keys.join(","));
     }
 }
 

@@ -51,17 +51,23 @@ pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &Ru
     else {
         return;
     };
+
     let api = api(context, workspace);
-    let (approvals, client) = (&context.approvals, &context.cached_client);
+    let approvals = &context.approvals;
+    let client = &context.cached_client;
     if is_first(workspace, RunType::Apply) && !approvals.exist(client, &run.workspace).await {
-        return create(&api, &object)
-            .await
-            .unwrap_or_else(|error| log_failure(&error));
+        if let Err(error) = create(&api, &object).await {
+            log_failure(&error);
+        }
+        return;
     }
+
     let earlier = match prune_and_create(&api, workspace, &object).await {
         Ok(earlier) => earlier,
         Err(error) => return log_failure(&error),
     };
+
+    // The approvals of the remaining Runs are kept.
     let mut digests: Vec<_> = earlier
         .iter()
         .filter_map(|run| run.spec.digest.as_deref())
@@ -70,6 +76,7 @@ pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &Ru
     if let Err(error) = approvals.prune(client, &run.workspace, &digests).await {
         tracing::warn!(error, "failed to delete old PlanApprovals");
     }
+
     // This run holds the lock, so no other one is in progress.
     for run in earlier {
         mark_lost(&api, run).await;
@@ -78,9 +85,9 @@ pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &Ru
 
 /// Records the log of an apply in progress, or the result of a finished run.
 pub(crate) async fn record(context: &Context, observed: &Observed) -> Result<(), ReconcileError> {
-    let (workspace, Some(run)) = (&observed.workspace, &observed.run) else {
-        return Ok(());
-    };
+    let workspace = &observed.workspace;
+    let Some(run) = &observed.run else { return Ok(()) };
+
     let api = api(context, workspace);
     let written = match (run.info.kind, run.result().map(|result| &result.outcome)) {
         (RunKind::Apply(_), Some(Err(RunError::LockHeld(_)))) => return Ok(()),
@@ -98,6 +105,8 @@ pub(crate) async fn record(context: &Context, observed: &Observed) -> Result<(),
         _ => return Ok(()),
     };
     let Err(error) = written else { return Ok(()) };
+
+    // A failed reconcile is repeated before the status discards the result.
     let is_recent = |time| observed.observation.now.duration_since(time) < RETRY_PERIOD;
     let is_transient = !matches!(&error, kube::Error::Api(status) if status.code < 500 && status.code != 429);
     if is_transient && run.transcript.finished_at.is_some_and(is_recent) {
@@ -145,29 +154,34 @@ async fn update_checks(
 pub(crate) async fn close_lost_apply(context: &Context, observed: &Observed, new: &WorkspaceStatus) {
     let api = api(context, &observed.workspace);
     // An apply that is lost immediately after it starts never appears in the status.
-    if let Some(Err(RunError::Failed {
-        reason: Reason::RunLost,
-        ..
-    })) = observed.result().map(|result| &result.outcome)
-    {
+    let outcome = observed.result().map(|result| &result.outcome);
+    if matches!(
+        outcome,
+        Some(Err(RunError::Failed {
+            reason: Reason::RunLost,
+            ..
+        }))
+    ) {
         for run in list(&api, &observed.workspace).await.unwrap_or_default() {
             mark_lost(&api, run).await;
         }
     }
+
     let name_in = |status: &WorkspaceStatus| status.run.as_ref()?.name.clone();
     let own = observed.run.as_ref().map(|run| run.info.object_name());
-    let lost = observed.workspace.status.as_ref().and_then(name_in);
-    let Some(name) = lost.as_ref().filter(|_| lost != own && lost != name_in(new)) else {
+    let Some(name) = observed.workspace.status.as_ref().and_then(name_in) else {
         return;
     };
-    if let Ok(run) = api.get(name).await {
+    let is_lost = own.as_ref() != Some(&name) && name_in(new).as_ref() != Some(&name);
+    if is_lost && let Ok(run) = api.get(&name).await {
         mark_lost(&api, run).await;
     }
 }
 
 /// The update is conditional, because the other replica may still report the real result.
 async fn mark_lost(api: &Api<Run>, run: Run) {
-    let (name, version) = (run.name_any(), run.resource_version());
+    let name = run.name_any();
+    let version = run.resource_version();
     if let Some(report) = run.status.filter(|report| report.outcome == RunOutcome::Running)
         && let Err(error) = update(api, &name, version, record::lost(report)).await
     {
@@ -184,10 +198,9 @@ async fn update(api: &Api<Run>, name: &str, version: Option<String>, report: Run
     if let Some(version) = version {
         patch["metadata"] = json!({"resourceVersion": version});
     }
-    match api
-        .patch_metadata(name, &patch_params(), &Patch::Merge(patch))
-        .await
-    {
+
+    let patch = Patch::Merge(patch);
+    match api.patch_metadata(name, &patch_params(), &patch).await {
         Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => Ok(()),
         result => result.map(drop),
     }
@@ -198,20 +211,26 @@ async fn prune_and_create(api: &Api<Run>, workspace: &Workspace, object: &Run) -
     let mut others = list(api, workspace).await?;
     others.retain(|other| other.metadata.name != object.metadata.name);
     others.sort_by_key(|other| Reverse(other.spec.requested_at.0));
-    let (mut retained, mut count) = (Vec::new(), 1);
+
+    // Each type has its own limit, so that failing plans do not displace the record of applies. The new Run counts too.
+    let limit = workspace.spec.history.clone().unwrap_or_default().runs;
+    let mut count = 1;
+    let mut retained = Vec::new();
     for other in others {
-        // Each type has its own limit, so that failing plans do not displace the record of applies.
-        count += i32::from(other.spec.ty == object.spec.ty);
-        if other.spec.ty == object.spec.ty && count > workspace.spec.history.clone().unwrap_or_default().runs
-        {
-            if let Err(error) = api.delete(&other.name_any(), &DeleteParams::default()).await {
-                log_failure(&error);
-            }
-        } else {
+        let has_same_type = other.spec.ty == object.spec.ty;
+        if has_same_type {
+            count += 1;
+        }
+
+        if !has_same_type || count <= limit {
             retained.push(other);
+        } else if let Err(error) = api.delete(&other.name_any(), &DeleteParams::default()).await {
+            log_failure(&error);
         }
     }
-    create(api, object).await.map(|()| retained)
+
+    create(api, object).await?;
+    Ok(retained)
 }
 
 async fn create(api: &Api<Run>, object: &Run) -> kube::Result<()> {

@@ -28,6 +28,7 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
         | RunKind::Replicate
         | RunKind::Finalize => return None,
     };
+
     let spec = RunSpec {
         workspace: run.workspace.name.clone(),
         ty,
@@ -44,6 +45,7 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
         approval: run.approval().cloned(),
         requested_at: MicroTime(run.id.requested_at),
     };
+
     let mut object = ashlar_api::Run::new(&run.object_name(), spec);
     object
         .labels_mut()
@@ -91,6 +93,7 @@ pub(super) fn report(run: &Run) -> RunReport {
             Some("The run stopped before it changed anything."),
         ),
     };
+
     let transcript = &run.transcript;
     RunReport {
         outcome,
