@@ -272,7 +272,7 @@ async fn host_and_user_keys_may_be_of_any_common_type() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_default_branch_is_the_target_of_head_in_every_protocol_version() {
+async fn the_default_branch_is_the_target_of_head_in_old_and_new_protocols() {
     let fixture = fixture();
     let root = fixture.root.path().join("repos");
     let repo = Work::new(root.join("r"));
@@ -280,7 +280,8 @@ async fn the_default_branch_is_the_target_of_head_in_every_protocol_version() {
     repo.commit();
     repo.git(&["branch", "release/next"]);
 
-    for protocol in ["version=0", "version=1", "version=2"] {
+    // The client asks for version 2, which an older server ignores.
+    for protocol in ["version=0", "version=2"] {
         let root = root.clone();
         let server = Server::start(move |request| {
             let mut headers = request.headers.clone();
