@@ -19,8 +19,8 @@ use crate::{
     upgrade::Upgrade,
 };
 
-const SUSPENSION: &str = "ashlar.dev/suspension";
-const LAST_SYNC: &str = "ashlar.dev/last-sync";
+pub(super) const SUSPENSION: &str = "ashlar.dev/suspension";
+pub(super) const LAST_SYNC: &str = "ashlar.dev/last-sync";
 
 const CHECKS: &[Check] = &[
     ("handed-over dependent", check_dependent),
@@ -47,7 +47,7 @@ pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
 }
 
 /// Waits until `Ready` reports a suspension for the current generation.
-fn wait_until_suspended(upgrade: &Upgrade, name: &str) -> Result<Value> {
+pub(super) fn wait_until_suspended(upgrade: &Upgrade, name: &str) -> Result<Value> {
     upgrade
         .cluster
         .wait(name, "the Workspace is suspended", |workspace| {

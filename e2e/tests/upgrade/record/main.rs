@@ -69,6 +69,8 @@ enum Case {
     Checks,
     /// Pending plans whose providers take a host and a password from data sources or a Secret.
     Destinations,
+    /// `status.internal`, the checks of a Run, the condition `OutdatedCRD`, and a Job's report of a prevented destroy.
+    Bookkeeping,
     /// Under the production values: recorded authors, an approval, and a Job in the middle of an apply.
     Production,
     /// A saved plan with destroy actions, an import in a child module, `destroy = false` and a `store` block.
@@ -110,6 +112,7 @@ fn main() -> Result<()> {
             Case::ChangeReviews => operator::change_reviews::record,
             Case::Checks => operator::checks::record,
             Case::Destinations => operator::destinations::record,
+            Case::Bookkeeping => operator::bookkeeping::record,
             Case::Production => operator::production::record,
             Case::Lifecycle => local::record_lifecycle_plan,
             Case::WorkspaceName => workspace_name::record,

@@ -1,4 +1,4 @@
-//! The set `v12`, whose formats belong to no release yet.
+//! The sets `v12` and `v13`, whose formats belong to no release yet.
 
 use anyhow::Result;
 
@@ -9,4 +9,10 @@ use crate::operator;
 #[test]
 fn upgrade_v12_bound_destinations_keep_their_effect() -> Result<()> {
     run("v12/destinations", operator::destinations::check)
+}
+
+// Guards: format v13/bookkeeping
+#[test]
+fn upgrade_v13_internal_facts_and_recorded_checks_keep_their_effect() -> Result<()> {
+    run("v13/bookkeeping", operator::bookkeeping::check)
 }

@@ -10,10 +10,15 @@ pub(crate) const NAMESPACE: &str = "upgrade-checks";
 pub(crate) const REQUIRED_TEXT: &str = "planned_values";
 
 pub(crate) fn install(build: &Build) -> Result<Installation<'_>> {
+    install_with(build, &[])
+}
+
+/// Like [`install`], with additional chart values (`name=value`).
+pub(crate) fn install_with<'a>(build: &'a Build, additional: &[String]) -> Result<Installation<'a>> {
     let cluster = Installation::without_chart(build)?;
     cluster.install_crd(&crd(build)?)?;
     cluster.kubectl(&["create", "namespace", NAMESPACE])?;
-    cluster.install_chart(&[format!("checks.namespace={NAMESPACE}")])?;
+    cluster.install_chart(&[&[format!("checks.namespace={NAMESPACE}")], additional].concat())?;
     Ok(cluster)
 }
 

@@ -1,6 +1,8 @@
 //! Commands that a named user runs. The user is a cluster administrator; the scenarios test the roles.
 
-use anyhow::Result;
+use std::process::Command;
+
+use anyhow::{Result, ensure};
 use ashlar_testkit::process;
 use serde_json::{Value, json};
 
@@ -27,15 +29,28 @@ impl User<'_> {
 
     /// Runs `kubectl ashlar` with space-separated arguments.
     pub(crate) fn plugin(&self, arguments: &str) -> Result<String> {
-        process::output(
-            self.cluster
-                .build
-                .command("kubectl-ashlar")
-                .args(arguments.split(' '))
-                .args(["--namespace", NAMESPACE])
-                .args(self.flags())
-                .env("KUBECONFIG", self.cluster.cluster().kubeconfig()),
-        )
+        process::output(&mut self.plugin_command(arguments))
+    }
+
+    /// Like [`Self::plugin`], but returns the standard error too.
+    pub(crate) fn plugin_with_notes(&self, arguments: &str) -> Result<String> {
+        let output = self.plugin_command(arguments).output()?;
+        let text = String::from_utf8([output.stdout, output.stderr].concat())?;
+        ensure!(
+            output.status.success(),
+            "kubectl ashlar {arguments} failed: {text}"
+        );
+        Ok(text)
+    }
+
+    fn plugin_command(&self, arguments: &str) -> Command {
+        let mut command = self.cluster.build.command("kubectl-ashlar");
+        command
+            .args(arguments.split(' '))
+            .args(["--namespace", NAMESPACE])
+            .args(self.flags())
+            .env("KUBECONFIG", self.cluster.cluster().kubeconfig());
+        command
     }
 
     /// Approves a plan with the plugin.

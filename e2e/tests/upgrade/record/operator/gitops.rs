@@ -51,7 +51,7 @@ fn wait_until_idle(cluster: &Installation, name: &str, kind: &str) -> Result<()>
         .map(drop)
 }
 
-fn suspend(cluster: &Installation, name: &str) -> Result<()> {
+pub(super) fn suspend(cluster: &Installation, name: &str) -> Result<()> {
     wait_until_idle(cluster, name, "Ready")?;
     cluster
         .user(AUTHOR)
