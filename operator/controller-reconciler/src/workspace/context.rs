@@ -3,6 +3,7 @@
 use std::{
     collections::BTreeSet,
     sync::{Arc, atomic::AtomicBool},
+    time::Duration,
 };
 
 use ashlar_api::{HostReview, PullRequest, Workspace};
@@ -12,7 +13,10 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_runs::{
     executor::Executor,
-    run::{env::SharedResources, fetch::download::latest_revision},
+    run::{
+        env::SharedResources,
+        fetch::{Loader, download::latest_revision},
+    },
 };
 use ashlar_controller_telemetry::metrics::Metrics;
 use ashlar_githost::Restoration;
@@ -68,6 +72,16 @@ pub trait HostReader: Send + Sync {
 pub trait RevisionReader: Send + Sync {
     /// Returns `None` if the server does not report a revision.
     async fn latest(&self, request: &FetchRequest) -> Option<String>;
+
+    /// The digest of the Workspace's files in `revision`. Returns `None` if they cannot be loaded.
+    async fn config_digest(
+        &self,
+        request: &FetchRequest,
+        revision: &str,
+        workspace: &WorkspaceRef,
+        keys: &WorkspaceKeys,
+        timeout: Duration,
+    ) -> Option<String>;
 }
 
 #[async_trait]
@@ -75,6 +89,23 @@ impl RevisionReader for SharedResources {
     async fn latest(&self, request: &FetchRequest) -> Option<String> {
         let latest = latest_revision(&self.fetcher, request).await;
         latest.ok().flatten()
+    }
+
+    async fn config_digest(
+        &self,
+        request: &FetchRequest,
+        revision: &str,
+        workspace: &WorkspaceRef,
+        keys: &WorkspaceKeys,
+        timeout: Duration,
+    ) -> Option<String> {
+        let loader = Loader {
+            fetcher: &self.fetcher,
+            workspace,
+            keys,
+            timeout,
+        };
+        loader.config_digest_at(request, revision).await.ok()
     }
 }
 

@@ -41,7 +41,7 @@ pub(super) struct Memo {
     pub(super) recheck: Recheck,
     /// When the current change began: with the last fetch, or else with its first run. `None` while the Workspace is up to date.
     unchecked_since: Option<Instant>,
-    /// Whether the server was slow to report the revision when an apply was last confirmed.
+    /// Whether the check of the source was slow when an apply was last confirmed.
     pub(super) is_source_slow: bool,
     /// The retry time of a failure that happened before this process first saw the Workspace.
     pub(super) inherited_retry: Option<Timestamp>,

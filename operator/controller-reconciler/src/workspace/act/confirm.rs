@@ -6,32 +6,23 @@
 //! For an apply, the reconciler reads everything again without its cache, and decides again. It then either records a Run and
 //! confirms, or cancels. A run that gets no answer in two minutes releases the lock.
 
-use std::time::Duration;
-
 use ashlar_api::Workspace;
 use ashlar_controller_model::request::{Precondition, RunInfo};
 use ashlar_controller_runs::executor::ExecutorError;
 use kube::Api;
-use tokio::time::{Instant, timeout};
 
 use super::{
-    fetch,
     request::{run_request, unchanged},
+    source_check::LaterRevisions,
 };
 use crate::workspace::{
     checks,
     context::Context,
     decide::{decide_under_lock, with_checked_source},
-    memo::Memo,
-    observe::{Observed, observe},
+    observe::observe,
     read::{Contents, Uncached, pull_requests, read_snapshot},
     status::history,
 };
-
-/// The apply holds the state lock meanwhile. A slower server is left to a fetch.
-const SOURCE_TIMEOUT: Duration = Duration::from_secs(10);
-/// The limit after a timeout. Otherwise a slow server and a long queue would cancel every apply. A run waits for two minutes.
-const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// `cached` is the Workspace as the reconciler has read it.
 pub(crate) async fn answer(
@@ -75,6 +66,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
         pull_requests::read_again(context, &mut decisions.merged, reviews).await;
     }
 
+    let mut later_revisions = LaterRevisions::assume_unrelated(&mut snapshot);
     let mut observed = observe(snapshot);
     checks::confirm(context, &mut observed).await;
     if reviews.is_some() && reviews != observed.observation.findings.host.reviews.as_ref() {
@@ -90,8 +82,8 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
         return None;
     }
 
-    let needs_recheck = unchecked != decision;
-    if needs_recheck && !has_latest_revision(context, &observed, &memo).await? {
+    later_revisions.includes_latest = unchecked != decision;
+    if !later_revisions.are_unrelated(context, &observed, &memo).await {
         return None;
     }
 
@@ -106,27 +98,4 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     // Record the approvers before anything changes.
     history::begin_apply(context, &observed, run).await;
     Some(())
-}
-
-/// Whether the branch or tag still has the fetched revision. Returns `None` if that is unknown.
-///
-/// If the apply is cancelled, a fetch follows and reports the new revision or the error.
-async fn has_latest_revision(context: &Context, observed: &Observed, memo: &Memo) -> Option<bool> {
-    let reader = context.options.revision_reader.as_ref()?;
-    let request = &fetch::resolved(observed)?.request;
-
-    let limit = if memo.is_source_slow {
-        SLOW_SOURCE_TIMEOUT
-    } else {
-        SOURCE_TIMEOUT
-    };
-    let started = Instant::now();
-    let answer = timeout(limit, reader.latest(request)).await;
-    let is_slow = started.elapsed() >= SOURCE_TIMEOUT;
-    context
-        .memos
-        .with(&observed.reference.uid, |memo| memo.is_source_slow = is_slow);
-
-    let latest = answer.ok()??;
-    Some(latest == request.fetched.as_ref()?.revision)
 }

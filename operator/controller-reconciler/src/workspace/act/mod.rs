@@ -10,6 +10,7 @@ mod ownerless;
 pub(super) mod rejections;
 pub(super) mod request;
 pub(super) mod retained;
+mod source_check;
 
 use ashlar_api::{FINALIZER, PlanKind, Workspace};
 use ashlar_controller_model::{field_manager::patch_params, request::RunAction, workspace_ref::WorkspaceRef};

@@ -1,7 +1,7 @@
 //! A commit is applied in dependency order, however the Workspaces name their source.
 
 use super::{
-    sources::{FETCH, PLAN, finish_fetch, finish_fetch_with},
+    sources::{Branch, FETCH, PLAN, finish_fetch, finish_fetch_with},
     *,
 };
 
@@ -65,6 +65,35 @@ async fn a_dependent_waits_for_another_spelling_of_its_source() {
         fixture.api.patch(DEPENDENCY, &fetched);
         fixture.reconcile().await;
         assert_eq!(fixture.run_kind(), PLAN, "{own} {dependency}");
+    }
+}
+
+// Guards: guarantee a-commit-is-applied-in-dependency-order
+#[tokio::test]
+async fn a_queued_apply_continues_if_its_dependency_is_ready_at_an_unrelated_commit() {
+    for (revision, is_ready, expected) in [
+        ("unrelated", true, true),
+        ("unrelated", false, false),
+        ("edited", true, false),
+    ] {
+        let mut fixture = fetching(git(None), git(None)).await;
+        fixture.context.options.revision_reader = Some(Arc::new(Branch(Some(revision))));
+        let move_dependency = |revision: &str| json!({"status": {"source": {"revision": revision}}});
+        fixture.api.patch(DEPENDENCY, &move_dependency("removal"));
+        fixture.edit(json!({"approval": {"policy": "Auto"}}));
+        while fixture.run_kind() == FETCH {
+            finish_fetch(&fixture, Some("removal")).await;
+        }
+        fixture.finish_plan(OTHER, Standing::Pending).await;
+        assert!(fixture.starts_apply().await);
+
+        fixture.api.patch(DEPENDENCY, &move_dependency(revision));
+        if !is_ready {
+            fixture
+                .api
+                .patch(DEPENDENCY, &json!({"status": {"conditions": []}}));
+        }
+        assert_eq!(fixture.lock().await, expected, "{revision} {is_ready}");
     }
 }
 

@@ -2,15 +2,22 @@
 
 use std::time::Duration;
 
+use ashlar_api::{HostReview, PullRequest, Workspace};
 use ashlar_controller_model::{
     result::{FetchFailure, RunResult},
     source::FetchRequest,
     source_mac::FetchedRevision,
+    workspace_ref::WorkspaceRef,
 };
+use ashlar_githost::Restoration;
+use ashlar_store::kube::WorkspaceKeys;
 use async_trait::async_trait;
 
 use super::*;
-use crate::workspace::{context::RevisionReader, observation::Recheck};
+use crate::workspace::{
+    context::{HostReader, RevisionReader},
+    observation::Recheck,
+};
 
 pub(super) const FETCH: Option<RunKind> = Some(RunKind::Fetch(PlanKind::Apply));
 pub(super) const PLAN: Option<RunKind> = Some(RunKind::Plan(PlanKind::Apply, Cause::InputsChanged));
@@ -187,12 +194,29 @@ async fn the_approval_of_a_preview_does_not_count_while_any_check_has_failed() {
 }
 
 /// The revision of the branch, or `None` if its server is unreachable.
-struct Branch(Option<&'static str>);
+///
+/// The revisions `unrelated` and `restored` have the files of `removal`.
+pub(super) struct Branch(pub(super) Option<&'static str>);
 
 #[async_trait]
 impl RevisionReader for Branch {
     async fn latest(&self, _: &FetchRequest) -> Option<String> {
         self.0.map(str::to_owned)
+    }
+
+    async fn config_digest(
+        &self,
+        _: &FetchRequest,
+        revision: &str,
+        _: &WorkspaceRef,
+        _: &WorkspaceKeys,
+        _: Duration,
+    ) -> Option<String> {
+        match revision {
+            "unrelated" | "restored" => Some("removal".to_owned()),
+            "unloadable" => None,
+            _ => Some(revision.to_owned()),
+        }
     }
 }
 
@@ -273,6 +297,56 @@ async fn a_commit_that_is_reverted_while_its_apply_is_queued_is_not_applied() {
     }
 }
 
+/// A Git host on which only the commit `restored` follows a revert.
+struct Host;
+
+#[async_trait]
+impl HostReader for Host {
+    async fn reviews(&self, _: &PullRequest) -> Result<Vec<HostReview>, String> {
+        Ok(Vec::new())
+    }
+
+    async fn restoration(&self, _: &PullRequest, _: &str, commit: &str) -> Result<Restoration, String> {
+        Ok(if commit == "restored" {
+            Restoration::Yes
+        } else {
+            Restoration::No
+        })
+    }
+
+    async fn foreign_merge(&self, _: &Workspace, _: &str, _: &[i64]) -> Result<Option<bool>, String> {
+        Ok(Some(false))
+    }
+}
+
+// Guards: guarantee edits-use-the-latest-commit
+#[tokio::test(start_paused = true)]
+async fn a_new_commit_stops_a_queued_apply_unless_it_leaves_the_files_alone() {
+    for (relies_on_preview, latest, expected) in [
+        (false, "unrelated", true),
+        (true, "unrelated", true),
+        (false, "edited", false),
+        (false, "unloadable", false),
+        (false, "restored", true),
+        (true, "restored", false),
+    ] {
+        for has_webhook in [false, true] {
+            let mut fixture = queued(relies_on_preview, Branch(Some(latest))).await;
+            fixture.context.options.host_reader = Some(Arc::new(Host));
+            if has_webhook {
+                announce_push(&fixture);
+            }
+            wait_in_queue().await;
+
+            assert_eq!(
+                fixture.lock().await,
+                expected,
+                "{relies_on_preview} {latest} {has_webhook}"
+            );
+        }
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn an_unreachable_source_holds_an_apply_that_has_waited_in_the_queue() {
     for relies_on_preview in [false, true] {
@@ -309,6 +383,17 @@ impl RevisionReader for SlowBranch {
     async fn latest(&self, _: &FetchRequest) -> Option<String> {
         tokio::time::sleep(Duration::from_secs(30)).await;
         Some("removal".to_owned())
+    }
+
+    async fn config_digest(
+        &self,
+        _: &FetchRequest,
+        _: &str,
+        _: &WorkspaceRef,
+        _: &WorkspaceKeys,
+        _: Duration,
+    ) -> Option<String> {
+        None
     }
 }
 

@@ -1,0 +1,152 @@
+//! Checks the revisions that have appeared while an apply was queued.
+//!
+//! A revision is *unrelated* if the Workspace's files in it are those of the fetched revision. It does not stop the apply. Otherwise
+//! a repository that gets a commit during every wait in the queue would prevent the apply for ever.
+//!
+//! Any other answer, or none in time, cancels the apply. A fetch then reports the new revision or the error.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use ashlar_api::PullRequest;
+use ashlar_controller_model::pull_request::{commit_of, entry};
+use ashlar_githost::Restoration;
+use kube::ResourceExt;
+use tokio::time::{Instant, timeout};
+
+use super::fetch;
+use crate::workspace::{
+    context::Context,
+    memo::Memo,
+    observe::Observed,
+    read::{Contents, Snapshot},
+};
+
+/// The apply holds the state lock meanwhile. A slower server is left to a fetch.
+const SOURCE_TIMEOUT: Duration = Duration::from_secs(10);
+/// The limit after a timeout. Otherwise a slow server and a long queue would cancel every apply. A run waits for two minutes.
+const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The revisions that must be unrelated for an apply to start.
+#[derive(Default)]
+pub(super) struct LaterRevisions {
+    /// Whether the server must be asked for its latest revision.
+    pub(super) includes_latest: bool,
+    /// The revisions to which dependencies with the same source have moved on.
+    of_peers: BTreeSet<String>,
+    /// The merged pull requests whose approvals and reviews still count.
+    merged: Vec<PullRequest>,
+}
+
+impl LaterRevisions {
+    /// Edits the snapshot so that the gate finds the dependencies at the Workspace's revision, as they were when the apply was
+    /// queued. The gate's decision holds only if [`Self::are_unrelated`] confirms that assumption.
+    pub(super) fn assume_unrelated(snapshot: &mut Snapshot<'_>) -> Self {
+        let mut later = Self::default();
+        let Contents::Read {
+            neighbors, decisions, ..
+        } = &mut snapshot.contents
+        else {
+            return later;
+        };
+
+        later.merged.clone_from(&decisions.merged.objects);
+        later
+            .merged
+            .retain(|request| !decisions.merged.lapsed.contains_key(&request.name_any()));
+
+        // Flux serves only its latest artifact, so the files of another revision cannot be compared.
+        let workspace = &snapshot.subject.workspace;
+        if workspace.spec.source.source_ref.is_some() {
+            return later;
+        }
+        let source = workspace
+            .status
+            .as_ref()
+            .and_then(|status| status.source.as_ref());
+        let (Some(own), Ok(neighbors)) = (source.and_then(|source| source.revision.as_ref()), neighbors)
+        else {
+            return later;
+        };
+
+        for peer in &mut neighbors.peers {
+            if let Some(revision) = &mut peer.revision
+                && revision != own
+            {
+                later.of_peers.insert(std::mem::replace(revision, own.clone()));
+            }
+        }
+        later
+    }
+
+    pub(super) async fn are_unrelated(&self, context: &Context, observed: &Observed, memo: &Memo) -> bool {
+        if !self.includes_latest && self.of_peers.is_empty() {
+            return true;
+        }
+
+        let limit = if memo.is_source_slow {
+            SLOW_SOURCE_TIMEOUT
+        } else {
+            SOURCE_TIMEOUT
+        };
+        let started = Instant::now();
+        let answer = timeout(limit, self.compare(context, observed, limit)).await;
+
+        let is_slow = started.elapsed() >= SOURCE_TIMEOUT;
+        context
+            .memos
+            .with(&observed.reference.uid, |memo| memo.is_source_slow = is_slow);
+        answer == Ok(Some(true))
+    }
+
+    /// Returns `None` if the answer is unknown.
+    async fn compare(&self, context: &Context, observed: &Observed, limit: Duration) -> Option<bool> {
+        let reader = context.options.revision_reader.as_ref()?;
+        let request = &fetch::resolved(observed)?.request;
+        let fetched = request.fetched.as_ref()?;
+
+        let mut revisions = self.of_peers.clone();
+        if self.includes_latest {
+            revisions.insert(reader.latest(request).await?);
+        }
+        revisions.remove(&fetched.revision);
+
+        for revision in &revisions {
+            let digest = reader.config_digest(request, revision, &observed.reference, &observed.keys, limit);
+            if digest.await? != fetched.config_digest
+                || self.may_hide_revert(context, observed, revision).await
+            {
+                return Some(false);
+            }
+        }
+        Some(true)
+    }
+
+    /// A revert ends the approvals and reviews of a preview, even if a later commit restores the files.
+    async fn may_hide_revert(&self, context: &Context, observed: &Observed, revision: &str) -> bool {
+        let (Some(host), Some(plan)) = (&context.options.host_reader, &observed.status.plan) else {
+            return false;
+        };
+        let findings = &observed.observation.findings;
+
+        for request in &self.merged {
+            let Some(status) = &request.status else { continue };
+            let is_approved = findings
+                .reviews
+                .iter()
+                .any(|review| review.spec.pull_request == request.metadata.name);
+            let is_relied_on = is_approved || findings.host.reviews.is_some();
+            let has_previewed_plan = entry(status, &observed.reference.name)
+                .is_some_and(|entry| entry.plans().any(|preview| preview.digest == plan.digest));
+            if !is_relied_on || !has_previewed_plan {
+                continue;
+            }
+
+            let merge = status.merge_commit.as_ref().unwrap_or(&status.head_commit);
+            let restoration = host.restoration(request, merge, commit_of(revision)).await;
+            if !matches!(restoration, Ok(Restoration::No)) {
+                return true;
+            }
+        }
+        false
+    }
+}
