@@ -6,8 +6,8 @@ use std::{sync::Arc, time::Duration};
 
 use ashlar_api::{CheckPhase, CheckResult};
 use ashlar_controller_model::{
-    check::{CheckProgress, CheckRequest, CheckRule, CheckScope, Checker},
-    message::{api_error, format_errors},
+    gate::check::{CheckProgress, CheckRequest, CheckRule, CheckScope, Checker},
+    reporting::message::{api_error, format_errors},
 };
 use ashlar_store::kube::OperatorKey;
 use async_trait::async_trait;

@@ -1,7 +1,7 @@
 //! Locates the exported plans that checks examine.
 
-use ashlar_controller_model::check::CheckScope;
-use ashlar_controller_runs::run::exports;
+use ashlar_controller_model::gate::check::CheckScope;
+use ashlar_controller_runs::run::stored::exports;
 use ashlar_store::kube::{OperatorKey, PlanStore};
 use kube::Client;
 

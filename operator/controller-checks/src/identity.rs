@@ -3,7 +3,7 @@
 //! The *seal* of a result is a keyed hash of its fields and of the check's [`Identity`]. The inputs of all hashes are a stored format.
 
 use ashlar_api::CheckResult;
-use ashlar_controller_model::check::{CheckRequest, CheckRule, CheckScope};
+use ashlar_controller_model::gate::check::{CheckRequest, CheckRule, CheckScope};
 use ashlar_status::released_text::check_result::reports_missing_export;
 use ashlar_store::kube::{OperatorKey, WorkspaceKeys};
 use serde_json::{Value, json};

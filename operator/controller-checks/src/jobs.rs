@@ -9,8 +9,8 @@
 use std::sync::Arc;
 
 use ashlar_controller_model::{
-    field_manager::post_params,
-    message::{api_error, format_errors},
+    kubernetes::field_manager::post_params,
+    reporting::message::{api_error, format_errors},
 };
 use ashlar_controller_runs::executor::job::objects::{self, is_owned_by};
 use ashlar_store::kube::PlanStore;

@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use ashlar_api::Check;
-use ashlar_controller_model::{check::CheckScope, quantity, time::spec_duration};
+use ashlar_controller_model::{
+    gate::check::CheckScope, kubernetes::quantity, reporting::time::spec_duration,
+};
 use k8s_openapi::{
     ByteString,
     api::{

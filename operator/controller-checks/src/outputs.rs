@@ -8,9 +8,9 @@ use std::time::Duration;
 use anyhow::anyhow;
 use ashlar_api::{CheckResult, Plan, PlanDiff, PlanRef};
 use ashlar_controller_model::{
-    check::CheckScope,
-    field_manager::{patch_params, post_params},
-    message::api_error,
+    gate::check::CheckScope,
+    kubernetes::field_manager::{patch_params, post_params},
+    reporting::message::api_error,
 };
 use ashlar_controller_runs::executor::job::objects;
 use futures::AsyncReadExt;

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_controller_model::check::CheckScope;
+use ashlar_controller_model::gate::check::CheckScope;
 use jiff::{SignedDuration, Timestamp};
 
 /// An attempt that does not take its turn leaves the queue. Its Workspace may be suspended, or belong to another replica.
@@ -167,7 +167,7 @@ impl Queue {
 #[cfg(test)]
 mod tests {
     use ashlar_api::Workspace;
-    use ashlar_controller_model::workspace_ref::WorkspaceRef;
+    use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
 
     use super::*;
 

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use aho_corasick::AhoCorasick;
 use ashlar_api::escape_controls;
-use ashlar_controller_model::message::REDACTED;
+use ashlar_controller_model::reporting::message::REDACTED;
 use base64::{Engine, prelude::BASE64_STANDARD_NO_PAD};
 
 pub(crate) const MAX_OUTPUT_BYTES: usize = 64 << 10;

@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use ashlar_api::{CheckPhase, CheckResult, escape_prose};
 use ashlar_controller_model::{
-    check::{CheckRequest, CheckRule},
-    message::truncate,
-    time::status_time_after,
+    gate::check::{CheckRequest, CheckRule},
+    reporting::{message::truncate, time::status_time_after},
 };
 use jiff::Timestamp;
 

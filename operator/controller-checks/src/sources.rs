@@ -1,7 +1,7 @@
 //! Reads the ConfigMaps and Secrets that a check refers to.
 
 use ashlar_api::{Check, CheckSource};
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use kube::{Api, Client};
 

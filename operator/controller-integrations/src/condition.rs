@@ -1,7 +1,7 @@
 //! The `Ready` condition of a Repository or Notifier. Pure.
 
 use ashlar_api::{Reason, escape_line};
-use ashlar_controller_model::{message::truncate, time::status_time};
+use ashlar_controller_model::reporting::{message::truncate, time::status_time};
 use ashlar_controller_reconciler::policy::Problem;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;

@@ -4,7 +4,7 @@
 
 use std::{collections::BTreeMap, pin::pin, sync::Arc, time::Duration};
 
-use ashlar_controller_reconciler::cluster::index::ObjectKey;
+use ashlar_controller_reconciler::cluster::watches::index::ObjectKey;
 use futures::{Stream, StreamExt, future::BoxFuture, stream::FuturesUnordered};
 use kube::{Resource, ResourceExt, runtime::watcher};
 use tokio::sync::watch;

@@ -5,9 +5,9 @@
 use std::sync::Arc;
 
 use ashlar_api::{InputKind, Reason};
-use ashlar_controller_model::{inputs::ObjectData, message::api_error};
+use ashlar_controller_model::{reporting::message::api_error, settings::inputs::ObjectData};
 use ashlar_controller_reconciler::{
-    cluster::{custom, objects},
+    cluster::{inputs::objects, requests::custom},
     policy::Problem,
     workspace::context::Context,
 };

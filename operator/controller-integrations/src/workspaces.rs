@@ -9,7 +9,10 @@ use std::{
 
 use ashlar_api::Workspace;
 use ashlar_clock::Instant;
-use ashlar_controller_reconciler::cluster::{custom, index::ObjectKey, outline};
+use ashlar_controller_reconciler::cluster::{
+    requests::{custom, outline},
+    watches::index::ObjectKey,
+};
 use kube::{ResourceExt, api::ListParams};
 
 use crate::task::Task;

@@ -2,7 +2,7 @@
 
 use std::{fmt, sync::Arc, time::Duration};
 
-use ashlar_controller_model::measurements::DURATION_BOUNDS;
+use ashlar_controller_model::run::measurements::DURATION_BOUNDS;
 use ashlar_provider::WarmPool;
 use prometheus_client::{
     collector::Collector,

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use ashlar_api::{ApprovalMethod, ApprovalState, WorkspaceStatus};
-use ashlar_controller_model::{
+use ashlar_controller_model::run::{
     measurements::{DURATION_BOUNDS, Durations},
     request::RunKind,
     result::{Outcome, RunError, RunResult},

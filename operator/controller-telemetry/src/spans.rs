@@ -2,7 +2,7 @@
 //!
 //! They have the error level, so that warnings keep their fields under every log level.
 
-use ashlar_controller_model::request::{Precondition, RunInfo};
+use ashlar_controller_model::run::request::{Precondition, RunInfo};
 use tracing::{Span, error_span};
 
 pub fn reconcile(namespace: &str, name: &str) -> Span {

@@ -6,9 +6,11 @@ use std::{
 };
 
 use ashlar_controller_model::{
-    message::truncate,
-    request::{RunInfo, RunKind},
-    result::RunResult,
+    reporting::message::truncate,
+    run::{
+        request::{RunInfo, RunKind},
+        result::RunResult,
+    },
 };
 use jiff::Timestamp;
 use sha2::{Digest, Sha256};

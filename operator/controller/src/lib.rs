@@ -12,7 +12,7 @@ mod manifest;
 
 pub use ashlar_controller_reconciler::{
     cluster::{
-        service_accounts::ServiceAccountMode,
+        inputs::service_accounts::ServiceAccountMode,
         state_users::{StateUsers, state_slot},
     },
     resolve::execution::JobMode,

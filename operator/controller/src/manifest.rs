@@ -5,9 +5,9 @@ use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc};
 use ashlar_api::{Workspace, WorkspaceKey, WorkspaceSpec, plugin_command};
 use ashlar_config::{Input, VersionCheck, source::clean};
 use ashlar_controller_model::{
-    bundle::{Bundle, engine_dialect, version_check},
-    inputs::RunInputs,
-    request::{PlanScope, plan_kind},
+    run::request::{PlanScope, plan_kind},
+    settings::inputs::RunInputs,
+    sources::bundle::{Bundle, engine_dialect, version_check},
 };
 use ashlar_controller_reconciler::resolve::{
     self, inline,
@@ -16,8 +16,8 @@ use ashlar_controller_reconciler::resolve::{
 };
 use ashlar_controller_runs::run::{
     fetch::{collect::read_auto_tfvars, variable_files},
+    inputs::variables,
     plan::{options::plan_options, secret_copies::mark_secret_copies},
-    variables,
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{Options, Plan};

@@ -1,7 +1,7 @@
 //! Sequences of calls. Each call uses a new checker, as after a restart.
 
 use ashlar_api::{PlanRef, Workspace};
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
 use ashlar_testkit::fake_api::ApiServer;
 use k8s_openapi::ByteString;
 use serde_json::Value;

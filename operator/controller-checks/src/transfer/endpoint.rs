@@ -3,9 +3,9 @@
 use std::{sync::Arc, time::Duration};
 
 use ashlar_controller_model::{
-    check::CheckScope,
-    field_manager::post_params,
-    message::{api_error, format_errors},
+    gate::check::CheckScope,
+    kubernetes::field_manager::post_params,
+    reporting::message::{api_error, format_errors},
 };
 use ashlar_store::kube::OperatorKey;
 use axum::{Router, body::Bytes, extract::State, http::StatusCode, routing::post};

@@ -2,7 +2,7 @@
 
 use std::{fs, time::Duration};
 
-use ashlar_controller_model::{check::CheckScope, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{gate::check::CheckScope, kubernetes::workspace_ref::WorkspaceRef};
 use ashlar_store::kube::OperatorKey;
 use ashlar_testkit::fake_api::ApiServer;
 use axum::{Router, body::Bytes};

@@ -1,6 +1,6 @@
 //! Tickets, and the messages that are encrypted with their keys.
 
-use ashlar_controller_model::{check::CheckScope, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{gate::check::CheckScope, kubernetes::workspace_ref::WorkspaceRef};
 use ashlar_store::kube::{OperatorKey, WorkspaceKeys};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

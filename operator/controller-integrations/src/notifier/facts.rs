@@ -3,7 +3,7 @@
 //! A status says little while a run is in progress. Each kind of fact can therefore be unknown, which is not a transition.
 
 use ashlar_api::{NotifiedChanges, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus};
-use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_model::reporting::message::truncate_to;
 use ashlar_status::StatusView;
 use jiff::Timestamp;
 use serde_json::json;

@@ -39,7 +39,7 @@ mod worker;
 use std::time::Duration;
 
 use ashlar_api::Notifier;
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use futures::future::BoxFuture;
 
 use self::worker::Worker;

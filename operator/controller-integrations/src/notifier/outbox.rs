@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use ashlar_api::{FailedNotification, Notification, NotifierStatus, escape_line};
-use ashlar_controller_model::{
+use ashlar_controller_model::reporting::{
     message::truncate_to,
     time::{status_time, status_time_after},
 };

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::Workspace;
-use ashlar_controller_reconciler::cluster::index::ObjectKey;
+use ashlar_controller_reconciler::cluster::watches::index::ObjectKey;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use kube::ResourceExt;
 

@@ -9,7 +9,7 @@ use std::{
 };
 
 use ashlar_api::{Notification, NotifierStatus};
-use ashlar_controller_model::time::status_time_after;
+use ashlar_controller_model::reporting::time::status_time_after;
 use ashlar_notify::Outcome;
 use jiff::Timestamp;
 

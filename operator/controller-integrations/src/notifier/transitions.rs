@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{Notification, NotifierEvent, NotifierSpec, NotifierType, Reason};
-use ashlar_controller_model::time::{spec_duration, status_time, status_time_after};
+use ashlar_controller_model::reporting::time::{spec_duration, status_time, status_time_after};
 use ashlar_status::Failure;
 use jiff::Timestamp;
 

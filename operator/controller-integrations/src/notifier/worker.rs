@@ -3,9 +3,12 @@
 use std::{collections::BTreeSet, future::pending, sync::Arc, time::Duration};
 
 use ashlar_api::{Notifier, NotifierSpec, NotifierStatus, NotifierType, Reason};
-use ashlar_controller_model::{inputs::ObjectData, message::api_error};
+use ashlar_controller_model::{reporting::message::api_error, settings::inputs::ObjectData};
 use ashlar_controller_reconciler::{
-    cluster::{api_errors::failed_to, custom, index::ObjectKey},
+    cluster::{
+        requests::{api_errors::failed_to, custom},
+        watches::index::ObjectKey,
+    },
     policy::Problem,
 };
 use ashlar_notify::{Destination, DestinationError, Outcome, Request, send_interval};

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{CheckPhase, CheckResult, WorkspacePreview};
-use ashlar_controller_model::check::{CheckProgress, CheckRequest, CheckRule, CheckScope};
+use ashlar_controller_model::gate::check::{CheckProgress, CheckRequest, CheckRule, CheckScope};
 
 use super::{basis::PreviewBasis, check_state::record_checks, entry};
 

@@ -7,12 +7,16 @@ use ashlar_api::{
     PreviewPhase, PreviewPlan, Reason, RuleResult, Standing, WorkspacePreview, escape_line,
 };
 use ashlar_controller_model::{
-    change_set::{self, DELETE},
-    message::truncate_to,
-    planned_outputs::PlannedOutputs,
-    pull_request::{MAX_ADDRESSES, drift},
-    result::is_permanent,
-    time::{status_time, status_time_after},
+    changes::change_set::{self, DELETE},
+    previews::{
+        planned_outputs::PlannedOutputs,
+        pull_request::{MAX_ADDRESSES, drift},
+    },
+    reporting::{
+        message::truncate_to,
+        time::{status_time, status_time_after},
+    },
+    run::result::is_permanent,
 };
 use ashlar_controller_reconciler::policy::Problem;
 use ashlar_status::Ruling;

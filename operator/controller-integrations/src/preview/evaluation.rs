@@ -2,8 +2,8 @@
 
 use ashlar_api::{ChangeSet, PlanReview, PlanStatus, Reason};
 use ashlar_controller_model::{
-    planned_outputs::PlannedOutputs,
-    result::{Outcome, RunError},
+    previews::planned_outputs::PlannedOutputs,
+    run::result::{Outcome, RunError},
 };
 use ashlar_controller_reconciler::policy::Problem;
 

@@ -6,14 +6,14 @@ use super::{basis::Caveat, check_state::CheckState};
 
 /// Ordered by precedence: the finding for a change is the greatest of those for its Workspaces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Finding {
+pub(crate) enum PreviewFinding {
     /// The Workspace is unaffected, or was planned and its plan is not denied.
     Proven,
     Unknown,
     Failed,
 }
 
-impl Finding {
+impl PreviewFinding {
     pub(crate) fn of(entry: &WorkspacePreview) -> Self {
         match entry.phase {
             PreviewPhase::Denied | PreviewPhase::Failed => Self::Failed,

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::WorkspacePreview;
-use ashlar_controller_model::planned_outputs::PlannedOutputs;
+use ashlar_controller_model::previews::planned_outputs::PlannedOutputs;
 
 use super::{basis::ChangedOutputs, entry, supply::Supply};
 

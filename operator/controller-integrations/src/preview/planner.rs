@@ -4,15 +4,14 @@ use std::{pin::pin, sync::Arc};
 
 use ashlar_api::{Reason, Run as RunObject, Workspace};
 use ashlar_controller_model::{
-    field_manager::post_params,
-    message::{api_error, join_truncated},
-    preview::{ChangeKind, PreviewInfo},
-    request::RunRequest,
-    run_state::Run,
-    source::{FetchRequest, LoadedFiles},
+    kubernetes::field_manager::post_params,
+    previews::preview::{ChangeKind, PreviewInfo},
+    reporting::message::{api_error, join_truncated},
+    run::{request::RunRequest, run_state::Run},
+    sources::source::{FetchRequest, LoadedFiles},
 };
 use ashlar_controller_reconciler::{
-    cluster::output_states::OutputStates,
+    cluster::inputs::output_states::OutputStates,
     policy::Problem,
     workspace::{
         finished_plan,

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{PreviewPhase, RunCheck, WorkspacePreview};
 use ashlar_controller_model::{
-    check::{CheckProgress, CheckRequest, CheckScope},
-    planned_outputs::PlannedOutputs,
+    gate::check::{CheckProgress, CheckRequest, CheckScope},
+    previews::planned_outputs::PlannedOutputs,
 };
 use jiff::Timestamp;
 

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{Repository, RepositorySpec};
 use ashlar_clock::Instant;
-use ashlar_controller_model::{inputs::ObjectData, time::spec_duration};
+use ashlar_controller_model::{reporting::time::spec_duration, settings::inputs::ObjectData};
 use ashlar_controller_reconciler::policy::Problem;
 use ashlar_githost::{Host, HostError};
 use ashlar_sources::ApiClient;

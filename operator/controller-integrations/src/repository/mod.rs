@@ -4,8 +4,8 @@
 //!
 //! | Step | I/O | Result |
 //! |---|---|---|
-//! | `observe` | reads | What the host, the cluster and the finished previews report. It is recorded in the `Memory`, or returned as an `Observation` |
-//! | `decide` | none | The next status of each PullRequest, and a `Decision`: the previews to start and stop, and the report to post |
+//! | `observe` | reads | What the host, the cluster and the finished previews report. It is recorded in the `Memory`, or returned as an `RepositoryObservation` |
+//! | `decide` | none | The next status of each PullRequest, and a `RepositoryDecision`: the previews to start and stop, and the report to post |
 //! | `act` | writes | The previews, the PullRequests, the comment and the commit statuses |
 //!
 //! `model` has the types that the steps share, and does no I/O. `compare` is what one preview does before it plans, and

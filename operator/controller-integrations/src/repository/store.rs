@@ -7,11 +7,13 @@ use ashlar_api::{
     WorkspacePreview,
 };
 use ashlar_controller_model::{
-    field_manager::post_params,
-    pull_request::{mac, owner_uid, verified},
+    kubernetes::field_manager::post_params,
+    previews::pull_request::{mac, owner_uid, verified},
 };
 use ashlar_controller_reconciler::cluster::{
-    api_errors::ignore_not_found, approvals::StoredApproval, custom, identity::Identity, index::ObjectKey,
+    decisions::approvals::StoredApproval,
+    requests::{api_errors::ignore_not_found, custom, identity::Identity},
+    watches::index::ObjectKey,
 };
 use jiff::Timestamp;
 use kube::{

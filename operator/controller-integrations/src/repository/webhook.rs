@@ -9,9 +9,9 @@ use std::{
 };
 
 use ashlar_api::{CHECK_SOURCE, GitRef, Reason, Repository, RepositoryWebhook, Workspace};
-use ashlar_controller_model::{field_manager::patch_params, message::api_error};
+use ashlar_controller_model::{kubernetes::field_manager::patch_params, reporting::message::api_error};
 use ashlar_controller_reconciler::{
-    cluster::{custom, dependencies::key_of, trigger::Scope},
+    cluster::{dependencies::key_of, requests::custom, watches::trigger::Scope},
     policy::Problem,
     workspace::{annotate, has_push_request, push_request},
 };

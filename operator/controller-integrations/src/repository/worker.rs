@@ -4,8 +4,8 @@ use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_api::Repository;
 use ashlar_clock::{Instant, sleep_until};
-use ashlar_controller_model::message::api_error;
-use ashlar_controller_reconciler::{cluster::index::ObjectKey, policy::Problem};
+use ashlar_controller_model::reporting::message::api_error;
+use ashlar_controller_reconciler::{cluster::watches::index::ObjectKey, policy::Problem};
 use futures::{FutureExt, future::BoxFuture};
 
 use super::{

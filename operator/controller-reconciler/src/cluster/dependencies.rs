@@ -12,15 +12,15 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use ashlar_api::{Mode, Reason, Workspace, WorkspaceKey};
 use ashlar_controller_model::{
-    branch::{Branch, ComparedBranches},
-    message::{api_error, join_truncated},
-    sharing::{observed_serials, shares_with},
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    reporting::message::{api_error, join_truncated},
+    sources::branch::{Branch, ComparedBranches},
+    states::sharing::{observed_serials, shares_with},
 };
 use kube::{Api, Client, ResourceExt};
 
 use self::sources::SourceRelation;
-use super::{index::ObjectKey, output_states::OutputStates};
+use super::{inputs::output_states::OutputStates, watches::index::ObjectKey};
 
 /// The search of indirect dependencies reads at most this many Workspaces.
 const MAX_SEARCHED: usize = 500;
@@ -362,7 +362,7 @@ fn is_planned(workspace: &Workspace) -> bool {
 #[cfg(test)]
 mod tests {
     use ashlar_api::{InputsStatus, StateStatus, WorkspaceSpec};
-    use ashlar_controller_model::sharing::observed_state;
+    use ashlar_controller_model::states::sharing::observed_state;
     use ashlar_store::Recovered;
 
     use super::*;

@@ -6,9 +6,11 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{Reason, Workspace};
 use ashlar_controller_model::{
-    field_manager::{patch_params, post_params},
-    message::{api_error, truncate},
-    object_name::name_prefix,
+    kubernetes::{
+        field_manager::{patch_params, post_params},
+        object_name::name_prefix,
+    },
+    reporting::message::{api_error, truncate},
 };
 use jiff::Timestamp;
 use k8s_openapi::{

@@ -8,7 +8,10 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
-use ashlar_controller_model::{field_manager::post_params, message::api_error, ownership::Ownership};
+use ashlar_controller_model::{
+    kubernetes::{field_manager::post_params, ownership::Ownership},
+    reporting::message::api_error,
+};
 use jiff::SignedDuration;
 use k8s_openapi::{
     api::coordination::v1::{Lease, LeaseSpec},
@@ -20,7 +23,7 @@ use kube::{
 };
 use sha2::{Digest, Sha256};
 
-use super::api_errors::ignore_not_found;
+use super::requests::api_errors::ignore_not_found;
 
 const GROUP_LABEL: &str = "ashlar.dev/replica-group";
 const INTERVAL: Duration = Duration::from_secs(3);

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{DeletionPolicy, Workspace};
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
 use ashlar_diag::Diags;
 use ashlar_store::kube::{Slot, StateEntry};
 use kube::{Client, api::ListParams};
 
-use super::{api_errors::failed_to, outline};
+use super::requests::{api_errors::failed_to, outline};
 
 /// Where a Workspace stores its state, until its namespace is deleted.
 pub fn state_slot(workspace: &Workspace) -> Result<Slot, Diags> {

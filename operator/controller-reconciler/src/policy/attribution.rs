@@ -7,7 +7,7 @@ use ashlar_api::{
     Attribution, Commit, EditsStatus, PlanKind, PlanStatus, SourceStatus, SpecEdit, Standing, Workspace,
     WorkspaceSpec, WorkspaceStatus,
 };
-use ashlar_controller_model::request::{RunInfo, plan_kind};
+use ashlar_controller_model::run::request::{RunInfo, plan_kind};
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::{Value, json};
 

@@ -11,10 +11,12 @@ use ashlar_api::{
     WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    inputs::InputError,
-    request::plan_kind,
-    sharing::OBSERVED_WORKSPACE,
-    state_record::{MAX_REQUESTERS, StateRecord, add_requester},
+    run::request::plan_kind,
+    settings::inputs::InputError,
+    states::{
+        sharing::OBSERVED_WORKSPACE,
+        state_record::{MAX_REQUESTERS, StateRecord, add_requester},
+    },
 };
 use ashlar_policy::{Authors, matches_any};
 use ashlar_store::kube::WorkspaceKeys;

@@ -4,7 +4,7 @@ use ashlar_api::{
     ApprovalRequirement, CheckPhase, CheckResult, MaskedAttributes, PolicyRule, RequiredChecks, RuleEffect,
     RuleResult,
 };
-use ashlar_controller_model::check::{CheckProgress, CheckRequest};
+use ashlar_controller_model::gate::check::{CheckProgress, CheckRequest};
 use ashlar_policy::Rules;
 use ashlar_status::Ruling;
 

@@ -9,7 +9,7 @@ use ashlar_api::{
     ChangeSet, Hold, MergePhase, PreviewPhase, PreviewPlan, PullRequest, PullRequestState, Standing,
     WorkspaceStatus,
 };
-use ashlar_controller_model::{change_set, pull_request::entry};
+use ashlar_controller_model::{changes::change_set, previews::pull_request::entry};
 use kube::ResourceExt;
 
 /// How far a Workspace has followed each PullRequest, by name. The default means that they could not be read.

@@ -20,7 +20,7 @@ use ashlar_api::{
     ApplyWindow, Approval, ApprovalDecision, ApprovalRequirement, CheckResult, PlanKind, PlanPolicySpec,
     Reason, RuleEffect, RuleResult, Workspace, WorkspaceStatus,
 };
-use ashlar_controller_model::policies::Policies;
+use ashlar_controller_model::gate::policies::Policies;
 use ashlar_policy::{Authors, Closure, Review, Rules, closure, covers};
 use jiff::{SignedDuration, Timestamp};
 
@@ -128,7 +128,7 @@ pub struct Admission {
 
 /// The Workspace and the plan that the findings are about.
 #[derive(Clone, Copy)]
-pub(crate) struct Subject<'a> {
+pub(crate) struct PolicySubject<'a> {
     pub(crate) workspace: &'a Workspace,
     /// Includes the result of a run that has just finished.
     pub(crate) status: &'a WorkspaceStatus,
@@ -148,7 +148,7 @@ type CoveringPolicies<'a> = Vec<(&'a str, &'a PlanPolicySpec)>;
 
 /// Returns the rules for the Workspace's next plan, and the findings for its pending one.
 pub(crate) fn find(
-    subject: Subject<'_>,
+    subject: PolicySubject<'_>,
     policies: &Result<Policies, String>,
     reviews: Result<Vec<Review>, String>,
 ) -> (Rules, Findings) {
@@ -212,7 +212,7 @@ fn covering(policies: &Policies) -> Result<CoveringPolicies<'_>, Problem> {
 /// Adds the rules, checks and approvals of the pending plan, unless its results are from other rules.
 fn add_plan(
     findings: &mut Findings,
-    subject: Subject<'_>,
+    subject: PolicySubject<'_>,
     plan: PendingPlan<'_>,
     rules: &Rules,
     reviews: Vec<Review>,
@@ -246,7 +246,7 @@ fn add_plan(
 }
 
 /// Selects the reviews of `plan`, and marks those that no longer count.
-fn reviews_of(subject: Subject<'_>, plan: PendingPlan<'_>, mut reviews: Vec<Review>) -> Vec<Review> {
+fn reviews_of(subject: PolicySubject<'_>, plan: PendingPlan<'_>, mut reviews: Vec<Review>) -> Vec<Review> {
     reviews.retain_mut(|review| {
         if review.spec.digest == plan.digest || subject.continues.contains(&review.spec.digest) {
             return true;
@@ -299,7 +299,7 @@ fn disqualify(review: &mut Review, cause: &str) {
 }
 
 /// The freezes, and the windows that are closed or invalid.
-fn pauses(subject: Subject<'_>, covering: &[(&str, &PlanPolicySpec)]) -> Findings {
+fn pauses(subject: PolicySubject<'_>, covering: &[(&str, &PlanPolicySpec)]) -> Findings {
     let frozen = covering.iter().filter(|(_, policy)| policy.freeze);
     let mut findings = Findings {
         freezes: frozen.map(|(name, _)| (*name).to_owned()).collect(),

@@ -4,7 +4,7 @@ use ashlar_api::{
     Basis, ChangeSet, DriftStatus, PlanKind, RequiredChecks, RuleResult, RulesStatus, Standing,
     WorkspaceStatus,
 };
-use ashlar_controller_model::rules_mac;
+use ashlar_controller_model::gate::rules_mac;
 use ashlar_policy::Rules;
 use ashlar_store::kube::WorkspaceKeys;
 

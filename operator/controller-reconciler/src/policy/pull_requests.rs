@@ -11,8 +11,8 @@ use ashlar_api::{
     PullRequestStatus, ReviewRequirement, RunReviews, WorkspacePreview, WorkspaceStatus, escape_line,
 };
 use ashlar_controller_model::{
-    change_set::{self, DELETE},
-    pull_request::{difference, entry},
+    changes::change_set::{self, DELETE},
+    previews::pull_request::{difference, entry},
 };
 use ashlar_githost::{is_same_site, same_repository};
 use ashlar_policy::Review;

@@ -8,8 +8,8 @@ use ashlar_api::{
     PullRequestStatus, WorkspacePreview,
 };
 use ashlar_controller_model::{
-    change_set::{self, ACTIONS, MAX_BYTES},
-    pull_request::entry,
+    changes::change_set::{self, ACTIONS, MAX_BYTES},
+    previews::pull_request::entry,
 };
 use ashlar_policy::Review;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{CredentialFile, EnvVariable, InputKind, ServiceAccountToken, WorkspaceSpec};
-use ashlar_controller_model::{
+use ashlar_controller_model::settings::{
     credentials::{FileContent, FileRequest},
     inputs::{CREDENTIALS_VERSION, EnvVar, InputError, RunInputs},
 };
@@ -11,7 +11,7 @@ use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 
 use super::objects::{ReferencedObjects, key_reference};
-use crate::cluster::service_accounts::wants_kubeconfig;
+use crate::cluster::inputs::service_accounts::wants_kubeconfig;
 
 /// No user's file has a name that starts with a dot.
 const KUBERNETES_TOKEN: &str = ".kubernetes-token";

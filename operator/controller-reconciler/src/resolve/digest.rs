@@ -6,7 +6,9 @@
 
 use ashlar_api::{Dialect, PlanSettings, RequiredVersion, WorkspaceSpec};
 use ashlar_controller_model::{
-    hash::canonical, inputs::RunInputs, request::SourceFiles, variables::value_parts,
+    hash::canonical,
+    run::request::SourceFiles,
+    settings::{inputs::RunInputs, variables::value_parts},
 };
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! Decides whether the plans and applies of a Workspace execute as Jobs.
 
 use ashlar_api::{Execution, ExecutionMode, WorkspaceSpec};
-use ashlar_controller_model::{inputs::InputError, quantity::tiny_sizes};
+use ashlar_controller_model::{kubernetes::quantity::tiny_sizes, settings::inputs::InputError};
 use ashlar_policy::matches_any;
 
 /// Whether Workspaces may or must execute as Jobs.

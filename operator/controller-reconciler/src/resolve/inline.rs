@@ -4,9 +4,11 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{InputKind, WorkspaceSpec};
 use ashlar_controller_model::{
-    bundle::{Bundle, auto_tfvars_order, engine_dialect, no_configuration},
-    inputs::InputError,
-    listed_files::{ListedFiles, missing_variable_file, variable_file_path},
+    settings::inputs::InputError,
+    sources::{
+        bundle::{Bundle, auto_tfvars_order, engine_dialect, no_configuration},
+        listed_files::{ListedFiles, missing_variable_file, variable_file_path},
+    },
 };
 
 use super::objects::ReferencedObjects;

@@ -25,11 +25,13 @@ use std::sync::Arc;
 
 use ashlar_api::{InputsStatus, Mode, Workspace, WorkspaceSpec};
 use ashlar_controller_model::{
-    bundle::Bundle,
-    inputs::{InputError, RunInputs},
-    request::SourceFiles,
-    source::{FetchRequest, LoadedFiles},
-    source_mac::FetchedRevision,
+    run::request::SourceFiles,
+    settings::inputs::{InputError, RunInputs},
+    sources::{
+        bundle::Bundle,
+        source::{FetchRequest, LoadedFiles},
+        source_mac::FetchedRevision,
+    },
 };
 use ashlar_store::kube::WorkspaceKeys;
 

@@ -4,16 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{InputKind, KeyRef, ObservedInput, StateEncryption, ValueSource, WorkspaceSpec};
 use ashlar_controller_model::{
-    inputs::{InputError, ObjectData, object_bytes},
-    message::api_error,
-    source::Artifact,
+    reporting::message::api_error,
+    settings::inputs::{InputError, ObjectData, object_bytes},
+    sources::source::Artifact,
 };
 use ashlar_store::kube::WorkspaceKeys;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use kube::{Client, ResourceExt};
 
 use super::outputs::DependencyOutputs;
-use crate::cluster::{flux::FluxSources, index::ObjectKey, objects, service_accounts::ServiceAccounts};
+use crate::cluster::{
+    inputs::{flux::FluxSources, objects, service_accounts::ServiceAccounts},
+    watches::index::ObjectKey,
+};
 
 /// The size limit of `status.inputs.observed`.
 const MAX_OBSERVED: usize = 100;
@@ -178,7 +181,7 @@ pub struct ReferencedObjects {
     pub(crate) missing_account: Option<InputError>,
     pub outputs: DependencyOutputs,
     /// The secret strings in the withheld outputs of dependencies.
-    pub(crate) withheld: Vec<ashlar_controller_model::withheld::NamedSecret>,
+    pub(crate) withheld: Vec<ashlar_controller_model::states::withheld::NamedSecret>,
     /// The states that supplied the outputs of dependencies with the same source.
     pub(crate) peer_states: Vec<ObservedInput>,
     /// Whether the namespace is terminating, so that neither Jobs nor tokens can be created.

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{ObservedInput, OutputRef, Workspace, WorkspaceKey, WorkspaceSpec, plugin_command};
 use ashlar_controller_model::{
-    message::format_errors,
-    sharing::{is_current, observed_state, shares_with},
-    state_record::StateRecord,
-    withheld::{self, NamedSecret},
+    reporting::message::format_errors,
+    states::{
+        sharing::{is_current, observed_state, shares_with},
+        state_record::StateRecord,
+        withheld::{self, NamedSecret},
+    },
 };
 use ashlar_state::OutputState;
 use ashlar_store::Recovered;

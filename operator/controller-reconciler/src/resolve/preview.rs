@@ -1,7 +1,7 @@
 //! Derives the spec whose variables and credentials a preview receives. Pure.
 
 use ashlar_api::{Execution, ExecutionMode, InputKind, PreviewSettings, Source, WorkspaceSpec};
-use ashlar_controller_model::inputs::InputError;
+use ashlar_controller_model::settings::inputs::InputError;
 
 use super::{
     execution::{JobMode, JobPolicy},

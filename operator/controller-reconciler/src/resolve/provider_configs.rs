@@ -9,7 +9,7 @@ use ashlar_api::{
     ClusterProviderConfig, InputKind, KeyRef, ProviderConfig, ProviderConfigKind, ProviderConfigRef,
     ProviderConfigSpec, WorkspaceSpec,
 };
-use ashlar_controller_model::inputs::{InputError, ProviderInputs, RunInputs};
+use ashlar_controller_model::settings::inputs::{InputError, ProviderInputs, RunInputs};
 use ashlar_policy::selects;
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Client, ResourceExt};
@@ -19,7 +19,7 @@ use super::{
     objects::{ReadError, ReferencedObjects, key_reference},
     variables::env_var,
 };
-use crate::cluster::{index::ObjectKey, policies::namespace_key};
+use crate::cluster::{decisions::policies::namespace_key, watches::index::ObjectKey};
 
 /// A configuration that the Workspace's namespace may use, and the objects that it references.
 pub(crate) struct SharedConfig {

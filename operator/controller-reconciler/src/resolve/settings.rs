@@ -1,7 +1,7 @@
 //! Lists the provider settings of a Workspace and of its provider configurations.
 
 use ashlar_api::{CredentialFile, EnvVariable, InputKind, ValueSource, WorkspaceSpec};
-use ashlar_controller_model::inputs::{ProviderSettings, Setting};
+use ashlar_controller_model::settings::inputs::{ProviderSettings, Setting};
 use serde_json::json;
 
 use super::{

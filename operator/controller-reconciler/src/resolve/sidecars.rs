@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::Provider;
 use ashlar_api::WorkspaceSpec;
-use ashlar_controller_model::inputs::InputError;
+use ashlar_controller_model::settings::inputs::InputError;
 use ashlar_provider::Sidecar;
 
 /// The sidecars that the administrator has configured.

@@ -4,16 +4,20 @@ use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 use ashlar_api::{InputKind, Reason, SourceFailure, SourceStatus, UPGRADE_MODULES, Workspace, WorkspaceSpec};
 use ashlar_controller_model::{
-    bundle::Bundle,
     hash::canonical,
-    inputs::{InputError, object_bytes},
-    listed_files::ListedFiles,
-    request::SourceFiles,
-    source::{CredentialSecret, FetchRequest, SourceLocation},
-    source_mac::{SourceKey, verified_pins},
-    state_record::StateRecord,
-    time::spec_duration,
-    variables::{RawValues, value_parts},
+    reporting::time::spec_duration,
+    run::request::SourceFiles,
+    settings::{
+        inputs::{InputError, object_bytes},
+        variables::{RawValues, value_parts},
+    },
+    sources::{
+        bundle::Bundle,
+        listed_files::ListedFiles,
+        source::{CredentialSecret, FetchRequest, SourceLocation},
+        source_mac::{SourceKey, verified_pins},
+    },
+    states::state_record::StateRecord,
 };
 use ashlar_store::kube::WorkspaceKeys;
 use kube::ResourceExt;

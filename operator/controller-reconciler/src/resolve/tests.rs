@@ -1,6 +1,6 @@
 use ashlar_api::SourceStatus;
 use ashlar_api::{InputKind, ModulePin, UPGRADE_MODULES};
-use ashlar_controller_model::source_mac::FetchedRevision;
+use ashlar_controller_model::sources::source_mac::FetchedRevision;
 use ashlar_store::kube::OperatorKey;
 use kube::ResourceExt;
 use serde_json::{Value, json};
@@ -197,7 +197,7 @@ fn a_missing_object_or_key_is_named() {
         assert_eq!(
             resolved(spec).err(),
             Some(InputError::missing_from(
-                crate::cluster::index::ObjectKey::new("Secret", "team", secret),
+                crate::cluster::watches::index::ObjectKey::new("Secret", "team", secret),
                 message.to_owned()
             ))
         );
@@ -285,7 +285,7 @@ fn listed_files_and_the_backend_distinguish_workspaces() {
     ];
     assert_eq!(std::collections::BTreeSet::from(specs.map(digest)).len(), 8);
     assert!(matches!(resolved(listing(&["c"])), Err(InputError::Invalid(_))));
-    let origin = |name: &str| ashlar_controller_model::origin::of(&workspace(listing(&[name])).spec);
+    let origin = |name: &str| ashlar_controller_model::states::origin::of(&workspace(listing(&[name])).spec);
     assert_ne!(origin("a"), origin("b"));
     assert_eq!(origin("a"), origin("./a"));
 }

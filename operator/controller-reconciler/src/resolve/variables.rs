@@ -4,9 +4,11 @@ use ashlar_api::{
     EnvVariable, Format, InputKind, OutputRef, Variable, VariablesFrom, WorkspaceKey, WorkspaceSpec,
 };
 use ashlar_controller_model::{
-    inputs::{EnvVar, InputError, RunInputs},
-    message::Redactor,
-    variables::{Precedence, RawValue, Syntax, encode_output},
+    reporting::message::Redactor,
+    settings::{
+        inputs::{EnvVar, InputError, RunInputs},
+        variables::{Precedence, RawValue, Syntax, encode_output},
+    },
 };
 use ashlar_runner::{credential_fields, is_secret_name};
 use ashlar_state::OutputState;

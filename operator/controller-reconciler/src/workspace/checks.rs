@@ -9,9 +9,9 @@
 
 use ashlar_api::{CheckPhase, CheckResult, RequiredChecks, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
-    check::{CheckRequest, CheckRule, CheckScope},
-    result::Outcome,
-    time::status_time_after,
+    gate::check::{CheckRequest, CheckRule, CheckScope},
+    reporting::time::status_time_after,
+    run::result::Outcome,
 };
 use ashlar_status::is_check_retried;
 use jiff::{SignedDuration, Timestamp};
@@ -209,7 +209,7 @@ fn next_poll(result: &CheckResult, now: Timestamp) -> Option<Timestamp> {
 
 #[cfg(test)]
 mod tests {
-    use ashlar_controller_model::time::status_time;
+    use ashlar_controller_model::reporting::time::status_time;
 
     use super::*;
 

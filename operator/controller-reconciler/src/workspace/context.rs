@@ -8,13 +8,15 @@ use std::{
 
 use ashlar_api::{HostReview, PullRequest, Workspace};
 use ashlar_controller_model::{
-    check::Checker, kept_files, ownership::Ownership, policies::Policies, source::FetchRequest,
-    workspace_ref::WorkspaceRef,
+    gate::{check::Checker, policies::Policies},
+    kubernetes::{ownership::Ownership, workspace_ref::WorkspaceRef},
+    sources::source::FetchRequest,
+    states::kept_files,
 };
 use ashlar_controller_runs::{
     executor::Executor,
     run::{
-        env::SharedResources,
+        context::env::SharedResources,
         fetch::{Loader, download::latest_revision},
     },
 };
@@ -28,10 +30,12 @@ use tokio::sync::Semaphore;
 use super::{memo::Memos, own_writes::OwnWrites};
 use crate::{
     cluster::{
-        approvals::Approvals, changes::ChangeFeed, events::Events, flux::FluxSources, gitops::GitOps,
-        index::ReferenceIndex, operations::Operations, policies::PolicyReader,
-        protection::NamespaceProtection, service_accounts::ServiceAccounts,
-        validation_queue::ValidationQueue,
+        decisions::{approvals::Approvals, operations::Operations, policies::PolicyReader},
+        events::Events,
+        gitops::GitOps,
+        inputs::{flux::FluxSources, service_accounts::ServiceAccounts},
+        protection::NamespaceProtection,
+        watches::{changes::ChangeFeed, index::ReferenceIndex, validation_queue::ValidationQueue},
     },
     resolve::Capabilities,
 };

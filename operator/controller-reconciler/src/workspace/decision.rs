@@ -1,7 +1,7 @@
 //! The action that a reconcile takes, and which obstacles stop each action.
 
 use ashlar_api::{PlanKind, Reason};
-use ashlar_controller_model::request::{Cause, RunKind};
+use ashlar_controller_model::run::request::{Cause, RunKind};
 
 use super::{
     observation::task::PlanFrom,

@@ -1,6 +1,6 @@
 //! Errors that abort a reconcile. Problems with a Workspace itself are reported in its status instead.
 
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use ashlar_controller_runs::executor::ExecutorError;
 use http::StatusCode;
 

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use ashlar_api::{CHECK_SOURCE, Workspace};
 use ashlar_clock::Instant;
-use ashlar_controller_model::time::spec_duration;
+use ashlar_controller_model::reporting::time::spec_duration;
 use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 use serde_json::{Value, json};

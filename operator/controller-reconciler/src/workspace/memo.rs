@@ -7,10 +7,12 @@ use std::{collections::BTreeMap, time::Duration};
 use ashlar_api::Workspace;
 use ashlar_clock::Instant;
 use ashlar_controller_model::{
-    branch::ComparedBranches,
-    request::{RunId, RunInfo, RunKind},
-    result::{Outcome, RunError},
-    run_state::Run,
+    run::{
+        request::{RunId, RunInfo, RunKind},
+        result::{Outcome, RunError},
+        run_state::Run,
+    },
+    sources::branch::ComparedBranches,
 };
 use jiff::Timestamp;
 use kube::ResourceExt;

@@ -73,9 +73,11 @@ use std::{
 
 use ashlar_api::{StateStatus, Workspace};
 use ashlar_controller_model::{
-    request::RunKind,
-    run_state::{Run, RunState},
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    run::{
+        request::RunKind,
+        run_state::{Run, RunState},
+    },
 };
 use ashlar_controller_telemetry::{metrics::ReconcileResult, spans};
 use jiff::Timestamp;

@@ -15,19 +15,23 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{PreviewSettings, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
-    binding,
-    destinations::Destinations,
-    inputs::{InputError, RunInputs},
-    message::format_errors,
-    planned_outputs::PlannedOutputs,
-    preview::{ChangeKind, PreviewInfo},
-    request::{
+    kubernetes::workspace_ref::WorkspaceRef,
+    previews::{
+        planned_outputs::PlannedOutputs,
+        preview::{ChangeKind, PreviewInfo},
+    },
+    reporting::message::format_errors,
+    run::request::{
         Cause, Configuration, Inputs, PreviewParams, RunAction, RunKind, RunRequest, SourceFiles, plan_kind,
     },
-    source::{FetchRequest, LoadedFiles},
-    state_record::StateRecord,
-    variables::RawValues,
-    workspace_ref::WorkspaceRef,
+    settings::{
+        binding,
+        destinations::Destinations,
+        inputs::{InputError, RunInputs},
+        variables::RawValues,
+    },
+    sources::source::{FetchRequest, LoadedFiles},
+    states::state_record::StateRecord,
 };
 use ashlar_state::State;
 use ashlar_store::kube::WorkspaceKeys;
@@ -47,7 +51,7 @@ use super::{
 use crate::{
     cluster::{
         dependencies::{self, Dependencies},
-        output_states::OutputStates,
+        inputs::output_states::OutputStates,
     },
     policy::{self, Problem},
     resolve::{

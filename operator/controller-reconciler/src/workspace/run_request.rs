@@ -5,11 +5,11 @@
 
 use ashlar_api::{PlanKind, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    request::{
+    kubernetes::workspace_ref::WorkspaceRef,
+    run::request::{
         Configuration, FormatVersion, HandledAnnotations, History, Inputs, LatestSource, PlanParams,
         PlanScope, ReviewContext, RunAction, RunId, RunInfo, RunKind, RunRequest, RunSettings,
     },
-    workspace_ref::WorkspaceRef,
 };
 use ashlar_policy::Rules;
 use ashlar_store::kube::Keyring;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ashlar_api::Workspace;
-use ashlar_controller_model::time::spec_duration;
+use ashlar_controller_model::reporting::time::spec_duration;
 use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 use sha2::{Digest, Sha256};
@@ -196,10 +196,10 @@ fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
 mod tests {
     use super::*;
     use crate::{
-        cluster::gitops::intent::Evidence,
+        cluster::gitops::intent::SuccessorEvidence,
         workspace::decide::{decide, tests::pending},
     };
-    use ashlar_controller_model::time::status_time_after;
+    use ashlar_controller_model::reporting::time::status_time_after;
 
     const SCHEDULE: Schedule = Schedule {
         interval: Duration::from_secs(600),
@@ -223,7 +223,8 @@ mod tests {
         assert_eq!(delay(&observed), 30);
         observed.sync_wait.is_active = true;
         assert_eq!(delay(&observed), 15);
-        (observed.sync_wait.is_active, observed.intent) = (false, Intent::Desired(Evidence::Earlier));
+        (observed.sync_wait.is_active, observed.intent) =
+            (false, Intent::Desired(SuccessorEvidence::Earlier));
         assert_eq!(delay(&observed), 15);
     }
 

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use ashlar_controller_model::{
-    job::key,
-    message::api_error,
-    request::{RunInfo, RunRequest},
-    run_state::Run,
+    reporting::message::api_error,
+    run::{
+        job::key,
+        request::{RunInfo, RunRequest},
+        run_state::Run,
+    },
 };
 use ashlar_store::kube::WorkspaceKeys;
 use async_trait::async_trait;

@@ -4,10 +4,12 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::{
-    request::{RunAction, RunId, RunInfo, RunKind, RunRequest},
-    result::RunError,
-    run_state::{Run, RunState},
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    run::{
+        request::{RunAction, RunId, RunInfo, RunKind, RunRequest},
+        result::RunError,
+        run_state::{Run, RunState},
+    },
 };
 use ashlar_controller_telemetry::{otlp::TraceSpan, spans, trace::RunTrace};
 use ashlar_store::kube::WorkspaceKeys;
@@ -21,9 +23,11 @@ use tracing::Instrument;
 
 use super::{Executor, ExecutorError};
 use crate::run::{
-    env::{RunEnv, SharedResources},
+    context::{
+        env::{RunEnv, SharedResources},
+        handle::RunHandle,
+    },
     execute,
-    handle::RunHandle,
     queue::FairQueue,
 };
 

@@ -16,9 +16,11 @@ pub mod job;
 pub mod preview;
 
 use ashlar_controller_model::{
-    message::api_error,
-    request::{RunInfo, RunRequest},
-    run_state::Run,
+    reporting::message::api_error,
+    run::{
+        request::{RunInfo, RunRequest},
+        run_state::Run,
+    },
 };
 use ashlar_store::kube::WorkspaceKeys;
 use async_trait::async_trait;

@@ -4,10 +4,12 @@ use std::{pin::pin, sync::Arc, time::Duration};
 
 use ashlar_api::{Execution, Reason};
 use ashlar_controller_model::{
-    message::api_error,
-    request::{RunInfo, RunRequest},
-    result::RunError,
-    run_state::{Run, RunState},
+    reporting::message::api_error,
+    run::{
+        request::{RunInfo, RunRequest},
+        result::RunError,
+        run_state::{Run, RunState},
+    },
 };
 use ashlar_controller_telemetry::spans;
 use ashlar_store::kube::WorkspaceKeys;
@@ -15,10 +17,12 @@ use tracing::Instrument;
 
 use super::job::{JobExecutor, launch::LaunchError};
 use crate::run::{
-    env::{RunEnv, SharedResources},
+    context::{
+        env::{RunEnv, SharedResources},
+        handle::RunHandle,
+    },
     execute,
     fetch::shared::SharedFetcher,
-    handle::RunHandle,
     queue::FairQueue,
 };
 

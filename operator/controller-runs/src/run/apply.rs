@@ -17,16 +17,14 @@ use std::{
 use ashlar_addr::Mode;
 use ashlar_api::{OutputStatus, Reason};
 use ashlar_controller_model::{
-    baseline::Baseline,
-    bundle::Bundle,
-    destinations::Destinations,
-    inputs::RunInputs,
-    message::format_errors,
-    replica::ReplicaReport,
-    request::{ApplyParams, Configuration, Inputs, SourceFiles},
-    result::{Outcome, RunError, RunResult},
-    state::plan_basis,
-    state_record::StateRecord,
+    reporting::message::format_errors,
+    run::{
+        request::{ApplyParams, Configuration, Inputs, SourceFiles},
+        result::{Outcome, RunError, RunResult},
+    },
+    settings::{destinations::Destinations, inputs::RunInputs},
+    sources::bundle::Bundle,
+    states::{baseline::Baseline, replica::ReplicaReport, state::plan_basis, state_record::StateRecord},
 };
 use ashlar_diag::Sources;
 use ashlar_plan::{Action, Change, Plan};
@@ -42,25 +40,29 @@ use tokio::sync::Notify;
 
 use super::{
     backend_warning::without_migration_advice,
-    elsewhere::{self, Evidence},
-    handle::RunHandle,
-    hooks::RunHooks,
-    kept_files::{self, AppliedDirectory},
+    context::{
+        handle::RunHandle,
+        hooks::RunHooks,
+        session::{Admission, RunSession, cancelled_in_queue, require_inputs, run_blocking},
+    },
+    elsewhere::{self, StateEvidence},
+    inputs::{
+        kept_files::{self, AppliedDirectory},
+        remote_states::RemoteStates,
+        variables::{self, ParsedValues},
+        workdir::{Changes, Snapshot, format_1_name},
+    },
     lock::{LockedState, result_with_state},
     output_guard::{GuardedStore, OutputGuard, providers},
     outputs,
     preflight::{ApplyStart, DestinationCheck, describe_changes},
-    remote_states::RemoteStates,
-    renewal,
-    session::{Admission, RunSession, cancelled_in_queue, require_inputs, run_blocking},
-    stored_plan::{self, StoredPlan},
+    reuse::renewal,
+    stored::stored_plan::{self, StoredPlan},
     transfer::{
         backend_check::{self, BackendCheck},
         ledger::Ledger,
         replica::Replica,
     },
-    variables::{self, ParsedValues},
-    workdir::{Changes, Snapshot, format_1_name},
 };
 
 /// How long a cancelled apply keeps trying to save the state. The store itself gives up much earlier.
@@ -152,7 +154,8 @@ async fn check_backends(
     let own = &locked.stored;
     let mut backend = BackendCheck::default();
     let has_backend = backend_check::is_needed(session, own);
-    if session.settings.replica.is_none() && !has_backend && !Evidence::Occupied.counts_in(session, own) {
+    if session.settings.replica.is_none() && !has_backend && !StateEvidence::Occupied.counts_in(session, own)
+    {
         return Ok((backend, None));
     }
 

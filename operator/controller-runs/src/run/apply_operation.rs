@@ -4,14 +4,14 @@
 
 use ashlar_api::{OperationType, Reason};
 use ashlar_controller_model::{
-    baseline::Baseline,
-    bundle::engine_dialect,
-    message::format_errors,
-    moves::{Move, follow_drift},
-    request::OperationApplyParams,
-    result::{Outcome, RunError, RunResult},
-    state::plan_basis,
-    state_record::StateRecord,
+    changes::moves::{Move, follow_drift},
+    reporting::message::format_errors,
+    run::{
+        request::OperationApplyParams,
+        result::{Outcome, RunError, RunResult},
+    },
+    sources::bundle::engine_dialect,
+    states::{baseline::Baseline, state::plan_basis, state_record::StateRecord},
 };
 use ashlar_diag::Diags;
 use ashlar_port::HostServices;
@@ -20,11 +20,11 @@ use ashlar_state::State;
 use ashlar_store::CompletedOperation;
 
 use super::{
+    context::session::RunSession,
     lock::LockedState,
     output_guard::after_restore,
-    session::RunSession,
     state_ops::resolve_intents,
-    stored_edit::StoredEdit,
+    stored::stored_edit::StoredEdit,
     transfer::{copy, ledger::Ledger},
 };
 

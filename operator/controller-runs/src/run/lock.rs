@@ -2,13 +2,15 @@
 
 use ashlar_api::Reason;
 use ashlar_controller_model::{
-    baseline::Baseline,
-    message::{Redactor, format_errors},
-    result::{Outcome, RunError, RunResult},
-    state::{state_identity, state_status, uncertain_changes},
-    state_conflict::divergence,
-    state_record::{StateRecord, add_requester},
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    reporting::message::{Redactor, format_errors},
+    run::result::{Outcome, RunError, RunResult},
+    states::{
+        baseline::Baseline,
+        state::{state_identity, state_status, uncertain_changes},
+        state_conflict::divergence,
+        state_record::{StateRecord, add_requester},
+    },
 };
 use ashlar_diag::{Diags, Sources};
 use ashlar_store::{
@@ -16,7 +18,7 @@ use ashlar_store::{
     kube::{Attempt, Holder, KubeStore, Lock, LockAttempt, Slot, acquire},
 };
 
-use super::session::RunSession;
+use super::context::session::RunSession;
 
 /// A locked state. Call [`Self::unlock`] on every path; a lock that is only dropped remains until it expires.
 pub(super) struct LockedState {

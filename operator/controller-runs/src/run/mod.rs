@@ -19,13 +19,13 @@
 //! | Purpose | Modules |
 //! |---|---|
 //! | Kinds of runs | `fetch`, `plan`, `apply`, `apply_operation`, `state_ops` |
-//! | The context of a run | `session`, `env`, `handle`, `log_line`, `marker`, `hooks` |
-//! | Inputs and files | `variables`, `credentials`, `workdir`, `kept_files`, `remote_states` |
-//! | What a plan passes on | `stored_plan`, `stored_edit`, `exports`, `bound_arguments`, `destroy_settings` |
+//! | The context of a run | `context` |
+//! | Variables, credentials and files | `inputs` |
+//! | What a plan passes on | `stored` |
 //! | Safeguards of an apply | `lock`, `preflight`, `output_guard` |
 //! | States outside the Secret | `elsewhere`, `backend`, `transfer` |
 //! | Scheduling | `queue`, `precedence` |
-//! | Reuse of provider processes | `renewal`, `retention`, `sharing` |
+//! | Reuse of provider processes | `reuse` |
 //! | Helpers | `outputs`, `expressions`, `backend_warning` |
 //!
 //! # Invariants
@@ -44,47 +44,34 @@ mod apply;
 mod apply_operation;
 mod backend;
 mod backend_warning;
-mod bound_arguments;
-pub mod credentials;
-mod destroy_settings;
+pub mod context;
 pub mod elsewhere;
-pub mod env;
-pub mod exports;
 mod expressions;
 pub mod fetch;
-pub(crate) mod handle;
-mod hooks;
-mod kept_files;
+pub mod inputs;
 mod lock;
-mod log_line;
-mod marker;
 mod output_guard;
 mod outputs;
 pub mod plan;
 pub(crate) mod precedence;
 mod preflight;
 pub mod queue;
-pub(crate) mod remote_states;
-mod renewal;
-mod retention;
-mod session;
-pub mod sharing;
+pub mod reuse;
 mod state_ops;
-mod stored_edit;
-mod stored_plan;
+pub mod stored;
 mod transfer;
-pub mod variables;
-pub mod workdir;
 
 use std::sync::{Arc, atomic::AtomicBool};
 
 use ashlar_controller_model::{
-    message::with_revision,
-    request::{RunAction, RunRequest},
-    result::{Outcome, RunError, RunResult},
+    reporting::message::with_revision,
+    run::{
+        request::{RunAction, RunRequest},
+        result::{Outcome, RunError, RunResult},
+    },
 };
 
-use self::{env::RunEnv, handle::RunHandle, session::RunSession};
+use self::context::{env::RunEnv, handle::RunHandle, session::RunSession};
 
 /// Executes a run to its end. `handle` reports progress and receives confirmation and cancellation.
 pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHandle>) -> RunResult {
@@ -102,7 +89,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         RunAction::Plan(params) => params.check,
         _ => None,
     };
-    let is_requested = renewal::is_requested(&info, &history);
+    let is_requested = reuse::renewal::is_requested(&info, &history);
     let session = RunSession {
         restarts_sidecars: AtomicBool::new(info.preview.is_some()),
         env,
@@ -116,7 +103,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         is_low_priority: info.is_low_priority,
         claims: Default::default(),
     };
-    renewal::retire_providers(&session, is_requested, check.map(|check| check.interval));
+    reuse::renewal::retire_providers(&session, is_requested, check.map(|check| check.interval));
 
     let result = match action {
         RunAction::Fetch(request) => Ok(Box::pin(fetch::run(&session, &request)).await.into()),

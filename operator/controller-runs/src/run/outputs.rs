@@ -1,7 +1,7 @@
 //! Summarizes the root module's outputs for the status, without sensitive values. Pure.
 
 use ashlar_api::OutputStatus;
-use ashlar_controller_model::withheld::Withheld;
+use ashlar_controller_model::states::withheld::Withheld;
 use ashlar_state::State;
 use ashlar_value::{Value, json};
 

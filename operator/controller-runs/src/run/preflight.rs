@@ -10,7 +10,7 @@ use std::{
 };
 
 use ashlar_addr::ProviderConfig;
-use ashlar_controller_model::state_record::StateRecord;
+use ashlar_controller_model::states::state_record::StateRecord;
 use ashlar_diag::{Diag, Diags};
 use ashlar_provenance::{Block, BlockArguments};
 use ashlar_runner::Preflight;
@@ -19,10 +19,9 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 
 use super::{
-    bound_arguments::{BoundDestinations, list},
-    hooks::RunHooks,
+    context::{hooks::RunHooks, session::RunSession},
     lock::LockedState,
-    session::RunSession,
+    stored::bound_arguments::{BoundDestinations, list},
 };
 
 /// The write with which an apply begins, and which consumes its approval.

@@ -2,9 +2,11 @@
 
 use ashlar_api::{Mode, Reason};
 use ashlar_controller_model::{
-    result::{Outcome, RunError, RunResult},
-    state::entry_count,
-    state_record::{self, StateRecord},
+    run::result::{Outcome, RunError, RunResult},
+    states::{
+        state::entry_count,
+        state_record::{self, StateRecord},
+    },
 };
 use ashlar_diag::Diags;
 use ashlar_port::{Intent, Record, RunStore};
@@ -14,7 +16,7 @@ use ashlar_store::{
     kube::{lock_exists, peek},
 };
 
-use super::{kept_files, lock::LockedState, session::RunSession};
+use super::{context::session::RunSession, inputs::kept_files, lock::LockedState};
 
 /// Records that a user has checked these uncertain changes.
 pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result<RunResult, RunError> {

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, net::SocketAddr, num::NonZeroU32, path::PathBuf
 
 use ashlar_addr::Provider;
 use ashlar_controller_reconciler::{
-    cluster::service_accounts::ServiceAccountMode, resolve::execution::JobMode,
+    cluster::inputs::service_accounts::ServiceAccountMode, resolve::execution::JobMode,
 };
 use ashlar_provider::{CgroupLimits, ProcessLimits, Sidecar, WarmLimits};
 use ashlar_sources::Limits;

@@ -5,7 +5,7 @@ use std::{net::SocketAddr, path::PathBuf, sync::Arc};
 use anyhow::{Context as _, bail, ensure};
 use ashlar_controller_checks::{JobChecker, Settings, transfer};
 use ashlar_controller_reconciler::{
-    cluster::{index::ObjectKey, trigger::ReconcileTrigger},
+    cluster::watches::{index::ObjectKey, trigger::ReconcileTrigger},
     workspace::context::Context,
 };
 use ashlar_store::kube::OperatorKey;

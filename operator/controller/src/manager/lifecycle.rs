@@ -3,13 +3,13 @@
 use std::sync::{Arc, atomic::Ordering};
 
 use ashlar_controller_integrations::task::Services;
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
 use ashlar_controller_reconciler::{
     cluster::{
-        cache::ApiCache,
+        inputs::service_accounts::ServiceAccountMode,
         membership::Membership,
-        service_accounts::ServiceAccountMode,
-        trigger::{ReconcileTrigger, Requests, Scope},
+        requests::cache::ApiCache,
+        watches::trigger::{ReconcileTrigger, Requests, Scope},
     },
     resolve::execution::JobMode,
     workspace::{context::Context, reconcile},

@@ -28,13 +28,13 @@ use ashlar_controller_integrations::{
     repository::{GateReader, webhook},
     task::Services,
 };
-use ashlar_controller_model::{check::Checker, kubeconfig::cluster_entry};
+use ashlar_controller_model::{gate::check::Checker, kubernetes::kubeconfig::cluster_entry};
 use ashlar_controller_reconciler::{
     cluster::{
-        cache::ApiCache,
+        inputs::service_accounts::ServiceAccounts,
         protection::{NamespaceProtection, ProtectionSettings},
-        service_accounts::ServiceAccounts,
-        trigger::ReconcileTrigger,
+        requests::cache::ApiCache,
+        watches::trigger::ReconcileTrigger,
     },
     resolve::{
         Capabilities,
@@ -52,10 +52,10 @@ use ashlar_controller_runs::{
         preview::PreviewExecutor,
     },
     run::{
-        credentials::CredentialStore,
-        env::SharedResources,
+        context::env::SharedResources,
+        inputs::credentials::CredentialStore,
         queue::{CheckPolicy, FairQueue},
-        sharing::Sharing,
+        reuse::sharing::Sharing,
     },
 };
 use ashlar_controller_telemetry::{metrics::Metrics, otlp::TraceSpan};

@@ -4,7 +4,7 @@ use std::{path::Path, time::Duration};
 
 use anyhow::anyhow;
 use ashlar_clock::{OffsetError, OffsetFile};
-use ashlar_controller_model::message::format_errors;
+use ashlar_controller_model::reporting::message::format_errors;
 use ashlar_diag::Diags;
 use ashlar_store::kube::{request_client, watch_client};
 use kube::{Client, Config};

@@ -9,11 +9,11 @@ use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use ashlar_api::Workspace;
 use ashlar_clock::Instant;
 use ashlar_controller_model::{
-    message::{api_error, format_errors},
-    workspace_ref::{Relocation, WorkspaceRef},
+    kubernetes::workspace_ref::{Relocation, WorkspaceRef},
+    reporting::message::{api_error, format_errors},
 };
 use ashlar_controller_reconciler::{
-    cluster::{custom, namespaces::terminating_uid, trigger::Scope},
+    cluster::{namespaces::terminating_uid, requests::custom, watches::trigger::Scope},
     resolve::encryption::KeySet,
 };
 use ashlar_diag::Diags;

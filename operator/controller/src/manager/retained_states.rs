@@ -10,12 +10,12 @@ use std::{
 };
 
 use ashlar_api::Workspace;
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use ashlar_controller_reconciler::{
     cluster::{
-        identity::Identity,
+        requests::identity::Identity,
         state_users::StateUsers,
-        trigger::{Scope, scoped_api},
+        watches::trigger::{Scope, scoped_api},
     },
     workspace::context::Context,
 };

@@ -9,9 +9,11 @@ use std::{
 
 use anyhow::{Context as _, anyhow, ensure};
 use ashlar_controller_runs::run::{
-    credentials::CredentialStore,
-    env::SharedResources,
-    workdir::{self, Workdirs},
+    context::env::SharedResources,
+    inputs::{
+        credentials::CredentialStore,
+        workdir::{self, Workdirs},
+    },
 };
 use ashlar_provider::{Launcher, ProcessLimits, Sandbox, SandboxMode, SchemaCache};
 use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};

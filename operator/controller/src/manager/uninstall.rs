@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
-use ashlar_controller_model::{field_manager::patch_params, message::api_error};
-use ashlar_controller_reconciler::cluster::api_errors::ignore_not_found;
+use ashlar_controller_model::{kubernetes::field_manager::patch_params, reporting::message::api_error};
+use ashlar_controller_reconciler::cluster::requests::api_errors::ignore_not_found;
 use jiff::Timestamp;
 use k8s_openapi::api::{apps::v1::Deployment, core::v1::Pod};
 use kube::{

@@ -4,7 +4,9 @@ use ashlar_api::{
     CheckPhase::{Inconclusive, Matched, Passed, Pending},
     PolicyRule, PreviewPhase, RuleEffect,
 };
-use ashlar_controller_model::{planned_outputs::PlannedOutputs, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    kubernetes::workspace_ref::WorkspaceRef, previews::planned_outputs::PlannedOutputs,
+};
 use ashlar_controller_reconciler::policy::checks::disabled;
 use jiff::Timestamp;
 use serde_json::json;
@@ -14,7 +16,7 @@ use crate::preview::{
     entry::DecidedPlans,
     evaluation::{Evaluation, Planned, PlannedFiles},
     examples,
-    finding::Finding,
+    finding::PreviewFinding,
 };
 
 /// A change whose preview has just ended, and requires one check.
@@ -77,7 +79,7 @@ impl Fixture {
         self.plans.adopt(&self.entry, || Some(scope()));
     }
 
-    fn step_with(&mut self, answer: impl Fn(&CheckRequest) -> CheckProgress) -> Finding {
+    fn step_with(&mut self, answer: impl Fn(&CheckRequest) -> CheckProgress) -> PreviewFinding {
         self.plans.adopt(&self.entry, || Some(scope()));
         let request = self.plans.due_request(&self.entry, &self.rules);
         self.plans.update(
@@ -86,10 +88,10 @@ impl Fixture {
             request.as_ref().map(answer).as_ref(),
         );
         self.requests.extend(request);
-        Finding::of(&self.entry)
+        PreviewFinding::of(&self.entry)
     }
 
-    fn step(&mut self, phase: CheckPhase) -> Finding {
+    fn step(&mut self, phase: CheckPhase) -> PreviewFinding {
         let is_export_missing = self.is_export_missing;
         self.step_with(|request| CheckProgress {
             results: Vec::from_iter(request.rules.iter().map(|rule| CheckResult {
@@ -116,18 +118,18 @@ impl Fixture {
 fn only_a_deny_check_decides_the_result_but_every_check_delays_it() {
     for effect in [RuleEffect::Deny, RuleEffect::RequireApproval, RuleEffect::Warn] {
         for (phase, under_deny) in [
-            (Passed, Finding::Proven),
-            (Matched, Finding::Failed),
-            (Inconclusive, Finding::Unknown),
+            (Passed, PreviewFinding::Proven),
+            (Matched, PreviewFinding::Failed),
+            (Inconclusive, PreviewFinding::Unknown),
         ] {
             let mut fixture = Fixture::new(effect);
-            assert_eq!(Finding::of(&fixture.entry), Finding::Unknown);
-            assert_eq!(fixture.step(Pending), Finding::Unknown);
+            assert_eq!(PreviewFinding::of(&fixture.entry), PreviewFinding::Unknown);
+            assert_eq!(fixture.step(Pending), PreviewFinding::Unknown);
 
             let expected = if effect == RuleEffect::Deny {
                 under_deny
             } else {
-                Finding::Proven
+                PreviewFinding::Proven
             };
             assert_eq!(fixture.step(phase), expected, "{effect:?} {phase:?}");
             assert!(!entry::is_unfinished(&fixture.entry));
@@ -141,10 +143,10 @@ fn an_inconclusive_check_is_retried_and_a_disabled_one_never_succeeds() {
     for _ in 0..3 {
         fixture.step(Inconclusive);
     }
-    assert_eq!(fixture.step(Passed), Finding::Proven);
+    assert_eq!(fixture.step(Passed), PreviewFinding::Proven);
 
     fixture.restart();
-    assert_eq!(fixture.step_with(disabled), Finding::Unknown);
+    assert_eq!(fixture.step_with(disabled), PreviewFinding::Unknown);
     assert!(fixture.entry.checks[0].masked.is_some());
 }
 
@@ -159,7 +161,7 @@ fn a_result_lasts_until_a_file_is_edited() {
         assert_eq!(fixture.requests.len(), 2);
 
         fixture.rules.version = "2".to_owned();
-        assert_eq!(fixture.step(Pending), Finding::Unknown);
+        assert_eq!(fixture.step(Pending), PreviewFinding::Unknown);
         let entry = fixture.entry.clone();
         assert_eq!((entry.phase, &entry.basis), (PreviewPhase::Planned, &basis));
         assert!(fixture.release(&[entry]).is_empty());
@@ -220,7 +222,7 @@ fn a_missing_export_or_rule_outdates_the_preview() {
     without_rule.rules.rules.clear();
 
     for mut fixture in [without_export, without_rule] {
-        assert_eq!(fixture.step(Inconclusive), Finding::Unknown);
+        assert_eq!(fixture.step(Inconclusive), PreviewFinding::Unknown);
         assert_eq!(fixture.entry.basis, "");
     }
 }

@@ -1,7 +1,7 @@
 //! The results that prove less than they seem to, as an entry records them.
 
 use ashlar_api::{PlanStatus, PreviewPhase, Standing, WorkspacePreview};
-use ashlar_controller_model::result::{Outcome, PlanContents};
+use ashlar_controller_model::run::result::{Outcome, PlanContents};
 use jiff::Timestamp;
 
 use super::{Evaluation, PlannedFiles};

@@ -1,7 +1,7 @@
 //! The order in which the previews of a chain start, and what outdates them.
 
 use ashlar_api::{CheckPhase, PreviewPhase, Reason, RuleEffect, Workspace};
-use ashlar_controller_model::planned_outputs::PlannedOutputs;
+use ashlar_controller_model::previews::planned_outputs::PlannedOutputs;
 use ashlar_controller_reconciler::policy::Problem;
 use jiff::Timestamp;
 use kube::ResourceExt;
@@ -14,7 +14,7 @@ use crate::preview::{
     entry::is_unfinished,
     evaluation::{Evaluation, Planned, PlannedFiles},
     examples::{self, DIAMOND},
-    finding::Finding,
+    finding::PreviewFinding,
 };
 
 fn basis(policies: &str) -> WorkspaceBasis {
@@ -51,10 +51,10 @@ impl Request {
     fn planned_diamond() -> Self {
         let mut request = Self::new(DIAMOND);
         for name in ["top", "left", "right", "bottom"] {
-            assert_eq!(request.result(), Finding::Unknown);
+            assert_eq!(request.result(), PreviewFinding::Unknown);
             request.plan(name, &["id", "zone"]);
         }
-        assert_eq!(request.result(), Finding::Proven);
+        assert_eq!(request.result(), PreviewFinding::Proven);
         request
     }
 
@@ -126,14 +126,14 @@ impl Request {
     fn outdate(&mut self, name: &str) {
         let basis = basis("another policy");
         self.bases.insert(name.to_owned(), basis);
-        assert_eq!(self.result(), Finding::Unknown);
+        assert_eq!(self.result(), PreviewFinding::Unknown);
         self.update();
     }
 
-    fn result(&self) -> Finding {
+    fn result(&self) -> PreviewFinding {
         let current = self.listing().current(&self.entries).into_iter();
         current
-            .map(|entry| entry.map_or(Finding::Unknown, Finding::of))
+            .map(|entry| entry.map_or(PreviewFinding::Unknown, PreviewFinding::of))
             .max()
             .unwrap()
     }
@@ -169,12 +169,12 @@ fn dependents_are_not_planned_until_their_upstream_is() {
         (
             Problem::new(Reason::SourceFailed, "private").into(),
             "failed",
-            Finding::Failed,
+            PreviewFinding::Failed,
         ),
         (
             Evaluation::Waiting("private".to_owned()),
             "is waiting",
-            Finding::Unknown,
+            PreviewFinding::Unknown,
         ),
     ] {
         let mut request = Request::new(DIAMOND);
@@ -201,7 +201,7 @@ fn an_upstream_with_a_merge_conflict_supplies_no_outputs() {
         let mut request = Request::new(DIAMOND);
         request.plan_with_conflict("top", changed, Some("main.tf".to_owned()));
         assert!(request.due().is_empty());
-        assert_eq!(request.result(), Finding::Unknown);
+        assert_eq!(request.result(), PreviewFinding::Unknown);
         for name in ["left", "right", "bottom"] {
             let entry = request.entry(name);
             assert!(Caveat::NotPlanned.applies_to(entry));
@@ -254,7 +254,7 @@ fn after_a_restart_upstream_previews_are_repeated_only_for_a_dependent_that_is_d
     let mut request = Request::planned_diamond();
     request.outputs = OutputCache::default();
     request.update();
-    assert_eq!(request.result(), Finding::Proven);
+    assert_eq!(request.result(), PreviewFinding::Proven);
     request.outdate("bottom");
     assert_eq!(request.due(), ["top"]);
 }

@@ -7,8 +7,10 @@ pub(super) mod status;
 use std::time::Duration;
 
 use ashlar_api::Run;
-use ashlar_controller_model::{field_manager::patch_params, message::api_error, preview::ChangeKind};
-use ashlar_controller_reconciler::cluster::output_states::OutputStates;
+use ashlar_controller_model::{
+    kubernetes::field_manager::patch_params, previews::preview::ChangeKind, reporting::message::api_error,
+};
+use ashlar_controller_reconciler::cluster::inputs::output_states::OutputStates;
 use ashlar_githost::{Host, HostError, HostErrorKind};
 use kube::{ResourceExt, api::Patch};
 use serde_json::json;
@@ -21,10 +23,10 @@ use super::{
     compare::{MergePreview, RepositoryAccess, trees::Downloads},
     connection::Connection,
     model::{
-        decision::{Decision, QueueStatus, Report, Reporting},
+        decision::{QueueStatus, Report, Reporting, RepositoryDecision},
         failure::host_problem,
         memory::{Memory, PreviewKey, QueueRejection},
-        observation::Observation,
+        observation::RepositoryObservation,
         request::TrackedRequest,
     },
     store,
@@ -61,8 +63,8 @@ impl<'a> Actor<'a> {
 
     pub(super) async fn act(
         &mut self,
-        decision: Decision,
-        observed: &Observation<'_>,
+        decision: RepositoryDecision,
+        observed: &RepositoryObservation<'_>,
         connection: &mut Connection,
         memory: &mut Memory,
     ) -> kube::Result<()> {
@@ -108,7 +110,7 @@ impl<'a> Actor<'a> {
     fn start_previews(
         &mut self,
         started: Vec<(i64, Vec<DuePreview>)>,
-        observed: &Observation<'_>,
+        observed: &RepositoryObservation<'_>,
         host: &Host,
         memory: &Memory,
     ) {
@@ -173,7 +175,7 @@ impl<'a> Actor<'a> {
     async fn report(
         &mut self,
         report: Report,
-        observed: &Observation<'_>,
+        observed: &RepositoryObservation<'_>,
         connection: &mut Connection,
         memory: &mut Memory,
     ) -> kube::Result<()> {
@@ -226,7 +228,7 @@ fn proposed_change(request: &TrackedRequest) -> ProposedChange {
 async fn post_queue_statuses(
     host: &Host,
     statuses: Vec<QueueStatus>,
-    observed: &Observation<'_>,
+    observed: &RepositoryObservation<'_>,
     memory: &mut Memory,
 ) -> Result<(), HostError> {
     let mut rejected_commit = None;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ashlar_api::{CommentMode, Plan, PullRequestState};
-use ashlar_controller_model::time::status_time;
+use ashlar_controller_model::reporting::time::status_time;
 use ashlar_githost::{Comment, Host, HostError};
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;

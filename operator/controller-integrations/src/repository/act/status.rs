@@ -1,7 +1,7 @@
 //! Writes the status of a Repository.
 
 use ashlar_api::{Reason, Repository, RepositoryStatus};
-use ashlar_controller_model::{field_manager::patch_params, warnings::bounded};
+use ashlar_controller_model::{kubernetes::field_manager::patch_params, reporting::warnings::bounded};
 use ashlar_controller_reconciler::policy::Problem;
 use kube::api::Patch;
 use serde_json::json;

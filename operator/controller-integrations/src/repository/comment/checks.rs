@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{CheckPhase, CheckResult, MaskedAttributes, PullRequestState, WorkspacePreview};
-use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_model::reporting::message::truncate_to;
 
 use super::{
     budget::Section,

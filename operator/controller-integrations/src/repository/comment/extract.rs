@@ -7,7 +7,7 @@ use std::{
 };
 
 use ashlar_api::PlanDiff;
-use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_model::reporting::message::truncate_to;
 use ashlar_review::{Action, ChangeList, Group};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};

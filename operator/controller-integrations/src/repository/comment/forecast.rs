@@ -4,7 +4,7 @@
 use ashlar_api::{
     ChangeSet, Obstacle, ObstacleEffect, PreviewPhase, Reason, WorkspacePreview, approval_progress,
 };
-use ashlar_controller_model::change_set;
+use ashlar_controller_model::changes::change_set;
 use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
 use super::markdown::{self, code, count};

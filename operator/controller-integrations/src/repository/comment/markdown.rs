@@ -7,7 +7,7 @@
 use std::fmt::Display;
 
 use ashlar_api::{escape_controls, escape_line};
-use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_model::reporting::message::truncate_to;
 
 const MAX_NAME_CHARS: usize = 253;
 const MAX_CODE_BYTES: usize = 500;

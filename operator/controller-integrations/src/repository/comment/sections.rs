@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{CheckPhase, PreviewPhase, PullRequestState, RuleEffect, WorkspacePreview, escape_controls};
-use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_model::reporting::message::truncate_to;
 use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
 use super::{

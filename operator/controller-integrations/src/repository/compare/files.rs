@@ -1,6 +1,6 @@
 //! Determines whether a merge changes the files of one Workspace.
 
-use ashlar_controller_model::source::LoadedFiles;
+use ashlar_controller_model::sources::source::LoadedFiles;
 use ashlar_controller_reconciler::workspace::proposal::Proposal;
 use ashlar_controller_runs::run::fetch::{error::FetchError, proposed};
 use ashlar_sources::Content;

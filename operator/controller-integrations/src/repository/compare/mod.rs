@@ -11,8 +11,8 @@ pub(super) mod trees;
 use std::sync::Arc;
 
 use ashlar_controller_model::{
-    inputs::ObjectData,
-    source::{FetchRequest, SourceLocation},
+    settings::inputs::ObjectData,
+    sources::source::{FetchRequest, SourceLocation},
 };
 use ashlar_controller_reconciler::workspace::proposal::Proposal;
 use ashlar_githost::same_repository;

@@ -6,7 +6,7 @@
 use std::{collections::BTreeSet, fs, io, os::unix::fs::PermissionsExt, path::Path};
 
 use ashlar_api::WorkspaceSpec;
-use ashlar_controller_model::source::FetchRequest;
+use ashlar_controller_model::sources::source::FetchRequest;
 use serde_json::json;
 
 /// Stands for the whole source.

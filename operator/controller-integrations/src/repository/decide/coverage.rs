@@ -9,13 +9,13 @@ use crate::{
     repository::model::{
         branch::Branch,
         memory::Memory,
-        observation::Observation,
+        observation::RepositoryObservation,
         omissions::{Links, Omissions, dependents},
         target::Targets,
     },
 };
 
-pub(super) fn update(memory: &mut Memory, observed: &Observation<'_>) {
+pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) {
     for request in memory
         .requests
         .values_mut()

@@ -12,7 +12,7 @@ use crate::{
     },
     repository::model::{
         memory::Memory,
-        observation::{ForecastInputs, Observation},
+        observation::{ForecastInputs, RepositoryObservation},
         request::TrackedRequest,
     },
 };
@@ -21,7 +21,7 @@ use crate::{
 const MAX_OBSTACLES: usize = 24;
 
 /// Replaces the obstacles of every entry.
-pub(super) fn update(memory: &mut Memory, observed: &Observation<'_>) {
+pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) {
     memory.requests.values_mut().for_each(reset);
 
     if let Some(inputs) = &observed.forecasts {
@@ -55,7 +55,7 @@ fn reset(request: &mut TrackedRequest) {
     }
 }
 
-fn predict(memory: &mut Memory, observed: &Observation<'_>, inputs: &ForecastInputs<'_>) {
+fn predict(memory: &mut Memory, observed: &RepositoryObservation<'_>, inputs: &ForecastInputs<'_>) {
     // The forecast of a dependent uses those of its dependencies.
     let mut workspaces: Vec<_> = inputs.workspaces.iter().collect();
     workspaces.sort_by_key(|(_, own)| own.upstream.as_ref().map_or(0, Upstream::rank));

@@ -6,14 +6,14 @@ use crate::repository::model::{
     branch::Branch,
     memory::Memory,
     merged::is_followed,
-    observation::Observation,
+    observation::RepositoryObservation,
     outcome::{Merge, outcome},
     request::TrackedRequest,
 };
 
 const GONE: &str = "The Workspace is deleted, or no longer previews this branch.";
 
-pub(super) fn update(memory: &mut Memory, observed: &Observation<'_>) {
+pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) {
     for request in memory.requests.values_mut().filter(|request| request.is_merged()) {
         if request.awaits_outcome() {
             update_outcomes(request, observed);
@@ -27,7 +27,7 @@ pub(super) fn update(memory: &mut Memory, observed: &Observation<'_>) {
 }
 
 /// An entry keeps its outcome while a fact about its Workspace is unknown.
-fn update_outcomes(request: &mut TrackedRequest, observed: &Observation<'_>) {
+fn update_outcomes(request: &mut TrackedRequest, observed: &RepositoryObservation<'_>) {
     let targets = observed.expected.targets;
     let fetched = &observed.of_request(request.number()).merges;
     let status = &mut request.status;

@@ -13,10 +13,12 @@ mod retention;
 mod tests;
 mod verdict;
 
-use super::model::{decision::Decision, memory::Memory, observation::Observation, places, size_limit};
+use super::model::{
+    decision::RepositoryDecision, memory::Memory, observation::RepositoryObservation, places, size_limit,
+};
 
-pub(super) fn decide(memory: &mut Memory, observed: &Observation<'_>) -> Decision {
-    let mut decision = Decision::default();
+pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) -> RepositoryDecision {
+    let mut decision = RepositoryDecision::default();
     let max_open = usize::try_from(observed.expected.repository.spec.pull_requests.max_open).unwrap_or(0);
     let listings = previews::listings(memory, observed);
 

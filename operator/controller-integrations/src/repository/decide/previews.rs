@@ -11,15 +11,18 @@ use crate::{
         tracker::PreviewTracker,
     },
     repository::model::{
-        decision::Decision,
+        decision::RepositoryDecision,
         memory::{Memory, PreviewKey},
-        observation::{Observation, RequestFacts},
+        observation::{RepositoryObservation, RequestFacts},
         request::TrackedRequest,
     },
 };
 
 /// The listing of each open pull request, by its number.
-pub(super) fn listings<'a>(memory: &Memory, observed: &'a Observation<'_>) -> BTreeMap<i64, Listing<'a>> {
+pub(super) fn listings<'a>(
+    memory: &Memory,
+    observed: &'a RepositoryObservation<'_>,
+) -> BTreeMap<i64, Listing<'a>> {
     memory
         .open()
         .map(|request| (request.number(), observed.expected.listing(request)))
@@ -31,8 +34,8 @@ pub(super) fn update_entries(
     request: &mut TrackedRequest,
     tracker: &mut PreviewTracker,
     listing: &Listing<'_>,
-    observed: &Observation<'_>,
-    decision: &mut Decision,
+    observed: &RepositoryObservation<'_>,
+    decision: &mut RepositoryDecision,
 ) {
     let facts = observed.of_request(request.number());
 
@@ -80,7 +83,7 @@ fn one_for_each_workspace(
 }
 
 /// Stops the previews and checks of outdated entries, and of pull requests that are no longer open.
-pub(super) fn stop_outdated(memory: &mut Memory, decision: &mut Decision) {
+pub(super) fn stop_outdated(memory: &mut Memory, decision: &mut RepositoryDecision) {
     memory.trackers.retain(|&number, tracker| {
         let open = memory.requests.get(&number).filter(|request| request.is_open());
         let entries = open.map_or(&[][..], |request| &request.status.workspaces);
@@ -102,8 +105,8 @@ pub(super) fn start_due(
     request: &TrackedRequest,
     tracker: &mut PreviewTracker,
     listing: &Listing<'_>,
-    observed: &Observation<'_>,
-    decision: &mut Decision,
+    observed: &RepositoryObservation<'_>,
+    decision: &mut RepositoryDecision,
 ) {
     if !observed.is_host_available || !request.is_compared() {
         return;

@@ -14,9 +14,9 @@ use crate::{
     repository::{
         comment::{self, CheckOutputs, Extracts},
         model::{
-            decision::{CommentDraft, Decision, QueueStatus, Report, Reporting, StatusUpdate},
+            decision::{CommentDraft, QueueStatus, Report, Reporting, RepositoryDecision, StatusUpdate},
             memory::Memory,
-            observation::Observation,
+            observation::RepositoryObservation,
             request::TrackedRequest,
             statuses::SharedStatuses,
         },
@@ -26,7 +26,11 @@ use crate::{
 /// Work that ends within this time is reported only by its result.
 const QUIET_PERIOD: Duration = Duration::from_secs(5);
 
-pub(super) fn schedule(memory: &mut Memory, observed: &Observation<'_>, decision: &mut Decision) {
+pub(super) fn schedule(
+    memory: &mut Memory,
+    observed: &RepositoryObservation<'_>,
+    decision: &mut RepositoryDecision,
+) {
     if !observed.is_host_available {
         return;
     }
@@ -108,7 +112,7 @@ fn has_outdated_success(request: &TrackedRequest) -> bool {
 }
 
 struct Reporter<'a> {
-    observed: &'a Observation<'a>,
+    observed: &'a RepositoryObservation<'a>,
     statuses: SharedStatuses,
 }
 

@@ -5,12 +5,12 @@
 use ashlar_api::{PreviewResult, WorkspacePreview};
 
 use crate::{
-    preview::{finding::Finding, listing::Listing},
+    preview::{finding::PreviewFinding, listing::Listing},
     repository::{
         comment::summarize,
         model::{
             failure::HostFailure,
-            observation::Observation,
+            observation::RepositoryObservation,
             omissions::Omissions,
             places::{AT_LIMIT, awaits_place},
             request::TrackedRequest,
@@ -26,7 +26,11 @@ const UNCOMPARED: &str = "The Git host has not compared this pull request with i
 const OUTDATED: &str = "The previews could not be updated. See the Repository's status.";
 
 /// Sets the result and the message of an open pull request.
-pub(super) fn update(request: &mut TrackedRequest, listing: &Listing<'_>, observed: &Observation<'_>) {
+pub(super) fn update(
+    request: &mut TrackedRequest,
+    listing: &Listing<'_>,
+    observed: &RepositoryObservation<'_>,
+) {
     let (result, message) = judge(&gather(request, listing, observed), &request.omissions);
     request.status.result = result;
     request.status.message = message;
@@ -36,7 +40,7 @@ pub(super) fn update(request: &mut TrackedRequest, listing: &Listing<'_>, observ
 fn gather<'a>(
     request: &'a TrackedRequest,
     listing: &Listing<'_>,
-    observed: &Observation<'_>,
+    observed: &RepositoryObservation<'_>,
 ) -> Vec<PreviewEvidence<'a>> {
     let targets = observed.expected.targets;
     let has_followers = !listing.bases.is_empty();
@@ -88,12 +92,12 @@ pub(super) enum PreviewEvidence<'a> {
 }
 
 impl PreviewEvidence<'_> {
-    fn finding(&self) -> Finding {
+    fn finding(&self) -> PreviewFinding {
         match self {
-            Self::Unfollowed => Finding::Proven,
-            Self::Unknown(_) => Finding::Unknown,
-            Self::Error(_) => Finding::Failed,
-            Self::Current(entry) => Finding::of(entry),
+            Self::Unfollowed => PreviewFinding::Proven,
+            Self::Unknown(_) => PreviewFinding::Unknown,
+            Self::Error(_) => PreviewFinding::Failed,
+            Self::Current(entry) => PreviewFinding::of(entry),
         }
     }
 }
@@ -102,9 +106,9 @@ impl PreviewEvidence<'_> {
 pub(super) fn judge(evidence: &[PreviewEvidence<'_>], omissions: &Omissions) -> (PreviewResult, String) {
     let worst = evidence.iter().map(PreviewEvidence::finding).max();
     let result = match worst {
-        None | Some(Finding::Proven) => PreviewResult::Succeeded,
-        Some(Finding::Unknown) => PreviewResult::Pending,
-        Some(Finding::Failed) => PreviewResult::Failed,
+        None | Some(PreviewFinding::Proven) => PreviewResult::Succeeded,
+        Some(PreviewFinding::Unknown) => PreviewResult::Pending,
+        Some(PreviewFinding::Failed) => PreviewResult::Failed,
     };
 
     let mut entries = Vec::new();

@@ -14,11 +14,11 @@ use std::{collections::BTreeMap, time::Duration};
 use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, Workspace};
 use ashlar_clock::Instant;
 use ashlar_controller_model::{
-    message::api_error,
-    pull_request::{commit_of, named_branch, owner_uid, status_context, target_context},
+    previews::pull_request::{commit_of, named_branch, owner_uid, status_context, target_context},
+    reporting::message::api_error,
 };
 use ashlar_controller_reconciler::{
-    cluster::{custom, objects},
+    cluster::{inputs::objects, requests::custom},
     workspace::context::HostReader,
 };
 use ashlar_githost::{Host, HostError, HostErrorKind, Request, Restoration, StatusState, StatusTarget};

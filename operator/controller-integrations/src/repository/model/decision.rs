@@ -13,7 +13,7 @@ use crate::preview::{
 
 /// The fields are carried out in this order. The statuses are stored after the previews have started, and before any is reported.
 #[derive(Default)]
-pub(crate) struct Decision {
+pub(crate) struct RepositoryDecision {
     pub(crate) cancelled: Vec<PreviewKey>,
     /// The plans whose checks are stopped, and whose exports are deleted.
     pub(crate) released: Vec<Export>,
@@ -96,7 +96,7 @@ impl WantedStatus {
     }
 }
 
-impl Decision {
+impl RepositoryDecision {
     pub(crate) fn wake_by(&mut self, time: Instant) {
         self.wake_at = Some(self.wake_at.map_or(time, |earlier| earlier.min(time)));
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ashlar_api::PreviewPhase;
 use ashlar_clock::Instant;
-use ashlar_controller_model::{check::CheckScope, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{gate::check::CheckScope, kubernetes::workspace_ref::WorkspaceRef};
 use ashlar_githost::CommitStatus;
 use jiff::Timestamp;
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{ApprovalDecision, ConsoleUrl, WorkspaceKey};
 use ashlar_clock::Instant;
-use ashlar_controller_model::{check::CheckProgress, policies::Policies};
+use ashlar_controller_model::gate::{check::CheckProgress, policies::Policies};
 use ashlar_controller_reconciler::{policy::Admission, workspace::proposal::Upstream};
 use ashlar_policy::Review;
 use jiff::Timestamp;
@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use super::{expectations::Expectations, omissions::Links};
 use crate::preview::checks::CheckRules;
 
-pub(crate) struct Observation<'a> {
+pub(crate) struct RepositoryObservation<'a> {
     pub(crate) namespace: &'a str,
     /// The Repository and its Workspaces.
     pub(crate) expected: Expectations<'a>,
@@ -79,7 +79,7 @@ pub(crate) struct WorkspaceForecastInputs {
     pub(crate) is_new_to_flux: Result<bool, String>,
 }
 
-impl Observation<'_> {
+impl RepositoryObservation<'_> {
     pub(crate) fn of_request(&self, number: i64) -> &RequestFacts {
         static NOTHING: RequestFacts = RequestFacts {
             permissions: BTreeMap::new(),

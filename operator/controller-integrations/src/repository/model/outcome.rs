@@ -6,7 +6,7 @@ use ashlar_api::{
     MergeOutcome, MergePhase, PlanKind, PlanStatus, PullRequestStatus, Reason, Standing, Workspace,
     WorkspacePreview, approval_progress, escape_line,
 };
-use ashlar_controller_model::pull_request::difference;
+use ashlar_controller_model::previews::pull_request::difference;
 use ashlar_status::{ReasonClass, StatusView};
 
 use super::{

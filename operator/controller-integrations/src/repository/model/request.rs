@@ -9,7 +9,7 @@ use ashlar_api::{
     ConsoleUrl, PreviewResult, PullRequest, PullRequestState, PullRequestStatus, WorkspacePreview,
 };
 use ashlar_clock::Instant;
-use ashlar_controller_model::time::status_time;
+use ashlar_controller_model::reporting::time::status_time;
 use ashlar_controller_reconciler::{policy::Problem, workspace::proposal::Forecast};
 use ashlar_githost::StatusTarget;
 use jiff::Timestamp;

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{ConsoleUrl, GitProvider, PreviewResult, PullRequestStatus, Repository};
-use ashlar_controller_model::pull_request::{status_context, target_context};
+use ashlar_controller_model::previews::pull_request::{status_context, target_context};
 use ashlar_githost::{CommitStatus, StatusState, same_repository};
 use kube::ResourceExt;
 use serde_json::json;

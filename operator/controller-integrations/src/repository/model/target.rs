@@ -6,7 +6,7 @@ use std::{
 };
 
 use ashlar_api::{InputKind, SourceStatus, Standing, Workspace, WorkspaceKey};
-use ashlar_controller_model::pull_request::commit_of;
+use ashlar_controller_model::previews::pull_request::commit_of;
 use serde_json::json;
 
 use super::branch::{Branch, FluxFilter};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use ashlar_api::{PreviewPlan, PullRequestState, PullRequestStatus, RepositorySpec, escape_line};
 use ashlar_clock::Instant;
-use ashlar_controller_model::time::status_time;
+use ashlar_controller_model::reporting::time::status_time;
 use ashlar_githost::{HostError, Request};
 use jiff::Timestamp;
 

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{PullRequest, PullRequestSpec, Workspace, WorkspaceKey};
 use ashlar_controller_model::{
-    pull_request::{entry, verified},
-    sharing::shares_with,
+    previews::pull_request::{entry, verified},
+    states::sharing::shares_with,
 };
-use ashlar_controller_reconciler::cluster::{custom, outline};
+use ashlar_controller_reconciler::cluster::requests::{custom, outline};
 use ashlar_githost::same_repository;
 
 use super::{

@@ -8,7 +8,7 @@ use std::{
 use ashlar_api::{PreviewPlan, Workspace};
 use ashlar_clock::Instant;
 use ashlar_controller_reconciler::{
-    cluster::{approvals, index::ObjectKey, output_states::OutputStates},
+    cluster::{decisions::approvals, inputs::output_states::OutputStates, watches::index::ObjectKey},
     workspace::{
         context::Context,
         proposal::{ForecastFacts, Proposal, Upstream},

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{Run, RunType, WORKSPACE_LABEL, Workspace};
 use ashlar_clock::Instant;
-use ashlar_controller_model::{message::api_error, pull_request::commit_of};
+use ashlar_controller_model::{previews::pull_request::commit_of, reporting::message::api_error};
 use ashlar_controller_reconciler::{
-    cluster::{custom, output_states::OutputStates},
+    cluster::{inputs::output_states::OutputStates, requests::custom},
     workspace::proposal::Proposal,
 };
 use ashlar_githost::{Host, HostError};

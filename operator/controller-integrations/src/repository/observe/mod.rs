@@ -26,7 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ashlar_api::{Approval, Repository};
 use ashlar_clock::Instant;
 use ashlar_controller_reconciler::{
-    cluster::{custom, index::ObjectKey},
+    cluster::{requests::custom, watches::index::ObjectKey},
     policy,
 };
 use ashlar_policy::Rules;
@@ -38,7 +38,7 @@ use super::{
     model::{
         expectations::Expectations,
         memory::{Memory, PreviewKey},
-        observation::Observation,
+        observation::RepositoryObservation,
         statuses::are_rivals,
         target::Targets,
     },
@@ -136,7 +136,7 @@ impl<'a> Observer<'a> {
         repository: &'s Repository,
         connection: &mut Connection,
         memory: &mut Memory,
-    ) -> kube::Result<Observation<'s>> {
+    ) -> kube::Result<RepositoryObservation<'s>> {
         let task = self.task;
         let targets = &self.targets;
 
@@ -150,7 +150,7 @@ impl<'a> Observer<'a> {
         };
         let policies = rules.as_ref().map(Rules::fingerprint).unwrap_or_default();
 
-        let mut observed = Observation {
+        let mut observed = RepositoryObservation {
             namespace: &task.namespace,
             expected: Expectations::new(repository, targets, &policies),
             console: task.services.console.as_ref(),

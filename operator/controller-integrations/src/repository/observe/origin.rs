@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{GitRef, Source, SourceKind, SourceRef};
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use ashlar_githost::same_repository;
 use kube::{Api, api::DynamicObject};
 use serde_json::Value;

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{ApprovalDecision, Operation, OperationPhase, OperationType};
 use ashlar_controller_model::{
-    check::{CheckProgress, CheckRule},
-    workspace_ref::WorkspaceRef,
+    gate::check::{CheckProgress, CheckRule},
+    kubernetes::workspace_ref::WorkspaceRef,
 };
 use ashlar_controller_reconciler::{
-    cluster::operations::{ACCEPTED_BY, ORIGINAL_UID},
+    cluster::decisions::operations::{ACCEPTED_BY, ORIGINAL_UID},
     policy::checks::disabled,
 };
 use ashlar_policy::Rules;
@@ -18,8 +18,8 @@ use crate::{
     preview::{checks::CheckRules, entry, tracker::PreviewTracker},
     repository::{
         model::{
-            expectations::Expectations, memory::Memory, observation::Observation, request::TrackedRequest,
-            target::Targets,
+            expectations::Expectations, memory::Memory, observation::RepositoryObservation,
+            request::TrackedRequest, target::Targets,
         },
         store,
     },
@@ -30,7 +30,7 @@ pub(super) async fn read(
     task: &Task,
     memory: &Memory,
     rules: Option<&Rules>,
-    observed: &mut Observation<'_>,
+    observed: &mut RepositoryObservation<'_>,
 ) -> kube::Result<()> {
     if let Some(rules) = rules {
         observed.check_rules = Some(check_rules(task, rules).await);

@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, sync::Arc};
 use ashlar_api::{Repository, Source, Workspace, WorkspaceKey};
 use ashlar_controller_reconciler::cluster::{
     dependencies::dependents::{input_objects, output_objects},
-    index::ObjectKey,
+    watches::index::ObjectKey,
 };
 use ashlar_githost::same_repository;
 use ashlar_status::StatusView;
@@ -166,7 +166,7 @@ fn is_stalled(workspace: &Workspace) -> bool {
 #[cfg(test)]
 mod tests {
     use ashlar_api::{PreviewSettings, WorkspaceSpec};
-    use ashlar_controller_model::time::status_time;
+    use ashlar_controller_model::reporting::time::status_time;
     use jiff::Timestamp;
 
     use super::*;

@@ -6,12 +6,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{DeletionPolicy, InputKind, Mode, Reason, Workspace, WorkspaceKey, WorkspaceSpec};
-use ashlar_controller_model::{origin, state_record::StateRecord, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    kubernetes::workspace_ref::WorkspaceRef,
+    states::{origin, state_record::StateRecord},
+};
 use ashlar_store::{StateOwner, kube::StateEntry};
 use kube::{Client, ResourceExt};
 
 use super::key_of;
-use crate::cluster::{api_errors::failed_to, outline, state_users::list_states};
+use crate::cluster::{
+    requests::{api_errors::failed_to, outline},
+    state_users::list_states,
+};
 
 /// A Workspace in the dependency graph that orders destroys.
 #[derive(Clone)]

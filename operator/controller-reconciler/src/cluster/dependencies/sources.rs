@@ -1,7 +1,7 @@
 //! Determines whether two Workspaces follow one branch, tag or Flux source, so that one commit can change both. Pure.
 
 use ashlar_api::{GitSource, OciRef, OciSource, SourceRef, Workspace};
-use ashlar_controller_model::{branch::Branch, origin::repository};
+use ashlar_controller_model::{sources::branch::Branch, states::origin::repository};
 use ashlar_githost::same_repository;
 
 #[derive(Debug, PartialEq)]

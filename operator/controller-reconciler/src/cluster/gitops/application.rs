@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_controller_model::origin::repository;
+use ashlar_controller_model::states::origin::repository;
 use jiff::Timestamp;
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ use super::{
     json::{self, items, string, text},
     tracker::Instance,
 };
-use crate::cluster::index::ObjectKey;
+use crate::cluster::watches::index::ObjectKey;
 
 /// The prefix of the finalizers with which Argo CD deletes an Application's objects.
 const CASCADE_FINALIZER: &str = "resources-finalizer.argocd.argoproj.io";

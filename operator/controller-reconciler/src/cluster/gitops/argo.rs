@@ -7,13 +7,13 @@ use kube::Client;
 
 use super::{
     application::Application,
-    intent::{Deletion, Evidence, Finding, Owner},
+    intent::{Deletion, Owner, SuccessorEvidence, ToolFinding},
     lists::Lists,
     tracker::{self, Instance},
 };
 use crate::cluster::{
     dependencies::{dependents::secret_of, key_of, watch_key},
-    index::ObjectKey,
+    watches::index::ObjectKey,
 };
 
 /// Reads the Workspace's own Application first, because evidence there makes the list of all others unnecessary.
@@ -21,7 +21,7 @@ pub(super) async fn read(
     lists: &Lists<Application>,
     client: &Client,
     deletion: &Deletion<'_>,
-) -> Result<Finding, String> {
+) -> Result<ToolFinding, String> {
     let key = watch_key(&key_of(deletion.workspace));
     let instance = tracker::application(&deletion.workspace.metadata);
     let named = match &instance {
@@ -47,7 +47,7 @@ fn examine_owners(
     instance: Option<&Instance>,
     workspace: &ObjectKey,
     deletion: &Deletion<'_>,
-) -> Finding {
+) -> ToolFinding {
     let owner = match owners {
         [own] if own.deleted_at.is_some() => Owner::Terminating {
             deletes_objects: own.cascades,
@@ -60,7 +60,7 @@ fn examine_owners(
 
     let active = || owners.iter().filter(|own| own.deleted_at.is_none());
     let entries = active().flat_map(|own| own.workspaces());
-    Finding {
+    ToolFinding {
         owner,
         evidence: active().find_map(|own| find_own_evidence(own, workspace, deletion)),
         behind: None,
@@ -74,7 +74,7 @@ fn examine_owners(
 
 /// Adds what the other Applications show to a `finding` without evidence.
 fn examine_others(
-    finding: &mut Finding,
+    finding: &mut ToolFinding,
     all: &[Application],
     owners: &[&Application],
     workspace: &ObjectKey,
@@ -104,7 +104,7 @@ fn examine_others(
             .filter(|other| is_peer(other, owners, namespace, deletion))
     };
     let failed = peers().find(|other| other.has_failed);
-    finding.evidence = listed.or(failed.map(|other| Evidence::NotCompared(other.key.clone())));
+    finding.evidence = listed.or(failed.map(|other| SuccessorEvidence::NotCompared(other.key.clone())));
 
     let behind = peers().find(|other| owners.iter().any(|own| is_behind(other, own, deletion)));
     finding.behind = behind.map(|other| other.key.clone());
@@ -151,9 +151,13 @@ fn may_replace(other: &Application, owners: &[&Application], namespace: &str) ->
             .any(|own| own.project.is_none() || own.project == other.project)
 }
 
-fn find_own_evidence(own: &Application, workspace: &ObjectKey, deletion: &Deletion<'_>) -> Option<Evidence> {
+fn find_own_evidence(
+    own: &Application,
+    workspace: &ObjectKey,
+    deletion: &Deletion<'_>,
+) -> Option<SuccessorEvidence> {
     if !own.is_compared {
-        return Some(Evidence::NotCompared(own.key.clone()));
+        return Some(SuccessorEvidence::NotCompared(own.key.clone()));
     }
 
     // Shortly after the deletion, the status can still list a Workspace that the sync has pruned.
@@ -166,10 +170,10 @@ fn find_own_evidence(own: &Application, workspace: &ObjectKey, deletion: &Deleti
     listed.or_else(|| find_missing(own, Trust::AnyName, deletion))
 }
 
-fn find_listed(application: &Application, workspace: &ObjectKey) -> Option<Evidence> {
+fn find_listed(application: &Application, workspace: &ObjectKey) -> Option<SuccessorEvidence> {
     let mut entries = application.workspaces();
     let is_listed = entries.any(|entry| entry.is_desired && entry.key == *workspace);
-    is_listed.then(|| Evidence::Listed(application.key.clone()))
+    is_listed.then(|| SuccessorEvidence::Listed(application.key.clone()))
 }
 
 /// Which of an Application's missing Workspaces count as possible successors.
@@ -181,7 +185,11 @@ enum Trust {
 }
 
 /// Finds another Workspace in the same namespace that the Application desires, and has not created yet.
-fn find_missing(application: &Application, trust: Trust, deletion: &Deletion<'_>) -> Option<Evidence> {
+fn find_missing(
+    application: &Application,
+    trust: Trust,
+    deletion: &Deletion<'_>,
+) -> Option<SuccessorEvidence> {
     let own = key_of(deletion.workspace);
     let mut names = application
         .workspaces()
@@ -192,7 +200,7 @@ fn find_missing(application: &Application, trust: Trust, deletion: &Deletion<'_>
     let missing = names.find(|name| {
         deletion.is_missing(name) && (trust == Trust::AnyName || has_default_state(name, deletion.workspace))
     })?;
-    Some(Evidence::MissingWorkspace(
+    Some(SuccessorEvidence::MissingWorkspace(
         application.key.clone(),
         missing.clone(),
     ))

@@ -10,12 +10,12 @@ use kube::{Client, api::ObjectMeta};
 use serde_json::Value;
 
 use super::{
-    intent::{Deletion, Evidence, Finding, Owner},
+    intent::{Deletion, Owner, SuccessorEvidence, ToolFinding},
     json::{self, items, string, text},
     lists::Lists,
     tracker::{Tracker, synced_at, trackers},
 };
-use crate::cluster::{dependencies::key_of, index::ObjectKey};
+use crate::cluster::{dependencies::key_of, watches::index::ObjectKey};
 
 /// An ID in the inventory is `NAMESPACE_NAME_GROUP_KIND`.
 const WORKSPACE_SUFFIX: &str = "_ashlar.dev_Workspace";
@@ -163,19 +163,20 @@ pub(super) async fn read(
     client: &Client,
     tracker: &ObjectKey,
     deletion: &Deletion<'_>,
-) -> Result<Finding, String> {
+) -> Result<ToolFinding, String> {
     let workspace = key_of(deletion.workspace);
     let id = format!("{}_{}", workspace.namespace, workspace.name);
     let evidence = |found: &Kustomization| {
-        (found.is_active() && found.workspaces.contains(&id)).then(|| Evidence::Listed(found.key.clone()))
+        (found.is_active() && found.workspaces.contains(&id))
+            .then(|| SuccessorEvidence::Listed(found.key.clone()))
     };
 
     let named = lists.named(client, &tracker.name, deletion.now).await?;
     let own = named.iter().find(|found| found.key == *tracker);
-    let mut finding = Finding {
+    let mut finding = ToolFinding {
         owner: own.map_or(Owner::Unreadable, |own| own.role),
         evidence: own.and_then(evidence),
-        ..Finding::default()
+        ..ToolFinding::default()
     };
     if finding.evidence.is_some() {
         return Ok(finding);
@@ -200,7 +201,9 @@ pub(super) async fn read(
         }
         _ => Peers::of_inactive(own, tracker, others, &workspace.namespace, deletion),
     };
-    let failure = peers.failed.map(|other| Evidence::NotCompared(other.key.clone()));
+    let failure = peers
+        .failed
+        .map(|other| SuccessorEvidence::NotCompared(other.key.clone()));
     finding.evidence = finding.evidence.or(failure);
     finding.behind = peers.behind.map(|other| other.key.clone());
     Ok(finding)
@@ -253,7 +256,7 @@ impl<'a> Peers<'a> {
 /// Finds a Kustomization that applied the terminating namespace after its deletion.
 ///
 /// Flux applies a Namespace first, and waits until it is ready. A new owner therefore leaves a trace only on the Namespace.
-fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option<Evidence> {
+fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option<SuccessorEvidence> {
     let deleted = namespace.deletion_timestamp.as_ref()?.0;
     // Flux does not prune an object with another owner's labels, so a write in the same second came second.
     let claimed = synced_at(namespace).filter(|written| *written >= deleted)?;
@@ -266,5 +269,5 @@ fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option
 
     let found = all.iter().find(|found| found.key == claimant);
     let has_withdrawn = found.is_some_and(|found| found.role.has_withdrawn(claimed));
-    (!has_withdrawn).then_some(Evidence::ClaimedNamespace(claimant))
+    (!has_withdrawn).then_some(SuccessorEvidence::ClaimedNamespace(claimant))
 }

@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, io::Read};
 
 use ashlar_api::{InputKind, WorkspaceKey};
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use flate2::read::GzDecoder;
 use jiff::Timestamp;
@@ -14,13 +14,13 @@ use kube::{Api, Client, ResourceExt, api::ListParams};
 use serde::Deserialize;
 
 use super::{
-    intent::{Deletion, Evidence, Finding, Owner},
+    intent::{Deletion, Owner, SuccessorEvidence, ToolFinding},
     lists::is_unreadable,
 };
 use crate::cluster::{
     dependencies::{key_of, watch_key},
-    index::ObjectKey,
-    objects,
+    inputs::objects,
+    watches::index::ObjectKey,
 };
 
 /// The size limit of a decompressed release. A larger one is unreadable.
@@ -53,15 +53,15 @@ pub(super) async fn read(
     client: &Client,
     release: &ObjectKey,
     deletion: &Deletion<'_>,
-) -> Result<Finding, String> {
+) -> Result<ToolFinding, String> {
     let workspace = key_of(deletion.workspace);
     // A release is deleted with its namespace, although the admission policy delays that.
     let is_deleted = deletion.terminating.is_some() && release.namespace == workspace.namespace;
 
     match read_newest(client, release, &workspace).await {
-        Ok(Some(finding)) if is_deleted && finding.evidence.is_some() => Ok(Finding::default()),
+        Ok(Some(finding)) if is_deleted && finding.evidence.is_some() => Ok(ToolFinding::default()),
         Ok(finding) => Ok(finding.unwrap_or_default()),
-        Err(error) if is_unreadable(&error) => Ok(Finding::default()),
+        Err(error) if is_unreadable(&error) => Ok(ToolFinding::default()),
         Err(error) => Err(format!("Failed to read {release}: {}.", api_error(&error))),
     }
 }
@@ -71,7 +71,7 @@ async fn read_newest(
     client: &Client,
     release: &ObjectKey,
     workspace: &WorkspaceKey,
-) -> kube::Result<Option<Finding>> {
+) -> kube::Result<Option<ToolFinding>> {
     let params = ListParams::default().labels(&format!("owner=helm,name={:.63}", release.name));
     let api = Api::<Secret>::namespaced(client.clone(), &release.namespace);
     let secrets = api.list_metadata(&params).await?.items;
@@ -81,11 +81,11 @@ async fn read_newest(
 
     let status = newest.labels().get("status").map(String::as_str);
     if matches!(status, Some("uninstalling" | "uninstalled")) {
-        return Ok(Some(Finding {
+        return Ok(Some(ToolFinding {
             owner: Owner::Terminating {
                 deletes_objects: true,
             },
-            ..Finding::default()
+            ..ToolFinding::default()
         }));
     }
 
@@ -95,12 +95,12 @@ async fn read_newest(
 
     let desired = find_workspaces(&manifest, &release.namespace, workspace);
     let is_listed = desired.contains(&watch_key(workspace));
-    Ok(Some(Finding {
+    Ok(Some(ToolFinding {
         // Helm stores a revision before it applies it, so no write is later than the newest one.
         owner: Owner::Active(Some(Timestamp::MAX)),
-        evidence: is_listed.then(|| Evidence::Listed(release.clone())),
+        evidence: is_listed.then(|| SuccessorEvidence::Listed(release.clone())),
         desired,
-        ..Finding::default()
+        ..ToolFinding::default()
     }))
 }
 

@@ -4,13 +4,13 @@
 //! *claims* a deleted Workspace by applying it again. An owner is *behind* if it has not seen the revision that caused the prune.
 
 use ashlar_api::{Workspace, WorkspaceStatus};
-use ashlar_controller_model::bookkeeping::RecordedEvidence;
+use ashlar_controller_model::reporting::bookkeeping::RecordedEvidence;
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{ResourceExt, api::ObjectMeta};
 
 use super::tracker::{Tracker, claimed_at, has_same_application};
-use crate::cluster::{dependencies::dependents::secret_of, index::ObjectKey};
+use crate::cluster::{dependencies::dependents::secret_of, watches::index::ObjectKey};
 
 /// The type of the condition that records evidence.
 pub(crate) const STILL_DESIRED: &str = "StillDesired";
@@ -47,7 +47,7 @@ pub(crate) enum Intent {
     /// The Workspace is not tracked, its owner is unreadable, or nothing was read.
     #[default]
     NoEvidence,
-    Desired(Evidence),
+    Desired(SuccessorEvidence),
     /// A request failed, so evidence may exist.
     Failed(String),
     /// The Workspace was pruned, but `owner` has not seen that revision, which may have moved the manifest there.
@@ -61,7 +61,7 @@ pub(crate) enum Intent {
 
 /// Why the resources of a deleted Workspace may still be wanted.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Evidence {
+pub(crate) enum SuccessorEvidence {
     /// This owner desires the Workspace.
     Listed(ObjectKey),
     /// This Application desires a Workspace with this name, which does not exist. Its status does not show that one's state.
@@ -85,9 +85,9 @@ pub(crate) enum Evidence {
 
 /// What one tool shows.
 #[derive(Debug, Default, PartialEq)]
-pub(super) struct Finding {
+pub(super) struct ToolFinding {
     pub(super) owner: Owner,
-    pub(super) evidence: Option<Evidence>,
+    pub(super) evidence: Option<SuccessorEvidence>,
     /// Another owner that has not seen the revision of the prune.
     pub(super) behind: Option<ObjectKey>,
     /// The Workspaces that the owner desires, and those that other owners desire in the same namespace.
@@ -154,7 +154,7 @@ impl Owner {
 }
 
 impl Intent {
-    pub(crate) fn evidence(&self) -> Option<&Evidence> {
+    pub(crate) fn evidence(&self) -> Option<&SuccessorEvidence> {
         match self {
             Self::Desired(evidence) => Some(evidence),
             Self::NoEvidence | Self::Failed(_) | Self::Behind { .. } | Self::Removed => None,
@@ -162,7 +162,7 @@ impl Intent {
     }
 }
 
-impl Evidence {
+impl SuccessorEvidence {
     /// What the next reconcile needs to know about this evidence.
     pub(crate) fn to_record(&self) -> RecordedEvidence {
         match self {
@@ -212,7 +212,7 @@ impl Evidence {
 }
 
 /// Combines the findings of the tools. Evidence from one tool counts even if the request to another has failed.
-pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'_>) -> Intent {
+pub(super) fn decide(findings: &[Result<ToolFinding, String>], deletion: &Deletion<'_>) -> Intent {
     let read = || findings.iter().flatten();
     if let Some(evidence) = read().find_map(|finding| finding.evidence.clone()) {
         return Intent::Desired(evidence);
@@ -233,7 +233,7 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     // `secretSuffix` is immutable, so a successor that named the wrong state is deleted and created again.
     let mut desired = read().flat_map(|finding| &finding.desired);
     if was_desired(deletion.workspace) && desired.any(|key| deletion.awaits_creation(key)) {
-        return Intent::Desired(Evidence::Earlier);
+        return Intent::Desired(SuccessorEvidence::Earlier);
     }
 
     let is_cascade = owners.contains(&Owner::Terminating {
@@ -242,7 +242,7 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     if let Some(owner) = read().find_map(|finding| finding.behind.clone()) {
         // A Kustomization does not show its failure while it retries, or while it applies the fix.
         if was_desired(deletion.workspace) && (!is_cascade || owner.kind == "Kustomization") {
-            return Intent::Desired(Evidence::Earlier);
+            return Intent::Desired(SuccessorEvidence::Earlier);
         }
 
         let deleted_at = deletion.workspace.metadata.deletion_timestamp.as_ref();
@@ -257,18 +257,18 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     if is_cascade || owners.iter().any(|owner| matches!(owner, Owner::Active(_))) {
         Intent::Removed
     } else if was_desired(deletion.workspace) {
-        Intent::Desired(Evidence::Earlier)
+        Intent::Desired(SuccessorEvidence::Earlier)
     } else {
         Intent::NoEvidence
     }
 }
 
 /// The evidence that needs no access to an owner.
-fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<Evidence> {
+fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<SuccessorEvidence> {
     if let Some(claimed) = claimed_at(&deletion.workspace.metadata, deletion.earlier_trackers) {
         // Any of the owners may have made the claim.
         if owners.is_empty() || !owners.iter().all(|owner| owner.has_withdrawn(claimed)) {
-            return Some(Evidence::ClaimedAgain);
+            return Some(SuccessorEvidence::ClaimedAgain);
         }
     }
 
@@ -278,7 +278,7 @@ fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<Evide
     {
         return None;
     }
-    find_sibling(deletion).map(|sibling| Evidence::Sibling(sibling.name_any()))
+    find_sibling(deletion).map(|sibling| SuccessorEvidence::Sibling(sibling.name_any()))
 }
 
 /// Finds another Workspace of the same Application that waits for a state that a third Workspace names.

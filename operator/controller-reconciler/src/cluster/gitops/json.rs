@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde_json::Value;
 
-use crate::cluster::index::ObjectKey;
+use crate::cluster::watches::index::ObjectKey;
 
 /// An empty string is missing too.
 pub(super) fn text(value: &Value) -> Option<&str> {

@@ -4,7 +4,7 @@
 
 use std::{convert::Infallible, sync::Arc};
 
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use jiff::{SignedDuration, Timestamp};
 use kube::{
     Client,

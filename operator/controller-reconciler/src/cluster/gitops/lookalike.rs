@@ -2,22 +2,21 @@
 
 use ashlar_api::Workspace;
 use ashlar_controller_model::{
-    bookkeeping::{Bookkeeping, RecordedEvidence},
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    reporting::bookkeeping::{Bookkeeping, RecordedEvidence},
 };
 use ashlar_status::released_text::{self, still_desired::ReleasedEvidence};
 use jiff::{SignedDuration, Timestamp};
 use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
 
 use super::{
-    intent::{Deletion, Evidence, Finding, still_desired},
+    intent::{Deletion, SuccessorEvidence, ToolFinding, still_desired},
     tracker::is_name,
 };
 use crate::cluster::{
-    api_errors::failed_to,
     dependencies::{dependents::secret_of, key_of, watch_key},
-    identity::Identity,
-    index::ObjectKey,
+    requests::{api_errors::failed_to, identity::Identity},
+    watches::index::ObjectKey,
 };
 
 /// A Workspace that was created longer than this before the deletion and its sync does not come from the same commit.
@@ -26,9 +25,9 @@ const MAX_AGE: SignedDuration = SignedDuration::from_secs(600);
 /// Searches the namespace for a renamed Workspace, and then other namespaces for a desired one with the same name.
 pub(super) async fn find(
     client: &Client,
-    findings: &[Finding],
+    findings: &[ToolFinding],
     deletion: &Deletion<'_>,
-) -> Result<Option<Evidence>, String> {
+) -> Result<Option<SuccessorEvidence>, String> {
     let sync_started = findings.iter().filter_map(|finding| finding.sync_started).min();
     if let Some(evidence) = find_renamed(deletion, sync_started) {
         return Ok(Some(evidence));
@@ -49,7 +48,7 @@ pub(super) async fn find(
             Err(error) => return Err(failed_to("read a Workspace in another namespace")(error)),
         };
         if is_successor {
-            return Ok(Some(Evidence::OtherState {
+            return Ok(Some(SuccessorEvidence::OtherState {
                 successor: key.clone(),
                 correction: None,
             }));
@@ -61,7 +60,7 @@ pub(super) async fn find(
 /// Finds a Workspace whose `secretSuffix` is the name of the deleted one, but names another state.
 ///
 /// After a first rename, the name of a Workspace is no longer the suffix of its state.
-fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Option<Evidence> {
+fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Option<SuccessorEvidence> {
     let own = deletion.workspace;
     let terraform_workspace = &own.spec.terraform_workspace;
     let found = deletion.local.iter().find(|other| {
@@ -89,7 +88,7 @@ fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Opt
     if found.spec.terraform_workspace != *terraform_workspace {
         correction += &format!(" and spec.terraformWorkspace {terraform_workspace:?}");
     }
-    Some(Evidence::OtherState {
+    Some(SuccessorEvidence::OtherState {
         successor: watch_key(&key_of(found)),
         correction: Some(correction),
     })

@@ -44,7 +44,7 @@ use kube::Client;
 use self::{
     application::Application,
     flux::Kustomization,
-    intent::{Deletion, Evidence, Finding, Intent},
+    intent::{Deletion, Intent, SuccessorEvidence, ToolFinding},
     lists::Lists,
     sync_wait::{Awaited, SyncWait},
     tracker::{Instance, Tracker},
@@ -80,7 +80,7 @@ impl GitOps {
         let intent = intent::decide(&findings, deletion);
         let has_current_evidence = intent
             .evidence()
-            .is_some_and(|evidence| *evidence != Evidence::Earlier);
+            .is_some_and(|evidence| *evidence != SuccessorEvidence::Earlier);
         if has_current_evidence {
             return intent;
         }
@@ -93,7 +93,11 @@ impl GitOps {
         }
     }
 
-    async fn read_findings(&self, client: &Client, deletion: &Deletion<'_>) -> Vec<Result<Finding, String>> {
+    async fn read_findings(
+        &self,
+        client: &Client,
+        deletion: &Deletion<'_>,
+    ) -> Vec<Result<ToolFinding, String>> {
         let metadata = &deletion.workspace.metadata;
         let mut findings = Vec::new();
 

@@ -12,7 +12,7 @@ use super::{
     application::Application,
     tracker::{Instance, synced_at},
 };
-use crate::cluster::index::ObjectKey;
+use crate::cluster::watches::index::ObjectKey;
 
 /// How long the waiting Workspaces of an Application share a lookup. It is shorter than their polling interval.
 const SHARED_FOR: SignedDuration = SignedDuration::from_secs(10);

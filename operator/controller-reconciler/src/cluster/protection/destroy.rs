@@ -13,10 +13,12 @@ use ashlar_api::{
     ChangeAction, CredentialFile, DeletionPolicy, ExecutionMode, PolicyRule, ProviderConfigRef, RuleEffect,
     RunPhase, StateStatus, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
 use ashlar_policy::{matches_any, may_match_destroy};
 
-use crate::cluster::{dependencies::dependents::has_state_elsewhere, service_accounts::wants_kubeconfig};
+use crate::cluster::{
+    dependencies::dependents::has_state_elsewhere, inputs::service_accounts::wants_kubeconfig,
+};
 
 /// The types of the providers that read `KUBE_CONFIG_PATH`.
 const KUBERNETES_PROVIDERS: [&str; 3] = ["kubernetes", "helm", "kubectl"];

@@ -29,7 +29,10 @@ use std::{
 
 use ashlar_api::Workspace;
 use ashlar_clock::Instant;
-use ashlar_controller_model::{field_manager::patch_params, message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef},
+    reporting::message::api_error,
+};
 use ashlar_store::kube::peek;
 use futures::future::join_all;
 use k8s_openapi::api::core::v1::Namespace;
@@ -47,7 +50,7 @@ use self::{
     view::{HAS_WORKSPACES, RELEASE_TIME, View},
     watches::DELAY,
 };
-use super::identity::Identity;
+use super::requests::identity::Identity;
 
 const TICK: Duration = Duration::from_millis(200);
 const RETRY: Duration = Duration::from_secs(2);

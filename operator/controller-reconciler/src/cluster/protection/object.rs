@@ -10,7 +10,7 @@ use serde::{
 };
 use serde_json::value::RawValue;
 
-use crate::cluster::identity::annotated_metadata;
+use crate::cluster::requests::identity::annotated_metadata;
 
 /// An object that may fail to decode as `K`. If `K` is an `Identity`, only the metadata is requested.
 #[derive(Clone, Debug)]

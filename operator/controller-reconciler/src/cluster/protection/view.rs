@@ -19,7 +19,7 @@ use super::{
     destroy::{Destroy, DestroyContext, may_block_some_destroy, rejection, type_patterns},
     mirror::{CLUSTER_SCOPED, Key, Mirror},
 };
-use crate::cluster::trigger::Scope;
+use crate::cluster::watches::trigger::Scope;
 
 pub(super) const HAS_WORKSPACES: &str = "has-workspaces";
 const DELETION_BLOCKED: &str = "deletion-blocked";

@@ -4,7 +4,7 @@ use std::{fmt::Debug, future::ready, sync::Arc, time::Duration};
 
 use ashlar_api::{ClusterProviderConfig, PlanPolicy, ProviderConfig, Workspace};
 use ashlar_clock::Instant;
-use ashlar_controller_model::state_record::StateRecord;
+use ashlar_controller_model::states::state_record::StateRecord;
 use ashlar_store::kube::StateEntry;
 use futures::StreamExt;
 use k8s_openapi::api::core::v1::{Namespace, Secret};
@@ -23,8 +23,8 @@ use super::{
     view::{Member, ProtectionSettings, StateFacts, View},
 };
 use crate::cluster::{
-    identity::Identity,
-    trigger::{Scope, scoped_api},
+    requests::identity::Identity,
+    watches::trigger::{Scope, scoped_api},
 };
 
 /// Changes are collected for this long. It also lets another replica remove a finalizer after it has removed the annotations.

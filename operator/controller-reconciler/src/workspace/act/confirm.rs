@@ -7,7 +7,7 @@
 //! confirms, or cancels. A run that gets no answer in two minutes releases the lock.
 
 use ashlar_api::Workspace;
-use ashlar_controller_model::request::{Precondition, RunInfo};
+use ashlar_controller_model::run::request::{Precondition, RunInfo};
 use ashlar_controller_runs::executor::ExecutorError;
 use kube::Api;
 

@@ -2,18 +2,20 @@
 
 use ashlar_api::{DeletionPolicy, HAS_STATE, Reason};
 use ashlar_controller_model::{
-    origin,
-    request::{Elsewhere, RunSettings},
-    state::{adoption, has_provider_objects},
-    state_record::StateRecord,
+    run::request::{Elsewhere, RunSettings},
+    states::{
+        origin,
+        state::{adoption, has_provider_objects},
+        state_record::StateRecord,
+    },
 };
-use ashlar_controller_runs::run::elsewhere::{Evidence, OwnState};
+use ashlar_controller_runs::run::elsewhere::{OwnState, StateEvidence};
 use ashlar_store::kube::{StateEntry, peek};
 
 use crate::{
     cluster::{
-        api_errors::failed_to,
         events::Notice,
+        requests::api_errors::failed_to,
         state_users::{StateUsers, list_states},
     },
     workspace::{context::Context, observe::Observed},
@@ -34,7 +36,7 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
         OwnState::WithoutResources
     };
     let has_applied = observed.status.last_applied_plan.is_some();
-    let counts = Evidence::Cluster.counts(&RunSettings::of(&workspace.spec), own, has_applied);
+    let counts = StateEvidence::Cluster.counts(&RunSettings::of(&workspace.spec), own, has_applied);
     if !counts || observation.deleting {
         return Ok(None);
     }

@@ -2,7 +2,7 @@
 //!
 //! The copy is encrypted like a plan. It belongs to the state, and outlives a Workspace that retains it.
 
-use ashlar_controller_model::message::format_errors;
+use ashlar_controller_model::reporting::message::format_errors;
 use ashlar_store::kube::{KeyCopy, owner_of};
 
 use crate::{

@@ -4,12 +4,12 @@
 //! each other to fetch it.
 
 use ashlar_api::{CHECK_SOURCE, HAS_STATE, Workspace, WorkspaceKey};
-use ashlar_controller_model::{field_manager::patch_params, origin};
+use ashlar_controller_model::{kubernetes::field_manager::patch_params, states::origin};
 use kube::{Api, ResourceExt, api::Patch, core::Request};
 use serde_json::json;
 
 use crate::{
-    cluster::{api_errors::ignore_not_found, dependencies::key_of},
+    cluster::{dependencies::key_of, requests::api_errors::ignore_not_found},
     workspace::{
         context::Context,
         decision::{Decision, Idle},

@@ -13,7 +13,10 @@ pub(super) mod retained;
 mod source_check;
 
 use ashlar_api::{FINALIZER, PlanKind, Workspace};
-use ashlar_controller_model::{field_manager::patch_params, request::RunAction, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef},
+    run::request::RunAction,
+};
 use kube::{Api, ResourceExt, api::Patch};
 use serde_json::json;
 
@@ -26,7 +29,7 @@ use super::{
     observe::Observed,
     status::events::{outdated_replica_notice, retention_notice},
 };
-use crate::cluster::api_errors::ignore_not_found;
+use crate::cluster::requests::api_errors::ignore_not_found;
 
 /// How the reconcile continues.
 pub(super) enum ActionOutcome {

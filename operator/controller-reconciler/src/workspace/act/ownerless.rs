@@ -13,7 +13,7 @@ use kube::{
 };
 use serde::de::DeserializeOwned;
 
-use crate::cluster::{api_errors::ignore_not_found, identity::Identity};
+use crate::cluster::requests::{api_errors::ignore_not_found, identity::Identity};
 
 /// Deletes the Plans and Runs that were created during the deletion.
 pub(super) async fn discard(client: &Client, workspace: &Workspace) -> kube::Result<()> {

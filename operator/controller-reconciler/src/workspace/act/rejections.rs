@@ -3,7 +3,7 @@
 use ashlar_api::Reason;
 
 use crate::{
-    cluster::{approvals, events::Notice},
+    cluster::{decisions::approvals, events::Notice},
     workspace::{context::Context, error::ReconcileError, observe::Observed},
 };
 

@@ -9,14 +9,16 @@ use ashlar_api::{
 };
 use ashlar_controller_model::{
     hash::canonical,
-    operation::StateOperation,
-    origin,
-    request::{
-        ApplyParams, BackendParams, Cause, Check, Configuration, History, Inputs, LatestSource,
-        OperationApplyParams, OperationPlanParams, PlanParams, Precondition, RunAction, RunKind, RunRequest,
+    run::{
+        operation::StateOperation,
+        request::{
+            ApplyParams, BackendParams, Cause, Check, Configuration, History, Inputs, LatestSource,
+            OperationApplyParams, OperationPlanParams, PlanParams, Precondition, RunAction, RunKind,
+            RunRequest,
+        },
     },
-    state_record::StateRecord,
-    variables::value_parts,
+    settings::variables::value_parts,
+    states::{origin, state_record::StateRecord},
 };
 use serde_json::json;
 use sha2::{Digest, Sha256};

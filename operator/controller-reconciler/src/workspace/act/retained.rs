@@ -1,7 +1,9 @@
 //! Stores what a destroy needs until the Workspace's finalizer is removed: its referenced objects and its last applied plan.
 
 use ashlar_api::DeletionPolicy;
-use ashlar_controller_model::{kept_files, message::format_errors, workspace_ref::RETAINED_INPUTS};
+use ashlar_controller_model::{
+    kubernetes::workspace_ref::RETAINED_INPUTS, reporting::message::format_errors, states::kept_files,
+};
 use ashlar_diag::Diags;
 use ashlar_store::kube::PlanStore;
 

@@ -10,7 +10,7 @@
 use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_api::PullRequest;
-use ashlar_controller_model::pull_request::{commit_of, entry};
+use ashlar_controller_model::previews::pull_request::{commit_of, entry};
 use ashlar_githost::Restoration;
 use kube::ResourceExt;
 use tokio::time::{Instant, timeout_at};

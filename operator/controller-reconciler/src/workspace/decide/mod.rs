@@ -13,7 +13,7 @@ mod source;
 mod step;
 
 use ashlar_api::{Mode, PlanKind, Reason};
-use ashlar_controller_model::request::{Cause, RunKind};
+use ashlar_controller_model::run::request::{Cause, RunKind};
 use jiff::Timestamp;
 
 use super::{

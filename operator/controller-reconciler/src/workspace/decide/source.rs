@@ -6,7 +6,7 @@
 //! not ready, or while Flux has not processed its current spec.
 
 use ashlar_api::{PlanKind, Reason};
-use ashlar_controller_model::request::Cause;
+use ashlar_controller_model::run::request::Cause;
 
 use crate::workspace::{
     decision::Decision,

@@ -1,7 +1,7 @@
 //! The next step of a Workspace's task, as if nothing were in the way.
 
 use ashlar_api::{Mode, PlanKind, Standing};
-use ashlar_controller_model::request::Cause;
+use ashlar_controller_model::run::request::Cause;
 
 use super::source::{self, FetchFor};
 use crate::workspace::{

@@ -1,7 +1,10 @@
 //! Each case modifies the observation of a healthy Workspace and checks the decision.
 
 use ashlar_api::{Approval, ApprovalPolicy, Basis, DeletionPolicy, Mode, Reason, Standing, WorkspaceKey};
-use ashlar_controller_model::{inputs::InputError, request::Cause, result::HeldLock};
+use ashlar_controller_model::{
+    run::{request::Cause, result::HeldLock},
+    settings::inputs::InputError,
+};
 use jiff::Timestamp;
 
 use super::*;

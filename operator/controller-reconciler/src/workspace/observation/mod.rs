@@ -9,7 +9,9 @@ use ashlar_api::{
     WorkspaceKey, plugin_command,
 };
 use ashlar_controller_model::{
-    inputs::InputError, request::RunKind, result::HeldLock, state_conflict::Conflict,
+    run::{request::RunKind, result::HeldLock},
+    settings::inputs::InputError,
+    states::state_conflict::Conflict,
 };
 use ashlar_store::StateOwner;
 use jiff::Timestamp;
@@ -339,7 +341,7 @@ impl ObservedState {
         !self.lineage.is_empty() && !self.foreign
     }
 
-    /// The reconciler's view of [`ashlar_controller_model::state::is_absent`].
+    /// The reconciler's view of [`ashlar_controller_model::states::state::is_absent`].
     pub(crate) fn is_absent(&self) -> bool {
         self.entry_count == 0 && (self.lineage.is_empty() || self.begun_plan.is_none())
     }

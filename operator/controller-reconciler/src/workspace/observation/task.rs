@@ -3,8 +3,8 @@
 
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing};
 use ashlar_controller_model::{
-    inputs::InputError,
-    request::{Cause, plan_kind},
+    run::request::{Cause, plan_kind},
+    settings::inputs::InputError,
 };
 
 use super::{Observation, ObservedOperation, ObservedPlan};

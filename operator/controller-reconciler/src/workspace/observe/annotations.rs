@@ -1,7 +1,7 @@
 //! Finds the annotations that ask for a run. Pure.
 
 use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Workspace, WorkspaceStatus};
-use ashlar_controller_model::request::HandledAnnotations;
+use ashlar_controller_model::run::request::HandledAnnotations;
 use kube::ResourceExt;
 
 /// The reconcile request that a run would handle. It differs from `status.lastHandledReconcileAt` only if

@@ -4,7 +4,7 @@
 //! nothing.
 
 use ashlar_api::{PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::request::RunSettings;
+use ashlar_controller_model::run::request::RunSettings;
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 

@@ -3,7 +3,7 @@
 //! `status.continuation` is authenticated, and lasts only while the state stays as the interruption left it.
 
 use ashlar_api::{ContinuationStatus, PlanKind, PlanStatus, Reason, Standing, WorkspaceStatus};
-use ashlar_controller_model::{result::Outcome, state::state_identity};
+use ashlar_controller_model::{run::result::Outcome, states::state::state_identity};
 use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use serde_json::json;
 

@@ -5,9 +5,9 @@
 
 use ashlar_api::{DriftMode, DriftStatus, PlanKind, PlanStatus, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
-    ignored_drift,
-    operation::OPERATION_PREFIX,
-    time::{status_time, status_time_after},
+    changes::ignored_drift,
+    reporting::time::{status_time, status_time_after},
+    run::operation::OPERATION_PREFIX,
 };
 use jiff::Timestamp;
 

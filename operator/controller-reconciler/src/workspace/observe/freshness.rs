@@ -8,7 +8,9 @@
 use std::time::Duration;
 
 use ashlar_api::{CHECK_SOURCE, Operation, Workspace, WorkspaceStatus};
-use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations, source::SourceLocation};
+use ashlar_controller_model::{
+    run::request::HandledAnnotations, settings::inputs::InputError, sources::source::SourceLocation,
+};
 use ashlar_store::kube::WorkspaceKeys;
 use kube::ResourceExt;
 use serde_json::json;

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::WorkspaceSpec;
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 use serde_json::{Map, Value};
 
 /// A message that names those variables, if there are any.

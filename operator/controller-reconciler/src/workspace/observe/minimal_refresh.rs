@@ -6,8 +6,8 @@
 
 use ashlar_api::{Hold, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    request::{MinimalRefresh, plan_kind},
-    time::status_time_after,
+    reporting::time::status_time_after,
+    run::request::{MinimalRefresh, plan_kind},
 };
 use jiff::Timestamp;
 

@@ -31,8 +31,9 @@ use std::{
 
 use ashlar_api::{ApprovalDecision, PlanKind, Standing, Workspace, WorkspaceKey, WorkspaceStatus};
 use ashlar_controller_model::{
-    branch::Branch, request::HandledAnnotations, result::RunResult, run_state::Run,
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    run::{request::HandledAnnotations, result::RunResult, run_state::Run},
+    sources::branch::Branch,
 };
 use ashlar_policy::Rules;
 use ashlar_state::OutputState;
@@ -205,7 +206,7 @@ fn publishes_outputs(observed: &Observation) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use ashlar_controller_model::state_record::StateRecord;
+    use ashlar_controller_model::states::state_record::StateRecord;
     use ashlar_store::kube::OperatorKey;
     use jiff::Timestamp;
     use serde_json::json;

@@ -7,7 +7,7 @@
 use ashlar_api::{
     CheckResult, Hold, RequiredChecks, RuleResult, Standing, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
-use ashlar_controller_model::{change_set::DELETE, request::last_applied};
+use ashlar_controller_model::{changes::change_set::DELETE, run::request::last_applied};
 use jiff::Timestamp;
 
 use super::{drift, holds, replica};
@@ -160,7 +160,7 @@ fn findings(merge: AssumedMerge<'_>, status: &WorkspaceStatus, holds: &[Hold]) -
         masked: None,
     };
 
-    let subject = policy::Subject {
+    let subject = policy::PolicySubject {
         workspace,
         status,
         plan,

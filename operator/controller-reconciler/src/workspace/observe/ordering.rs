@@ -8,7 +8,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, PlanKind, Reason, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::state_record::{MAX_DEPENDENCIES, StateRecord};
+use ashlar_controller_model::states::state_record::{MAX_DEPENDENCIES, StateRecord};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};

@@ -11,11 +11,15 @@ use ashlar_api::{
     FLUX_REQUESTED_AT, REQUESTED_AT, Reason, ReplicaPhase, ReplicaStatus, Workspace, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    message::truncate,
-    replica::ReplicaReport,
-    request::{Cause, RunInfo, RunKind, RunSettings},
-    result::{Outcome, RunError, RunResult},
-    time::{status_time, status_time_after},
+    reporting::{
+        message::truncate,
+        time::{status_time, status_time_after},
+    },
+    run::{
+        request::{Cause, RunInfo, RunKind, RunSettings},
+        result::{Outcome, RunError, RunResult},
+    },
+    states::replica::ReplicaReport,
 };
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::Timestamp;

@@ -10,16 +10,20 @@ use std::{
 
 use ashlar_api::{Mode, SETTLED, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    request::Precondition,
-    result::{Outcome, RunError},
-    run_state::Run,
-    state::{
-        api_int, entry_count, has_managed_resources, has_provider_objects, managed_addresses, state_identity,
-        state_status,
+    run::{
+        request::Precondition,
+        result::{Outcome, RunError},
+        run_state::Run,
     },
-    state_conflict::{self, Conflict},
-    state_record::{self, StateRecord},
-    withheld,
+    states::{
+        state::{
+            api_int, entry_count, has_managed_resources, has_provider_objects, managed_addresses,
+            state_identity, state_status,
+        },
+        state_conflict::{self, Conflict},
+        state_record::{self, StateRecord},
+        withheld,
+    },
 };
 use ashlar_state::OutputState;
 use ashlar_store::{CompletedOperation, Recovered, kube::WorkspaceKeys};

@@ -1,6 +1,6 @@
 //! Finds the mistakes in a spec that block nothing yet, and that no condition would therefore report. Pure.
 //!
-//! It uses only what a reconcile reads anyway. `run/plan/unmatched.rs` finds the mistakes that need the
+//! It uses only what a reconcile reads anyway. `run/plan/summary/unmatched.rs` finds the mistakes that need the
 //! configuration.
 
 use std::{collections::BTreeMap, sync::Arc};
@@ -9,11 +9,13 @@ use ashlar_api::{
     DISMISSED_WARNINGS, ModulePin, PlanKind, Standing, WorkspaceKey, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    bookkeeping::{Bookkeeping, LastingWarning, MissingOutput},
-    change_set::{self, OUTPUT},
-    message::truncate_to,
-    quantity::tiny_sizes,
-    warnings::{MAX_WARNINGS, bounded},
+    changes::change_set::{self, OUTPUT},
+    kubernetes::quantity::tiny_sizes,
+    reporting::{
+        bookkeeping::{Bookkeeping, LastingWarning, MissingOutput},
+        message::truncate_to,
+        warnings::{MAX_WARNINGS, bounded},
+    },
 };
 use ashlar_policy::{Rules, window_mistakes};
 use ashlar_state::OutputState;

@@ -11,7 +11,7 @@ pub(crate) mod obstacle;
 mod rules;
 
 use ashlar_api::{Mode, ObstacleEffect as Effect, Reason};
-use ashlar_controller_model::message::truncate;
+use ashlar_controller_model::reporting::message::truncate;
 
 use self::{
     approvals::Approvals,

@@ -1,7 +1,7 @@
 //! One obstacle: what it stops, how it is reported, and how a user removes it.
 
 use ashlar_api::{ApprovalProgress, ApprovalRequirement, ObstacleEffect as Effect, Reason, Remover};
-use ashlar_controller_model::{message::truncate, time::status_time};
+use ashlar_controller_model::reporting::{message::truncate, time::status_time};
 use jiff::Timestamp;
 
 /// A suspension delays a deletion only if that would destroy resources.

@@ -8,11 +8,11 @@ use ashlar_api::{
     RuleResult, Standing, WorkspaceKey,
 };
 use ashlar_controller_model::{
-    change_set::parse,
-    inputs::InputError,
-    result::HeldLock,
-    state_conflict::{Conflict, Divergence},
-    time::status_time,
+    changes::change_set::parse,
+    reporting::time::status_time,
+    run::result::HeldLock,
+    settings::inputs::InputError,
+    states::state_conflict::{Conflict, Divergence},
 };
 use ashlar_policy::{Closure, Review, closure};
 use jiff::Timestamp;
@@ -22,8 +22,8 @@ use super::*;
 use crate::{
     cluster::{
         dependencies::Blocker,
-        gitops::intent::{Evidence, Intent},
-        index::ObjectKey,
+        gitops::intent::{Intent, SuccessorEvidence},
+        watches::index::ObjectKey,
     },
     policy::{MatchedRule, Problem, checks::RequiredCheck},
     workspace::{
@@ -188,7 +188,7 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); (o.deleting, o.mode) = (false, Mode::Destroy); o.state_sharers.push("new".to_owned()) }, approve),
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); o.unshared_dependents.push("other".to_owned()) }, |o| o.approval.safeguards = Some(ashlar_api::Safeguards::Disabled)),
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); o.handed_over_dependents.push("team/tfstate-default-web".to_owned()) }, approve),
-    ("still_desired", Reason::StillDesired, Effect::NeedsApproval, |o| { destroy(o); o.intent = Intent::Desired(Evidence::ClaimedAgain) }, |o| o.intent = Intent::Removed),
+    ("still_desired", Reason::StillDesired, Effect::NeedsApproval, |o| { destroy(o); o.intent = Intent::Desired(SuccessorEvidence::ClaimedAgain) }, |o| o.intent = Intent::Removed),
     ("still_desired", Reason::Unreadable, Effect::Delay, |o| { destroy(o); o.intent = Intent::Failed("It failed.".to_owned()) }, |o| o.intent = Intent::NoEvidence),
     ("drift", Reason::DriftDetected, Effect::NeedsApproval, |o| o.correction = Correction::NeedsApproval, approve),
     ("drift", Reason::DriftDetected, Effect::NeedsApproval, |o| o.correction = Correction::Withheld, approve),

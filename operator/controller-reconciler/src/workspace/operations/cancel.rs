@@ -9,10 +9,12 @@ use ashlar_api::{
     OperationRef, PlanKind, Reason, Standing, Workspace, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    message::format_errors,
-    request::{Cause, RunKind},
-    run_state::Run,
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    reporting::message::format_errors,
+    run::{
+        request::{Cause, RunKind},
+        run_state::Run,
+    },
 };
 use ashlar_store::kube::{Holder, lock_holder};
 use kube::ResourceExt;

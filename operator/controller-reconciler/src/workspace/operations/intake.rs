@@ -5,7 +5,9 @@ use ashlar_api::{
     OperationPhase::{Failed, Pending, Skipped, Succeeded},
     OperationType, WORKSPACE_LABEL, Workspace,
 };
-use ashlar_controller_model::{message::format_errors, run_state::Run, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    kubernetes::workspace_ref::WorkspaceRef, reporting::message::format_errors, run::run_state::Run,
+};
 use ashlar_store::kube::{UnlockOutcome, force_unlock, owner_of};
 use kube::ResourceExt;
 
@@ -14,7 +16,7 @@ use super::{
     queue::{Transition, is_finished, is_running_cancellation},
 };
 use crate::{
-    cluster::operations::{self, ACCEPTED_BY, ORIGINAL_UID},
+    cluster::decisions::operations::{self, ACCEPTED_BY, ORIGINAL_UID},
     workspace::{context::Context, error::ReconcileError, read::owner::other_owner},
 };
 

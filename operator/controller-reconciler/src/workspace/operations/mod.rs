@@ -12,12 +12,12 @@ mod progress;
 pub(super) mod queue;
 
 use ashlar_api::{Operation, OperationPhase, OperationStatus, Reason, Workspace, escape_controls};
-use ashlar_controller_model::{message::truncate, time::status_time};
+use ashlar_controller_model::reporting::{message::truncate, time::status_time};
 use kube::ResourceExt;
 
 use self::queue::Transition;
 use super::{context::Context, decision::Decision, error::ReconcileError, observe::Observed};
-use crate::cluster::{events::Notice, operations::set_status};
+use crate::cluster::{decisions::operations::set_status, events::Notice};
 
 /// Updates the Operations in the queue. This precedes the Workspace's status, after which the result of a run is discarded.
 pub(super) async fn report(

@@ -10,8 +10,8 @@ use super::{
 };
 use crate::{
     cluster::{
+        decisions::operations::{ACCEPTED_BY, set_status},
         events::Notice,
-        operations::{ACCEPTED_BY, set_status},
     },
     workspace::context::Context,
 };

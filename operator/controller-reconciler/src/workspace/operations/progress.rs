@@ -5,8 +5,8 @@ use ashlar_api::{
     PlanKind, Reason, RuleEffect, shell_word,
 };
 use ashlar_controller_model::{
-    message::{MAX_MESSAGE_BYTES, truncate_to},
-    request::RunKind,
+    reporting::message::{MAX_MESSAGE_BYTES, truncate_to},
+    run::request::RunKind,
 };
 
 use super::queue::Transition;

@@ -5,11 +5,11 @@ use ashlar_api::{
     OperationPhase::{self, Failed, Running, Skipped, Succeeded},
     OperationType,
 };
-use ashlar_controller_model::{operation::operation_inputs, result::Outcome, run_state::Run};
+use ashlar_controller_model::run::{operation::operation_inputs, result::Outcome, run_state::Run};
 use ashlar_store::CompletedOperation;
 use kube::ResourceExt;
 
-use crate::cluster::operations::ORIGINAL_UID;
+use crate::cluster::decisions::operations::ORIGINAL_UID;
 
 /// The next phase of an Operation, and its message.
 #[derive(Clone)]

@@ -8,9 +8,11 @@ use ashlar_api::{
     PullRequestState, RunReviews, Workspace, WorkspacePreview,
 };
 use ashlar_controller_model::{
-    change_set, policies::Policies, request::plan_kind, workspace_ref::WorkspaceRef,
+    changes::change_set, gate::policies::Policies, kubernetes::workspace_ref::WorkspaceRef,
+    run::request::plan_kind,
 };
 use ashlar_policy::Review;
+use ashlar_status::StatusView;
 use jiff::Timestamp;
 
 use super::upstream::Upstream;
@@ -203,17 +205,10 @@ fn accepts_reviews(mut observed: Observation) -> bool {
 /// A source that has stopped working keeps the merge from being fetched, unless the merge fixes it. One that
 /// never worked usually lacks a directory that the pull request adds.
 fn source_problem(workspace: &Workspace) -> Option<String> {
-    let status = workspace.status.as_ref()?;
-    let revision = status.source.as_ref()?.revision.as_ref()?;
+    let view = StatusView::of(workspace);
+    view.failed_source()?;
 
-    let is_failing = status
-        .conditions
-        .iter()
-        .any(|condition| condition.type_ == "SourceReady" && condition.status == "False");
-    if !is_failing {
-        return None;
-    }
-
+    let revision = view.fields().source.as_ref()?.revision.as_ref()?;
     Some(format!(
         "The Workspace has fetched no revision after {revision:.150}, and may not fetch the merge. See its \
          SourceReady condition."

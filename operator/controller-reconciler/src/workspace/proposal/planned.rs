@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{OutputRef, Workspace, WorkspaceKey, WorkspaceSpec};
 use ashlar_controller_model::{
-    inputs::InputError,
-    planned_outputs::{PlannedOutput, PlannedOutputs},
+    previews::planned_outputs::{PlannedOutput, PlannedOutputs},
+    settings::inputs::InputError,
 };
 use ashlar_state::OutputState;
 use ashlar_store::kube::OperatorKey;
@@ -111,7 +111,10 @@ impl OutputChanges {
 
 #[cfg(test)]
 mod tests {
-    use ashlar_controller_model::{inputs::RunInputs, variables::decode_output, withheld::NamedSecret};
+    use ashlar_controller_model::{
+        settings::{inputs::RunInputs, variables::decode_output},
+        states::withheld::NamedSecret,
+    };
     use ashlar_state::State;
     use ashlar_value::{Type, Value};
     use serde_json::{Value as Json, json};

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use ashlar_api::{
     ApprovalPolicy, DISMISSED_WARNINGS, DeletionPolicy, Reason, Safeguards, Workspace, WorkspaceKey,
 };
-use ashlar_controller_model::workspace_ref::Relocation;
+use ashlar_controller_model::kubernetes::workspace_ref::Relocation;
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Resource, ResourceExt};
@@ -15,16 +15,15 @@ use kube::{Api, Resource, ResourceExt};
 use super::neighbors::Neighbors;
 use crate::{
     cluster::{
-        api_errors::failed_to,
         dependencies::watch_key,
         gitops::{
-            intent::{Deletion, Evidence, Intent, TerminatingNamespace},
+            intent::{Deletion, Intent, SuccessorEvidence, TerminatingNamespace},
             sync_wait::{Awaited, SyncWait},
             tracker,
         },
-        identity::Identity,
-        index::ObjectKey,
+        requests::{api_errors::failed_to, identity::Identity},
         state_users::list_states,
+        watches::index::ObjectKey,
     },
     resolve::objects::flux_source_key,
     workspace::{context::Context, memo::Memo, observation::Observation, obstacles::obstacle::Obstacle},
@@ -186,8 +185,8 @@ pub(crate) async fn expects_successor(
     match context.gitops.intent(&context.client, &deletion).await {
         Intent::Failed(error) => Err(error),
         // A Kustomization updates its inventory only after a prune.
-        Intent::Desired(Evidence::Listed(owner)) => Ok(owner.kind == "Application"),
-        Intent::Desired(Evidence::MissingWorkspace(..) | Evidence::Sibling(_)) => Ok(true),
+        Intent::Desired(SuccessorEvidence::Listed(owner)) => Ok(owner.kind == "Application"),
+        Intent::Desired(SuccessorEvidence::MissingWorkspace(..) | SuccessorEvidence::Sibling(_)) => Ok(true),
         _ => Ok(false),
     }
 }

@@ -4,14 +4,14 @@
 
 use ashlar_api::{ALLOW_WORKSPACES, Workspace, WorkspaceSpec, shell_word};
 use ashlar_controller_model::{
-    inputs::InputError,
-    workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
+    kubernetes::workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
+    settings::inputs::InputError,
 };
 use k8s_openapi::api::core::v1::ServiceAccount;
 use kube::{Api, Client};
 
 use crate::{
-    cluster::{dependencies::Dependencies, index::ObjectKey},
+    cluster::{dependencies::Dependencies, watches::index::ObjectKey},
     resolve::{
         objects::{ReadError, ReferencedObjects},
         outputs,

@@ -1,6 +1,6 @@
 //! Reads everything that a decision depends on into a [`Snapshot`]. Taking a snapshot writes nothing.
 //!
-//! Reads go through the [cache](crate::cluster::cache), except as [`Uncached`] selects. A deletion and the confirmation of an
+//! Reads go through the [cache](crate::cluster::requests::cache), except as [`Uncached`] selects. A deletion and the confirmation of an
 //! apply bypass it.
 
 pub(super) mod gitops;
@@ -15,12 +15,10 @@ use std::{collections::BTreeSet, sync::atomic::Ordering};
 
 use ashlar_api::{FINALIZER, Hold, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace};
 use ashlar_controller_model::{
-    job,
-    message::format_errors,
-    policies::Policies,
-    result::Outcome,
-    run_state::Run,
-    workspace_ref::{Relocation, WorkspaceRef},
+    gate::policies::Policies,
+    kubernetes::workspace_ref::{Relocation, WorkspaceRef},
+    reporting::message::format_errors,
+    run::{job, result::Outcome, run_state::Run},
 };
 use ashlar_policy::Review;
 use ashlar_store::{
@@ -40,8 +38,11 @@ use self::{
 use super::{context::Context, memo::Memo, schedule::Schedule, status::conditions::STALLED};
 use crate::{
     cluster::{
-        api_errors::failed_to, approvals, dependencies, index::ObjectKey, namespaces::terminating_uid,
-        operations, policies,
+        decisions::{approvals, operations, policies},
+        dependencies,
+        namespaces::terminating_uid,
+        requests::api_errors::failed_to,
+        watches::index::ObjectKey,
     },
     policy::pull_requests::MergedRequests,
     resolve::{

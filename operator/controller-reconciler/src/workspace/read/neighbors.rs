@@ -3,17 +3,16 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, Safeguards, Workspace, WorkspaceKey};
-use ashlar_controller_model::{branch::Branch, state_record::StateRecord};
+use ashlar_controller_model::{sources::branch::Branch, states::state_record::StateRecord};
 use ashlar_store::{Recovered, StateOwner};
 use kube::ResourceExt;
 
 use super::owner::{OtherOwner, awaited_prune};
 use crate::{
     cluster::{
-        api_errors::failed_to,
         dependencies::{self, Blocker, Dependencies, Peer, dependents},
         gitops::intent::Intent,
-        outline,
+        requests::{api_errors::failed_to, outline},
     },
     workspace::context::Context,
 };

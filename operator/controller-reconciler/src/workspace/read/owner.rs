@@ -4,7 +4,7 @@
 //! Workspaces that wait for a prune by their own Application, and the health check counts them as healthy.
 
 use ashlar_api::{Mode, Workspace, WorkspaceKey, WorkspaceSpec};
-use ashlar_controller_model::{message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{kubernetes::workspace_ref::WorkspaceRef, reporting::message::api_error};
 use ashlar_store::{
     StateOwner,
     kube::{Slot, owner_of},
@@ -15,7 +15,7 @@ use crate::{
     cluster::{
         dependencies::{Dependencies, key_of, watch_key},
         gitops::tracker::{application, has_same_application},
-        index::ObjectKey,
+        watches::index::ObjectKey,
     },
     workspace::context::Context,
 };

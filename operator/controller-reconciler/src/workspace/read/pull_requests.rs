@@ -10,16 +10,20 @@ use ashlar_api::{
     PullRequestStatus, Repository, RunReviews, Safeguards, Workspace,
 };
 use ashlar_controller_model::{
-    change_set,
-    pull_request::{commit_of, entry, named_branch},
-    workspace_ref::WorkspaceRef,
+    changes::change_set,
+    kubernetes::workspace_ref::WorkspaceRef,
+    previews::pull_request::{commit_of, entry, named_branch},
 };
 use ashlar_githost::Restoration;
 use ashlar_policy::Review;
 use kube::{Api, Client, ResourceExt};
 
 use crate::{
-    cluster::{api_errors::failed_to, custom, identity::Identity, index::ObjectKey, pull_requests},
+    cluster::{
+        decisions::pull_requests,
+        requests::{api_errors::failed_to, custom, identity::Identity},
+        watches::index::ObjectKey,
+    },
     policy::{
         merge_progress::MergeProgress,
         pull_requests::{ForeignMerge, MergedRequests},

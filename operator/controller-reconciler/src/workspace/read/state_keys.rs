@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::Workspace;
-use ashlar_controller_model::workspace_ref::Relocation;
+use ashlar_controller_model::kubernetes::workspace_ref::Relocation;
 use ashlar_store::kube::{KeyCopy, Keyring, Slot};
 use kube::{Client, ResourceExt};
 

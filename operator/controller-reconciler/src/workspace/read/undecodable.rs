@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{FINALIZER, HANDOVER, Reason, Workspace, WorkspaceStatus};
-use ashlar_controller_model::field_manager::{patch_params, post_params};
+use ashlar_controller_model::kubernetes::field_manager::{patch_params, post_params};
 use kube::{
     Api, Client,
     api::{GetParams, Patch},
@@ -15,7 +15,7 @@ use serde_json::{Value, json, value::RawValue};
 use crate::{
     cluster::{
         events::{Events, Notice},
-        identity::Identity,
+        requests::identity::Identity,
     },
     workspace::status::conditions::Conditions,
 };

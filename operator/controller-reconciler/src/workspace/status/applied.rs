@@ -4,7 +4,7 @@
 //! clears it. `describe` makes the condition true again after a successful apply or an empty plan.
 
 use ashlar_api::{PlanKind, Reason, Standing, WorkspaceStatus};
-use ashlar_controller_model::{request::RunKind, result::RunError, run_state::Run};
+use ashlar_controller_model::run::{request::RunKind, result::RunError, run_state::Run};
 use jiff::Timestamp;
 
 use super::conditions::{APPLIED, Conditions, Status};

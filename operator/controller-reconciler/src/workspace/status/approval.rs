@@ -1,7 +1,7 @@
 //! Derives `status.approval`.
 
 use ashlar_api::{ApprovalState, ApprovalStatus, Reason, RunApproval, Standing, WorkspaceStatus};
-use ashlar_controller_model::request::{Cause, RunKind};
+use ashlar_controller_model::run::request::{Cause, RunKind};
 
 use crate::workspace::{
     decision::{Decision, Idle},

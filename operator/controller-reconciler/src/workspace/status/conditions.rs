@@ -3,7 +3,7 @@
 //! `Reconciling` and `Stalled` are present only while they are true, and never together with each other or `Ready=True`.
 
 use ashlar_api::Reason;
-use ashlar_controller_model::{message::truncate, time::status_time};
+use ashlar_controller_model::reporting::{message::truncate, time::status_time};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 

@@ -2,10 +2,14 @@
 
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
-    bookkeeping::Bookkeeping,
-    message::{MAX_MESSAGE_BYTES, truncate_to},
-    request::{Cause, RunKind},
-    result::is_permanent,
+    reporting::{
+        bookkeeping::Bookkeeping,
+        message::{MAX_MESSAGE_BYTES, truncate_to},
+    },
+    run::{
+        request::{Cause, RunKind},
+        result::is_permanent,
+    },
 };
 
 use super::{
@@ -451,7 +455,7 @@ fn describe_replica(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
     conditions.set(REPLICATED, replicated, reason, &message);
 }
 
-/// The condition outlasts its evidence until an owner shows the removal. `Evidence::Earlier` relies on that.
+/// The condition outlasts its evidence until an owner shows the removal. `SuccessorEvidence::Earlier` relies on that.
 fn describe_intent(conditions: &mut Conditions<'_>, observed: &Observation) {
     match &observed.intent {
         Intent::Desired(evidence) => {

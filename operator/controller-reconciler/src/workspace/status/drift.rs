@@ -1,7 +1,7 @@
 //! Describes the drift in the status.
 
 use ashlar_api::{DriftStatus, Standing, WorkspaceStatus};
-use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_model::reporting::message::truncate_to;
 
 /// Leaves room for the sentence that follows the list.
 const MAX_LIST_BYTES: usize = 700;

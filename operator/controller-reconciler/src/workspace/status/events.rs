@@ -5,9 +5,11 @@ use ashlar_api::{
     WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    request::{RunInfo, RunKind},
-    result::{Outcome, RunError, RunResult},
-    warnings,
+    reporting::warnings,
+    run::{
+        request::{RunInfo, RunKind},
+        result::{Outcome, RunError, RunResult},
+    },
 };
 
 use super::{conditions::READY, drift};

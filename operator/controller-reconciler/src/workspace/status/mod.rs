@@ -19,12 +19,13 @@ use std::time::Duration;
 
 use ashlar_api::{LockStatus, Reason, RunPhase, RunStatus, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    bookkeeping::Bookkeeping,
-    field_manager::post_params,
-    request::{Cause, RunKind},
-    result::{HeldLock, RunError},
-    run_state::{Run, RunState, StopCause},
-    time::status_time,
+    kubernetes::field_manager::post_params,
+    reporting::{bookkeeping::Bookkeeping, time::status_time},
+    run::{
+        request::{Cause, RunKind},
+        result::{HeldLock, RunError},
+        run_state::{Run, RunState, StopCause},
+    },
 };
 use ashlar_store::kube::{Presence, lock_holder};
 use kube::{Api, ResourceExt};

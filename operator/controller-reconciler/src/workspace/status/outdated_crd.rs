@@ -3,7 +3,7 @@
 //! The condition `OutdatedCRD` marks that failure, because a condition is the only new fact that every older CRD stores.
 
 use ashlar_api::{FailureStatus, Reason, Workspace, WorkspaceStatus};
-use ashlar_controller_model::time::status_time_after;
+use ashlar_controller_model::reporting::time::status_time_after;
 use ashlar_status::released_text;
 use jiff::Timestamp;
 

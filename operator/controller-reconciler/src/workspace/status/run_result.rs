@@ -7,12 +7,16 @@ use ashlar_api::{
     WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    bookkeeping::Bookkeeping,
-    message::truncate,
-    request::{RunInfo, RunKind},
-    result::{FetchFailure, Outcome, RunError, RunResult, is_permanent},
-    state_conflict::{divergence, expected},
-    time::{status_time, status_time_after},
+    reporting::{
+        bookkeeping::Bookkeeping,
+        message::truncate,
+        time::{status_time, status_time_after},
+    },
+    run::{
+        request::{RunInfo, RunKind},
+        result::{FetchFailure, Outcome, RunError, RunResult, is_permanent},
+    },
+    states::state_conflict::{divergence, expected},
 };
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;

@@ -4,10 +4,10 @@ use ashlar_api::{
     PlanKind, Reason, RunPhase, RunStatus, StateVersion, UncertainChange, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    addresses::split_addresses,
-    request::RunSettings,
-    state::{api_int, has_managed_resources, is_absent, state_status, uncertain_changes},
-    time::status_time,
+    changes::addresses::split_addresses,
+    reporting::time::status_time,
+    run::request::RunSettings,
+    states::state::{api_int, has_managed_resources, is_absent, state_status, uncertain_changes},
 };
 use ashlar_store::{Recovered, kube::Slot};
 use jiff::Timestamp;

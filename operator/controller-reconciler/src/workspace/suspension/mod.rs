@@ -15,13 +15,14 @@ use std::time::Duration;
 
 use ashlar_api::{CHECK_SOURCE, Reason, SUSPENSION, Workspace};
 use ashlar_controller_model::{
-    bookkeeping::Bookkeeping, field_manager::patch_params, workspace_ref::WorkspaceRef,
+    kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef},
+    reporting::bookkeeping::Bookkeeping,
 };
 use kube::{Api, ResourceExt, api::Patch};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use self::verdict::{Suspension, Verdict};
+use self::verdict::{Suspension, SuspensionState};
 use super::{
     context::Context,
     error::ReconcileError,
@@ -40,9 +41,9 @@ pub(super) async fn update(
     workspace: &mut Workspace,
 ) -> Result<Option<Duration>, ReconcileError> {
     match verdict::assess(workspace, None) {
-        Verdict::Inactive => Ok(None),
-        Verdict::Suspended(suspension) => retain(context, workspace, &suspension).await,
-        Verdict::Resumed => {
+        SuspensionState::Inactive => Ok(None),
+        SuspensionState::Suspended(suspension) => retain(context, workspace, &suspension).await,
+        SuspensionState::Resumed => {
             set_condition(context, workspace, None).await?;
 
             let marker_key = verdict::marker_key(&workspace.metadata);

@@ -13,7 +13,7 @@
 //! trace that the marker lacks. A user who resumes leaves the marker in place, whereas a replacement of the object removes it.
 
 use ashlar_api::{SUSPENSION, Workspace, escape_prose};
-use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_model::reporting::message::truncate_to;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
 use kube::{ResourceExt, api::ObjectMeta};
@@ -37,7 +37,7 @@ const MAX_RECORD_BYTES: usize = 400;
 
 /// The state of a Workspace's recorded suspension.
 #[derive(Debug, PartialEq)]
-pub(crate) enum Verdict {
+pub(crate) enum SuspensionState {
     /// There is no record, so only `spec.suspend` counts.
     Inactive,
     Suspended(Suspension),
@@ -78,7 +78,7 @@ impl Suspension {
 }
 
 /// Determines whether the recorded suspension still applies. `inherited` is the record that the state's previous Workspace left.
-pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict {
+pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> SuspensionState {
     let metadata = &workspace.metadata;
     let annotation = |key: &str| workspace.annotations().get(key).map(String::as_str);
     let copy = workspace.recorded_suspension();
@@ -105,27 +105,27 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict 
     match (record, marker, copy) {
         // The field is still true, or a sync has set it to false.
         (Some(record), ..) if workspace.spec.suspend || are_syncs(metadata, &field_owners) => {
-            Verdict::Suspended(suspension(record))
+            SuspensionState::Suspended(suspension(record))
         }
         // A sync may have removed the field.
         (Some(record), ..) if is_field_absent && may_have_synced(metadata, marker) => {
-            Verdict::Suspended(suspension(record))
+            SuspensionState::Suspended(suspension(record))
         }
         // A sync has replaced the object, which removed both annotations.
         (None, None, Some(copy))
             if is_still_tracked(metadata) && !is_replaced_by_user(metadata, suspended_since) =>
         {
-            Verdict::Suspended(suspension(copy))
+            SuspensionState::Suspended(suspension(copy))
         }
         // Only a Workspace that has never had the condition inherits a record.
         (None, None, None) => match inherited {
-            Some(record) if condition.is_none() && is_tracked => Verdict::Suspended(Suspension {
+            Some(record) if condition.is_none() && is_tracked => SuspensionState::Suspended(Suspension {
                 is_inherited: true,
                 ..suspension(record)
             }),
-            _ => Verdict::Inactive,
+            _ => SuspensionState::Inactive,
         },
-        _ => Verdict::Resumed,
+        _ => SuspensionState::Resumed,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Cancelling a running apply with an Operation.
 
 use super::*;
-use crate::cluster::operations::ORIGINAL_UID;
+use crate::cluster::decisions::operations::ORIGINAL_UID;
 
 const CANCEL: &str = "operations/stop";
 

@@ -1,7 +1,7 @@
 //! A checker for reconciler tests. It runs nothing: the test ends each check.
 
 use ashlar_api::{CheckPhase, CheckResult};
-use ashlar_controller_model::check::{CheckProgress, CheckRequest, CheckRule, CheckScope, Checker};
+use ashlar_controller_model::gate::check::{CheckProgress, CheckRequest, CheckRule, CheckScope, Checker};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 

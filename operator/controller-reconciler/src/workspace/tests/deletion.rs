@@ -1,6 +1,6 @@
 //! Deleting a Workspace.
 
-use ashlar_controller_model::request::{Configuration, Inputs};
+use ashlar_controller_model::run::request::{Configuration, Inputs};
 
 use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex};
 
-use ashlar_controller_model::{
+use ashlar_controller_model::run::{
     request::{RunInfo, RunRequest},
     result::{Outcome, RunError, RunResult},
     run_state::{Run, RunState},

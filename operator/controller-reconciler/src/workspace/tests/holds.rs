@@ -96,12 +96,12 @@ async fn many_rejections_fit_in_the_status_and_all_stay_held() {
     let mut held = ashlar_api::ChangeSet::new();
     holds
         .iter()
-        .for_each(|hold| ashlar_controller_model::change_set::extend(&mut held, &hold.changes));
+        .for_each(|hold| ashlar_controller_model::changes::change_set::extend(&mut held, &hold.changes));
     let rejected = parse(&changes.join(", "));
     assert_eq!(
-        ashlar_controller_model::change_set::filter(
+        ashlar_controller_model::changes::change_set::filter(
             &rejected,
-            ashlar_controller_model::change_set::includes(&held)
+            ashlar_controller_model::changes::change_set::includes(&held)
         ),
         rejected
     );

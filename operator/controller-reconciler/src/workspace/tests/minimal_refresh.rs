@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ashlar_controller_model::time::status_time_after;
+use ashlar_controller_model::reporting::time::status_time_after;
 
 use super::*;
 

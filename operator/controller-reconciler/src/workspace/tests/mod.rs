@@ -30,12 +30,14 @@ use ashlar_api::{
     Standing, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    change_set::parse,
-    pull_request,
-    request::{Cause, RunAction, RunKind},
-    result::{HeldLock, Outcome, PlanContents, RunError},
-    rules_mac,
-    time::status_time,
+    changes::change_set::parse,
+    gate::rules_mac,
+    previews::pull_request,
+    reporting::time::status_time,
+    run::{
+        request::{Cause, RunAction, RunKind},
+        result::{HeldLock, Outcome, PlanContents, RunError},
+    },
 };
 use ashlar_store::kube::OperatorKey;
 use ashlar_testkit::fake_api::ApiServer;

@@ -8,7 +8,7 @@ use kube::runtime::controller::Action;
 
 use super::*;
 use crate::{
-    cluster::operations::{ACCEPTED_BY, ORIGINAL_UID},
+    cluster::decisions::operations::{ACCEPTED_BY, ORIGINAL_UID},
     workspace::{memo::FIRST_RETRY, report_orphaned_operation},
 };
 

@@ -2,10 +2,10 @@
 
 use std::sync::atomic::Ordering;
 
-use ashlar_controller_model::source_mac::FetchedRevision;
+use ashlar_controller_model::sources::source_mac::FetchedRevision;
 
 use super::*;
-use crate::cluster::index::ObjectKey;
+use crate::cluster::watches::index::ObjectKey;
 
 #[tokio::test]
 async fn a_result_is_retained_until_the_status_is_written() {

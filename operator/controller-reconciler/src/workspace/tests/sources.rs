@@ -4,10 +4,9 @@ use std::time::Duration;
 
 use ashlar_api::{HostReview, PullRequest, Workspace};
 use ashlar_controller_model::{
-    result::{FetchFailure, RunResult},
-    source::FetchRequest,
-    source_mac::FetchedRevision,
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    run::result::{FetchFailure, RunResult},
+    sources::{source::FetchRequest, source_mac::FetchedRevision},
 };
 use ashlar_githost::Restoration;
 use ashlar_store::kube::WorkspaceKeys;

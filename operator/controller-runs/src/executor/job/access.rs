@@ -6,8 +6,8 @@
 use std::{fmt::Debug, time::Duration};
 
 use ashlar_controller_model::{
-    field_manager::{patch_params, post_params},
-    job::STORAGE_ACCOUNT,
+    kubernetes::field_manager::{patch_params, post_params},
+    run::job::STORAGE_ACCOUNT,
 };
 use k8s_openapi::{
     NamespaceResourceScope,

@@ -2,13 +2,14 @@
 
 use ashlar_api::{Execution, Reason, WORKSPACE_LABEL};
 use ashlar_controller_model::{
-    field_manager::post_params,
-    job::{self, key},
-    kubeconfig::kubeconfig,
-    message::{api_error, format_errors},
-    provider_cache::Claims,
-    request::{RunInfo, RunRequest},
-    result::RunError,
+    kubernetes::{field_manager::post_params, kubeconfig::kubeconfig},
+    reporting::message::{api_error, format_errors},
+    run::{
+        job::{self, key},
+        provider_cache::Claims,
+        request::{RunInfo, RunRequest},
+        result::RunError,
+    },
 };
 use ashlar_diag::Diags;
 use ashlar_store::kube::{Payload, WorkspaceKeys, lock_holder};

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{Execution, ServiceAccountToken, WORKSPACE_LABEL};
 use ashlar_controller_model::{
-    credentials::FileContent,
-    job::{STORAGE_ACCOUNT, key, token_file, variable},
-    request::RunRequest,
+    run::{
+        job::{STORAGE_ACCOUNT, key, token_file, variable},
+        request::RunRequest,
+    },
+    settings::credentials::FileContent,
 };
 use k8s_openapi::{
     ByteString,

@@ -1,6 +1,6 @@
 //! Executes plans and applies as Kubernetes Jobs.
 //!
-//! Everything about a run is stored in the cluster, in the Secret that [`ashlar_controller_model::job`] describes. Any
+//! Everything about a run is stored in the cluster, in the Secret that [`ashlar_controller_model::run::job`] describes. Any
 //! replica can therefore continue a run that another one, or an earlier version, has started. The Job and the operator
 //! communicate only through that Secret. It carries the Job's reports, the operator's commands, the Job's queries for
 //! shared outputs, and its ticket for the operator's provider cache.
@@ -23,11 +23,13 @@ use std::sync::Arc;
 
 use ashlar_api::{PULL_REQUEST_LABEL, WORKSPACE_LABEL, Workspace};
 use ashlar_controller_model::{
-    field_manager::patch_params,
-    job::{self, JobReport, key},
-    provider_cache::TicketIssuer,
-    request::{RunInfo, RunKind},
-    run_state::{Run, RunState},
+    kubernetes::field_manager::patch_params,
+    run::{
+        job::{self, JobReport, key},
+        provider_cache::TicketIssuer,
+        request::{RunInfo, RunKind},
+        run_state::{Run, RunState},
+    },
 };
 use k8s_openapi::api::core::v1::{Pod, Secret};
 use kube::{

@@ -1,7 +1,7 @@
 //! Derives the state of a run from its Job's Secret, Pods and Events. Pure.
 
 use ashlar_api::{PlanKind, Reason, escape_line};
-use ashlar_controller_model::{
+use ashlar_controller_model::run::{
     job::{entry, key},
     request::{Cause, Precondition, RunInfo, RunKind},
     result::{Outcome, RunError},

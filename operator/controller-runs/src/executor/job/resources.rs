@@ -1,7 +1,7 @@
 //! Selects the resource requests and limits of a Job's container. Pure.
 
 use ashlar_api::JobResources;
-use ashlar_controller_model::quantity;
+use ashlar_controller_model::kubernetes::quantity;
 use k8s_openapi::api::core::v1::LimitRange;
 use serde_json::{Value, json};
 

@@ -1,16 +1,16 @@
 //! Responds to a Job that requests the shared outputs or the status of another Workspace.
 
 use ashlar_controller_model::{
-    field_manager::patch_params,
-    job::{self, key},
-    message::format_errors,
-    sharing::{OutputsQuery, OutputsResponse, ProducerStatus, StateName},
+    kubernetes::field_manager::patch_params,
+    reporting::message::format_errors,
+    run::job::{self, key},
+    states::sharing::{OutputsQuery, OutputsResponse, ProducerStatus, StateName},
 };
 use ashlar_store::kube::Payload;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client, Resource, ResourceExt, api::Patch};
 
-use crate::run::remote_states::shared;
+use crate::run::inputs::remote_states::shared;
 
 /// Answers the query in a Job's Secret, unless there is none or it has an answer.
 ///

@@ -5,19 +5,19 @@ use std::{collections::BTreeMap, sync::Arc};
 use ashlar_api::{BackendSettings, ReplicaSettings};
 use ashlar_config::BackendBlock;
 use ashlar_controller_model::{
-    bundle::{Bundle, engine_dialect, text_file},
-    inputs::RunInputs,
-    message::Redactor,
-    withheld,
+    reporting::message::Redactor,
+    settings::inputs::RunInputs,
+    sources::bundle::{Bundle, engine_dialect, text_file},
+    states::withheld,
 };
 use ashlar_diag::{Diags, Sources};
 use ashlar_runner::with_evaluation_limits;
 use ashlar_value::{Dialect, Value};
 
 use crate::run::{
+    context::session::RunSession,
     fetch::files::EarlyFiles,
-    session::RunSession,
-    variables::{self, ParsedValues},
+    inputs::variables::{self, ParsedValues},
 };
 
 /// The types of backend from which a state can be read.

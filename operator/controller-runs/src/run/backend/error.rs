@@ -1,6 +1,6 @@
 //! Why a backend or replica cannot be used.
 
-use ashlar_controller_model::message::{Redactor, truncate};
+use ashlar_controller_model::reporting::message::{Redactor, truncate};
 use ashlar_sources::{FetchError, FetchErrorKind};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! The module's workspace in HCP Terraform, and whether `terraform.workspace` has the same value there as in Ashlar.
 
 use ashlar_config::is_config;
-use ashlar_controller_model::bundle::Bundle;
+use ashlar_controller_model::sources::bundle::Bundle;
 use ashlar_port::{HcpBackend, HcpWorkspaces};
 use ashlar_sources::{BackendEnvironment, HcpState};
 use ashlar_value::Dialect;

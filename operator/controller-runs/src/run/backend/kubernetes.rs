@@ -3,7 +3,7 @@
 //! Arguments such as `config_path`, `token` and `exec` describe how a workstation connects, so they are ignored. One that selects
 //! a cluster is an error, because this cluster may have another environment's state under the same name.
 
-use ashlar_controller_model::message::format_errors;
+use ashlar_controller_model::reporting::message::format_errors;
 use ashlar_diag::Diags;
 use ashlar_sources::{BackendEnvironment, BackendLock};
 use ashlar_store::kube::{Slot, lock_holder, pull};
@@ -11,7 +11,7 @@ use ashlar_value::{Type, convert::convert};
 use kube::Client;
 
 use super::{arguments::Arguments, error::BackendError};
-use crate::run::{elsewhere::source::CLUSTER_ARGUMENTS, session::RunSession};
+use crate::run::{context::session::RunSession, elsewhere::source::CLUSTER_ARGUMENTS};
 
 pub(super) struct SecretBackend {
     slot: Slot,

@@ -10,9 +10,9 @@ mod kubernetes;
 use std::{sync::Arc, time::Duration};
 
 use ashlar_controller_model::{
-    bundle::{Bundle, engine_dialect},
-    inputs::RunInputs,
-    message::{Redactor, truncate},
+    reporting::message::{Redactor, truncate},
+    settings::inputs::RunInputs,
+    sources::bundle::{Bundle, engine_dialect},
 };
 use ashlar_port::{BackendLocation, HttpBackend, ObjectBackend, RemoteStateLocation};
 use ashlar_provider::decode_backend;
@@ -27,7 +27,7 @@ use self::{
     hcp::HcpTarget,
     kubernetes::SecretBackend,
 };
-use super::{credentials::Credentials, fetch::files::EarlyFiles, session::RunSession};
+use super::{context::session::RunSession, fetch::files::EarlyFiles, inputs::credentials::Credentials};
 
 /// The time limit for one read or write, which must suffice for the largest state.
 const TIMEOUT: Duration = Duration::from_secs(300);

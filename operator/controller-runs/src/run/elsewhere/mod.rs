@@ -1,20 +1,22 @@
 //! Stops a Workspace whose resources may be recorded in another state, because it would create them a second time.
 //!
 //! The state Secret is the state of record, but a missing or empty one does not prove that no resources exist. A Workspace
-//! without resources therefore first looks for [`Evidence`] of a state in the cluster, its source, its backend or its
+//! without resources therefore first looks for [`StateEvidence`] of a state in the cluster, its source, its backend or its
 //! replica. A backend or replica that cannot be read stops the Workspace too; it never counts as empty.
 //!
-//! The reconciler looks for [`Evidence::Cluster`], because a run cannot list states. A run looks for the other kinds.
+//! The reconciler looks for [`StateEvidence::Cluster`], because a run cannot list states. A run looks for the other kinds.
 
 pub(super) mod source;
 
 use ashlar_api::Reason;
 use ashlar_config::backend_type;
 use ashlar_controller_model::{
-    bundle::{Bundle, engine_dialect},
-    request::{Configuration, Inputs, RunSettings},
-    result::RunError,
-    state::{has_managed_resources, is_absent},
+    run::{
+        request::{Configuration, Inputs, RunSettings},
+        result::RunError,
+    },
+    sources::bundle::{Bundle, engine_dialect},
+    states::state::{has_managed_resources, is_absent},
 };
 use ashlar_plan::{Action, Change, Mode, Plan};
 use ashlar_runner::with_evaluation_limits;
@@ -22,14 +24,14 @@ use ashlar_store::{Recovered, kube::Slot};
 
 use self::source::{in_source, in_spec};
 use super::{
-    session::{RunSession, require_inputs},
-    stored_plan,
+    context::session::{RunSession, require_inputs},
+    stored::stored_plan,
     transfer::access::Access,
 };
 
 /// A sign of another state.
 #[derive(Clone, Copy, Debug)]
-pub enum Evidence {
+pub enum StateEvidence {
     /// A state Secret with the same name or origin, or an annotation that shows that the Workspace had a state.
     Cluster,
     /// A state file or a backend block in the root module, or `spec.state.backend.type` in place of that block.
@@ -46,7 +48,7 @@ pub enum OwnState {
     WithResources,
 }
 
-impl Evidence {
+impl StateEvidence {
     /// Whether this kind of evidence stops a Workspace.
     pub fn counts(self, settings: &RunSettings, own: OwnState, has_applied: bool) -> bool {
         let may_duplicate = settings.check_external_state && own != OwnState::WithResources;
@@ -83,7 +85,7 @@ pub(super) async fn check_plan(
     // A destroy or a refresh of an absent state would succeed without having seen any resource.
     let is_vacuous = plan.options.mode != Mode::Normal && plan.options.invoke.is_empty() && is_absent(stored);
     let is_at_risk = is_vacuous || created().next().is_some();
-    if !is_at_risk || !Evidence::Source.counts_in(session, stored) {
+    if !is_at_risk || !StateEvidence::Source.counts_in(session, stored) {
         return Ok(());
     }
 
@@ -137,7 +139,7 @@ pub(super) async fn check_vacancy(
     configuration: &Configuration,
     inputs: &Inputs,
 ) -> Result<(), RunError> {
-    if !Evidence::Occupied.counts_in(session, own) {
+    if !StateEvidence::Occupied.counts_in(session, own) {
         return Ok(());
     }
 
@@ -195,7 +197,7 @@ async fn find_occupied(session: &RunSession, access: &Access<'_>) -> Result<Opti
 
 #[cfg(test)]
 mod tests {
-    use super::{Evidence::*, OwnState::*, *};
+    use super::{OwnState::*, StateEvidence::*, *};
 
     #[test]
     fn only_evidence_in_the_source_counts_after_an_apply() {

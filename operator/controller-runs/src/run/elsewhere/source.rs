@@ -2,7 +2,10 @@
 
 use ashlar_api::BackendSettings;
 use ashlar_config::{Module, read_root};
-use ashlar_controller_model::{bundle::Bundle, path::prefix, state::adoption};
+use ashlar_controller_model::{
+    sources::{bundle::Bundle, path::prefix},
+    states::state::adoption,
+};
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
 use ashlar_store::kube::Slot;

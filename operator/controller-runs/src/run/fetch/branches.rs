@@ -4,7 +4,7 @@
 //! The server reports the name of the default branch. If it does not, two branches count as one for as long as they are at
 //! the same commit. Every fetch compares them again, because a repository can change its default branch.
 
-use ashlar_controller_model::{
+use ashlar_controller_model::sources::{
     branch::{Branch, ComparedBranches},
     source::{FetchRequest, SourceLocation},
 };

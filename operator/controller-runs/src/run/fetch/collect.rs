@@ -12,7 +12,7 @@ use std::{
 };
 
 use ashlar_config::{Files, source::clean};
-use ashlar_controller_model::{
+use ashlar_controller_model::sources::{
     bundle::{Bundle, auto_tfvars_order, text_file},
     path::{parents, prefix, relative_to},
 };

@@ -5,10 +5,12 @@ use std::{path::Path, sync::Arc};
 use ashlar_api::{GitRef, OciRef};
 use ashlar_config::Files;
 use ashlar_controller_model::{
-    bundle::{Bundle, auto_tfvars_order, no_configuration, text_file},
     hash::canonical,
-    path::escapes,
-    source::{FetchRequest, SourceLocation},
+    sources::{
+        bundle::{Bundle, auto_tfvars_order, no_configuration, text_file},
+        path::escapes,
+        source::{FetchRequest, SourceLocation},
+    },
 };
 use ashlar_runner::read_config_files;
 use ashlar_sources::{Content, GitSource, OciReference, OciSource, Reference};

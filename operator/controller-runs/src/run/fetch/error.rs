@@ -2,7 +2,7 @@
 
 use std::io;
 
-use ashlar_controller_model::inputs::InputError;
+use ashlar_controller_model::settings::inputs::InputError;
 
 /// The maximum size of a bundle's distinct files. They are stored with every plan.
 pub(super) const MAX_BUNDLE_BYTES: u64 = 32 << 20;

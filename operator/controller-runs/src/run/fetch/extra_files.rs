@@ -4,10 +4,12 @@ use std::{path::Path, sync::Arc};
 
 use ashlar_config::Files;
 use ashlar_controller_model::{
-    bundle::Bundle,
-    inputs::InputError,
-    path::{parents, prefix, source_path},
-    source::FetchRequest,
+    settings::inputs::InputError,
+    sources::{
+        bundle::Bundle,
+        path::{parents, prefix, source_path},
+        source::FetchRequest,
+    },
 };
 
 /// The extra files by their path in the source, which is in the directory `top`.

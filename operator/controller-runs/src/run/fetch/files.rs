@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_config::source::clean;
-use ashlar_controller_model::{
+use ashlar_controller_model::sources::{
     bundle::Bundle,
     path::{escapes, prefix},
 };

@@ -5,7 +5,7 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_config::source::clean;
-use ashlar_controller_model::path::{escapes, parents};
+use ashlar_controller_model::sources::path::{escapes, parents};
 use parking_lot::Mutex;
 
 use super::listing::{Depth, Listing};

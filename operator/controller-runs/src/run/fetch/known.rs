@@ -5,7 +5,8 @@ use std::{os::unix::fs::MetadataExt, sync::Arc};
 use ashlar_api::ModulePin;
 use ashlar_clock::Instant;
 use ashlar_controller_model::{
-    hash::canonical, source::FetchRequest, variables::value_parts, workspace_ref::WorkspaceRef,
+    hash::canonical, kubernetes::workspace_ref::WorkspaceRef, settings::variables::value_parts,
+    sources::source::FetchRequest,
 };
 use ashlar_sources::{Content, omitted_entries};
 use serde_json::json;

@@ -2,7 +2,7 @@
 
 use std::{collections::HashMap, fs, io, os::unix::fs::PermissionsExt, path::Path};
 
-use ashlar_controller_model::path::{parents, prefix};
+use ashlar_controller_model::sources::path::{parents, prefix};
 use ashlar_sources::{missing_submodules, omitted_entries};
 use blake3::{Hash, Hasher, hash};
 use serde_json::json;

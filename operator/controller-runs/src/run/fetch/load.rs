@@ -10,11 +10,13 @@ use ashlar_addr::Module;
 use ashlar_api::ModulePin;
 use ashlar_config::{LoadOptions, Tree, VersionCheck, load_with};
 use ashlar_controller_model::{
-    bundle::{Bundle, engine_dialect},
     hash::canonical,
-    message::format_errors,
-    source::FetchRequest,
-    variables::RawValues,
+    reporting::message::format_errors,
+    settings::variables::RawValues,
+    sources::{
+        bundle::{Bundle, engine_dialect},
+        source::FetchRequest,
+    },
 };
 use ashlar_diag::Sources;
 use ashlar_eval::{Subject, references};
@@ -37,8 +39,8 @@ use super::{
     variable_files,
 };
 use crate::run::{
-    destroy_settings::{self, DestroySettings},
-    variables::{self, ParsedValues},
+    inputs::variables::{self, ParsedValues},
+    stored::destroy_settings::{self, DestroySettings},
 };
 
 /// Which files of a downloaded source a bundle holds.

@@ -28,12 +28,16 @@ use std::time::Duration;
 
 use ashlar_api::{Commit, Reason, SourceStatus, escape_line};
 use ashlar_controller_model::{
-    bundle::Bundle,
-    request::SourceFiles,
-    result::{Outcome, RunError},
-    source::{FetchRequest, SourceLocation},
-    source_mac::FetchedRevision,
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    run::{
+        request::SourceFiles,
+        result::{Outcome, RunError},
+    },
+    sources::{
+        bundle::Bundle,
+        source::{FetchRequest, SourceLocation},
+        source_mac::FetchedRevision,
+    },
 };
 use ashlar_runner::{until_stopped, with_evaluation_limits};
 use ashlar_store::kube::WorkspaceKeys;
@@ -47,7 +51,7 @@ use self::{
     load::{Loaded, Scope, load_blocking, load_matching},
     shared::SharedFetcher,
 };
-use super::session::RunSession;
+use super::context::session::RunSession;
 
 pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<Outcome, RunError> {
     let fetcher = &session.env.shared.fetcher;

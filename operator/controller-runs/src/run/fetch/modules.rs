@@ -11,10 +11,12 @@ use ashlar_config::{
     source::{ModuleSource, clean},
 };
 use ashlar_controller_model::{
-    bundle::{Bundle, engine_dialect},
-    message::format_errors,
-    path::escapes,
-    source::FetchRequest,
+    reporting::message::format_errors,
+    sources::{
+        bundle::{Bundle, engine_dialect},
+        path::escapes,
+        source::FetchRequest,
+    },
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_funcs::FunctionContext;
@@ -272,7 +274,7 @@ mod tests {
     use ashlar_sources::{EgressPolicy, Fetcher, Limits};
 
     use super::*;
-    use ashlar_controller_model::bundle::Bundle;
+    use ashlar_controller_model::sources::bundle::Bundle;
 
     /// Returns the directory of each child module, and the diagnostics.
     fn check(files: &[(&str, &str)]) -> (Vec<String>, String) {

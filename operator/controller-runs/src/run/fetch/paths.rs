@@ -17,7 +17,7 @@ use ashlar_eval::{
 use ashlar_funcs::FunctionContext;
 use ashlar_syntax::{Body, Expr, Step};
 
-use crate::run::variables::ParsedValues;
+use crate::run::inputs::variables::ParsedValues;
 
 /// The inputs of a configuration.
 #[derive(Clone, Copy)]

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use ashlar_controller_model::{
-    source::{FetchRequest, LoadedFiles},
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    sources::source::{FetchRequest, LoadedFiles},
 };
 use ashlar_runner::with_evaluation_limits;
 use ashlar_sources::Content;

@@ -7,7 +7,7 @@ use std::{ops::Deref, sync::Arc, time::Duration};
 
 use ashlar_clock::Instant;
 use ashlar_config::{ModuleRequest, source::ModuleSource};
-use ashlar_controller_model::{
+use ashlar_controller_model::sources::{
     branch::Branch,
     source::{FetchRequest, SourceLocation},
 };
@@ -187,7 +187,7 @@ fn source_key(request: &FetchRequest, location: &SourceLocation) -> Key {
 mod tests {
     use std::future::pending;
 
-    use ashlar_controller_model::source::CredentialSecret;
+    use ashlar_controller_model::sources::source::CredentialSecret;
     use ashlar_sources::{EgressPolicy, Limits};
     use futures::FutureExt;
 

@@ -7,7 +7,7 @@ use std::{
 };
 
 use ashlar_config::Files;
-use ashlar_controller_model::{
+use ashlar_controller_model::sources::{
     bundle::text_file,
     listed_files::{is_optional_variable_file, missing_variable_file, variable_file_path},
     path::{prefix, source_path},

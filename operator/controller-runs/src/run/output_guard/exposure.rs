@@ -7,7 +7,7 @@ use std::{
 
 use ashlar_addr::{ConfigResource, Module};
 use ashlar_config::Tree;
-use ashlar_controller_model::withheld::NamedSecret;
+use ashlar_controller_model::states::withheld::NamedSecret;
 use ashlar_diag::Span;
 use ashlar_eval::{Subject, block_references, references};
 use ashlar_plan::{Plan, Schemas};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_controller_model::{
+use ashlar_controller_model::states::{
     baseline::Baseline,
     withheld::{NamedSecret, Withheld, strings},
 };

@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 
 use ashlar_addr::ProviderConfig;
 use ashlar_controller_model::{
-    credentials::FileContent,
-    inputs::RunInputs,
-    withheld::{NamedSecret, strings},
+    settings::{credentials::FileContent, inputs::RunInputs},
+    states::withheld::{NamedSecret, strings},
 };
 use ashlar_destination::{Argument, of_arguments};
 use ashlar_plan::{Plan, Schemas, objchange::mark_sensitive};

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use aho_corasick::AhoCorasick;
-use ashlar_controller_model::withheld::NamedSecret;
+use ashlar_controller_model::states::withheld::NamedSecret;
 use ashlar_runner::{are_in_public_keys, is_setting, json_fields, public_key_lines, secret_forms};
 use ashlar_value::{Data, Value};
 

@@ -1,6 +1,6 @@
 //! Saves the names of the withheld outputs together with each state of an apply, so that no crash can publish one.
 
-use ashlar_controller_model::state_record::StateRecord;
+use ashlar_controller_model::states::state_record::StateRecord;
 use ashlar_diag::Diags;
 use ashlar_port::{Record, RunStore};
 use ashlar_store::kube::KubeStore;

@@ -1,12 +1,12 @@
 //! Runs a step of a plan until it finishes, the run is cancelled, or `spec.timeout` expires.
 
 use ashlar_api::Reason;
-use ashlar_controller_model::result::RunError;
+use ashlar_controller_model::run::result::RunError;
 use ashlar_runner::until_stopped;
 use jiff::SignedDuration;
 use tokio::time::{Instant, timeout_at};
 
-use crate::run::session::{RunSession, run_blocking};
+use crate::run::context::session::{RunSession, run_blocking};
 
 /// Blocks the thread until `work` finishes. Drops it if the run is cancelled or `deadline` passes.
 pub(super) fn run_until<T>(

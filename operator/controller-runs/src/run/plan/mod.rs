@@ -49,7 +49,7 @@ mod state;
 mod summary;
 
 use ashlar_api::{BackendStatus, Reason};
-use ashlar_controller_model::{
+use ashlar_controller_model::run::{
     request::PlanParams,
     result::{Outcome, PlanContents, RunError, RunResult},
 };
@@ -67,9 +67,9 @@ use self::{
 };
 pub use self::{engine::options, masking::secret_copies};
 use super::{
+    context::session::RunSession,
     elsewhere,
     queue::Priority,
-    session::RunSession,
     transfer::{backend_check, trial},
 };
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{ChangeCause, Reason, RequiredChecks, RuleEffect, RuleResult, RulesStatus, escape_line};
-use ashlar_controller_model::{message::truncate, result::RunError, rules_mac};
+use ashlar_controller_model::{gate::rules_mac, reporting::message::truncate, run::result::RunError};
 use ashlar_diag::Diag;
 use ashlar_policy::Rules;
 use serde_json::Value as Json;
@@ -15,7 +15,7 @@ use super::{
     export::{self, Export},
     review::diff,
 };
-use crate::run::{exports, session::RunSession};
+use crate::run::{context::session::RunSession, stored::exports};
 
 /// The results of the rules, before they are bound to a digest.
 #[derive(Default)]

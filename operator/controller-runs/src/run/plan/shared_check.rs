@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use ashlar_addr::Mode;
-use ashlar_controller_model::request::PlanParams;
+use ashlar_controller_model::run::request::PlanParams;
 use ashlar_plan::{CheckStatus, Plan};
 
 use super::{
@@ -15,10 +15,11 @@ use super::{
     state::PlanState,
 };
 use crate::run::{
-    hooks::Preserved,
-    retention,
-    session::RunSession,
-    sharing::{Identity, Resources},
+    context::{hooks::Preserved, session::RunSession},
+    reuse::{
+        retention,
+        sharing::{Identity, Resources},
+    },
 };
 
 /// Another Workspace can make a shared process hang, so the attempt has its own time limit.

@@ -4,16 +4,15 @@
 //! to write. It then verifies that the state has not changed since it was read.
 
 use ashlar_api::Reason;
-use ashlar_controller_model::result::{Outcome, RunError, RunResult};
+use ashlar_controller_model::run::result::{Outcome, RunError, RunResult};
 use ashlar_store::{
     Recovered,
     kube::{Lock, Slot, is_unlocked, peek},
 };
 
 use crate::run::{
+    context::{marker::RunMarker, session::RunSession},
     lock::{LockedState, confirm_under_lock, diverges, lost_run, release, result_with_state, take_lock},
-    marker::RunMarker,
-    session::RunSession,
 };
 
 /// The operation that a plan names in the state's lock, as Terraform spells it.

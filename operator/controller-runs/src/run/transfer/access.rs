@@ -3,7 +3,11 @@
 use std::time::Duration;
 
 use ashlar_api::Reason;
-use ashlar_controller_model::{bundle::Bundle, inputs::RunInputs, request::Configuration, result::RunError};
+use ashlar_controller_model::{
+    run::{request::Configuration, result::RunError},
+    settings::inputs::RunInputs,
+    sources::bundle::Bundle,
+};
 use ashlar_port::StopFlag;
 use ashlar_runner::until_stopped;
 use ashlar_state::State;
@@ -11,10 +15,10 @@ use tokio::time::sleep;
 
 use crate::run::{
     backend::{BackendError, ExternalObject, ExternalState},
-    credentials::Credentials,
+    context::session::RunSession,
     fetch,
-    session::RunSession,
-    stored_plan,
+    inputs::credentials::Credentials,
+    stored::stored_plan,
 };
 
 /// The time limit of a transfer that a run cannot do without.

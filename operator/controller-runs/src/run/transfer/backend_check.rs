@@ -6,9 +6,11 @@
 use ashlar_addr::Mode;
 use ashlar_api::{HCP_CUTOVER_ADVICE, Reason};
 use ashlar_controller_model::{
-    request::{Configuration, Inputs, PlanParams},
-    result::RunError,
-    state::is_absent,
+    run::{
+        request::{Configuration, Inputs, PlanParams},
+        result::RunError,
+    },
+    states::state::is_absent,
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_state::{State, encryption_error, portable_state, same_content};
@@ -23,7 +25,7 @@ use super::{
 };
 use crate::run::{
     backend::ExternalState,
-    session::{RunSession, require_inputs},
+    context::session::{RunSession, require_inputs},
 };
 
 const UNCHECKED: &str = "The backend cannot be checked for other writers";

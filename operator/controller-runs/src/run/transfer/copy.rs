@@ -2,9 +2,11 @@
 
 use ashlar_api::{HCP_CUTOVER_ADVICE, OperationType, Reason};
 use ashlar_controller_model::{
-    request::{BackendParams, OperationApplyParams, OperationPlanParams},
-    result::RunError,
-    state::{has_managed_resources, is_absent},
+    run::{
+        request::{BackendParams, OperationApplyParams, OperationPlanParams},
+        result::RunError,
+    },
+    states::state::{has_managed_resources, is_absent},
 };
 use ashlar_state::State;
 use ashlar_store::Recovered;
@@ -13,7 +15,7 @@ use super::{
     access::{Access, decode, missing},
     ledger::Version,
 };
-use crate::run::{backend::ExternalState, session::RunSession};
+use crate::run::{backend::ExternalState, context::session::RunSession};
 
 /// Explains why an Operation of this type cannot be carried out, whatever the backend contains.
 pub(in crate::run) fn obstacle(session: &RunSession, ty: OperationType, own: &Recovered) -> Option<String> {

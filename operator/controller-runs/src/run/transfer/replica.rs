@@ -8,11 +8,10 @@ use std::{sync::OnceLock, time::Duration};
 use ashlar_api::ReplicaPhase;
 use ashlar_config::Encryption;
 use ashlar_controller_model::{
-    bundle::Bundle,
-    inputs::RunInputs,
-    message::{format_errors, truncate},
-    replica::ReplicaReport,
-    state::api_int,
+    reporting::message::{format_errors, truncate},
+    settings::inputs::RunInputs,
+    sources::bundle::Bundle,
+    states::{replica::ReplicaReport, state::api_int},
 };
 use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
@@ -31,8 +30,8 @@ use super::{
 };
 use crate::run::{
     backend::{BackendError, ExternalObject, ExternalState},
-    credentials::Credentials,
-    session::RunSession,
+    context::session::RunSession,
+    inputs::credentials::Credentials,
 };
 
 /// Cloud Storage accepts one write per second to an object.

@@ -1,9 +1,11 @@
 //! The run that checks the replica between applies, and writes the states that no apply has replicated.
 
 use ashlar_controller_model::{
-    replica::ReplicaReport,
-    request::BackendParams,
-    result::{Outcome, RunError, RunResult},
+    run::{
+        request::BackendParams,
+        result::{Outcome, RunError, RunResult},
+    },
+    states::replica::ReplicaReport,
 };
 use ashlar_runner::until_stopped;
 use ashlar_state::portable_file;
@@ -13,7 +15,7 @@ use super::{
     access::Access,
     replica::{Contents, Replica},
 };
-use crate::run::{lock::LockedState, session::RunSession};
+use crate::run::{context::session::RunSession, lock::LockedState};
 
 pub(in crate::run) async fn run(
     session: &RunSession,

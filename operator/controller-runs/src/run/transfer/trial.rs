@@ -2,16 +2,15 @@
 
 use ashlar_api::{BackendStatus, Reason, escape_line};
 use ashlar_controller_model::{
-    message::truncate,
-    request::PlanParams,
-    result::RunError,
-    state::{is_absent, state_identity},
+    reporting::message::truncate,
+    run::{request::PlanParams, result::RunError},
+    states::state::{is_absent, state_identity},
 };
 use ashlar_diag::Diag;
 use ashlar_store::Recovered;
 
 use super::access::{Access, decode, missing};
-use crate::run::session::{RunSession, require_inputs};
+use crate::run::context::session::{RunSession, require_inputs};
 
 /// Returns the state to plan against instead of `own`, if this plan is a trial. That state is never saved.
 pub(in crate::run) async fn read(

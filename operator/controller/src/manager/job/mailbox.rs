@@ -4,11 +4,13 @@ use std::{pin::pin, time::Duration};
 
 use anyhow::{Context as _, ensure};
 use ashlar_controller_model::{
-    field_manager::patch_params,
-    job::{self, JobReport, key, variable},
-    message::api_error,
-    request::RunInfo,
-    run_state::RunState,
+    kubernetes::field_manager::patch_params,
+    reporting::message::api_error,
+    run::{
+        job::{self, JobReport, key, variable},
+        request::RunInfo,
+        run_state::RunState,
+    },
 };
 use ashlar_controller_runs::executor::{Executor, in_process::InProcessExecutor};
 use futures::StreamExt;

@@ -10,16 +10,18 @@ use std::{path::PathBuf, sync::Arc};
 use anyhow::Context as _;
 use ashlar_api::ServiceAccountToken;
 use ashlar_controller_model::{
-    job::{self, key, token_file, variable},
-    kubeconfig::{cluster_entry, kubeconfig},
-    request::RunRequest,
+    kubernetes::kubeconfig::{cluster_entry, kubeconfig},
+    run::{
+        job::{self, key, token_file, variable},
+        request::RunRequest,
+    },
 };
 use ashlar_controller_runs::{
     executor::{
         Executor,
         in_process::{ConcurrencyLimits, InProcessExecutor},
     },
-    run::{credentials::CredentialStore, env::SharedResources, queue::FairQueue},
+    run::{context::env::SharedResources, inputs::credentials::CredentialStore, queue::FairQueue},
 };
 use ashlar_provisioner::LocalExecPolicy;
 use ashlar_store::kube::{Payload, Presence, WorkspaceKeys};

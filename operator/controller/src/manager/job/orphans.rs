@@ -3,8 +3,8 @@
 use std::{sync::Arc, time::Duration};
 
 use ashlar_controller_model::{
-    job::{SECRET_TYPE, WORKSPACE_NAME},
-    message::api_error,
+    reporting::message::api_error,
+    run::job::{SECRET_TYPE, WORKSPACE_NAME},
 };
 use ashlar_controller_reconciler::workspace::context::Context;
 use k8s_openapi::api::core::v1::Secret;

@@ -2,7 +2,7 @@
 
 use std::{fs, sync::Arc};
 
-use ashlar_controller_model::job::{self, key};
+use ashlar_controller_model::run::job::{self, key};
 use ashlar_runner::Settings;
 use k8s_openapi::api::core::v1::Secret;
 

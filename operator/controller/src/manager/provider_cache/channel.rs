@@ -5,7 +5,7 @@
 
 use std::{io, time::Duration};
 
-use ashlar_controller_model::{
+use ashlar_controller_model::run::{
     job,
     provider_cache::{Claims, Key, Ticket, TicketIssuer},
 };

@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use ashlar_controller_model::provider_cache::Ticket;
+use ashlar_controller_model::run::provider_cache::Ticket;
 use ashlar_install::{CacheMiss, PackageManifest, PackageQuery, ProviderQuery, UpstreamCache};
 use ashlar_provider::UpstreamSchemas;
 use async_trait::async_trait;

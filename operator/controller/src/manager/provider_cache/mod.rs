@@ -15,7 +15,7 @@ mod transfer;
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
-use ashlar_controller_model::provider_cache::TicketIssuer;
+use ashlar_controller_model::run::provider_cache::TicketIssuer;
 use ashlar_controller_reconciler::resolve::execution::JobMode;
 use ashlar_runner::Settings;
 use ashlar_store::kube::OperatorKey;

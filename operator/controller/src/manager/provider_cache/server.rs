@@ -10,8 +10,8 @@ use std::{
 
 use ashlar_addr::Provider;
 use ashlar_controller_model::{
-    message::api_error,
-    provider_cache::{Claims, TicketIssuer},
+    reporting::message::api_error,
+    run::provider_cache::{Claims, TicketIssuer},
 };
 use ashlar_install::{CacheMiss, ExportedPackage, Installer};
 use ashlar_provider::SchemaCache;

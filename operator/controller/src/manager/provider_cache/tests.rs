@@ -3,7 +3,7 @@
 use std::{convert::Infallible, fs, io::Write as _, os::unix::fs::PermissionsExt, time::Duration};
 
 use ashlar_addr::Provider;
-use ashlar_controller_model::{job, provider_cache::Claims};
+use ashlar_controller_model::run::{job, provider_cache::Claims};
 use ashlar_install::{Cache, CacheMiss, Hashes, Installer, Platform};
 use ashlar_provider::{SchemaCache, UpstreamSchemas};
 use ashlar_runner::AllowedProviders;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ashlar_api::{
     Approval, PlanPolicy, PlanPolicySpec, PlanPolicyStatus, Reason, ValidationStatus, escape_line,
 };
-use ashlar_controller_model::{message::truncate, time::status_time, warnings};
+use ashlar_controller_model::reporting::{message::truncate, time::status_time, warnings};
 use ashlar_controller_reconciler::cluster::events::Notice;
 use ashlar_policy::{NameKind, Rules, covers, selector_warnings, validate};
 use jiff::Timestamp;

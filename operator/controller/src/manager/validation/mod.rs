@@ -16,15 +16,16 @@ use ashlar_api::{
     ValidationStatus, WORKSPACE_LABEL, Workspace,
 };
 use ashlar_clock::Instant;
-use ashlar_controller_model::message::api_error;
+use ashlar_controller_model::reporting::message::api_error;
 use ashlar_controller_reconciler::{
     cluster::{
-        api_errors::ignore_not_found,
-        approvals, custom,
-        identity::Identity,
-        index::ObjectKey,
-        trigger::Scope,
-        validation_queue::{Matches, Task},
+        decisions::approvals,
+        requests::{api_errors::ignore_not_found, custom, identity::Identity},
+        watches::{
+            index::ObjectKey,
+            trigger::Scope,
+            validation_queue::{Matches, Task},
+        },
     },
     resolve::provider_configs,
     workspace::{context::Context, report_orphaned_operation},

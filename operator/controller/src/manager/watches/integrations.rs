@@ -9,8 +9,8 @@ use ashlar_controller_integrations::{
     task::{Services, Task},
 };
 use ashlar_controller_reconciler::cluster::{
-    identity::Identity,
-    trigger::{Scope, scoped_api},
+    requests::identity::Identity,
+    watches::trigger::{Scope, scoped_api},
 };
 use futures::{FutureExt, TryStreamExt, future::BoxFuture};
 use kube::{

@@ -15,11 +15,13 @@ use std::{collections::BTreeMap, fmt::Debug, future::ready, sync::Arc, time::Dur
 use ashlar_api::Reason;
 use ashlar_controller_reconciler::{
     cluster::{
-        cache::ApiCache,
         events::Notice,
-        index::ObjectKey,
-        trigger::{ReconcileTrigger, Requests, Scope},
-        validation_queue::Task,
+        requests::cache::ApiCache,
+        watches::{
+            index::ObjectKey,
+            trigger::{ReconcileTrigger, Requests, Scope},
+            validation_queue::Task,
+        },
     },
     workspace::context::Context,
 };

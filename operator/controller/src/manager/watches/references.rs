@@ -4,15 +4,19 @@ use std::time::Duration;
 
 use ashlar_api::{ClusterProviderConfig, PlanPolicy, ProviderConfig, SourceKind, WORKSPACE_LABEL};
 use ashlar_controller_reconciler::cluster::{
-    approvals::{self, StoredApproval},
-    flux::DISCOVERY_INTERVAL,
-    identity::Identity,
-    index::ObjectKey,
-    operations::{self, StoredOperation},
-    policies,
-    pull_requests::WatchedPullRequest,
-    trigger::{Scope, scoped_api},
-    validation_queue::Task,
+    decisions::{
+        approvals::{self, StoredApproval},
+        operations::{self, StoredOperation},
+        policies,
+        pull_requests::WatchedPullRequest,
+    },
+    inputs::flux::DISCOVERY_INTERVAL,
+    requests::identity::Identity,
+    watches::{
+        index::ObjectKey,
+        trigger::{Scope, scoped_api},
+        validation_queue::Task,
+    },
 };
 use futures::{StreamExt, stream::BoxStream};
 use k8s_openapi::api::core::v1::{ConfigMap, Namespace, Secret, ServiceAccount};

@@ -4,10 +4,12 @@ use ashlar_api::{FINALIZER, Workspace};
 use ashlar_controller_reconciler::{
     cluster::{
         dependencies,
-        identity::Identity,
-        index::ObjectKey,
-        trigger::{Requests, Scope, scoped_api},
-        validation_queue::Task,
+        requests::identity::Identity,
+        watches::{
+            index::ObjectKey,
+            trigger::{Requests, Scope, scoped_api},
+            validation_queue::Task,
+        },
     },
     workspace::{error_policy, reconcile_if_owned},
 };

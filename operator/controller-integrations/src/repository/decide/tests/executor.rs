@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{Reason, Standing};
-use ashlar_controller_model::planned_outputs::PlannedOutputs;
+use ashlar_controller_model::previews::planned_outputs::PlannedOutputs;
 use ashlar_controller_reconciler::policy::Problem;
 use serde_json::json;
 

@@ -10,7 +10,7 @@ use ashlar_api::{
     Repository, RuleEffect, SourceStatus, WorkspaceStatus,
 };
 use ashlar_clock::Instant;
-use ashlar_controller_model::check::{CheckProgress, CheckRequest, CheckRule};
+use ashlar_controller_model::gate::check::{CheckProgress, CheckRequest, CheckRule};
 use ashlar_githost::{HostError, HostErrorKind, Request, StatusState};
 use jiff::Timestamp;
 use serde_json::json;
@@ -27,10 +27,10 @@ use crate::{
         decide::decide,
         examples,
         model::{
-            decision::{Decision, Report, Reporting, StatusUpdate},
+            decision::{Report, Reporting, RepositoryDecision, StatusUpdate},
             expectations::Expectations,
             memory::Memory,
-            observation::{Observation, RequestFacts},
+            observation::{RepositoryObservation, RequestFacts},
             omissions::Links,
             request::TrackedRequest,
             target::Targets,
@@ -223,7 +223,7 @@ impl Simulation {
             self.memory.record_result(&key, evaluation, &targets, now);
         }
 
-        let mut observed = Observation {
+        let mut observed = RepositoryObservation {
             namespace: "team",
             expected: Expectations::new(&repository, &targets, &self.cluster.policy_edits.to_string()),
             console: None,
@@ -288,7 +288,7 @@ impl Simulation {
         }
     }
 
-    fn act(&mut self, decision: Decision) -> bool {
+    fn act(&mut self, decision: RepositoryDecision) -> bool {
         for preview in &mut self.executor.running {
             preview.is_cancelled |= decision.cancelled.contains(&preview.subject.key);
         }

@@ -7,10 +7,9 @@
 use std::fmt::Debug;
 
 use ashlar_controller_model::{
-    field_manager::post_params,
-    message::{api_error, format_errors},
-    state_record::StateRecord,
-    workspace_ref::WorkspaceRef,
+    kubernetes::{field_manager::post_params, workspace_ref::WorkspaceRef},
+    reporting::message::{api_error, format_errors},
+    states::state_record::StateRecord,
 };
 use ashlar_store::kube::{Slot, owner_of};
 use k8s_openapi::{
@@ -28,9 +27,11 @@ use sha2::{Digest, Sha256};
 use super::handover::OUTPUTS_OF;
 use crate::{
     cluster::{
-        api_errors::{failed_to, ignore_not_found},
         dependencies::dependents::secret_of,
-        outline,
+        requests::{
+            api_errors::{failed_to, ignore_not_found},
+            outline,
+        },
         state_users::list_states,
     },
     workspace::{

@@ -5,7 +5,10 @@
 use std::fmt::Debug;
 
 use ashlar_api::Mode;
-use ashlar_controller_model::{field_manager::post_params, message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    kubernetes::{field_manager::post_params, workspace_ref::WorkspaceRef},
+    reporting::message::api_error,
+};
 use k8s_openapi::{
     NamespaceResourceScope,
     api::core::v1::{ConfigMap, Secret},
@@ -14,7 +17,7 @@ use kube::{Api, Client, Resource, ResourceExt};
 use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{
-    cluster::outline,
+    cluster::requests::outline,
     workspace::{context::Context, observe::Observed, read::neighbors::state_sharers},
 };
 

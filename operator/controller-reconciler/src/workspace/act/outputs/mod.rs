@@ -10,7 +10,10 @@ pub(crate) mod handover;
 use std::{collections::BTreeMap, fmt::Debug, sync::Arc};
 
 use ashlar_api::Outputs;
-use ashlar_controller_model::{field_manager::post_params, message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{
+    kubernetes::{field_manager::post_params, workspace_ref::WorkspaceRef},
+    reporting::message::api_error,
+};
 use ashlar_state::OutputState;
 use k8s_openapi::{
     ByteString, NamespaceResourceScope,

@@ -1,6 +1,6 @@
 //! Decisions that protect infrastructure: read-only modes and conflicting states.
 
-use ashlar_controller_model::state_conflict::{Conflict, Divergence};
+use ashlar_controller_model::states::state_conflict::{Conflict, Divergence};
 
 use super::*;
 

@@ -4,7 +4,7 @@
 //! nor ends it.
 
 use ashlar_api::{Hold, Reason, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::result::PlanContents;
+use ashlar_controller_model::run::result::PlanContents;
 use jiff::Timestamp;
 
 use super::{begin, recovery};

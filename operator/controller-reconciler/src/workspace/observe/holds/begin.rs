@@ -5,8 +5,8 @@ use ashlar_api::{
     Workspace, WorkspaceStatus, escape_line,
 };
 use ashlar_controller_model::{
-    change_set::{self, ACTIONS},
-    time::status_time,
+    changes::change_set::{self, ACTIONS},
+    reporting::time::status_time,
 };
 use ashlar_policy::{Authors, Review, tally};
 use jiff::Timestamp;

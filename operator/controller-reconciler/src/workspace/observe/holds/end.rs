@@ -2,10 +2,14 @@
 
 use ashlar_api::{ChangeSet, PlanKind, Reason, Standing, UnappliedPlan, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    change_set::{self, MAX_BYTES},
-    moves::follow_changes,
-    result::{Outcome, PlanContents},
-    run_state::Run,
+    changes::{
+        change_set::{self, MAX_BYTES},
+        moves::follow_changes,
+    },
+    run::{
+        result::{Outcome, PlanContents},
+        run_state::Run,
+    },
 };
 use jiff::Timestamp;
 

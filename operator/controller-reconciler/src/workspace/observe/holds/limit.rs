@@ -2,7 +2,7 @@
 //! of a limit.
 
 use ashlar_api::{Hold, Reason, WorkspaceStatus};
-use ashlar_controller_model::change_set;
+use ashlar_controller_model::changes::change_set;
 
 /// The size limit of `status.holds`.
 const MAX_HOLDS: usize = 16;

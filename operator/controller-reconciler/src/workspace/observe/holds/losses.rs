@@ -2,7 +2,7 @@
 //! intended.
 
 use ashlar_api::{Reason, WorkspaceStatus};
-use ashlar_controller_model::{change_set, result::PlanContents};
+use ashlar_controller_model::{changes::change_set, run::result::PlanContents};
 use jiff::Timestamp;
 
 use super::begin;

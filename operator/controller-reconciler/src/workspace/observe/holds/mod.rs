@@ -32,7 +32,11 @@ pub(crate) mod state_edits;
 use std::collections::BTreeSet;
 
 use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::{change_set, request::RunKind, run_state::Run, state_record::StateRecord};
+use ashlar_controller_model::{
+    changes::change_set,
+    run::{request::RunKind, run_state::Run},
+    states::state_record::StateRecord,
+};
 use jiff::Timestamp;
 
 pub(crate) use self::begin::pending_changes;

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use ashlar_api::{
     ApprovalRequirement, ChangeSet, Hold, Reason, Standing, Workspace, WorkspaceStatus, escape_line,
 };
-use ashlar_controller_model::change_set;
+use ashlar_controller_model::changes::change_set;
 use ashlar_policy::{Authors, Review, tally};
 use jiff::Timestamp;
 

@@ -4,7 +4,7 @@
 //! until a user has approved a whole plan, or a complete plan is empty.
 
 use ashlar_api::{Hold, PlanKind, Reason, WorkspaceStatus};
-use ashlar_controller_model::change_set::{ACTIONS, FORGET, OUTPUT, REFRESH};
+use ashlar_controller_model::changes::change_set::{ACTIONS, FORGET, OUTPUT, REFRESH};
 
 pub(super) fn is_recovery(hold: &Hold) -> bool {
     hold.reason == Reason::StateRecovered.as_str()

@@ -3,8 +3,8 @@
 
 use ashlar_api::{OperationSpec, OperationType, Reason, WorkspaceStatus};
 use ashlar_controller_model::{
-    change_set::{self, CREATE, DELETE, EDIT},
-    state::state_identity,
+    changes::change_set::{self, CREATE, DELETE, EDIT},
+    states::state::state_identity,
 };
 use ashlar_state::object_id;
 use ashlar_store::{Recovered, kube::WorkspaceKeys};

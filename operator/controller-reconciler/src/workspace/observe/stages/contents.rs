@@ -1,7 +1,7 @@
 //! Merges the stored state into the status, and resolves the inputs.
 
 use ashlar_api::{DeletionPolicy, Workspace, WorkspaceStatus};
-use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations};
+use ashlar_controller_model::{run::request::HandledAnnotations, settings::inputs::InputError};
 
 use crate::{
     resolve::{

@@ -4,15 +4,15 @@ use std::mem::take;
 
 use ashlar_api::{DriftMode, Mode, Operation, PlanStatus, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
-    addresses::split_addresses,
-    binding,
-    bookkeeping::Bookkeeping,
-    change_set::DELETE,
-    inputs::InputError,
-    operation::operation_inputs,
-    request::{RunKind, last_applied},
-    result::RunError,
-    run_state::Run,
+    changes::{addresses::split_addresses, change_set::DELETE},
+    reporting::bookkeeping::Bookkeeping,
+    run::{
+        operation::operation_inputs,
+        request::{RunKind, last_applied},
+        result::RunError,
+        run_state::Run,
+    },
+    settings::{binding, inputs::InputError},
 };
 use ashlar_status::released_text;
 use jiff::Timestamp;
@@ -28,7 +28,7 @@ use crate::{
         observe::{drift, holds, ordering, replica, stored::Stored},
         operations::queue::Queue,
         read::{Subject, gitops::successor_deadline, has_finalizer},
-        suspension::verdict::{self, Verdict},
+        suspension::verdict::{self, SuspensionState},
     },
 };
 
@@ -61,10 +61,10 @@ pub(crate) fn collect(
 
     // The confirmation of an apply can read a change that `suspension::update` has not handled yet.
     let verdict = verdict::assess(workspace, stored.record.suspension.as_deref());
-    let suspended = spec.suspend || verdict != Verdict::Inactive;
+    let suspended = spec.suspend || verdict != SuspensionState::Inactive;
     let suspension = match verdict {
-        Verdict::Suspended(suspension) => Some(suspension),
-        Verdict::Inactive | Verdict::Resumed => None,
+        SuspensionState::Suspended(suspension) => Some(suspension),
+        SuspensionState::Inactive | SuspensionState::Resumed => None,
     };
 
     let mut observation = Observation {

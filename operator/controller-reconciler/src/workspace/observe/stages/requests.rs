@@ -1,7 +1,7 @@
 //! Merges what users have requested or decided into the status: Operations, cancellations and holds.
 
 use ashlar_api::{Operation, PlanKind, PlanStatus, Standing, WorkspaceStatus};
-use ashlar_controller_model::run_state::Run;
+use ashlar_controller_model::run::run_state::Run;
 use jiff::Timestamp;
 
 use super::contents::Resolved;

@@ -2,7 +2,7 @@
 //! policies that apply.
 
 use ashlar_api::{PlanKind, Standing, UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::request::HandledAnnotations;
+use ashlar_controller_model::run::request::HandledAnnotations;
 use ashlar_policy::Rules;
 use kube::ResourceExt;
 
@@ -142,7 +142,7 @@ fn find_policies(
     }
 
     let plan = PendingPlan::of(status);
-    let subject = policy::Subject {
+    let subject = policy::PolicySubject {
         workspace,
         status,
         plan,

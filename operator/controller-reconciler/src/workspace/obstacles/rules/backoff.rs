@@ -1,7 +1,7 @@
 //! A run that failed is not repeated with the same inputs until its retry is due.
 
 use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
-use ashlar_controller_model::result::is_permanent;
+use ashlar_controller_model::run::result::is_permanent;
 
 use crate::workspace::{
     observation::{Failure, Observation, task::Task},

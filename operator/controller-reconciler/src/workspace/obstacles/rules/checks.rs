@@ -4,7 +4,7 @@
 //! A check that matched is among the matched rules, which `denial` and `approval_rules` handle.
 
 use ashlar_api::{CheckPhase, MaskedAttributes, Reason, Remover, escape_line};
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 use ashlar_status::{Ruling, is_check_retried, is_check_stalled};
 
 use crate::{

@@ -2,7 +2,7 @@
 //! ones.
 
 use ashlar_api::{Reason, Remover};
-use ashlar_controller_model::state_conflict::Divergence;
+use ashlar_controller_model::states::state_conflict::Divergence;
 
 use crate::workspace::{
     observation::{Observation, task::Task},

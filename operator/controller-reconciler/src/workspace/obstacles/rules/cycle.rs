@@ -1,7 +1,7 @@
 //! The members of a dependency cycle would wait for each other.
 
 use ashlar_api::{PlanKind, Reason, Remover};
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 
 use crate::{
     cluster::dependencies::Blocker,

@@ -2,7 +2,7 @@
 //! marking a value as sensitive.
 
 use ashlar_api::{Reason, Remover, RuleResult};
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 use ashlar_status::Ruling;
 
 use super::checks;

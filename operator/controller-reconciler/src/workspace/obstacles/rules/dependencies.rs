@@ -1,7 +1,7 @@
 //! Dependencies are applied first, and destroyed last. A Workspace that is in sync keeps checking for drift.
 
 use ashlar_api::{PlanKind, Reason, Remover};
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 
 use crate::{
     cluster::dependencies::Blocker,

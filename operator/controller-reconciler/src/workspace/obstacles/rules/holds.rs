@@ -2,7 +2,7 @@
 //! the holds.
 
 use ashlar_api::{ChangeSet, Hold, Reason, escape_line};
-use ashlar_controller_model::change_set;
+use ashlar_controller_model::changes::change_set;
 
 use crate::workspace::{observation::Observation, obstacles::obstacle::Obstacle};
 

@@ -1,7 +1,7 @@
 //! Nothing is planned without the source and every input.
 
 use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
-use ashlar_controller_model::inputs::InputError;
+use ashlar_controller_model::settings::inputs::InputError;
 
 use crate::workspace::{
     observation::{Observation, ObservedSource},

@@ -1,7 +1,7 @@
 //! A rejection denies the plan until the same user approves it.
 
 use ashlar_api::{ApprovalDecision, Reason, Remover};
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 use ashlar_policy::tally;
 
 use crate::workspace::{

@@ -2,7 +2,7 @@
 //! nor delay it.
 
 use ashlar_api::{PlanKind, Reason};
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 
 use crate::workspace::{
     observation::{Observation, task::Task},

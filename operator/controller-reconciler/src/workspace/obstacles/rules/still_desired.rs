@@ -4,7 +4,7 @@
 use ashlar_api::{PlanKind, Reason, Remover};
 
 use crate::{
-    cluster::gitops::intent::{Evidence, Intent},
+    cluster::gitops::intent::{Intent, SuccessorEvidence},
     workspace::{
         observation::{Observation, task::Task},
         obstacles::obstacle::{Obstacle, Stops},
@@ -43,21 +43,23 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
 }
 
 /// Says how to keep the resources, and how to destroy them. `handover` is the command that keeps them.
-fn advise(observed: &Observation, evidence: &Evidence, handover: &str) -> String {
+fn advise(observed: &Observation, evidence: &SuccessorEvidence, handover: &str) -> String {
     // If a sync with waves has applied an object that then disappears, Argo CD 3.2 waits for it forever.
     let resync = " If an Argo CD sync then does not continue, terminate it and sync again.";
     let (after_handover, instead_of_approval) = match evidence {
-        Evidence::OtherState { correction, .. } => {
+        SuccessorEvidence::OtherState { correction, .. } => {
             return advise_on_other_state(correction.as_deref(), handover);
         }
-        Evidence::Listed(owner) if owner.kind == "Application" => (resync, "remove the manifest or "),
-        Evidence::Listed(_) => ("", "remove the manifest or "),
-        Evidence::ClaimedAgain => (resync, ""),
-        Evidence::NotCompared(_) => ("", "fix that error or "),
-        Evidence::MissingWorkspace(..)
-        | Evidence::ClaimedNamespace(_)
-        | Evidence::Sibling(_)
-        | Evidence::Earlier => ("", ""),
+        SuccessorEvidence::Listed(owner) if owner.kind == "Application" => {
+            (resync, "remove the manifest or ")
+        }
+        SuccessorEvidence::Listed(_) => ("", "remove the manifest or "),
+        SuccessorEvidence::ClaimedAgain => (resync, ""),
+        SuccessorEvidence::NotCompared(_) => ("", "fix that error or "),
+        SuccessorEvidence::MissingWorkspace(..)
+        | SuccessorEvidence::ClaimedNamespace(_)
+        | SuccessorEvidence::Sibling(_)
+        | SuccessorEvidence::Earlier => ("", ""),
     };
     let adoption = if observed.is_namespace_terminating {
         " When the namespace exists again, adopt the state with `kubectl ashlar state adopt`."

@@ -2,7 +2,7 @@
 //! deletion would lose it.
 
 use ashlar_api::{ID_PLACEHOLDER, ObstacleEffect as Effect, PlanKind, Reason, Remover, SETTLED};
-use ashlar_controller_model::message::join_truncated;
+use ashlar_controller_model::reporting::message::join_truncated;
 
 use crate::workspace::{
     observation::{Observation, task::Task},

@@ -4,7 +4,7 @@ use ashlar_api::{
     ApprovalDecision, Hold, PlanApprovalSpec, PreviewPhase, PreviewPlan, PullRequestStatus, RuleResult,
     Standing, UnappliedPlan, WorkspaceKey, WorkspaceStatus,
 };
-use ashlar_controller_model::{change_set::parse, time::status_time};
+use ashlar_controller_model::{changes::change_set::parse, reporting::time::status_time};
 use serde_json::{Value, json};
 
 use super::*;

@@ -4,7 +4,7 @@ use ashlar_api::{
     ApprovalDecision, ApprovalPolicy, ApprovalRequirement, ApprovalState, FailureStatus, RuleEffect,
     SourceStatus,
 };
-use ashlar_controller_model::{inputs::InputError, result::HeldLock};
+use ashlar_controller_model::{run::result::HeldLock, settings::inputs::InputError};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
@@ -418,7 +418,7 @@ fn the_commands_in_conditions_name_the_workspace() {
 
 #[test]
 fn unreadable_outputs_are_not_reported_as_a_wrong_reference() {
-    let workspace = crate::cluster::index::ObjectKey::new("Workspace", "team", "net");
+    let workspace = crate::cluster::watches::index::ObjectKey::new("Workspace", "team", "net");
     let unreadable = InputError::UnreadableOutputs {
         workspace: Box::new(workspace.clone()),
         message: "It failed.".to_owned(),

@@ -13,11 +13,12 @@ use ashlar_api::{
     Reason, Run, RunCheck, RunOutcome, RunReport, RunType, WORKSPACE_LABEL, Workspace, WorkspaceStatus,
 };
 use ashlar_controller_model::{
-    field_manager::{patch_params, post_params},
-    message::api_error,
-    request::{RunInfo, RunKind},
-    result::RunError,
-    time::status_time,
+    kubernetes::field_manager::{patch_params, post_params},
+    reporting::{message::api_error, time::status_time},
+    run::{
+        request::{RunInfo, RunKind},
+        result::RunError,
+    },
 };
 use jiff::SignedDuration;
 use kube::{

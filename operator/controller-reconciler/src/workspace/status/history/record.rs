@@ -5,11 +5,13 @@ use ashlar_api::{
     WorkspaceStatus, escape_controls,
 };
 use ashlar_controller_model::{
-    request::{RunInfo, RunKind},
-    result::{Outcome, RunError},
-    run_state::Run,
-    state::api_int,
-    time::status_time,
+    reporting::time::status_time,
+    run::{
+        request::{RunInfo, RunKind},
+        result::{Outcome, RunError},
+        run_state::Run,
+    },
+    states::state::api_int,
 };
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
 use kube::ResourceExt;

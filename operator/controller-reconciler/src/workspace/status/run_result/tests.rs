@@ -1,7 +1,7 @@
 use ashlar_api::{Basis, PlanKind, SourceStatus, UncertainChange, Workspace};
 use ashlar_controller_model::{
-    request::{Cause, HandledAnnotations, RunId},
-    workspace_ref::WorkspaceRef,
+    kubernetes::workspace_ref::WorkspaceRef,
+    run::request::{Cause, HandledAnnotations, RunId},
 };
 
 use super::*;

@@ -39,8 +39,8 @@ fn workspace(writes: &[(&str, i64, &str, Value)]) -> Workspace {
 
 fn record(workspace: &Workspace) -> Option<String> {
     match assess(workspace, None) {
-        Verdict::Suspended(suspension) => Some(suspension.record),
-        Verdict::Inactive | Verdict::Resumed => None,
+        SuspensionState::Suspended(suspension) => Some(suspension.record),
+        SuspensionState::Inactive | SuspensionState::Resumed => None,
     }
 }
 
@@ -94,7 +94,7 @@ fn the_instance_label_leads_to_an_inheritance_only_under_argo_cd() {
             &workspace(&[(manager, 10, INSTANCE, json!("infra"))]),
             Some("by alice"),
         );
-        assert_eq!(verdict != Verdict::Inactive, expected, "{manager}");
+        assert_eq!(verdict != SuspensionState::Inactive, expected, "{manager}");
     }
 }
 
@@ -105,7 +105,7 @@ fn annotations_that_were_exported_to_git_are_ignored() {
         (SYNC, 10, LAST_SYNC, json!("")),
         (SYNC, 10, "suspend", json!(false)),
     ]);
-    assert_eq!(assess(&object, None), Verdict::Inactive);
+    assert_eq!(assess(&object, None), SuspensionState::Inactive);
 }
 
 #[test]

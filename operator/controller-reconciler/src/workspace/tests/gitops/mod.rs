@@ -9,7 +9,7 @@ mod outputs;
 mod suspension;
 mod waits;
 
-use ashlar_controller_model::workspace_ref::{Relocation, WorkspaceRef};
+use ashlar_controller_model::kubernetes::workspace_ref::{Relocation, WorkspaceRef};
 use jiff::SignedDuration;
 
 use super::*;

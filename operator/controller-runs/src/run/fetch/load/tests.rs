@@ -3,7 +3,10 @@
 use std::{fs, os::unix::fs::symlink, path::Path};
 
 use ashlar_config::source::ModuleSource;
-use ashlar_controller_model::{inputs::InputError, listed_files::ListedFiles, variables::RawValue};
+use ashlar_controller_model::{
+    settings::{inputs::InputError, variables::RawValue},
+    sources::listed_files::ListedFiles,
+};
 use ashlar_sources::{Content, EgressPolicy, Fetcher, Limits};
 use sha2::{Digest, Sha256};
 

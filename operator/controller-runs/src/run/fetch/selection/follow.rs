@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use ashlar_controller_model::path::prefix;
+use ashlar_controller_model::sources::path::prefix;
 use ashlar_eval::paths::{MAX_DIRECTORIES, UNKNOWN};
 
 use super::{

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_controller_model::{bundle::Bundle, listed_files::ListedFiles};
+use ashlar_controller_model::sources::{bundle::Bundle, listed_files::ListedFiles};
 use ashlar_eval::paths::{UNKNOWN, Uses};
 use ashlar_runner::{Omission, SourceView};
 

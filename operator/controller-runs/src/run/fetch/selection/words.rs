@@ -1,6 +1,6 @@
 //! Finds paths in commands and other text, and resolves them. No I/O.
 
-use ashlar_controller_model::path::{escapes, prefix};
+use ashlar_controller_model::sources::path::{escapes, prefix};
 use ashlar_eval::paths::{TOP, UNKNOWN};
 use ashlar_funcs::clean_path;
 

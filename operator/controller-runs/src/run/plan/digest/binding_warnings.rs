@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_controller_model::request::PlanParams;
+use ashlar_controller_model::run::request::PlanParams;
 use ashlar_diag::Diag;
 use ashlar_provenance::Provenance;
 use ashlar_store::Recovered;
 
 use super::{further_reads::FurtherReads, identity::EarlierDestinations};
 use crate::run::{
-    bound_arguments::{BoundDestinations, Unbound, list},
+    context::session::RunSession,
     plan::engine::{Created, Variant, create},
-    session::RunSession,
+    stored::bound_arguments::{BoundDestinations, Unbound, list},
 };
 
 /// One warning for each reason that leaves provider arguments unbound.

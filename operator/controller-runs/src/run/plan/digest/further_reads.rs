@@ -7,7 +7,10 @@ use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_addr::{ConfigResource, Mode};
 use ashlar_api::Reason;
-use ashlar_controller_model::{bundle::Bundle, request::PlanParams, result::RunError};
+use ashlar_controller_model::{
+    run::{request::PlanParams, result::RunError},
+    sources::bundle::Bundle,
+};
 use ashlar_plan::Plan;
 use ashlar_provenance::{Attribute, Block, BlockArguments, Observed, Reads};
 use ashlar_runner::{Extensions, ReadAgainRequest, read_again};
@@ -15,12 +18,16 @@ use ashlar_state::State;
 use tokio::time::{Instant, sleep_until};
 
 use crate::run::{
-    hooks::RunHooks,
+    context::{
+        hooks::RunHooks,
+        session::{RunSession, require_inputs},
+    },
+    inputs::{
+        remote_states::RemoteStates,
+        variables,
+        workdir::{Changes, Snapshot},
+    },
     plan::engine::Created,
-    remote_states::RemoteStates,
-    session::{RunSession, require_inputs},
-    variables,
-    workdir::{Changes, Snapshot},
 };
 
 /// The time between two reads. Signatures and similar values often depend on the current second.

@@ -3,17 +3,22 @@
 //! The *destinations* of a plan are the provider settings that select a host, an account or a role.
 
 use ashlar_api::Reason;
-use ashlar_controller_model::{destinations::Destinations, request::PlanParams, result::RunError};
+use ashlar_controller_model::{
+    run::{request::PlanParams, result::RunError},
+    settings::destinations::Destinations,
+};
 use ashlar_plan::Mode;
 use ashlar_store::Recovered;
 use serde_json::json;
 
 use super::further_reads::FurtherReads;
 use crate::run::{
-    bound_arguments::{Binder, BoundDestinations},
+    context::session::{RunSession, require_inputs},
     plan::engine::Created,
-    session::{RunSession, require_inputs},
-    stored_plan::{self, Coverage},
+    stored::{
+        bound_arguments::{Binder, BoundDestinations},
+        stored_plan::{self, Coverage},
+    },
 };
 
 /// The destinations of the plans that came before a new one, if they are stored and recorded any.

@@ -20,7 +20,10 @@ pub(super) mod identity;
 mod pending;
 
 use ashlar_api::Reason;
-use ashlar_controller_model::{destinations::Destinations, request::PlanParams, result::RunError};
+use ashlar_controller_model::{
+    run::{request::PlanParams, result::RunError},
+    settings::destinations::Destinations,
+};
 use ashlar_diag::Diag;
 use ashlar_plan::Plan;
 
@@ -30,9 +33,11 @@ use self::{
 };
 use super::{engine::Created, state::PlanState};
 use crate::run::{
-    bound_arguments::BoundDestinations,
-    session::{RunSession, require_inputs},
-    stored_plan::{self, Coverage},
+    context::session::{RunSession, require_inputs},
+    stored::{
+        bound_arguments::BoundDestinations,
+        stored_plan::{self, Coverage},
+    },
     transfer::backend_check::BackendCheck,
 };
 

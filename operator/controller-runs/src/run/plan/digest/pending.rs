@@ -6,19 +6,18 @@
 use std::collections::BTreeSet;
 
 use ashlar_addr::Mode;
-use ashlar_controller_model::{request::PlanParams, result::RunError};
+use ashlar_controller_model::run::{request::PlanParams, result::RunError};
 use ashlar_plan::Plan;
 use ashlar_state::Object;
 
 use super::further_reads::{FurtherReads, PlanWithFiles};
 use crate::run::{
-    bound_arguments::BoundDestinations,
+    context::session::RunSession,
     plan::{
         engine::{Created, Variant, create},
         state::PlanState,
     },
-    session::RunSession,
-    stored_plan::StoredPlan,
+    stored::{bound_arguments::BoundDestinations, stored_plan::StoredPlan},
     transfer::backend_check::BackendCheck,
 };
 

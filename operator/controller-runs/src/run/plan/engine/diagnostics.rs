@@ -4,17 +4,21 @@ use std::fmt::Display;
 
 use ashlar_api::Reason;
 use ashlar_controller_model::{
-    bundle::Bundle,
-    message::Redactor,
-    request::{Configuration, PlanParams},
-    result::RunError,
+    reporting::message::Redactor,
+    run::{
+        request::{Configuration, PlanParams},
+        result::RunError,
+    },
+    sources::bundle::Bundle,
 };
 use ashlar_diag::{Diag, DiagKind, Diags, Sources};
 use ashlar_plan::instance::conditions::terraform_address;
 use ashlar_runner::{is_limit_error, is_memory_shortage};
 use ashlar_store::Recovered;
 
-use crate::run::{backend_warning::without_migration_advice, fetch::variable_files, session::RunSession};
+use crate::run::{
+    backend_warning::without_migration_advice, context::session::RunSession, fetch::variable_files,
+};
 
 /// Adapts the advice in the engine's diagnostics to the Workspace.
 pub(super) fn with_advice(

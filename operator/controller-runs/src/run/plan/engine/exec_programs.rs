@@ -11,7 +11,10 @@ use std::{
 };
 
 use ashlar_addr::ProviderConfig;
-use ashlar_controller_model::{credentials::FileContent, inputs::RunInputs, message::REDACTED};
+use ashlar_controller_model::{
+    reporting::message::REDACTED,
+    settings::{credentials::FileContent, inputs::RunInputs},
+};
 use ashlar_destination::of_arguments;
 use ashlar_diag::Diag;
 use ashlar_provider::{DEFAULT_PATH, is_system_path};

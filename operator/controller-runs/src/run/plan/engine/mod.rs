@@ -28,11 +28,13 @@ use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_api::{PlanKind, Reason};
 use ashlar_config::{Files, Tree};
 use ashlar_controller_model::{
-    bundle::Bundle,
-    inputs::{CREDENTIALS_VERSION, RunInputs},
-    message::Redactor,
-    request::{PlanParams, PlanScope},
-    result::RunError,
+    reporting::message::Redactor,
+    run::{
+        request::{PlanParams, PlanScope},
+        result::RunError,
+    },
+    settings::inputs::{CREDENTIALS_VERSION, RunInputs},
+    sources::bundle::Bundle,
 };
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{Options, Plan, RefreshReport, Schemas};
@@ -53,15 +55,19 @@ use self::{
 };
 use super::masking::public_constants;
 use crate::run::{
+    context::{
+        hooks::{Preserved, RunHooks},
+        session::{RunSession, require_inputs},
+    },
     elsewhere,
-    hooks::{Preserved, RunHooks},
-    kept_files::{self, Completeness},
+    inputs::{
+        kept_files::{self, Completeness},
+        remote_states::RemoteStates,
+        variables::{ParsedValues, is_unavailable},
+        workdir::{Changes, Snapshot},
+    },
     output_guard::{Exposure, providers},
-    remote_states::RemoteStates,
-    session::{RunSession, require_inputs},
-    sharing::Membership,
-    variables::{ParsedValues, is_unavailable},
-    workdir::{Changes, Snapshot},
+    reuse::sharing::Membership,
 };
 
 /// Precedes the errors of a plan from the last applied configuration, which does not store ephemeral variables.

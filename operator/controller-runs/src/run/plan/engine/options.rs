@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, str::FromStr};
 
 use ashlar_api::{PlanKind, PlanSettings};
-use ashlar_controller_model::request::PlanScope;
+use ashlar_controller_model::run::request::PlanScope;
 use ashlar_plan::{Mode, Options, Selection};
 use ashlar_value::Dialect;
 

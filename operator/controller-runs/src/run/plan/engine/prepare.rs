@@ -10,12 +10,13 @@ use ashlar_addr::ConfigResource;
 use ashlar_api::Reason;
 use ashlar_config::{Files, Input, InputValue, Origin, Tree, VersionCheck};
 use ashlar_controller_model::{
-    baseline::Baseline,
-    bundle::{Bundle, engine_dialect, version_check},
-    inputs::RunInputs,
-    request::{Configuration, PlanParams},
-    result::RunError,
-    state_record::StateRecord,
+    run::{
+        request::{Configuration, PlanParams},
+        result::RunError,
+    },
+    settings::inputs::RunInputs,
+    sources::bundle::{Bundle, engine_dialect, version_check},
+    states::{baseline::Baseline, state_record::StateRecord},
 };
 use ashlar_diag::{Diags, Sources};
 use ashlar_runner::{InMemoryResolver, ModuleLocations, Modules, load_module_with};
@@ -25,11 +26,13 @@ use ashlar_value::Dialect;
 
 use super::protection::{may_hide_protection, protected_resource};
 use crate::run::{
-    destroy_settings::{self, DestroySettings, text},
+    context::session::RunSession,
     fetch::{self, files::EarlyFiles},
-    session::RunSession,
-    stored_plan::{self, StoredPlan},
-    variables::{self, ParsedValues},
+    inputs::variables::{self, ParsedValues},
+    stored::{
+        destroy_settings::{self, DestroySettings, text},
+        stored_plan::{self, StoredPlan},
+    },
 };
 
 /// A configuration in the form that the runner takes.

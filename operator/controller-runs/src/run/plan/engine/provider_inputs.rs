@@ -16,15 +16,15 @@ use std::{
 
 use ashlar_addr::ProviderConfig;
 use ashlar_controller_model::{
-    bundle::Bundle,
-    inputs::{CREDENTIALS_VERSION, RunInputs},
+    settings::inputs::{CREDENTIALS_VERSION, RunInputs},
+    sources::bundle::Bundle,
 };
 use ashlar_plan::{Plan, digest::keyed_hash, unmarked};
 use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Mark, Value, ops::OpError};
 use serde_json::json;
 
-use crate::run::variables::listed_ephemeral;
+use crate::run::inputs::variables::listed_ephemeral;
 
 /// Replaces the hash after a limited plan has used new inputs without finding an object. It may have created
 /// objects in the wrong account, so finding some of them later proves nothing.

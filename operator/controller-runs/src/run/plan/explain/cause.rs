@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{ConfigResource, Mode as ResourceMode, ResourceInstance};
 use ashlar_api::{ChangeCause, ChangeSet};
-use ashlar_controller_model::change_set;
+use ashlar_controller_model::changes::change_set;
 use ashlar_plan::{Action, Change, Drifted, Mode, Plan, Reason, Schemas, show::is_visible, values_at};
 use ashlar_state::State;
 

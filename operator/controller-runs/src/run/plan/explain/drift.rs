@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 
 use ashlar_api::{DriftIgnore, DriftStatus, DriftedResource};
 use ashlar_controller_model::{
-    ignored_drift::{self, is_ignored, selects},
-    message::join_truncated,
-    state::api_int,
+    changes::ignored_drift::{self, is_ignored, selects},
+    reporting::message::join_truncated,
+    states::state::api_int,
 };
 use ashlar_diag::Diag;
 use ashlar_plan::{Drifted, Mode, Plan};

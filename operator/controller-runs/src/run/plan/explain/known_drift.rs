@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::DriftIgnore;
-use ashlar_controller_model::{baseline::KnownDrift, ignored_drift::is_ignored};
+use ashlar_controller_model::{changes::ignored_drift::is_ignored, states::baseline::KnownDrift};
 use ashlar_plan::{
     Action, Change, Drifted, Mode, Plan, Schemas,
     digest::{keyed_bytes, keyed_hash},

@@ -7,12 +7,12 @@
 use std::collections::BTreeSet;
 
 use ashlar_addr::{ConfigResource, ResourceInstance};
-use ashlar_controller_model::bundle::Bundle;
+use ashlar_controller_model::sources::bundle::Bundle;
 use ashlar_plan::{Action, Change, Drifted, Mode, Plan, Reason};
 use ashlar_value::Value;
 
 use super::cause::changed_data_sources;
-use crate::run::{kept_files::Completeness, workdir::count_format_1_names};
+use crate::run::inputs::{kept_files::Completeness, workdir::count_format_1_names};
 
 /// The resources and data sources of these providers read and write the working directory.
 const FILE_PROVIDERS: [&str; 2] = ["archive", "local"];

@@ -14,19 +14,23 @@ use std::{
 
 use ashlar_addr::Mode;
 use ashlar_controller_model::{
-    baseline::Baseline,
-    moves::follow_drift,
-    request::{MinimalRefresh, PlanParams},
-    result::RunError,
-    state::{has_managed_resources, plan_basis},
+    changes::moves::follow_drift,
+    run::{
+        request::{MinimalRefresh, PlanParams},
+        result::RunError,
+    },
+    states::{
+        baseline::Baseline,
+        state::{has_managed_resources, plan_basis},
+    },
 };
 use ashlar_store::{Recovered, kube::Slot};
 use ashlar_value::{Mark, Value};
 
 use super::known_drift::DriftMemory;
 use crate::run::{
-    hooks::Preserved,
-    kept_files::Completeness,
+    context::{hooks::Preserved, session::RunSession},
+    inputs::kept_files::Completeness,
     plan::{
         engine::{
             Created, Variant, create,
@@ -34,7 +38,6 @@ use crate::run::{
         },
         summary::{moves, provider_versions},
     },
-    session::RunSession,
 };
 
 /// After this many consecutive changes of the providers' arguments, an attempt is expected to be discarded.

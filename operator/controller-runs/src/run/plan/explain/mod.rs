@@ -29,12 +29,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use ashlar_addr::ConfigResource;
 use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason};
 use ashlar_controller_model::{
-    baseline::{Baseline, limits},
-    change_set,
-    moves::follow_drift,
-    request::PlanParams,
-    result::RunError,
-    state_record::StateRecord,
+    changes::{change_set, moves::follow_drift},
+    run::{request::PlanParams, result::RunError},
+    states::{
+        baseline::{Baseline, limits},
+        state_record::StateRecord,
+    },
 };
 use ashlar_diag::Diag;
 use ashlar_plan::{Action, Drifted, Mode, Plan};
@@ -54,13 +54,17 @@ use super::{
     summary::{changes::Losses, moves},
 };
 use crate::run::{
-    destroy_settings,
-    hooks::Preserved,
-    kept_files::{Completeness, UNFINISHED},
+    context::{
+        hooks::Preserved,
+        session::{RunSession, require_inputs},
+    },
+    inputs::{
+        kept_files::{Completeness, UNFINISHED},
+        workdir::count_format_1_names,
+    },
     output_guard::{OutputGuard, providers},
-    renewal,
-    session::{RunSession, require_inputs},
-    workdir::count_format_1_names,
+    reuse::renewal,
+    stored::destroy_settings,
 };
 
 /// A plan, and why it has its changes.

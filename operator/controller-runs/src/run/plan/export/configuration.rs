@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use ashlar_addr::{Mode, Module, Provider, Resource};
 use ashlar_config::{Tree, provisioner_schema};
-use ashlar_controller_model::message::REDACTED;
+use ashlar_controller_model::reporting::message::REDACTED;
 use ashlar_eval::{Subject, references};
 use ashlar_plan::{Plan, Schemas, show::is_visible};
 use ashlar_runner::{credential_fields, is_secret_name, is_setting};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_controller_model::message::REDACTED;
+use ashlar_controller_model::reporting::message::REDACTED;
 use serde_json::Value as Json;
 
 use super::secrets::Secrets;

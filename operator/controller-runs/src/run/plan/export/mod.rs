@@ -28,8 +28,8 @@ use std::collections::BTreeSet;
 use ashlar_api::MaskedAttributes;
 use ashlar_config::Tree;
 use ashlar_controller_model::{
-    message::{Redactor, truncate_to},
-    state::api_int,
+    reporting::message::{Redactor, truncate_to},
+    states::state::api_int,
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{Importing, Plan, Schemas, show::whole_plan_json};

@@ -1,6 +1,6 @@
 //! Masks the credentials in the source address of a module. Pure.
 
-use ashlar_controller_model::message::REDACTED;
+use ashlar_controller_model::reporting::message::REDACTED;
 
 /// The query parameters of a module source that select its content.
 const SOURCE_PARAMETERS: [&str; 8] = [

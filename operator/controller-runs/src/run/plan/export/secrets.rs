@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use aho_corasick::AhoCorasick;
-use ashlar_controller_model::message::{REDACTED, Redactor};
+use ashlar_controller_model::reporting::message::{REDACTED, Redactor};
 use ashlar_runner::secret_forms;
 use ashlar_value::{Value, json::encode};
 use serde_json::{Map, Value as Json};

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::{ActionInstance, InstanceKey, ModuleInstance, Provider};
 use ashlar_config::{ModuleRequest, ModuleResolver, ResolvedModule, load};
-use ashlar_controller_model::message::REDACTED;
+use ashlar_controller_model::reporting::message::REDACTED;
 use ashlar_diag::Sources;
 use ashlar_plan::{
     Action, Change, Check, CheckStatus, DeferredChange, DeferredReason, Invocation, Options, OutputChange,

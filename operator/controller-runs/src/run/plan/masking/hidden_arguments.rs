@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use aho_corasick::{AhoCorasick, MatchKind};
 use ashlar_addr::ProviderConfig;
-use ashlar_controller_model::message::REDACTED;
+use ashlar_controller_model::reporting::message::REDACTED;
 use ashlar_destination::{Argument, Kind, of_arguments};
 use ashlar_provenance::{Block, Origins};
 use ashlar_value::{Data, Value};

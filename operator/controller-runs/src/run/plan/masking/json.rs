@@ -3,7 +3,7 @@
 //! Terraform's JSON format describes a value with parallel *trees of flags*, such as `after_sensitive` and
 //! `after_unknown`. In such a tree, `true` selects the part of the value at the same position.
 
-use ashlar_controller_model::message::REDACTED;
+use ashlar_controller_model::reporting::message::REDACTED;
 use serde_json::{Value as Json, json};
 
 /// The members of a plan that are published.

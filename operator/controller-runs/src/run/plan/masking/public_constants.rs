@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 
 use ashlar_config::{Module, Tree};
 use ashlar_controller_model::{
-    inputs::RunInputs,
-    withheld::{NamedSecret, strings},
+    settings::inputs::RunInputs,
+    states::withheld::{NamedSecret, strings},
 };
 use ashlar_destination::Kind;
 use ashlar_eval::string_literals;

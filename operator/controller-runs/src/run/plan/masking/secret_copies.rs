@@ -5,7 +5,7 @@
 
 use std::{collections::BTreeSet, sync::Arc};
 
-use ashlar_controller_model::message::Redactor;
+use ashlar_controller_model::reporting::message::Redactor;
 use ashlar_plan::{Importing, Plan, show::is_visible, text::display_mask};
 use ashlar_value::{Data, Mark, Marks, Value, ops::OpError};
 use serde_json::Value as Json;

@@ -11,13 +11,13 @@ use ashlar_api::{
     PlanStatus, PlanSummary, Standing,
 };
 use ashlar_controller_model::{
-    change_set::{self, EDIT, MAX_BYTES},
-    moves::Move,
-    operation::StateOperation,
-    request::OperationPlanParams,
-    result::PlanContents,
-    state::api_int,
-    time::status_time,
+    changes::{
+        change_set::{self, EDIT, MAX_BYTES},
+        moves::Move,
+    },
+    reporting::time::status_time,
+    run::{operation::StateOperation, request::OperationPlanParams, result::PlanContents},
+    states::state::api_int,
 };
 use ashlar_state::State;
 use serde_json::{Value as Json, json};

@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, str::FromStr};
 
 use ashlar_addr::{Mode, ResourceInstance, Target};
 use ashlar_api::{OperationSpec, OperationType};
-use ashlar_controller_model::message::format_errors;
+use ashlar_controller_model::reporting::message::format_errors;
 use ashlar_state::{State, edit, instances, object_id};
 use ashlar_store::Recovered;
 

@@ -1,8 +1,8 @@
 //! The two ways in which planning an Operation can fail.
 
-use ashlar_controller_model::result::RunError;
+use ashlar_controller_model::run::result::RunError;
 
-use crate::run::session::RunSession;
+use crate::run::context::session::RunSession;
 
 pub(super) enum Error {
     /// The Operation fails, and the Workspace continues.

@@ -4,13 +4,14 @@
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::ChangeCause;
-use ashlar_controller_model::request::PlanParams;
+use ashlar_controller_model::run::request::PlanParams;
 use ashlar_eval::source_text;
 use ashlar_state::State;
 use ashlar_value::Value;
 
 use super::error::Error;
 use crate::run::{
+    context::session::RunSession,
     elsewhere,
     lock::LockedState,
     plan::{
@@ -18,7 +19,6 @@ use crate::run::{
         review::{self, diff::Rendered},
         rules::Evaluation,
     },
-    session::RunSession,
 };
 
 /// An object that was read for an import.

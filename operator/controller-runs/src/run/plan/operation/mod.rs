@@ -10,11 +10,13 @@ mod import;
 
 use ashlar_api::{OperationType, Reason};
 use ashlar_controller_model::{
-    bundle::engine_dialect,
-    message::format_errors,
-    request::OperationPlanParams,
-    result::{Outcome, RunError, RunResult},
-    state::plan_basis,
+    reporting::message::format_errors,
+    run::{
+        request::OperationPlanParams,
+        result::{Outcome, RunError, RunResult},
+    },
+    sources::bundle::engine_dialect,
+    states::state::plan_basis,
 };
 use ashlar_diag::Diags;
 use ashlar_state::State;
@@ -33,7 +35,9 @@ use super::{
     rules::Evaluation,
     state::OPERATION,
 };
-use crate::run::{lock::LockedState, session::RunSession, stored_edit::StoredEdit, transfer::copy};
+use crate::run::{
+    context::session::RunSession, lock::LockedState, stored::stored_edit::StoredEdit, transfer::copy,
+};
 
 pub(in crate::run) async fn run(
     session: &RunSession,

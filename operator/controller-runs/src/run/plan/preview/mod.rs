@@ -14,12 +14,12 @@ mod provisional;
 
 use ashlar_api::{PlanStatus, Reason, Standing};
 use ashlar_controller_model::{
-    binding,
-    destinations::Destinations,
-    inputs::RunInputs,
-    planned_outputs::PlannedOutputs,
-    request::PreviewParams,
-    result::{Outcome, RunError, RunResult},
+    previews::planned_outputs::PlannedOutputs,
+    run::{
+        request::PreviewParams,
+        result::{Outcome, RunError, RunResult},
+    },
+    settings::{binding, destinations::Destinations, inputs::RunInputs},
 };
 use ashlar_diag::{Diags, Sources};
 use ashlar_store::{
@@ -43,10 +43,10 @@ use super::{
     summary::{changes, plan_status, plan_warnings},
 };
 use crate::run::{
+    context::session::{RunSession, require_inputs},
     elsewhere,
     lock::diverges,
-    session::{RunSession, require_inputs},
-    stored_plan::Coverage,
+    stored::stored_plan::Coverage,
     transfer::trial,
 };
 

@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 
 use ashlar_config::Tree;
 use ashlar_controller_model::{
-    inputs::RunInputs,
-    planned_outputs::PlannedOutput,
-    state_record::StateRecord,
-    withheld::{self, NamedSecret},
+    previews::planned_outputs::PlannedOutput,
+    settings::inputs::RunInputs,
+    states::{
+        state_record::StateRecord,
+        withheld::{self, NamedSecret},
+    },
 };
 use ashlar_plan::Action;
 use ashlar_state::OutputState;
@@ -94,7 +96,7 @@ fn changed(guard: &OutputGuard<'_>, tree: Option<&Tree>) -> BTreeMap<String, Pla
 
 #[cfg(test)]
 mod tests {
-    use ashlar_controller_model::baseline::Baseline;
+    use ashlar_controller_model::states::baseline::Baseline;
     use ashlar_diag::Sources;
     use ashlar_plan::{DeferredChange, DeferredReason, Options, OutputChange, Plan, Schemas};
     use ashlar_state::State;

@@ -11,12 +11,11 @@ use ashlar_api::{
     ChangeCause, ChangeSet, PROVISIONAL_PREFIX, PlanStatus, RuleEffect, RuleResult, escape_line,
 };
 use ashlar_controller_model::{
-    change_set::{self, DELETE, MAX_BYTES},
-    message::{join_truncated, truncate},
-    request::PreviewParams,
-    result::RunError,
-    rules_mac,
-    state::api_int,
+    changes::change_set::{self, DELETE, MAX_BYTES},
+    gate::rules_mac,
+    reporting::message::{join_truncated, truncate},
+    run::{request::PreviewParams, result::RunError},
+    states::state::api_int,
 };
 use ashlar_plan::Plan;
 use ashlar_policy::{Rules, needs_unknown_value};
@@ -24,13 +23,12 @@ use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use ashlar_value::Dialect;
 
 use crate::run::{
-    hooks::Preserved,
+    context::{hooks::Preserved, session::RunSession},
+    inputs::variables,
     plan::{
         engine::{Variant, create},
         review::diff,
     },
-    session::RunSession,
-    variables,
 };
 
 /// Two lists of this size fit into the message that a PullRequest stores for a rule.

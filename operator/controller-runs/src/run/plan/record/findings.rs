@@ -7,19 +7,20 @@
 //!   are then not suspected of selecting another account.
 
 use ashlar_controller_model::{
-    baseline::Baseline,
-    message::format_errors,
-    request::{Configuration, PlanParams},
-    result::RunError,
-    state_record::StateRecord,
+    reporting::message::format_errors,
+    run::{
+        request::{Configuration, PlanParams},
+        result::RunError,
+    },
+    states::{baseline::Baseline, state_record::StateRecord},
 };
 
 use crate::run::{
-    destroy_settings::text,
+    context::session::RunSession,
     fetch,
     lock::LockedState,
     plan::{engine::prepare::inspect, explain::Explained},
-    session::RunSession,
+    stored::destroy_settings::text,
 };
 
 /// Adds the findings of a plan to the stored baseline. Only an apply or an empty plan removes a loaded

@@ -12,14 +12,18 @@ use std::collections::BTreeSet;
 
 use ashlar_api::Reason;
 use ashlar_controller_model::{
-    binding,
     hash::canonical,
-    kept_files,
-    message::format_errors,
-    request::{Configuration, PlanParams},
-    result::{Outcome, RunError},
-    state::{entry_count, has_managed_resources},
-    workspace_ref::RETAINED_INPUTS,
+    kubernetes::workspace_ref::RETAINED_INPUTS,
+    reporting::message::format_errors,
+    run::{
+        request::{Configuration, PlanParams},
+        result::{Outcome, RunError},
+    },
+    settings::binding,
+    states::{
+        kept_files,
+        state::{entry_count, has_managed_resources},
+    },
 };
 use ashlar_diag::Diags;
 use ashlar_plan::Mode;
@@ -36,10 +40,12 @@ use super::{
     summary::{add_causes, changes, plan_status, plan_warnings, provider_versions, unmatched},
 };
 use crate::run::{
-    bound_arguments::BoundDestinations,
+    context::session::{RunSession, require_inputs},
     outputs,
-    session::{RunSession, require_inputs},
-    stored_plan::{self, PlanNotes},
+    stored::{
+        bound_arguments::BoundDestinations,
+        stored_plan::{self, PlanNotes},
+    },
     transfer::backend_check::BackendCheck,
 };
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_controller_model::{baseline::Baseline, state_record::StateRecord};
+use ashlar_controller_model::states::{baseline::Baseline, state_record::StateRecord};
 use ashlar_diag::Diags;
 use ashlar_plan::Plan;
 use ashlar_port::{RunStore, Subject};
@@ -14,9 +14,9 @@ use ashlar_store::Recovered;
 
 use super::findings;
 use crate::run::{
+    context::session::RunSession,
     lock::LockedState,
     plan::{explain::Explained, summary::provider_versions},
-    session::RunSession,
     state_ops::resolve_intents,
     transfer::backend_check::BackendCheck,
 };

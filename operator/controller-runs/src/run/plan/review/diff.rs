@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ashlar_addr::ResourceInstance;
 use ashlar_api::ChangeCause;
 use ashlar_config::Tree;
-use ashlar_controller_model::message::Redactor;
+use ashlar_controller_model::reporting::message::Redactor;
 use ashlar_diag::Style;
 use ashlar_plan::{
     Mode, Plan, Schemas,

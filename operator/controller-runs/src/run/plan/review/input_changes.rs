@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 
 use ashlar_controller_model::{
-    applied_inputs::{AppliedInputs, Input},
-    inputs::{RunInputs, Setting},
-    message::{Redactor, truncate_to},
+    changes::applied_inputs::{AppliedInputs, Input},
+    reporting::message::{Redactor, truncate_to},
+    settings::inputs::{RunInputs, Setting},
 };
 use ashlar_eval::source_text;
 use ashlar_plan::{digest::keyed_hash, objchange::mark_sensitive, unmarked};
@@ -17,6 +17,8 @@ use ashlar_value::{Data, Mark, Marks, Value};
 use serde_json::json;
 
 use crate::run::{
+    context::session::RunSession,
+    inputs::variables::listed_ephemeral,
     plan::{
         engine::{
             Created,
@@ -25,8 +27,6 @@ use crate::run::{
         masking::hidden_arguments::HiddenArguments,
         summary::UNKNOWN_VERSION,
     },
-    session::RunSession,
-    variables::listed_ephemeral,
 };
 
 /// Ends the name of the entry for a Secret's content.

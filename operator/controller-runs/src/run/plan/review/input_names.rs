@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Attribution, PlanReview, escape_line};
-use ashlar_controller_model::{message::truncate_to, state::api_int};
+use ashlar_controller_model::{reporting::message::truncate_to, states::state::api_int};
 
 use super::input_changes::CONTENT;
 

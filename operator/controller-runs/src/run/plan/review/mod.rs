@@ -23,11 +23,11 @@ pub(super) mod stored_change;
 use std::collections::BTreeMap;
 
 use ashlar_api::{ChangeCause, PlanReview};
-use ashlar_controller_model::applied_inputs::AppliedInputs;
+use ashlar_controller_model::changes::applied_inputs::AppliedInputs;
 
 use self::{diff::Rendered, source_text::Configuration};
 use super::engine::Created;
-use crate::run::{session::RunSession, stored_plan};
+use crate::run::{context::session::RunSession, stored::stored_plan};
 
 /// Renders the diff of a plan that is no longer needed otherwise.
 pub(super) fn render(created: Created, causes: &BTreeMap<String, ChangeCause>) -> Rendered {

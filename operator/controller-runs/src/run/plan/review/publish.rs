@@ -8,8 +8,8 @@ use ashlar_api::{
     Plan, PlanDiff, PlanDiffError, PlanRef, PlanReview, PlanStatus, Run, RunType, WORKSPACE_LABEL,
 };
 use ashlar_controller_model::{
-    field_manager::post_params,
-    message::{MAX_WARNINGS, api_error, truncate},
+    kubernetes::field_manager::post_params,
+    reporting::message::{MAX_WARNINGS, api_error, truncate},
 };
 use kube::{
     Api, ResourceExt,
@@ -17,7 +17,7 @@ use kube::{
 };
 
 use super::{diff::Rendered, input_names};
-use crate::run::session::RunSession;
+use crate::run::context::session::RunSession;
 
 /// Groups the parts of a diff, and orders diffs more precisely than `creationTimestamp`.
 const PUBLISHED_AT: &str = "ashlar.dev/published-at";

@@ -5,9 +5,8 @@ use std::collections::{BTreeSet, VecDeque};
 use ashlar_addr::Module;
 use ashlar_config::Tree;
 use ashlar_controller_model::{
-    applied_inputs::AppliedInputs,
-    message::{REDACTED, Redactor},
-    moves::relative_to,
+    changes::{applied_inputs::AppliedInputs, moves::relative_to},
+    reporting::message::{REDACTED, Redactor},
 };
 use ashlar_diag::Sources;
 use ashlar_eval::{Subject, references, source_text};

@@ -4,16 +4,18 @@ use std::collections::BTreeSet;
 
 use ashlar_api::{ChangeSet, Hold, Reason};
 use ashlar_controller_model::{
-    change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
-    moves::{bounded, follow_changes},
-    result::PlanContents,
+    changes::{
+        change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
+        moves::{bounded, follow_changes},
+    },
+    run::result::PlanContents,
 };
 use ashlar_plan::{Action, Change, Mode, Plan, show::is_visible};
 use ashlar_state::State;
 use jiff::Timestamp;
 
 use super::moves;
-use crate::run::session::RunSession;
+use crate::run::context::session::RunSession;
 
 /// The addresses whose changes may not be intended.
 pub(crate) struct Losses {

@@ -17,9 +17,9 @@ use ashlar_api::{
     ProviderVersion, Standing,
 };
 use ashlar_controller_model::{
-    request::PlanParams,
-    state::{api_int, plan_basis},
-    time::status_time,
+    reporting::time::status_time,
+    run::request::PlanParams,
+    states::state::{api_int, plan_basis},
 };
 use ashlar_diag::Diag;
 use ashlar_plan::{

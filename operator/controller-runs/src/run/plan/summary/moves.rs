@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::ResourceInstance;
-use ashlar_controller_model::moves::{Move, common_pattern};
+use ashlar_controller_model::changes::moves::{Move, common_pattern};
 use ashlar_plan::{Mode, Plan};
 use ashlar_state::{State, object_id};
 

@@ -5,7 +5,10 @@ use std::collections::BTreeSet;
 
 use ashlar_addr::{Provider, ResourceInstance, Target};
 use ashlar_config::Tree;
-use ashlar_controller_model::{inputs::RunInputs, request::RunSettings, variables::Precedence};
+use ashlar_controller_model::{
+    run::request::RunSettings,
+    settings::{inputs::RunInputs, variables::Precedence},
+};
 use ashlar_diag::Diag;
 use ashlar_plan::{Mode, Plan, Schemas};
 use ashlar_policy::{NameKind, RuleName, Rules};
@@ -223,7 +226,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use ashlar_controller_model::inputs::ProviderInputs;
+    use ashlar_controller_model::settings::inputs::ProviderInputs;
 
     const AWS: &str = "registry.terraform.io/hashicorp/aws";
 

@@ -3,7 +3,7 @@
 use std::os::unix::fs::PermissionsExt;
 
 use ashlar_api::Workspace;
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_controller_model::kubernetes::workspace_ref::WorkspaceRef;
 
 use super::*;
 use crate::run::fetch::{

@@ -5,7 +5,7 @@ use ashlar_runner::SourceView;
 use super::*;
 use crate::run::{
     fetch::error::MAX_BUNDLE_BYTES,
-    workdir::{Snapshot, Workdirs},
+    inputs::workdir::{Snapshot, Workdirs},
 };
 
 const LAMBDA: &str = "lambda/src/index.js";

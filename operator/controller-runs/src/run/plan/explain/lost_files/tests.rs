@@ -229,7 +229,7 @@ fn drift_of_another_provider_counts_only_if_the_object_names_a_file_that_was_not
 #[test]
 fn only_a_removed_format_1_path_shows_that_the_directory_has_moved() {
     let path = |uid: &str| {
-        let name = crate::run::workdir::format_1_name(uid, &Bundle::default());
+        let name = crate::run::inputs::workdir::format_1_name(uid, &Bundle::default());
         format!("/runs/{}/live", name.display())
     };
     let (own, foreign) = (path("uid"), path("other"));

@@ -7,7 +7,7 @@ use std::{
 
 use ashlar_addr::{DeposedKey, InstanceKey, Module, Provider, ProviderConfig};
 use ashlar_api::{ChangeCause, PlanReview};
-use ashlar_controller_model::message::Redactor;
+use ashlar_controller_model::reporting::message::Redactor;
 use ashlar_plan::{Action, Change, Importing, Options, Reason};
 use ashlar_review::{Action as Shown, ChangeList};
 use ashlar_state::State;

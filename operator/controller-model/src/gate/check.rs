@@ -1,0 +1,70 @@
+//! How a reconcile or a preview obtains the results of checks.
+//!
+//! A rule's *check* is a container that examines the plan. If a rule needs one, the plan run stores an *export*: the plan in
+//! Terraform's JSON format, masked and encrypted. After the run, the reconciler or a Repository's task calls a [`Checker`]
+//! with the results that it has recorded, and records the answer. No call waits for a container, so a waiting plan holds
+//! no lock or worker.
+
+use ashlar_api::{CheckResult, MaskedAttributes, PlanRef, PolicyRule};
+use async_trait::async_trait;
+
+use crate::kubernetes::workspace_ref::WorkspaceRef;
+
+/// Whose plan is checked. A scope has one plan at a time.
+#[derive(Clone, Debug)]
+pub struct CheckScope {
+    pub workspace: WorkspaceRef,
+    /// For a preview, the name of the PullRequest.
+    pub pull_request: Option<String>,
+}
+
+/// A rule that has a check.
+#[derive(Clone, Debug)]
+pub struct CheckRule {
+    /// `POLICY/RULE`.
+    pub name: String,
+    pub rule: PolicyRule,
+}
+
+/// The checks that one plan needs.
+#[derive(Clone, Debug)]
+pub struct CheckRequest {
+    pub scope: CheckScope,
+    pub digest: String,
+    /// Results for another round do not count. A user's request to reconcile begins a new round.
+    pub round: String,
+    pub rules: Vec<CheckRule>,
+    pub masked: Option<MaskedAttributes>,
+    /// The plan's diff. Output is published only if there is one, and is deleted with it.
+    pub diff: Option<PlanRef>,
+    /// The results that the caller has recorded. Those that are not authentic and current are ignored.
+    pub recorded: Vec<CheckResult>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct CheckProgress {
+    /// One authentic result for each rule of the request, in the same order.
+    pub results: Vec<CheckResult>,
+    /// Whether a check cannot start because the exported plan is gone. Only a new plan can resolve that.
+    pub is_export_missing: bool,
+}
+
+/// Runs checks. No call waits for a container, and repeating a call is harmless.
+#[async_trait]
+pub trait Checker: Send + Sync {
+    /// Starts and collects the checks of the request, and stops all others of its scope.
+    ///
+    /// A finished Job remains until its result is among the recorded ones.
+    async fn advance(&self, request: &CheckRequest) -> CheckProgress;
+
+    /// Returns the recorded results that are authentic and current, and `Pending` for the other rules.
+    ///
+    /// It reads files and variables from the API server instead of a cache, and writes nothing.
+    async fn confirm(&self, request: &CheckRequest) -> CheckProgress;
+
+    /// Stops the checks of a scope, and deletes the exported plan with this digest.
+    async fn release(&self, scope: &CheckScope, digest: &str);
+
+    /// A keyed hash of the rules with their files and variables, from a cache.
+    async fn version(&self, rules: &[CheckRule]) -> String;
+}

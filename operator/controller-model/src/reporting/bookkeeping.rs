@@ -1,0 +1,139 @@
+//! The content of a Workspace's `status.internal`: facts that a later reconcile needs, and that no other field has.
+//!
+//! The CRD has no schema for the content, so a new fact needs no new CRD. Any fact can still be missing: an older CRD drops
+//! the whole field, and so does an earlier release. A reader must never take that as permission.
+//!
+//! Add a field with a default for a new fact. Increase the version only if the meaning of a stored fact changes.
+
+use ashlar_api::WorkspaceStatus;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::kubernetes::object_key::ObjectKey;
+
+const VERSION: u32 = 1;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Bookkeeping {
+    /// The record of a suspension. `Workspace::recorded_suspension` reads it by this name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub suspension: Option<String>,
+    /// Whether `status.lastFailure` is that of a destroy whose configuration has `prevent_destroy`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_destroy_prevented: bool,
+    /// The evidence behind the condition `StillDesired`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evidence: Option<RecordedEvidence>,
+    /// The entries of `status.warnings` that remain while a reconcile cannot determine whether they still apply.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<LastingWarning>,
+}
+
+/// Why a GitOps tool may still desire a deleted Workspace.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum RecordedEvidence {
+    /// This Workspace looks like the successor of the deleted one, but has another state.
+    Lookalike(ObjectKey),
+    Other,
+}
+
+/// The cause of an entry of `status.warnings` that outlasts a reconcile.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum LastingWarning {
+    UnreadableApplication,
+    /// `spec.outputs.include` has this name, which is not that of an output.
+    UnknownOutput(String),
+    /// No module is downloaded from this host of `spec.moduleCredentials`.
+    UnusedCredentials(String),
+    MissingOptionalOutput(MissingOutput),
+}
+
+/// An optional `outputRef` whose output does not exist.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct MissingOutput {
+    /// The dependency, as `NAMESPACE/NAME`.
+    pub workspace: String,
+    pub output: String,
+    /// The first outputs that the dependency has.
+    pub existing: Vec<String>,
+    /// The number of all its outputs.
+    pub count: usize,
+}
+
+impl Bookkeeping {
+    /// A field that is absent, malformed or of another version has no facts.
+    pub fn read(status: &WorkspaceStatus) -> Self {
+        match &status.internal {
+            Some(stored) if stored["version"] == VERSION => Self::deserialize(stored).unwrap_or_default(),
+            _ => Self::default(),
+        }
+    }
+
+    /// Edits the facts in the status. The field is absent if there are none.
+    pub fn update(status: &mut WorkspaceStatus, edit: impl FnOnce(&mut Self)) {
+        let mut facts = Self::read(status);
+        edit(&mut facts);
+
+        status.internal = None;
+        if facts != Self::default() {
+            let mut stored = json!(facts);
+            stored["version"] = json!(VERSION);
+            status.internal = Some(stored);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn with_internal(internal: serde_json::Value) -> WorkspaceStatus {
+        WorkspaceStatus {
+            internal: Some(internal),
+            ..WorkspaceStatus::default()
+        }
+    }
+
+    #[test]
+    fn the_stored_format_is_read_and_written_unchanged() {
+        let stored = with_internal(json!({
+            "version": 1,
+            "suspension": "by alice",
+            "isDestroyPrevented": true,
+            "evidence": {"lookalike": {"kind": "Workspace", "namespace": "prod", "name": "app"}},
+            "warnings": [
+                "unreadableApplication",
+                {"unknownOutput": "id"},
+                {"unusedCredentials": "git.test"},
+                {"missingOptionalOutput": {"workspace": "team/net", "output": "id", "existing": ["ids"], "count": 1}},
+            ],
+        }));
+        let mut status = stored.clone();
+
+        Bookkeeping::update(&mut status, |facts| assert_eq!(facts.warnings.len(), 4));
+        assert_eq!(status, stored);
+
+        Bookkeeping::update(&mut status, |facts| *facts = Bookkeeping::default());
+        assert_eq!(status.internal, None);
+    }
+
+    #[test]
+    fn only_a_valid_field_of_this_version_has_facts() {
+        for (internal, expected) in [
+            (
+                json!({"version": 1, "isDestroyPrevented": true, "laterFact": 1}),
+                true,
+            ),
+            (json!({"version": 2, "isDestroyPrevented": true}), false),
+            (json!({"version": 1, "isDestroyPrevented": "yes"}), false),
+            (json!("text"), false),
+        ] {
+            let facts = Bookkeeping::read(&with_internal(internal.clone()));
+
+            assert_eq!(facts.is_destroy_prevented, expected, "{internal}");
+        }
+    }
+}

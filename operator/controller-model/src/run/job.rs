@@ -1,0 +1,114 @@
+//! The Secret through which the operator and a Job communicate.
+//!
+//! The Secret holds the whole run, so any replica can continue it. A Workspace has at most one, apart from those of its
+//! previews. It exists from the start of a run until its result is in the status. Neither side needs the other to be
+//! running, except to read shared outputs and the provider cache.
+//!
+//! A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
+
+use ashlar_api::ServiceAccountToken;
+use k8s_openapi::{ByteString, api::core::v1::Secret};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use crate::run::{run_state::RunState, transcript::Transcript};
+
+pub const SECRET_TYPE: &str = "ashlar.dev/job";
+/// An annotation of the Secret.
+pub const WORKSPACE_NAME: &str = "ashlar.dev/workspace-name";
+/// The ServiceAccount, Role and RoleBinding with which Jobs store states and plans.
+pub const STORAGE_ACCOUNT: &str = "ashlar-job";
+
+/// The keys of the Secret.
+pub mod key {
+    /// The `RunInfo`, and a MAC of it that only the operator can compute.
+    pub const INFO: &str = "info";
+    pub const MAC: &str = "mac";
+    /// The location of the `RunRequest`.
+    pub const REQUEST: &str = "request";
+    pub const WORKSPACE_KEYS: &str = "keys";
+    /// A kubeconfig for the storage account. Its token expires with the Secret.
+    pub const KUBECONFIG: &str = "kubeconfig";
+    /// The `Ticket` for the operator's provider cache, if that is enabled.
+    pub const PROVIDER_CACHE: &str = "provider-cache";
+    /// Commands to the Job, whose values do not matter.
+    pub const CONFIRMED: &str = "confirmed";
+    pub const CANCELLED: &str = "cancelled";
+    /// The Workspace is gone, so the Job deletes the Secret when it ends.
+    pub const ORPHANED: &str = "orphaned";
+    /// The Job's latest `OutputsQuery`, and the operator's `OutputsResponse`.
+    pub const OUTPUTS_QUERY: &str = "outputs-query";
+    pub const OUTPUTS_RESPONSE: &str = "outputs-response";
+    /// The Job's progress and result.
+    pub const REPORT: &str = "report";
+}
+
+/// The environment variables that connect a Job to its Secret.
+pub mod variable {
+    pub const KUBECONFIG: &str = "ASHLAR_JOB_KUBECONFIG";
+    pub const SECRET: &str = "ASHLAR_JOB_SECRET";
+    /// Distinguishes the Secret from that of a later run.
+    pub const SECRET_UID: &str = "ASHLAR_JOB_SECRET_UID";
+    /// The directory with the tokens of the Pod's ServiceAccount.
+    pub const TOKENS: &str = "ASHLAR_JOB_TOKENS";
+}
+
+/// The value of [`key::REPORT`].
+#[derive(Serialize, Deserialize)]
+pub struct JobReport {
+    pub state: RunState,
+    pub transcript: Transcript,
+}
+
+/// `lane` is the name of the Workspace, except for a preview; see `RunInfo::lane`.
+pub fn secret_name(lane: &str) -> String {
+    format!("ashlar-job-{}", hex::encode(&Sha256::digest(lane)[..12]))
+}
+
+/// The name of the projected file that holds a token with these settings.
+pub fn token_file(settings: &ServiceAccountToken) -> String {
+    let identity = json!([settings.audience, settings.expiration_seconds]).to_string();
+    hex::encode(&Sha256::digest(identity)[..8])
+}
+
+pub fn encode(value: &impl Serialize) -> ByteString {
+    // These types have no map keys or values that MessagePack cannot represent.
+    ByteString(rmp_serde::to_vec_named(value).unwrap_or_default())
+}
+
+pub fn entry<'a>(secret: &'a Secret, key: &str) -> Option<&'a [u8]> {
+    Some(&secret.data.as_ref()?.get(key)?.0)
+}
+
+pub fn decode<T: DeserializeOwned>(secret: &Secret, key: &str) -> Option<T> {
+    rmp_serde::from_slice(entry(secret, key)?).ok()
+}
+
+/// A merge patch that sets one key, and fails on any other Secret of the same name.
+pub fn patch(secret: &Secret, key: &str, value: &impl Serialize) -> Value {
+    json!({"metadata": {"uid": secret.metadata.uid}, "data": {key: encode(value)}})
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The final report of an apply, as a Job of the first version with Jobs writes it.
+    #[test]
+    fn a_report_of_version_1_is_readable() {
+        let basis = json!({"inputs": "i", "lineage": "l", "serial": 2, "begunPlan": "sha256:aa"});
+        let applied =
+            json!({"Applied": {"digest": "sha256:aa", "basis": basis, "outputs": [], "summary": "1 added"}});
+        let result = json!({"version": "V1", "outcome": {"Ok": applied}, "state": null, "uncertain": []});
+        let transcript = json!({"started_at": "2026-01-01T00:00:00Z", "finished_at": null, "diagnostics": [], "lines": ["a"], "bytes": 1, "omitted": 0});
+        let report: JobReport =
+            serde_json::from_value(json!({"state": {"Finished": result}, "transcript": transcript})).unwrap();
+        let decoded: JobReport = rmp_serde::from_slice(&encode(&report).0).unwrap();
+        assert!(matches!(&decoded.state, RunState::Finished(result) if result.outcome.is_ok()));
+        assert_eq!(
+            (decoded.state, decoded.transcript.lines()),
+            (report.state, vec!["a".to_owned()])
+        );
+    }
+}

@@ -1,0 +1,59 @@
+//! The ticket with which a Job uses the operator's provider cache.
+//!
+//! A ticket's key is derived from its claims and the operator's key. Any replica can therefore compute it from the claims
+//! alone, and a Job that changes its claims no longer knows it. The key reaches the Job only through its Secret.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use crate::run::job;
+
+pub type Key = [u8; 32];
+
+/// What the operator knows about the holder of a ticket.
+#[derive(Serialize, Deserialize)]
+pub struct Claims {
+    pub namespace: String,
+    /// The ticket is valid only while the Job's Secret exists.
+    pub secret_name: String,
+    pub secret_uid: String,
+    pub expires_at: Timestamp,
+    /// Identifies the Jobs that share schemas.
+    pub schema_scope: String,
+    pub may_store_schemas: bool,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct Ticket {
+    pub host: String,
+    pub port: u16,
+    /// The encoded [`Claims`].
+    #[serde(with = "serde_bytes")]
+    pub claims: Vec<u8>,
+    pub key: Key,
+}
+
+#[derive(Clone)]
+pub struct TicketIssuer {
+    /// Where Jobs reach the cache.
+    pub host: String,
+    pub port: u16,
+    /// A key that all replicas have, and no Job.
+    pub key: Key,
+}
+
+impl TicketIssuer {
+    pub fn issue(&self, claims: &Claims) -> Ticket {
+        let claims = job::encode(claims).0;
+        Ticket {
+            host: self.host.clone(),
+            port: self.port,
+            key: self.key_for(&claims),
+            claims,
+        }
+    }
+
+    pub fn key_for(&self, claims: &[u8]) -> Key {
+        blake3::keyed_hash(&self.key, claims).into()
+    }
+}

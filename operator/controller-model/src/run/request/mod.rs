@@ -1,0 +1,77 @@
+//! What the reconciler asks an executor to do.
+//!
+//! Anything slow is a *run*, which the reconciler starts through an executor and never waits for.
+//!
+//! A request is self-contained and serializable, so a run can execute in another process. It contains secrets; only its
+//! [`RunInfo`] may be logged or published.
+
+mod action;
+mod history;
+mod info;
+mod plan;
+mod settings;
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+pub use self::{
+    action::{
+        ApplyParams, BackendParams, OperationApplyParams, OperationPlanParams, PreviewParams, RunAction,
+    },
+    history::{Elsewhere, History, last_applied},
+    info::{Cause, HandledAnnotations, Precondition, RunId, RunInfo, RunKind, lane},
+    plan::{
+        Check, Configuration, Inputs, LatestSource, MinimalRefresh, PlanParams, PlanScope, SourceFiles,
+        plan_kind,
+    },
+    settings::RunSettings,
+};
+use crate::settings::inputs::RunInputs;
+
+/// The format of a request or result. Deserialization fails for a version that this build does not know.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FormatVersion {
+    #[default]
+    V1,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct RunRequest {
+    pub version: FormatVersion,
+    pub info: RunInfo,
+    pub action: RunAction,
+    pub settings: RunSettings,
+    pub history: History,
+    pub timeout: Duration,
+    #[serde(default)]
+    pub review: ReviewContext,
+}
+
+/// What the reconciler knows for the review of a plan.
+#[derive(Default, Serialize, Deserialize)]
+pub struct ReviewContext {
+    pub revision: Option<String>,
+    pub cause: Option<String>,
+    pub delays: Vec<String>,
+    /// The digest and cause of the latest plan. A plan with the same digest keeps that cause.
+    pub latest: Option<(String, String)>,
+}
+
+impl RunRequest {
+    /// The inputs of a run that uses the Workspace's credentials, if they are available.
+    pub fn inputs(&self) -> Option<&RunInputs> {
+        match &self.action {
+            RunAction::Plan(params) => params.inputs.get().ok(),
+            RunAction::Preview(params) => params.plan.inputs.get().ok(),
+            RunAction::PlanOperation(params) => match &params.backend {
+                Some(backend) => Some(&backend.inputs),
+                None => params.import.as_ref()?.inputs.get().ok(),
+            },
+            RunAction::ApplyOperation(params) => Some(&params.backend.as_ref()?.inputs),
+            RunAction::Replicate { backend, .. } => Some(&backend.inputs),
+            RunAction::Apply(params) => params.inputs.get().ok(),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! The provider inputs that an approval binds: all of them except the contents of Secrets, which may rotate.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use ashlar_store::kube::WorkspaceKeys;
+use serde_json::json;
+
+use crate::settings::{inputs::RunInputs, variables::is_document_key};
+
+/// The part of a plan's digest that covers the provider settings, the identity, the image and the `ephemeral` variables.
+pub fn for_digest(
+    inputs: &RunInputs,
+    account: Option<&String>,
+    bindings: &[String],
+    ephemeral: &BTreeSet<Arc<str>>,
+    keys: &WorkspaceKeys,
+) -> String {
+    let variables = inputs.variables.iter().filter(|(name, _)| {
+        // A variables file can set any variable.
+        ephemeral.contains(name.as_str()) || (is_document_key(name) && !ephemeral.is_empty())
+    });
+    let variables: Vec<_> = variables
+        .map(|(name, value)| {
+            if value.is_from_secret {
+                json!([name, value.syntax, value.precedence, {"secret": value.location}])
+            } else {
+                json!([name, value.syntax, value.precedence, value.text])
+            }
+        })
+        .collect();
+
+    let bound = json!(["binding", inputs.settings, account, bindings, variables]);
+    keys.keyed_hash(bound.to_string().as_bytes())
+}
+
+/// Reduces inputs to what this module reads. The result has no contents of Secrets.
+pub fn bound_inputs(inputs: &RunInputs) -> RunInputs {
+    let mut variables = inputs.variables.clone();
+    for value in variables.values_mut().filter(|value| value.is_from_secret) {
+        value.text.clear();
+    }
+
+    RunInputs {
+        variables,
+        settings: inputs.settings.clone(),
+        ..RunInputs::default()
+    }
+}
+
+/// The value of `status.plan.basis.references`. Unlike the input digest, it differs if equal values come from other places.
+pub fn references(inputs: &RunInputs, keys: &WorkspaceKeys) -> String {
+    let locations: Vec<_> = inputs
+        .variables
+        .iter()
+        .map(|(name, value)| (name, &value.location, value.precedence))
+        .collect();
+    let references = json!(["references", inputs.settings, locations]);
+    format!("{:.16}", keys.keyed_hash(references.to_string().as_bytes()))
+}

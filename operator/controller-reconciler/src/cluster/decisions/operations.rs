@@ -1,0 +1,144 @@
+//! Reads and updates the Operations of a Workspace.
+
+use ashlar_api::{Operation, OperationSpec, OperationStatus};
+use ashlar_controller_model::kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef};
+use jiff::Timestamp;
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{DeleteParams, ObjectMeta, Patch},
+};
+use serde::{Deserialize, Deserializer};
+use serde_json::json;
+
+use super::admission;
+use crate::cluster::{
+    requests::{identity::annotated_metadata, optional_kind::OptionalKind},
+    watches::index::ObjectKey,
+};
+
+/// Holds the UID that an Operation or a PlanApproval had when the operator first saw it. A restored copy has another UID.
+pub const ORIGINAL_UID: &str = "ashlar.dev/original-uid";
+/// Holds the UID of the Workspace that accepted an Operation. A later Workspace with the same name has another UID.
+pub const ACCEPTED_BY: &str = "ashlar.dev/accepted-by-uid";
+
+/// An Operation without the metadata that could make a whole list undecodable.
+#[derive(Clone, Debug, Deserialize, Resource)]
+#[resource(inherit = Operation)]
+pub struct StoredOperation {
+    #[serde(deserialize_with = "annotated_metadata")]
+    metadata: ObjectMeta,
+    pub spec: OperationSpec,
+    #[serde(default, deserialize_with = "status")]
+    pub status: Option<OperationStatus>,
+}
+
+/// A status from a newer version is treated as final.
+fn status<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<OperationStatus>, D::Error> {
+    let unknown = || OperationStatus {
+        phase: ashlar_api::OperationPhase::Skipped,
+        ..OperationStatus::default()
+    };
+    let value = serde_json::Value::deserialize(deserializer)?;
+    Ok(serde_json::from_value(value).unwrap_or_else(|_| Some(unknown())))
+}
+
+impl From<StoredOperation> for Operation {
+    fn from(stored: StoredOperation) -> Self {
+        Self {
+            metadata: stored.metadata,
+            spec: stored.spec,
+            status: stored.status,
+        }
+    }
+}
+
+pub struct Operations {
+    admission_policy: String,
+    kind: OptionalKind,
+}
+
+impl Operations {
+    /// `identity_policy` is the name of the admission policy for approvals.
+    pub fn new(identity_policy: &str) -> Self {
+        Self {
+            admission_policy: format!("{identity_policy}-operations"),
+            kind: OptionalKind::new(false),
+        }
+    }
+
+    /// The Operations of a Workspace, oldest first.
+    pub async fn list(&self, client: &Client, workspace: &WorkspaceRef) -> Result<Vec<Operation>, String> {
+        let mut stored = self.kind.list(&api(client, &workspace.namespace)).await?;
+        stored.retain(|operation| operation.spec.workspace == workspace.name);
+        stored.sort_by_key(|operation| operation.creation_timestamp().map(|time| time.0));
+        Ok(stored.into_iter().map(Operation::from).collect())
+    }
+
+    /// Returns an error message unless the API server is known to have verified the requester and their permission.
+    pub(crate) async fn auth_error(
+        &self,
+        client: &Client,
+        operation: &Operation,
+    ) -> kube::Result<Option<String>> {
+        let forged = OperationSpec {
+            workspace: "identity-check".to_owned(),
+            requester: "ashlar:identity-check".to_owned(),
+            ..OperationSpec::default()
+        };
+        let forged = Operation::new("identity-check", forged);
+
+        let policy = &self.admission_policy;
+        let namespace = operation.namespace().unwrap_or_default();
+        let enforcement = admission::check(client, policy, &namespace, &forged).await?;
+
+        let created = operation
+            .creation_timestamp()
+            .map_or(Timestamp::MIN, |time| time.0);
+        Ok(enforcement.problem(created).map(|problem| {
+            format!("The requester is not verified, because ValidatingAdmissionPolicy {policy} {problem}.")
+        }))
+    }
+}
+
+fn api(client: &Client, namespace: &str) -> Api<StoredOperation> {
+    Api::namespaced(client.clone(), namespace)
+}
+
+/// Every write is conditional, so that two replicas cannot both carry out an Operation.
+pub(crate) async fn annotate(
+    client: &Client,
+    operation: &Operation,
+    key: &str,
+    value: &str,
+) -> kube::Result<Operation> {
+    let metadata = json!({"resourceVersion": operation.resource_version(), "annotations": {key: value}});
+    let api = api(client, &operation.namespace().unwrap_or_default());
+    let patch = Patch::Merge(json!({"metadata": metadata}));
+    let updated = api.patch(&operation.name_any(), &patch_params(), &patch).await?;
+    Ok(updated.into())
+}
+
+pub(crate) async fn set_status(
+    client: &Client,
+    operation: &Operation,
+    status: &OperationStatus,
+) -> kube::Result<Operation> {
+    let patch = json!({"metadata": {"resourceVersion": operation.resource_version()}, "status": status});
+    let api = api(client, &operation.namespace().unwrap_or_default());
+    let updated = api
+        .patch_status(&operation.name_any(), &patch_params(), &Patch::Merge(patch))
+        .await?;
+    Ok(updated.into())
+}
+
+pub(crate) async fn delete(client: &Client, operation: &Operation) -> kube::Result<()> {
+    let api = api(client, &operation.namespace().unwrap_or_default());
+    api.delete(&operation.name_any(), &DeleteParams::default())
+        .await
+        .map(drop)
+}
+
+/// The index key that represents all Operations of a Workspace.
+pub fn watch_key(namespace: &str, workspace: &str) -> ObjectKey {
+    ObjectKey::new("Operation", namespace, workspace)
+}

@@ -1,0 +1,129 @@
+//! Decides which identity reads the objects that a Workspace references.
+
+use ashlar_api::{ALLOW_WORKSPACES, WorkspaceSpec};
+use ashlar_controller_model::{
+    kubernetes::impersonation::{impersonate, username},
+    run::job::STORAGE_ACCOUNT,
+    settings::inputs::InputError,
+};
+use k8s_openapi::api::{authentication::v1::SelfSubjectReview, core::v1::ServiceAccount};
+use kube::{Api, Client, ResourceExt, api::PostParams};
+
+use crate::cluster::watches::index::ObjectKey;
+
+/// Whether Workspaces may or must name a ServiceAccount.
+#[derive(clap::ValueEnum, Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ServiceAccountMode {
+    /// A Workspace that names one is invalid.
+    #[default]
+    Disabled,
+    /// A Workspace may name one.
+    Optional,
+    /// A Workspace that names none is invalid.
+    Required,
+}
+
+#[derive(Default)]
+pub struct ServiceAccounts {
+    mode: ServiceAccountMode,
+    /// The operator's own username.
+    operator: String,
+    /// If empty, all names are allowed.
+    allowed_names: Vec<String>,
+}
+
+impl ServiceAccounts {
+    pub async fn new(
+        client: &Client,
+        mode: ServiceAccountMode,
+        allowed_names: Vec<String>,
+    ) -> kube::Result<Self> {
+        if mode == ServiceAccountMode::Disabled {
+            return Ok(Self::default());
+        }
+
+        let review = Api::all(client.clone())
+            .create(&PostParams::default(), &SelfSubjectReview::default())
+            .await?;
+        let operator = review
+            .status
+            .and_then(|status| status.user_info?.username)
+            .unwrap_or_default();
+        Ok(Self {
+            mode,
+            operator,
+            allowed_names,
+        })
+    }
+
+    /// The client for a Workspace's references, or why it may not have one. The outer error is a failed request.
+    pub async fn client(
+        &self,
+        client: &Client,
+        namespace: &str,
+        account: Option<&str>,
+    ) -> kube::Result<Result<Client, InputError>> {
+        if let Some(problem) = self.rejection(namespace, account) {
+            return Ok(Err(InputError::Invalid(problem)));
+        }
+        let Some(account) = account else {
+            return Ok(Ok(client.clone()));
+        };
+
+        let key = ObjectKey::new("ServiceAccount", namespace, account);
+        let object = Api::<ServiceAccount>::namespaced(client.clone(), namespace)
+            .get_metadata_opt(account)
+            .await?;
+        let problem = match object {
+            Some(object)
+                if object
+                    .annotations()
+                    .get(ALLOW_WORKSPACES)
+                    .is_some_and(|value| value == "true") =>
+            {
+                return Ok(Ok(impersonate(client, namespace, account)));
+            }
+            Some(_) => format!("{key} lacks the annotation {ALLOW_WORKSPACES}: \"true\"."),
+            None => format!("{key} does not exist."),
+        };
+
+        Ok(Err(InputError::missing_from(key, problem)))
+    }
+
+    /// Why the installation does not allow this value of `spec.serviceAccountName`, or `None` if it does.
+    fn rejection(&self, namespace: &str, account: Option<&str>) -> Option<String> {
+        let is_allowed = |account: &str| {
+            self.allowed_names.is_empty() || self.allowed_names.iter().any(|name| name == account)
+        };
+
+        let problem = match (self.mode, account) {
+            (ServiceAccountMode::Required, None) => {
+                "This installation requires spec.serviceAccountName. Set it to a ServiceAccount in this namespace."
+            }
+            (ServiceAccountMode::Disabled, Some(_)) => {
+                "spec.serviceAccountName is disabled. Remove it, or ask an administrator to set the chart value identity.serviceAccounts."
+            }
+            (_, Some(account)) if username(namespace, account) == self.operator => {
+                "spec.serviceAccountName names the operator's own ServiceAccount. Choose another."
+            }
+            (_, Some(STORAGE_ACCOUNT)) => {
+                "spec.serviceAccountName names the account with which Jobs store states. Choose another."
+            }
+            (_, Some(account)) if !is_allowed(account) => {
+                let names = self.allowed_names.join(", ");
+                return Some(format!("spec.serviceAccountName must be one of: {names}."));
+            }
+            _ => return None,
+        };
+        Some(problem.to_owned())
+    }
+}
+
+/// Whether providers get a kubeconfig. Without `allows_default`, only `spec.providers.kubeconfig` gives them one.
+pub(crate) fn wants_kubeconfig(spec: &WorkspaceSpec, allows_default: bool) -> bool {
+    let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
+    let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());
+    let mut variables = spec.env.iter().map(|variable| &variable.name).chain(files);
+    let has_own_settings = variables.any(|name| name.starts_with("KUBE_"));
+    explicit.unwrap_or(allows_default && spec.service_account_name.is_some() && !has_own_settings)
+}

@@ -1,0 +1,25 @@
+//! Marker files that reveal, after a container restart, that a plan without a state lock was interrupted.
+
+use std::{
+    fs::{self, File},
+    io::ErrorKind,
+    path::{Path, PathBuf},
+};
+
+/// A file that exists until this is dropped.
+pub(in crate::run) struct RunMarker(PathBuf);
+
+impl RunMarker {
+    /// Also returns whether an earlier process left a marker for this Workspace.
+    pub(in crate::run) fn create(directory: &Path, workspace_uid: &str) -> (Self, bool) {
+        let path = directory.join(workspace_uid);
+        let existed = File::create_new(&path).is_err_and(|error| error.kind() == ErrorKind::AlreadyExists);
+        (Self(path), existed)
+    }
+}
+
+impl Drop for RunMarker {
+    fn drop(&mut self) {
+        let _ = fs::remove_file(&self.0);
+    }
+}

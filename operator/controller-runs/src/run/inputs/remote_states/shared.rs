@@ -1,0 +1,186 @@
+//! Reads the outputs of a state whose Workspace lists the reader's namespace in `spec.outputs.shareWith`.
+//!
+//! Only the operator can read that Workspace, so a Job asks the operator through the Job's Secret. A reader cannot
+//! distinguish a missing state from one that is not shared.
+
+use std::time::Duration;
+
+use ashlar_api::Workspace;
+use ashlar_controller_model::{
+    kubernetes::{field_manager::patch_params, workspace_ref::WorkspaceRef},
+    reporting::message::{api_error, format_errors},
+    run::job::{self, key},
+    states::sharing::{
+        OutputsQuery, OutputsResponse, ProducerStatus, StateName, StateOutputs, is_current, shares_with,
+    },
+};
+use ashlar_port::{ClusterAccess, RemoteStateLocation, StopFlag};
+use ashlar_runner::until_stopped;
+use ashlar_store::kube::{SecretStates, Slot, StateEntry};
+use k8s_openapi::api::core::v1::Secret;
+use kube::{Api, Client, ResourceExt, api::Patch};
+use tokio::time::{sleep, timeout};
+
+/// Long enough for the operator to be upgraded.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Reads with the operator's client, for a Workspace in `reader_namespace`.
+pub(crate) async fn read(
+    operator: &Client,
+    reader_namespace: &str,
+    name: &StateName,
+) -> Result<Option<StateOutputs>, String> {
+    let Some(slot) = name.slot() else { return Ok(None) };
+    let producer = match owner(operator, &slot).await {
+        Ok(Some(owner)) if shares_with(&owner, reader_namespace) => owner,
+        Ok(_) | Err(kube::Error::SerdeError(_)) => return Ok(None),
+        // The operator does not watch that namespace.
+        Err(kube::Error::Api(status)) if status.code == 403 => return Ok(None),
+        Err(error) => return Err(lookup_failure(&error)),
+    };
+
+    let place = RemoteStateLocation::Kubernetes {
+        namespace: None,
+        suffix: name.suffix.clone(),
+        access: ClusterAccess::default(),
+    };
+    let states = SecretStates::OfNamespace(operator.clone(), name.namespace.clone());
+    let producer_name = producer.name_any();
+    let subject = format!("The state of Workspace {}/{producer_name}", name.namespace);
+    // The cause is omitted, because it can describe other parts of the state.
+    let stored = states.read(&place, &name.workspace).await.map_err(|_| {
+        format!("{subject} is unreadable, or too large for terraform_remote_state. Check that Workspace, or use valueFrom.outputRef.")
+    })?;
+
+    let is_owned = |owner: &ashlar_store::StateOwner| owner.name == producer_name;
+    let Some(stored) = stored.filter(|stored| stored.owner.as_ref().is_some_and(is_owned)) else {
+        return Ok(None);
+    };
+    if !is_current(&producer, &stored) {
+        return Err(format!(
+            "{subject} is not the one in its status. Check that Workspace."
+        ));
+    }
+
+    let reported = producer.status.map(|status| status.outputs).unwrap_or_default();
+    StateOutputs::of(&stored, &reported).map(Some)
+}
+
+/// The Workspace that owns a state and still uses it. Any Workspace can name a state, but only this one can share it.
+async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> {
+    let secrets = Api::<Secret>::namespaced(client.clone(), slot.namespace());
+    let secret = secrets.get_metadata_opt(&slot.secret()).await?;
+    let Some(owner) = secret.and_then(|secret| StateEntry::from_metadata(&secret.metadata)?.owner) else {
+        return Ok(None);
+    };
+
+    let workspace = Api::<Workspace>::namespaced(client.clone(), slot.namespace())
+        .get_opt(&owner.name)
+        .await?;
+    Ok(workspace.filter(|workspace| WorkspaceRef::of(workspace).slot().is_ok_and(|used| used == *slot)))
+}
+
+/// The status of the Workspace that owns a state. Without one, any state is accepted.
+pub(crate) async fn producer(operator: &Client, name: &StateName) -> Result<ProducerStatus, String> {
+    let found = match name.slot() {
+        Some(slot) => owner(operator, &slot).await,
+        None => Ok(None),
+    };
+    match found {
+        Ok(owner) => Ok(owner.as_ref().map(ProducerStatus::of).unwrap_or_default()),
+        Err(kube::Error::SerdeError(_)) => {
+            Err("The Workspace of the state cannot be decoded. Check that Workspace.".to_owned())
+        }
+        Err(error) => Err(lookup_failure(&error)),
+    }
+}
+
+fn lookup_failure(error: &kube::Error) -> String {
+    format!("Failed to find the Workspace of the state: {}.", api_error(error))
+}
+
+/// What a Job asks the operator about a state.
+#[derive(Clone, Copy, PartialEq)]
+enum Question {
+    Outputs,
+    ProducerStatus,
+}
+
+/// A Job's connection to the operator. The runner reads one state at a time, so a Job has at most one open query.
+pub(super) struct Channel {
+    pub(super) client: Client,
+    pub(super) namespace: String,
+    /// The name of the Job's Secret.
+    pub(super) secret: String,
+    /// The Job waits for a response until this is set.
+    pub(super) stop: StopFlag,
+}
+
+impl Channel {
+    /// Asks the operator to call [`read`].
+    pub(super) async fn read(&self, name: &StateName) -> Result<Option<StateOutputs>, String> {
+        let Some(payload) = self.ask(name, Question::Outputs).await?.outputs? else {
+            return Ok(None);
+        };
+        let bytes = payload
+            .read(&self.client, &self.namespace)
+            .await
+            .map_err(|diags| format_errors(&diags))?;
+        rmp_serde::from_slice(&bytes)
+            .map(Some)
+            .map_err(|_| "Failed to decode the shared outputs.".to_owned())
+    }
+
+    /// Asks the operator to call [`producer`].
+    pub(super) async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
+        let response = self.ask(name, Question::ProducerStatus).await?;
+        // The response reports any error in the place of the outputs.
+        response.outputs?;
+        Ok(response.producer)
+    }
+
+    async fn ask(&self, name: &StateName, question: Question) -> Result<OutputsResponse, String> {
+        let exchange = timeout(RESPONSE_TIMEOUT, self.exchange(name, question));
+        let Some(answer) = until_stopped(&self.stop, exchange).await else {
+            return Err(
+                "The run was stopped while it waited for the outputs of another Workspace.".to_owned(),
+            );
+        };
+        let Ok(response) = answer else {
+            return Err(
+                "The operator did not respond to the Job's request for outputs. Check that it is running."
+                    .to_owned(),
+            );
+        };
+        response.map_err(|error| {
+            format!(
+                "Failed to request outputs from the operator: {}.",
+                api_error(&error)
+            )
+        })
+    }
+
+    /// Writes a query to the Job's Secret, and polls that Secret for the response.
+    async fn exchange(&self, state: &StateName, question: Question) -> kube::Result<OutputsResponse> {
+        let api = Api::<Secret>::namespaced(self.client.clone(), &self.namespace);
+        let name = &self.secret;
+        let secret = api.get(name).await?;
+        // Each query changes the Secret, so its version is a unique ID.
+        let query = OutputsQuery {
+            id: secret.resource_version().unwrap_or_default(),
+            state: state.clone(),
+            only_status: question == Question::ProducerStatus,
+        };
+        let patch = Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query));
+        api.patch(name, &patch_params(), &patch).await?;
+
+        loop {
+            sleep(POLL_INTERVAL).await;
+            let response = job::decode::<OutputsResponse>(&api.get(name).await?, key::OUTPUTS_RESPONSE);
+            if let Some(response) = response.filter(|response| response.id == query.id) {
+                return Ok(response);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Combines the layers of a working directory: the source, the files of earlier applies, and the changes of a run. No I/O.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_controller_model::sources::path::parents;
+
+use super::snapshot::{Changes, Entry, Snapshot};
+
+impl Snapshot {
+    pub fn contains(&self, path: &str) -> bool {
+        self.0.contains_key(path)
+    }
+
+    /// Those of `files` that replace nothing in this snapshot, with the directories that they need.
+    pub(crate) fn additions(&self, files: Changes) -> Changes {
+        let mut added = BTreeMap::<String, Option<Entry>>::new();
+        for (path, entry) in files.0 {
+            if matches!(entry, None | Some(Entry::Directory)) {
+                continue;
+            }
+
+            let is_blocked = parents(&path).any(|parent| {
+                let existing = self.0.get(parent).or_else(|| added.get(parent)?.as_ref());
+                existing.is_some_and(|entry| *entry != Entry::Directory)
+            });
+            let is_normal = path.split('/').all(|name| !matches!(name, "" | "." | ".."));
+            if is_normal && !is_blocked && !self.contains(&path) {
+                let missing = parents(&path).filter(|parent| !self.contains(parent));
+                added.extend(missing.map(|parent| (parent.to_owned(), Some(Entry::Directory))));
+                added.insert(path, entry);
+            }
+        }
+        Changes(added)
+    }
+}
+
+impl Changes {
+    pub(crate) fn contains(&self, path: &str) -> bool {
+        self.0.contains_key(path)
+    }
+
+    pub fn retain(&mut self, mut is_wanted: impl FnMut(&str) -> bool) {
+        self.0.retain(|path, _| is_wanted(path));
+    }
+
+    /// The effect of these changes followed by `later`.
+    pub fn then(mut self, later: Self) -> Self {
+        self.0.extend(later.0);
+        self
+    }
+
+    /// The paths that `later` does not change again.
+    pub(crate) fn untouched_by(&self, later: &Self) -> BTreeSet<String> {
+        self.0
+            .keys()
+            .filter(|path| !later.0.contains_key(*path))
+            .cloned()
+            .collect()
+    }
+
+    /// The files and links that differ from `initial` in more than their mode.
+    pub(crate) fn new_contents<'a>(&'a self, initial: &'a Snapshot) -> impl Iterator<Item = &'a str> {
+        let changed = self.0.iter().filter(|(path, entry)| {
+            let before = initial.0.get(*path);
+            match (entry, before) {
+                (None | Some(Entry::Directory), _) => false,
+                (Some(Entry::File { content, .. }), Some(Entry::File { content: old, .. })) => content != old,
+                (Some(entry), _) => Some(entry) != before,
+            }
+        });
+        changed.map(|(path, _)| path.as_str())
+    }
+
+    /// Whether a plan has the files of the `approved` one, except for what the interrupted apply wrote or deleted.
+    ///
+    /// Each set lists the entries that its plan restored from earlier applies.
+    pub fn continues(
+        &self,
+        restored: &BTreeSet<String>,
+        approved: &Self,
+        approved_restored: &BTreeSet<String>,
+    ) -> bool {
+        let is_approved = |(path, entry): (&String, &Option<Entry>)| {
+            restored.contains(path) || approved.0.get(path) == Some(entry)
+        };
+        let is_present = |path: &String| self.0.contains_key(path) || approved_restored.contains(path);
+        self.0.iter().all(is_approved) && approved.0.keys().all(is_present)
+    }
+}

@@ -1,0 +1,280 @@
+//! The bound settings of a plan, and their comparisons. The plan's notes store them, so these types are a stored format.
+
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use ashlar_controller_model::reporting::message::join_truncated;
+use ashlar_destination::Kind;
+use ashlar_provenance::Block;
+use ashlar_store::kube::WorkspaceKeys;
+use ashlar_value::{Value, ops::OpError};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value as Json, json};
+
+use super::facts::{Facts, has_prefix};
+
+const MAX_LIST_BYTES: usize = 300;
+
+/// The destinations of a plan.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(in crate::run) struct BoundDestinations {
+    /// The destinations that come from Secrets, as `Destinations::secrets` describes them.
+    pub(in crate::run) secrets: BTreeMap<String, String>,
+    /// By the address of each provider configuration that the apply uses, and of each read that supplies one.
+    pub(in crate::run) blocks: BTreeMap<String, BoundArguments>,
+    /// The names of the settings that have changed between plans that were not applied. The digest does not cover them.
+    pub(in crate::run) moved: BTreeSet<String>,
+}
+
+/// The bound settings of one provider configuration or read.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(in crate::run) struct BoundArguments {
+    /// By a keyed hash of their position in the arguments.
+    pub(super) settings: BTreeMap<String, Setting>,
+    /// The paths of the arguments that can have any value during the apply.
+    pub(super) unbound: BTreeMap<String, Unbound>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Setting {
+    /// The path of its argument.
+    pub(super) path: String,
+    pub(super) rule: Rule,
+    pub(super) hash: String,
+    pub(super) is_location: bool,
+    /// The ephemeral variable that supplies this role. A preview may have another value, so the digest covers the Workspace's.
+    pub(super) variable: Option<String>,
+}
+
+/// How the apply treats a setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Rule {
+    /// It follows from the configuration and the variables, which the digest covers.
+    Configured,
+    /// The apply stops if it differs.
+    Compared,
+    /// The apply would read another value than the plan did, so it uses the plan's.
+    Planned,
+    /// A tag that differs at every read. The apply uses the plan's, because the planned objects contain it.
+    PlannedTag,
+    /// A user name that is issued with its password.
+    Issued,
+    /// It differs at every read.
+    Varying,
+}
+
+/// Why an argument cannot be bound.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(in crate::run) enum Unbound {
+    /// It is not known until the apply.
+    Unknown,
+    /// It depends on `terraform.applying`.
+    Applying,
+    /// It differs at every read.
+    Varying,
+}
+
+impl Rule {
+    pub(super) fn is_bound(self) -> bool {
+        matches!(self, Self::Compared | Self::Planned)
+    }
+}
+
+impl Setting {
+    /// What the digest covers of the setting `id`, if anything.
+    fn for_digest(&self, id: &str, variables: &BTreeMap<String, String>) -> Option<Json> {
+        match (&self.variable, self.rule) {
+            (_, Rule::Configured | Rule::Issued) => None,
+            (_, Rule::Varying | Rule::PlannedTag) => Some(json!([id])),
+            (Some(name), _) => Some(json!([id, name, variables.get(name)])),
+            (None, Rule::Compared | Rule::Planned) => Some(json!([id, self.hash])),
+        }
+    }
+}
+
+/// A setting that two plans bind to different values.
+struct Difference<'a> {
+    block: &'a str,
+    own: &'a Setting,
+    other: &'a Setting,
+}
+
+impl BoundArguments {
+    pub(super) fn is_unbound(&self, path: &str) -> bool {
+        self.unbound.keys().any(|unbound| has_prefix(path, unbound))
+    }
+
+    /// Whether the apply of the plan with these arguments would accept the `other` ones.
+    fn accepts(&self, other: &Self) -> bool {
+        let mut required = self.settings.iter().filter(|(_, own)| own.rule.is_bound());
+        let has_required = required.all(|(id, _)| other.settings.contains_key(id));
+        let is_accepted = |(id, setting): (&String, &Setting)| match self.settings.get(id) {
+            Some(own) => !own.rule.is_bound() || own.hash == setting.hash,
+            None => self.is_unbound(&setting.path),
+        };
+        has_required && other.settings.iter().all(is_accepted)
+    }
+}
+
+impl BoundDestinations {
+    /// What the digest covers. `variables` is `Destinations::variables` of the Workspace.
+    pub(in crate::run) fn for_digest(&self, variables: &BTreeMap<String, String>) -> Json {
+        let mut blocks = Vec::new();
+        for (block, bound) in &self.blocks {
+            let settings: Vec<_> = bound
+                .settings
+                .iter()
+                .filter_map(|(id, setting)| setting.for_digest(id, variables))
+                .collect();
+            blocks.push(json!([block, settings, bound.unbound]));
+        }
+        json!([self.secrets, blocks])
+    }
+
+    /// The names of the settings from Secrets whose destination is not that in `current`.
+    pub(in crate::run) fn changed_secrets(&self, current: &BTreeMap<String, String>) -> BTreeSet<String> {
+        let names = self.secrets.keys().chain(current.keys());
+        names
+            .filter(|name| self.secrets.get(*name) != current.get(*name))
+            .cloned()
+            .collect()
+    }
+
+    /// Like [`Self::changed_arguments`], together with the settings from Secrets.
+    pub(in crate::run) fn changes(&self, earlier: &Self, only_locations: bool) -> BTreeSet<String> {
+        let mut names = self.changed_arguments(earlier, only_locations);
+        names.extend(earlier.changed_secrets(&self.secrets));
+        names
+    }
+
+    /// The names of the arguments that both plans bind to different values.
+    pub(in crate::run) fn changed_arguments(&self, earlier: &Self, only_locations: bool) -> BTreeSet<String> {
+        self.differences(earlier)
+            .filter(|difference| difference.own.is_location || !only_locations)
+            .map(|difference| label(difference.block, &difference.own.path))
+            .collect()
+    }
+
+    /// Whether the apply of this plan would have accepted the destinations of its `remainder`.
+    pub(in crate::run) fn accepts(&self, remainder: &Self) -> bool {
+        let is_accepted = |(block, theirs): (&String, &BoundArguments)| {
+            self.blocks.get(block).is_some_and(|own| own.accepts(theirs))
+        };
+        self.secrets == remainder.secrets && remainder.blocks.iter().all(is_accepted)
+    }
+
+    /// Whether an argument differs that the apply of `pending` would not compare.
+    pub(in crate::run) fn has_undetected_change(&self, pending: &Self) -> bool {
+        self.differences(pending)
+            .any(|difference| difference.other.rule == Rule::Planned)
+    }
+
+    fn differences<'s>(&'s self, other: &'s Self) -> impl Iterator<Item = Difference<'s>> {
+        self.blocks.iter().flat_map(move |(block, bound)| {
+            bound.settings.iter().filter_map(move |(id, setting)| {
+                let theirs = other.blocks.get(block)?.settings.get(id)?;
+                let differs =
+                    setting.rule.is_bound() && theirs.rule.is_bound() && setting.hash != theirs.hash;
+                differs.then_some(Difference {
+                    block,
+                    own: setting,
+                    other: theirs,
+                })
+            })
+        })
+    }
+
+    /// The names of the arguments that are not bound, although they are not credentials.
+    pub(in crate::run) fn unbound_names(&self) -> BTreeMap<Unbound, BTreeSet<String>> {
+        let mut names = BTreeMap::<_, BTreeSet<_>>::new();
+        for (block, bound) in &self.blocks {
+            let varying = bound
+                .settings
+                .values()
+                .filter(|setting| setting.rule == Rule::Varying);
+            let varying = varying.map(|setting| (&setting.path, &Unbound::Varying));
+            let others = bound.unbound.iter();
+            let others = others.filter(|(path, _)| !Kind::of_name(path).is_renewed());
+            for (path, cause) in varying.chain(others) {
+                names.entry(*cause).or_default().insert(label(block, path));
+            }
+        }
+        names
+    }
+
+    /// The names of the arguments of a block that contradict the plan. Unknown ones do not.
+    pub(in crate::run) fn contradictions(
+        &self,
+        block: &Block,
+        arguments: &Value,
+        keys: &WorkspaceKeys,
+    ) -> BTreeSet<String> {
+        let Some((address, bound)) = self.blocks.get_key_value(&block.to_string()) else {
+            return BTreeSet::new();
+        };
+        let facts = Facts::of(block, arguments, keys);
+
+        let changed = bound.settings.iter().filter(|(id, setting)| {
+            setting.rule == Rule::Compared
+                && facts.hash(id) != Some(&setting.hash)
+                && !facts.is_unknown(&setting.path)
+        });
+        let added = facts
+            .known
+            .iter()
+            .filter(|(id, _)| !bound.settings.contains_key(*id));
+        let added = added.map(|(_, fact)| fact.path.to_string());
+        let added = added.filter(|path| !bound.is_unbound(path));
+
+        let paths = changed.map(|(_, setting)| setting.path.clone()).chain(added);
+        paths.map(|path| label(address, &path)).collect()
+    }
+
+    /// The `renewed` arguments of a provider, except those for which the apply uses the `planned` ones.
+    ///
+    /// One argument can contain both such a setting and a password, so it is replaced only if that setting differs.
+    pub(in crate::run) fn combine(
+        &self,
+        block: &Block,
+        planned: &Value,
+        renewed: Value,
+        keys: &WorkspaceKeys,
+    ) -> Value {
+        let facts = LazyCell::new(|| Facts::of(block, &renewed, keys));
+        let settings = self
+            .blocks
+            .get(&block.to_string())
+            .into_iter()
+            .flat_map(|bound| &bound.settings);
+        let settings = settings.filter(|(id, setting)| {
+            matches!(setting.rule, Rule::Planned | Rule::PlannedTag) && facts.hash(id) != Some(&setting.hash)
+        });
+        let paths: BTreeSet<_> = settings.map(|(_, setting)| setting.path.as_str()).collect();
+        // This ends the borrow of `renewed`.
+        drop(facts);
+        if paths.is_empty() {
+            return renewed;
+        }
+
+        let combined = renewed.transform::<OpError>(&mut |path, part| {
+            if paths.contains(&*path.to_string()) {
+                path.apply(planned)
+            } else {
+                Ok(part)
+            }
+        });
+        combined.unwrap_or_else(|_| planned.clone())
+    }
+}
+
+fn label(block: &str, path: &str) -> String {
+    format!("{block} {}", path.trim_start_matches('.'))
+}
+
+/// Joins names for a message.
+pub(in crate::run) fn list(names: impl IntoIterator<Item: ToString>) -> String {
+    let names: Vec<_> = names.into_iter().map(|name| name.to_string()).collect();
+    join_truncated(&names, ", ", MAX_LIST_BYTES)
+}
