@@ -32,8 +32,6 @@ const REVIEW_RETRY: Duration = Duration::from_secs(60);
 const STORE_RETRY: Duration = Duration::from_secs(30);
 /// A plan and its apply have waited if together they take longer than this to reach the confirmation.
 const MAX_UNCHECKED: Duration = Duration::from_secs(5);
-/// If only fetches reach the server, an apply may start for this long after one. A new Pod can need that time.
-const MAX_FETCH_AGE: Duration = Duration::from_secs(120);
 
 #[derive(Clone)]
 pub(super) struct Memo {
@@ -47,7 +45,6 @@ pub(super) struct Memo {
     unchecked_since: Option<Instant>,
     /// Whether the check of the source was slow when an apply was last confirmed.
     pub(super) is_source_slow: bool,
-    pub(super) source_access: SourceAccess,
     /// The retry time of a failure that happened before this process first saw the Workspace.
     pub(super) inherited_retry: Option<Timestamp>,
     /// Set if the last run found the state locked.
@@ -68,23 +65,7 @@ pub(super) struct Memo {
     logged: Option<(RunId, usize)>,
 }
 
-/// Whether the operator's own process can check the source. A network policy can allow that only to Jobs.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum SourceAccess {
-    /// The last check got an answer, or none was made.
-    Direct,
-    /// The last check got no answer.
-    Unanswered,
-    /// The last check got no answer, but a later fetch ended successfully at this time.
-    OnlyFetches(Instant),
-}
-
 impl Memo {
-    /// Whether a recent fetch has reached the server although the check before it could not.
-    pub(super) fn has_fetch_instead_of_check(&self) -> bool {
-        matches!(self.source_access, SourceAccess::OnlyFetches(time) if time.elapsed() < MAX_FETCH_AGE)
-    }
-
     fn new(workspace: &Workspace, now: Timestamp) -> Self {
         let failed = workspace
             .status
@@ -97,7 +78,6 @@ impl Memo {
             recheck: Recheck::Due,
             unchecked_since: None,
             is_source_slow: false,
-            source_access: SourceAccess::Direct,
             inherited_retry: failed.and_then(|status| Some(status.next_run_at.as_ref()?.0)),
             lock: None,
             store_holds_at: None,
@@ -140,9 +120,6 @@ impl Memo {
         } else if outcome.is_ok() && is_from_this_process {
             self.recheck = Recheck::NotNeeded;
             self.unchecked_since = Some(Instant::now());
-            if self.source_access != SourceAccess::Direct {
-                self.source_access = SourceAccess::OnlyFetches(Instant::now());
-            }
         } else if self.recheck == Recheck::Started {
             self.recheck = Recheck::Failed;
         }

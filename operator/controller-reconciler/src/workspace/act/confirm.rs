@@ -75,8 +75,6 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
 
     // The gate is evaluated as if the source had been checked. That check is due after a restart, a wait in the queue or for the
     // lock, or a request such as a webhook. It follows only if the decision depends on it.
-    let source = observed.observation.source.as_ref();
-    later_revisions.is_check_requested = source.is_some_and(|source| source.needs_check);
     let unchecked = decide_under_lock(&observed.observation);
     observed.observation = with_checked_source(&observed.observation);
     let decision = decide_under_lock(&observed.observation);

@@ -3,9 +3,7 @@
 //! A revision is *unrelated* if the Workspace's files in it are those of the fetched revision. It does not stop the apply. Otherwise
 //! a repository that gets a commit during every wait in the queue would prevent the apply for ever.
 //!
-//! Any other answer, or none in time, cancels the apply. A fetch then reports the new revision or the error. If the
-//! operator again gets no answer just after that fetch has succeeded, the fetch counts as the check. Otherwise an operator that
-//! cannot reach a server which its Jobs can would never confirm the apply.
+//! Any other answer, or none in time, cancels the apply. A fetch then reports the new revision or the error.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -13,12 +11,12 @@ use ashlar_api::PullRequest;
 use ashlar_controller_model::previews::pull_request::{commit_of, entry};
 use ashlar_githost::Restoration;
 use kube::ResourceExt;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout};
 
 use super::fetch;
 use crate::workspace::{
     context::Context,
-    memo::{Memo, SourceAccess},
+    memo::Memo,
     observe::Observed,
     read::{Contents, Snapshot},
 };
@@ -33,8 +31,6 @@ const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) struct LaterRevisions {
     /// Whether the server must be asked for its latest revision.
     pub(super) includes_latest: bool,
-    /// Whether a webhook, an edit or an Operation has asked for that, so that an earlier fetch proves nothing.
-    pub(super) is_check_requested: bool,
     /// The revisions to which dependencies with the same source have moved on.
     of_peers: BTreeSet<String>,
     /// The merged pull requests whose approvals and reviews still count.
@@ -86,8 +82,6 @@ impl LaterRevisions {
         if !self.includes_latest && self.of_peers.is_empty() {
             return true;
         }
-        let may_rely_on_fetch =
-            memo.has_fetch_instead_of_check() && !self.is_check_requested && self.of_peers.is_empty();
 
         let limit = if memo.is_source_slow {
             SLOW_SOURCE_TIMEOUT
@@ -95,54 +89,28 @@ impl LaterRevisions {
             SOURCE_TIMEOUT
         };
         let started = Instant::now();
-        let deadline = started + limit;
+        let answer = timeout(limit, self.compare(context, observed, limit)).await;
 
-        let listed = timeout_at(deadline, self.list(context, observed))
-            .await
-            .ok()
-            .flatten();
-        let are_unrelated = match &listed {
-            Some(revisions) => {
-                timeout_at(deadline, self.compare(context, observed, revisions, limit)).await
-                    == Ok(Some(true))
-            }
-            None => may_rely_on_fetch,
-        };
-
-        context.memos.with(&observed.reference.uid, |memo| {
-            memo.is_source_slow = started.elapsed() >= SOURCE_TIMEOUT;
-            memo.source_access = if listed.is_some() {
-                SourceAccess::Direct
-            } else {
-                SourceAccess::Unanswered
-            };
-        });
-        are_unrelated
+        let is_slow = started.elapsed() >= SOURCE_TIMEOUT;
+        context
+            .memos
+            .with(&observed.reference.uid, |memo| memo.is_source_slow = is_slow);
+        answer == Ok(Some(true))
     }
 
-    /// The revisions to compare, or `None` if the server does not answer.
-    async fn list(&self, context: &Context, observed: &Observed) -> Option<BTreeSet<String>> {
-        let mut revisions = self.of_peers.clone();
-        if self.includes_latest {
-            let reader = context.options.revision_reader.as_ref()?;
-            revisions.insert(reader.latest(&fetch::resolved(observed)?.request).await?);
-        }
-        Some(revisions)
-    }
-
-    /// Whether all `revisions` are unrelated, or `None` if that is unknown.
-    async fn compare(
-        &self,
-        context: &Context,
-        observed: &Observed,
-        revisions: &BTreeSet<String>,
-        limit: Duration,
-    ) -> Option<bool> {
+    /// Returns `None` if the answer is unknown.
+    async fn compare(&self, context: &Context, observed: &Observed, limit: Duration) -> Option<bool> {
         let reader = context.options.revision_reader.as_ref()?;
         let request = &fetch::resolved(observed)?.request;
         let fetched = request.fetched.as_ref()?;
 
-        for revision in revisions.iter().filter(|revision| **revision != fetched.revision) {
+        let mut revisions = self.of_peers.clone();
+        if self.includes_latest {
+            revisions.insert(reader.latest(request).await?);
+        }
+        revisions.remove(&fetched.revision);
+
+        for revision in &revisions {
             let digest = reader.config_digest(request, revision, &observed.reference, &observed.keys, limit);
             if digest.await? != fetched.config_digest
                 || self.may_hide_revert(context, observed, revision).await

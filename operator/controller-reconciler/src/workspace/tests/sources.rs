@@ -366,34 +366,6 @@ async fn an_unreachable_source_holds_an_apply_that_has_waited_in_the_queue() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_fetch_is_the_check_if_only_fetches_reach_the_server() {
-    for (latest, seconds, has_webhook, expected) in [
-        (None, 30, false, true),
-        (None, 600, false, false),
-        (None, 30, true, false),
-        (Some("unloadable"), 30, false, false),
-    ] {
-        let mut fixture = queued(false, Branch(None)).await;
-        wait_in_queue().await;
-        assert!(!fixture.lock().await);
-        fixture.finish(Err(RunError::Abandoned)).await;
-        finish_fetch(&fixture, Some("removal")).await;
-        assert!(fixture.starts_apply().await);
-
-        fixture.context.options.revision_reader = Some(Arc::new(Branch(latest)));
-        if has_webhook {
-            announce_push(&fixture);
-        }
-        tokio::time::advance(Duration::from_secs(seconds)).await;
-        assert_eq!(
-            fixture.lock().await,
-            expected,
-            "{latest:?} {seconds} {has_webhook}"
-        );
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_plan_without_deletions_needs_no_check_after_a_wait_in_the_queue() {
     let fixture = planning("Auto").await;
     fixture.finish_plan(OTHER, Standing::Pending).await;
