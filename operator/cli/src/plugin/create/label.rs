@@ -92,17 +92,18 @@ impl Labelled<'_> {
 
     /// Whether this variable file may also belong to the environment of `seed`, although its label differs.
     pub(super) fn may_complement(&self, seed: &Self, subject: &Subject, files: &[Self]) -> bool {
-        if self.is_layer || self.candidate.is_backend() || self.has_own_state(subject, files) {
+        if self.is_layer || self.candidate.is_backend() {
             return false;
         }
 
         let own = &self.candidate.names;
         let other = &seed.candidate.names;
-        if self.is_nested(seed) {
+        let is_related = if self.is_nested(seed) {
             own.is_disjoint(other) || seed.has_own_state(subject, files)
         } else {
             self.has_shared_name() && self.key() != seed.key() && !own.is_subset(other)
-        }
+        };
+        is_related && !self.has_own_state(subject, files)
     }
 
     /// Identifies the environment, whatever the order of the words.

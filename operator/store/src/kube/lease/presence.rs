@@ -93,7 +93,9 @@ impl Presence {
         };
         task.abort();
         let name = format!("{PREFIX}{}", self.inner.id);
-        remove(&registry.api, &name).await.or_diags(SUMMARY)
+        remove(&registry.api, &name)
+            .await
+            .or_diags("Failed to delete the replica's Lease")
     }
 
     /// Whether the presence of the replica `id` is missing or expired. Always true if either process is a Job.
