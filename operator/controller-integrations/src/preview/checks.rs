@@ -85,6 +85,10 @@ impl CheckedPlans {
         progress: Option<&CheckProgress>,
     ) -> bool {
         let Some(plan) = self.0.get_mut(&entry.name).filter(|plan| plan.belongs_to(entry)) else {
+            // Nothing shows that the results of an unregistered plan still hold.
+            if !entry.checks.is_empty() {
+                PreviewBasis::invalidate(entry);
+            }
             return false;
         };
 

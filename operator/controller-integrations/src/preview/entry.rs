@@ -42,7 +42,7 @@ const MAX_RETRY: Duration = Duration::from_secs(3600);
 pub(crate) enum DecidedPlans<'a> {
     /// Each decision with the digest of its plan.
     Known(&'a [(String, ApprovalDecision)]),
-    /// The PlanApprovals were not read, so any plan may have one.
+    /// The PlanApprovals were not read, so every plan is retained until a reset that knows them.
     Unknown,
 }
 
@@ -113,8 +113,8 @@ pub(super) fn reset(entry: &mut WorkspacePreview, basis: &PreviewBasis, decided:
         let is_rejected =
             |plan: &PreviewPlan| decisions.contains(&(plan.digest.clone(), ApprovalDecision::Reject));
         older.sort_by_key(|plan| !is_rejected(plan));
+        older.truncate(MAX_DECIDED_PLANS);
     }
-    older.truncate(MAX_DECIDED_PLANS);
 
     let earlier_plans = entry.plans().take(1).chain(older).cloned().collect();
     *entry = WorkspacePreview {

@@ -226,3 +226,12 @@ fn a_missing_export_or_rule_outdates_the_preview() {
         assert_eq!(fixture.entry.basis, "");
     }
 }
+
+#[test]
+fn the_results_of_an_unregistered_plan_do_not_count() {
+    let mut fixture = Fixture::new(RuleEffect::Deny);
+    assert_eq!(fixture.step(Passed), PreviewFinding::Proven);
+
+    CheckedPlans::default().update(&mut fixture.entry, &fixture.rules, None);
+    assert_eq!(fixture.entry.basis, "");
+}

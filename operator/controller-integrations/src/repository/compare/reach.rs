@@ -85,10 +85,7 @@ impl Reach {
                 return Ok(false);
             };
 
-            // Documentation has links, which no plan follows.
-            if let Ok(text) = String::from_utf8(content)
-                && !path.ends_with(".md")
-            {
+            if let Some(text) = searchable_text(&path, content) {
                 pending.extend(self.paths_named_in(&path, &text));
                 may_read_other_variables |= text.contains("tfvars") || text.contains("fileset");
             }
@@ -123,6 +120,21 @@ impl Reach {
     }
 }
 
+/// The text in which to look for paths. A wrong encoding can be the very error of a configuration file, so it hides nothing there.
+fn searchable_text(path: &str, content: Vec<u8>) -> Option<String> {
+    let name = path.trim_end_matches(".json");
+    if [".tf", ".tofu", ".tfvars"]
+        .iter()
+        .any(|extension| name.ends_with(extension))
+    {
+        // In UTF-16, each ASCII character comes with a zero byte.
+        return Some(String::from_utf8_lossy(&content).replace('\0', ""));
+    }
+
+    // Documentation has links, which no plan follows.
+    String::from_utf8(content).ok().filter(|_| !path.ends_with(".md"))
+}
+
 /// The content, if both paths are equal files.
 fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
     if !before.is_file() || !after.is_file() {
@@ -143,7 +155,8 @@ fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
 /// What the paths with `..` in `text` lead to from each of the `directories`.
 fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
     let everything = vec![EVERYTHING.to_owned()];
-    if text.contains("dirname(") {
+    // These can climb any number of directories, as `join("/", ["..", ".."])` does.
+    if text.contains("dirname(") || text.matches("\"..\"").count() > 1 {
         return everything;
     }
 
@@ -203,6 +216,19 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_wrong_encoding_hides_no_path_of_a_configuration() {
+        let text = r#"source = "../../modules/net""#;
+        let utf16 = Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
+        for content in [
+            [&b"# caf\xe9\n"[..], text.as_bytes()].concat(),
+            [&b"\xff\xfe"[..], &utf16].concat(),
+        ] {
+            let found = searchable_text("stacks/app/main.tf", content).unwrap();
+            assert_eq!(referenced(&found, &["stacks/app"]), ["modules/net"]);
+        }
+    }
+
+    #[test]
     fn a_path_that_is_not_literal_covers_more() {
         for (text, expected) in [
             (r#"source = "../../modules/net""#, &["modules/net"][..]),
@@ -215,6 +241,7 @@ mod tests {
             (r#"file("${local.directory}/../x")"#, &[""]),
             (r#"format("%s/../shared.json", path.module)"#, &[""]),
             ("dirname(path.cwd)", &[""]),
+            (r#"join("/", [path.module, "..", "..", "shared"])"#, &[""]),
             (r#"merge(maps...) "./child" "../../../outside""#, &[]),
         ] {
             assert_eq!(referenced(text, &["stacks/app"]), expected, "{text}");

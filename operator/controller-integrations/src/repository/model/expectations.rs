@@ -34,6 +34,15 @@ impl<'a> Expectations<'a> {
         }
     }
 
+    /// Saves hashing every Workspace. Do not ask the result for a listing.
+    pub(crate) fn without_open_requests(repository: &'a Repository, targets: &'a Targets) -> Self {
+        Self {
+            repository,
+            targets,
+            bases: BTreeMap::new(),
+        }
+    }
+
     pub(crate) fn listing(&self, request: &TrackedRequest) -> Listing<'_> {
         let branch = &request.status.target_branch;
         let followers = self

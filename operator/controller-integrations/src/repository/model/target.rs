@@ -39,10 +39,14 @@ pub(crate) struct Target {
     pub(crate) unfetched: Option<String>,
 }
 
-/// Why this operator cannot plan a Workspace.
+/// Why this operator cannot plan a Workspace. The serialized names enter a stored hash, so they never change.
 #[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
 pub(crate) enum Unavailable {
+    #[serde(
+        rename = "The Workspace is in another shard than the Repository. Give both the same shard label."
+    )]
     OtherShard,
+    #[serde(rename = "The operator cannot decode the Workspace. See its Ready condition.")]
     Undecodable,
 }
 

@@ -116,6 +116,9 @@ impl<'a> Observer<'a> {
             self.auditor
                 .audit(self.task, repository, connection, &self.targets, memory)
                 .await;
+
+            // The poll can reopen a pull request, whose checks must be repeated.
+            memory.adopt_checks(&self.targets);
         }
         self.targets
             .resolve_branches(connection.default_branch.as_deref(), &connection.branch_commits);
@@ -144,15 +147,17 @@ impl<'a> Observer<'a> {
         merges::read(task, connection, targets, memory, &mut requests).await;
         let links = coverage::read(task, &repository.spec.url, targets, memory, &mut requests).await;
 
-        let rules = match memory.open().next() {
-            Some(_) => read_rules(task).await,
-            None => None,
-        };
-        let policies = rules.as_ref().map(Rules::fingerprint).unwrap_or_default();
+        let mut rules = None;
+        let mut expected = Expectations::without_open_requests(repository, targets);
+        if memory.open().next().is_some() {
+            rules = read_rules(task).await;
+            let policies = rules.as_ref().map(Rules::fingerprint).unwrap_or_default();
+            expected = Expectations::new(repository, targets, &policies);
+        }
 
         let mut observed = RepositoryObservation {
             namespace: &task.namespace,
-            expected: Expectations::new(repository, targets, &policies),
+            expected,
             console: task.services.console.as_ref(),
             now: ashlar_clock::now(),
             instant: Instant::now(),

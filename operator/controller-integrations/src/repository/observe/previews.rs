@@ -1,6 +1,6 @@
 //! Reads what the previews of open pull requests wait for: permissions for forks, PlanApprovals, and the progress of checks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{ApprovalDecision, Operation, OperationPhase, OperationType};
 use ashlar_controller_model::{
@@ -97,13 +97,16 @@ async fn decisions(
     expected: &Expectations<'_>,
 ) -> kube::Result<Option<Vec<(String, ApprovalDecision)>>> {
     let entries = &request.status.workspaces;
-    let has_earlier_plans = entries.iter().any(|entry| entry.plans().count() > 1);
-    if !has_earlier_plans
-        || expected
-            .listing(request)
-            .current(entries)
-            .iter()
-            .all(Option::is_some)
+    let with_earlier_plans: Vec<_> = entries.iter().filter(|entry| entry.plans().count() > 1).collect();
+    if with_earlier_plans.is_empty() {
+        return Ok(None);
+    }
+
+    let current = expected.listing(request).current(entries).into_iter().flatten();
+    let current: BTreeSet<&String> = current.map(|entry| &entry.name).collect();
+    if with_earlier_plans
+        .iter()
+        .all(|entry| current.contains(&entry.name))
     {
         return Ok(None);
     }

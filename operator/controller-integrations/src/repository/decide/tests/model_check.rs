@@ -1,6 +1,6 @@
 //! Plays random orders of events. `ASHLAR_TEST_SEED=N` plays other ones.
 //!
-//! The simulation judges every success on the way. When the events end, the task must come to rest by itself, and the host must
+//! The simulation judges every success on the way. When the events end, the task must come to rest, and the host must
 //! then show a success exactly for the pull requests that deserve one.
 
 use std::{

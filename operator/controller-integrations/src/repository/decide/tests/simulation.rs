@@ -180,6 +180,8 @@ impl Simulation {
         let now = self.now();
         let instant = self.instant();
         let number = report.number;
+        self.reported.insert(number, report.clone());
+
         let object = self
             .stored
             .entry(number)
@@ -204,12 +206,11 @@ impl Simulation {
                 None => comparison.merge_base,
             };
         }
-        request.record_report(report.clone(), &self.repository.spec, targets, now);
+        request.record_report(report, &self.repository.spec, targets, now);
 
         if let Some(head) = left_head {
             self.memory.outdate_statuses_of(&head);
         }
-        self.reported.insert(number, report);
     }
 
     /// Returns whether the step changed or posted anything.
@@ -243,7 +244,26 @@ impl Simulation {
         }
 
         let decision = decide(&mut self.memory, &observed);
+        assert!(
+            decision.wake_at.is_some() || !self.has_scheduled_work(),
+            "the task would sleep through its work"
+        );
         self.act(decision)
+    }
+
+    /// Whether a report or a retry is outstanding, which no event would start.
+    fn has_scheduled_work(&self) -> bool {
+        let has_report = self
+            .memory
+            .requests
+            .values()
+            .any(|request| !request.report.is_current);
+
+        let compared = self.memory.open().filter(|request| request.is_compared());
+        let mut retries = compared
+            .flat_map(|request| &request.status.workspaces)
+            .flat_map(|entry| &entry.retry_at);
+        self.is_host_available && (has_report || retries.any(|time| time.0 > self.now()))
     }
 
     fn request_facts(&mut self, number: i64, expected: &Expectations<'_>) -> RequestFacts {
@@ -321,9 +341,10 @@ impl Simulation {
             .upstream_outputs
             .into_iter()
             .map(|(name, outputs)| (name, outputs.fingerprint));
-        let subject = self
+        let mut subject = self
             .cluster
             .subject(&self.reported[&number], name, upstream_outputs.collect());
+        subject.merge_base.clone_from(&request.status.merge_base);
 
         let is_allowed = !request.status.fork || preview.has_permission;
         assert!(!preview.has_permission || self.allowed_commits.contains(&subject.head));
