@@ -6,8 +6,8 @@
 //! For an apply, the reconciler reads everything again without its cache, and decides again. It then either records a Run and
 //! confirms, or cancels. A run that gets no answer in two minutes releases the lock.
 
-use ashlar_api::Workspace;
-use ashlar_controller_model::run::request::{Precondition, RunInfo};
+use ashlar_api::{PlanKind, Workspace};
+use ashlar_controller_model::run::request::{Precondition, RunInfo, RunKind};
 use ashlar_controller_runs::executor::ExecutorError;
 use kube::Api;
 
@@ -19,7 +19,8 @@ use crate::workspace::{
     checks,
     context::Context,
     decide::{decide_under_lock, with_checked_source},
-    observe::observe,
+    memo::Memo,
+    observe::{Observed, observe},
     read::{Contents, Uncached, pull_requests, read_snapshot},
     status::history,
 };
@@ -44,26 +45,75 @@ pub(crate) async fn answer(
     }
 }
 
-/// Evaluates the gate on uncached reads. Returns `None` if the precondition has changed or anything cannot be read.
+/// Returns `None` if the precondition has changed or anything cannot be read.
 async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option<()> {
-    let api: Api<Workspace> = Api::namespaced(context.client.clone(), &run.workspace.namespace);
-    let workspace = api.get(&run.workspace.name).await.ok()?;
-    if workspace.metadata.uid.as_ref() != Some(&run.workspace.uid) {
-        return None;
-    }
-    let is_deleted = workspace.metadata.deletion_timestamp.is_some();
-    let version = workspace.metadata.resource_version.clone();
-
-    let now = ashlar_clock::now();
     context.memos.expire_source_check(&run.workspace.uid);
+    let mut passed = Box::pin(evaluate_gate(context, run, is_job)).await?;
+
+    if passed.later_revisions.need_check() {
+        let checked = passed.later_revisions;
+        if !checked
+            .are_unrelated(context, &passed.observed, &passed.memo)
+            .await
+        {
+            return None;
+        }
+
+        // The server can take long enough for a user to revoke an approval, or to suspend the Workspace.
+        passed = Box::pin(evaluate_gate(context, run, is_job)).await?;
+        if !checked.include(&passed.later_revisions) {
+            return None;
+        }
+    }
+
+    // Listing the Applications can take long enough for a handover or a claim to arrive.
+    let metadata = &passed.observed.workspace.metadata;
+    if metadata.deletion_timestamp.is_some() {
+        let latest = read_workspace(context, run).await?;
+        if latest.metadata.resource_version != metadata.resource_version {
+            return None;
+        }
+    }
+
+    // Record the approvers before anything changes.
+    history::begin_apply(context, &passed.observed, run).await;
+    Some(())
+}
+
+/// An apply that the gate allows, provided that the later revisions of its source are unrelated.
+struct PassedGate {
+    observed: Observed,
+    memo: Memo,
+    later_revisions: LaterRevisions,
+}
+
+/// Evaluates the gate on uncached reads. Returns `None` unless it would request the same apply again.
+async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option<PassedGate> {
+    let workspace = read_workspace(context, run).await?;
+    let now = ashlar_clock::now();
     let memo = context.memos.update(&workspace, None, now);
     let uncached = Uncached::Confirmation { is_job };
     let mut snapshot = read_snapshot(context, uncached, workspace, None, &memo, now).await;
 
-    // If reviews on the Git host have approved the plan, the host must still have them.
     let reviews = run.approval().and_then(|approval| approval.reviews.as_ref());
-    if let (Some(reviews), Contents::Read { decisions, .. }) = (reviews, &mut snapshot.contents) {
-        pull_requests::read_again(context, &mut decisions.merged, reviews).await;
+    if let Contents::Read {
+        decisions, neighbors, ..
+    } = &mut snapshot.contents
+    {
+        // After a restart, only a fetch finds out whether a dependency follows the same branch, and must come first.
+        let is_ordered = matches!(run.kind, RunKind::Apply(PlanKind::Apply | PlanKind::Refresh));
+        if is_ordered
+            && neighbors
+                .as_ref()
+                .is_ok_and(|neighbors| !neighbors.possible_peers.is_empty())
+        {
+            return None;
+        }
+
+        // If reviews on the Git host have approved the plan, the host must still have them.
+        if let Some(reviews) = reviews {
+            pull_requests::read_again(context, &mut decisions.merged, reviews).await;
+        }
     }
 
     let mut later_revisions = LaterRevisions::assume_unrelated(&mut snapshot);
@@ -78,24 +128,19 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let unchecked = decide_under_lock(&observed.observation);
     observed.observation = with_checked_source(&observed.observation);
     let decision = decide_under_lock(&observed.observation);
-    if run_request(&observed, &decision)?.info.precondition != run.precondition {
-        return None;
-    }
-
     later_revisions.includes_latest = unchecked != decision;
-    if !later_revisions.are_unrelated(context, &observed, &memo).await {
-        return None;
-    }
 
-    // Listing the Applications can take long enough for a handover or a claim to arrive.
-    if is_deleted {
-        let latest = api.get(&run.workspace.name).await.ok()?;
-        if latest.metadata.resource_version != version {
-            return None;
-        }
-    }
+    let is_same_apply = run_request(&observed, &decision)?.info.precondition == run.precondition;
+    is_same_apply.then_some(PassedGate {
+        observed,
+        memo,
+        later_revisions,
+    })
+}
 
-    // Record the approvers before anything changes.
-    history::begin_apply(context, &observed, run).await;
-    Some(())
+/// Bypasses the cache. Returns `None` if the Workspace is unreadable, or was replaced.
+async fn read_workspace(context: &Context, run: &RunInfo) -> Option<Workspace> {
+    let api: Api<Workspace> = Api::namespaced(context.client.clone(), &run.workspace.namespace);
+    let workspace = api.get(&run.workspace.name).await.ok()?;
+    (workspace.metadata.uid.as_ref() == Some(&run.workspace.uid)).then_some(workspace)
 }

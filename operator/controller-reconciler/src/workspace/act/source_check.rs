@@ -78,11 +78,16 @@ impl LaterRevisions {
         later
     }
 
-    pub(super) async fn are_unrelated(&self, context: &Context, observed: &Observed, memo: &Memo) -> bool {
-        if !self.includes_latest && self.of_peers.is_empty() {
-            return true;
-        }
+    pub(super) fn need_check(&self) -> bool {
+        self.includes_latest || !self.of_peers.is_empty()
+    }
 
+    /// Whether a check of these revisions is also a check of `other`.
+    pub(super) fn include(&self, other: &Self) -> bool {
+        (self.includes_latest || !other.includes_latest) && self.of_peers.is_superset(&other.of_peers)
+    }
+
+    pub(super) async fn are_unrelated(&self, context: &Context, observed: &Observed, memo: &Memo) -> bool {
         let limit = if memo.is_source_slow {
             SLOW_SOURCE_TIMEOUT
         } else {

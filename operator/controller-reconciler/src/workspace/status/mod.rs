@@ -276,7 +276,20 @@ async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
     let has_result = observed
         .result()
         .is_some_and(|result| !matches!(result.outcome, Err(RunError::LockHeld(_) | RunError::Abandoned)));
-    if has_result || has_lock(observed) {
+
+    // A fetch needs no lock, so it can end during another replica's apply. Its status would report that apply as lost.
+    let is_fetch = observed
+        .run
+        .as_ref()
+        .is_some_and(|run| matches!(run.info.kind, RunKind::Fetch(_)));
+    let reported_run = observed
+        .workspace
+        .status
+        .as_ref()
+        .and_then(|status| status.run.as_ref());
+    let may_hide_apply = is_fetch && reported_run.is_some_and(|run| run.name.is_some());
+
+    if (has_result && !may_hide_apply) || has_lock(observed) {
         return false;
     }
 

@@ -141,3 +141,25 @@ async fn after_a_restart_nothing_is_planned_until_the_branches_are_compared() {
         assert_eq!(fixture.run_kind() == PLAN, !is_same);
     }
 }
+
+// Guards: guarantee a-commit-is-applied-in-dependency-order
+#[tokio::test]
+async fn after_a_restart_a_queued_job_waits_until_the_branches_are_compared() {
+    for has_restarted in [false, true] {
+        let mut fixture = fetching(git(Some("main")), git(None)).await;
+        fixture
+            .api
+            .patch(DEPENDENCY, &json!({"status": {"source": {"revision": "new"}}}));
+        fixture.edit(json!({"approval": {"policy": "Auto"}}));
+        fetch(&fixture, true).await;
+        fixture.finish_plan(OTHER, Standing::Pending).await;
+        assert!(fixture.starts_apply().await);
+
+        if has_restarted {
+            let job = fixture.run();
+            fixture = Fixture::start_operator(fixture.api);
+            fixture.executor.adopt(job);
+        }
+        assert_eq!(fixture.lock().await, !has_restarted);
+    }
+}

@@ -365,6 +365,41 @@ async fn an_unreachable_source_holds_an_apply_that_has_waited_in_the_queue() {
     }
 }
 
+/// A server that reports the revision `removal`, while a user suspends the Workspace.
+struct SuspendedMeanwhile(kube::Client);
+
+#[async_trait]
+impl RevisionReader for SuspendedMeanwhile {
+    async fn latest(&self, _: &FetchRequest) -> Option<String> {
+        let patch = kube::api::Patch::Merge(json!({"spec": {"suspend": true}}));
+        let api = kube::Api::<Workspace>::namespaced(self.0.clone(), "team");
+        api.patch("app", &Default::default(), &patch).await.unwrap();
+        Some("removal".to_owned())
+    }
+
+    async fn config_digest(
+        &self,
+        _: &FetchRequest,
+        _: &str,
+        _: &WorkspaceRef,
+        _: &WorkspaceKeys,
+        _: Duration,
+    ) -> Option<String> {
+        None
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_gate_is_evaluated_again_after_the_source_check() {
+    let mut fixture = queued(false, Branch(None)).await;
+    let reader = SuspendedMeanwhile(fixture.context.client.clone());
+    fixture.context.options.revision_reader = Some(Arc::new(reader));
+    wait_in_queue().await;
+
+    assert!(!fixture.lock().await);
+    assert_eq!(fixture.api.get(WORKSPACE).unwrap()["spec"]["suspend"], true);
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_plan_without_deletions_needs_no_check_after_a_wait_in_the_queue() {
     let fixture = planning("Auto").await;
