@@ -9,7 +9,7 @@ use ashlar_controller_model::{
     sources::{source::FetchRequest, source_mac::FetchedRevision},
 };
 use ashlar_githost::Restoration;
-use ashlar_store::kube::WorkspaceKeys;
+use ashlar_store::kube::{Presence, WorkspaceKeys, acquire};
 use async_trait::async_trait;
 
 use super::*;
@@ -588,4 +588,25 @@ async fn recording_an_unrelated_commit_needs_no_further_reconcile() {
             is_skipped
         );
     }
+}
+
+#[tokio::test]
+async fn a_fetch_does_not_report_the_apply_of_another_replica_as_lost() {
+    let earlier = queued(false, Branch(Some("removal"))).await;
+    assert!(earlier.lock().await);
+    let run = json!({"phase": "Applying", "name": "app-apply", "startedAt": "2026-01-01T00:00:00Z"});
+    earlier.api.patch(WORKSPACE, &json!({"status": {"run": run}}));
+
+    let client = earlier.context.client.clone();
+    let slot = earlier.run().request.info.workspace.slot().unwrap();
+    let presence = Presence::announce(&client, "team", "earlier").await.unwrap();
+    let _lock = acquire(&client, &slot, &presence, Default::default(), Default::default())
+        .await
+        .unwrap();
+
+    let fixture = Fixture::start_operator(earlier.api);
+    let before = fixture.status();
+    fixture.reconcile().await;
+    finish_fetch(&fixture, Some("removal")).await;
+    assert_eq!(fixture.status(), before);
 }
