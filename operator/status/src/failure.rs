@@ -35,19 +35,21 @@ impl StatusView<'_> {
         self.not_ready().is_some() && (self.status.last_failure.is_some() || self.has_outdated_inputs())
     }
 
-    /// A lasting failure of the last run still counts while a retry is in progress. Any other ends when its retry starts.
+    /// The failure of the last run, while `Ready` shows its retry instead. Only a lasting failure still counts then.
+    /// Any other failure ends when its retry starts.
     fn failure_under_retry(self) -> Option<Failure> {
         let failure = self.parse_failure(&self.status.last_failure.as_ref()?.reason)?;
         (failure.class.persistence == Persistence::Lasting).then_some(failure)
     }
 
-    /// The plan that follows a failed apply clears `lastFailure`, but not the `Applied` condition.
+    /// The failure of an apply that a plan has followed. That plan clears `lastFailure`, but not the `Applied`
+    /// condition.
     fn failure_of_earlier_apply(self) -> Option<Failure> {
         let failure = self.parse_failure(&self.failed_apply()?.reason)?;
         (failure.class.scope == FailureScope::Apply).then_some(failure)
     }
 
-    /// A failed poll of the source leaves the Workspace ready.
+    /// The failure of a poll of the source, which only `SourceReady` shows, because the Workspace stays ready.
     fn failure_of_poll(self) -> Option<Failure> {
         // The condition is also false during a fetch, and a destroy needs no source.
         if self.is_readiness_unknown() || self.is_deleted {
@@ -61,7 +63,8 @@ impl StatusView<'_> {
         let reason = Reason::parse(reason)?;
         let mut class = ReasonClass::of(reason).failure()?;
 
-        // The operator discards an outdated plan as a failure, and its retry replaces that plan.
+        // If an apply finds its plan outdated, the operator discards the plan and reports `PlanFailed`. The retry
+        // creates a new plan, so that failure needs no user.
         let is_plan_superseded =
             self.status.plan.is_none() && self.approval_state() == Some(ApprovalState::Superseded);
         if reason == Reason::PlanFailed && is_plan_superseded {

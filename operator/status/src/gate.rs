@@ -36,7 +36,7 @@ impl<'a> StatusView<'a> {
         if plan.standing != Standing::Pending {
             return GateState::Open;
         }
-        // The edit may be an approval.
+        // The spec has changed since the status was written, and that edit may be an approval.
         if !self.is_current() {
             return GateState::Undetermined;
         }
