@@ -4,6 +4,8 @@
 //!
 //! A *peer* is a direct or indirect dependency with the same source. One commit can change both Workspaces, so the dependent
 //! waits until its peers are ready at its own revision.
+//!
+//! `sources` compares the sources of two Workspaces. `dependents` searches in the other direction, for a destroy.
 
 pub mod dependents;
 mod sources;
@@ -29,11 +31,13 @@ const MAX_MESSAGE_LENGTH: usize = 800;
 /// Why the dependencies of a Workspace do not let it proceed.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Blocker {
+    /// A dependency is missing or not ready. The value is a message for the status.
     NotReady(String),
     /// The path from the Workspace back to itself.
     Cycle(Vec<WorkspaceKey>),
 }
 
+/// What was read about the dependencies of one Workspace.
 #[derive(Default)]
 pub(crate) struct Dependencies {
     /// The direct dependencies that exist and are visible.
@@ -52,6 +56,7 @@ pub(crate) struct Dependencies {
     pub(crate) possible_peers: BTreeSet<WorkspaceKey>,
     /// The direct and indirect dependencies that take over a state when its owner is deleted.
     pub(crate) successors: BTreeMap<WorkspaceKey, WorkspaceRef>,
+    /// Reads the states of the dependencies for their outputs.
     pub(crate) states: OutputStates,
 }
 
@@ -88,10 +93,13 @@ impl Peer {
 
 /// Compares the states that peers have saved with those that they have read.
 ///
-/// A peer whose files did not change is still ready just after its own dependency's apply, although it is about to change its outputs.
+/// This detects a peer that only looks ready. Suppose that A depends on B, and B on C. Just after C's apply, B is still
+/// ready if its own files did not change, although it is about to plan with C's new outputs. A must wait for that.
 #[derive(Default)]
 struct Serials {
+    /// The serial of each peer's own state, by the peer's name.
     saved: BTreeMap<String, i64>,
+    /// For each peer, the name and serial of the states from which it has read outputs.
     read: BTreeMap<WorkspaceKey, Vec<(String, i64)>>,
 }
 
@@ -106,7 +114,7 @@ impl Serials {
         self.read.insert(key.clone(), read.collect());
     }
 
-    /// A phrase for [`Peer::not_ready_reason`].
+    /// If the peer `key` has read an outdated state, returns a phrase for [`Peer::not_ready_reason`].
     fn lag_of(&self, key: &WorkspaceKey) -> Option<String> {
         let mut read = self.read.get(key)?.iter();
         let (name, _) = read.find(|(name, serial)| self.saved.get(name) > Some(serial))?;
@@ -130,7 +138,8 @@ pub fn new_workspace_key(namespace: &str) -> ObjectKey {
     ObjectKey::new("Workspace", namespace, "")
 }
 
-/// Returns `None` also if the Workspace cannot be decoded, or is in a namespace that the operator does not watch.
+/// Reads a Workspace, if it is in `reader_namespace` or shares its outputs with it. Returns `None` also if the
+/// Workspace cannot be decoded, or is in a namespace that the operator does not watch.
 async fn visible(
     client: &Client,
     key: &WorkspaceKey,

@@ -3,8 +3,8 @@
 //! Each Workspace has one owner among the live replicas. Ownership only divides the work: the state's Lease prevents concurrent
 //! runs while replicas disagree, so a wrong view causes only duplicate or delayed reconciles.
 //!
-//! This Lease is separate from the presence that protects state locks. It expires sooner, ends when a shutdown begins, and
-//! survives a restart of the container.
+//! A replica has a second Lease, its *presence*, which shows that the holder of a state lock is alive. The membership
+//! Lease is separate because it expires sooner, ends when a shutdown begins, and survives a restart of the container.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -32,6 +32,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// The age at which another replica deletes an expired Lease.
 const ABANDONED_AFTER: SignedDuration = SignedDuration::from_mins(10);
 
+/// This replica's membership in its *group*, the replicas that divide the same Workspaces.
 pub struct Membership {
     api: Api<Lease>,
     group: String,

@@ -1,7 +1,8 @@
 //! Attributes a plan to the edits and the commit that it applies.
 //!
-//! `authorship` lists everyone who may be an author, so that none can approve. A record must not name the
-//! wrong user, so this module counts only edits that it has seen, and omits an author in case of doubt.
+//! This differs from `authorship`, which lists everyone who may be an author, so that none of them can approve. An
+//! attribution is shown to users, and must not name the wrong one. So this module counts only edits that it has seen,
+//! and omits an author in case of doubt.
 
 use ashlar_api::{
     Attribution, Commit, EditsStatus, PlanKind, PlanStatus, SourceStatus, SpecEdit, Standing, Workspace,
@@ -50,7 +51,7 @@ pub(crate) fn track(
     inputs: Option<&str>,
     keys: &WorkspaceKeys,
 ) {
-    // Without the annotation, edits are anonymous.
+    // Without the author annotation, there is no authorship, and edits are anonymous.
     if status.authorship.is_none() {
         status.edits = None;
     }
@@ -81,8 +82,8 @@ fn record_edit(
         None => status.observed_generation.max(0),
     };
 
-    // The status of an earlier release has no hashes. They wait for another write, because an older CRD drops
-    // them again.
+    // The status of an earlier release has no hashes. They are added only when the status is written anyway, because an
+    // older CRD drops them again, and every reconcile would then write.
     let is_rescheduled = |stored: &WorkspaceStatus| stored.next_run_at != status.next_run_at;
     let adds_hashes = status.edits.is_none() && workspace.status.as_ref().is_some_and(is_rescheduled);
     if generation == seen_generation && !adds_hashes {

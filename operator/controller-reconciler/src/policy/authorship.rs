@@ -112,6 +112,7 @@ pub(crate) struct Authorship {
     pub(crate) is_recorded: bool,
 }
 
+/// The authorship of the Workspace's own pending plan.
 pub(crate) fn of_own_plan(
     workspace: &Workspace,
     status: &WorkspaceStatus,
@@ -123,7 +124,8 @@ pub(crate) fn of_own_plan(
     }
 }
 
-/// A merge changes the source, and the cluster does not record who wrote that change.
+/// The authorship that a plan would have after a merge. It is always incomplete, because a merge changes the source,
+/// and the cluster does not record who wrote that change.
 pub(crate) fn after_merge(workspace: &Workspace, status: &WorkspaceStatus) -> Authorship {
     Authorship {
         authors: Authors {

@@ -1,7 +1,7 @@
 //! Decides whether an apply counts for the hold of a rejected preview. Pure.
 //!
-//! A plan that lacks the merge can make another change to the same object, while the rejected one is still to
-//! come.
+//! Applying a change normally ends its hold. But a plan from before the merge can make a different change to the same
+//! object, while the rejected change is still to come. So only an apply that follows the merge counts.
 
 use std::collections::BTreeMap;
 

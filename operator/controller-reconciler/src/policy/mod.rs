@@ -7,6 +7,16 @@
 //!
 //! A [`Review`] is a PlanApproval, which approves or rejects a plan. Reviews on a Git host are always named
 //! as such.
+//!
+//! | Module | Subject |
+//! |---|---|
+//! | `pending_plan` | The plan that is judged, and the results of the rules for it |
+//! | `checks` | The checks that the plan needs, and what their results mean |
+//! | `authorship` | Everyone who may have written the pending changes, and so may be excluded from approving |
+//! | `attribution` | The authors and the commit that a plan is reported with |
+//! | `pull_requests` | Which approvals and reviews of a pull request count after its merge |
+//! | `rejected_previews` | The rejections and approvals of previews, which begin and end holds |
+//! | `merge_progress` | How far the Workspace has followed the merge of a rejected pull request |
 
 pub(crate) mod attribution;
 pub(crate) mod authorship;
@@ -50,12 +60,15 @@ pub(crate) struct Findings {
     /// Whether the pending plan must be created again, because it was not evaluated with the current rules or
     /// its checks lack their input. If so, the fields below are incomplete.
     pub(crate) is_outdated: bool,
+    /// The rules that match the pending plan, or are inconclusive.
     pub(crate) rules: Vec<MatchedRule>,
     pub(crate) checks: Vec<RequiredCheck>,
+    /// The PlanApprovals of the pending plan, including rejections and those that do not count.
     pub(crate) reviews: Vec<Review>,
     pub(crate) authors: Authors,
     /// Whether the Workspace records its authors.
     pub(crate) has_authorship: bool,
+    /// Whether reviews on the Git host approve the plan.
     pub(crate) host: HostApproval,
     /// Why the Git host did not rule out that the plan's deletions were merged with the status of another
     /// target branch.
@@ -65,8 +78,8 @@ pub(crate) struct Findings {
 }
 
 impl Findings {
-    /// Whether the plan is outdated only because its checks lack their input. Under other rules, it would
-    /// have no checks here.
+    /// Whether the plan is outdated only because its checks lack their input, the exported plan. If the plan had been
+    /// evaluated with other rules, `checks` would be empty.
     pub(crate) fn lacks_export(&self) -> bool {
         self.is_outdated && !self.checks.is_empty()
     }
@@ -263,8 +276,9 @@ fn reviews_of(subject: PolicySubject<'_>, plan: PendingPlan<'_>, mut reviews: Ve
     reviews
 }
 
+/// Disqualifies the reviews that name other inputs than those of a plan from an earlier release.
+///
 /// The digests of earlier releases do not cover the environment, which can select another account or region.
-/// The review of such a plan counts only for the inputs that it names.
 fn disqualify_for_other_inputs(reviews: &mut [Review], plan: PendingPlan<'_>) {
     if plan.basis.references.is_some() || plan.kind == PlanKind::Operation {
         return;

@@ -27,8 +27,9 @@ const MAX_EXPLAINED: usize = 3;
 /// What the gate knows about a Workspace's pull requests.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MergedRequests {
+    /// The name of the Workspace.
     pub(crate) workspace: String,
-    /// Their statuses are authentic.
+    /// The merged PullRequests that have an entry for the Workspace. Their statuses are authentic.
     pub(crate) objects: Vec<PullRequest>,
     /// The decisions on the previews of merged and other pull requests.
     pub(crate) decisions: PreviewDecisions,
@@ -75,7 +76,8 @@ impl MergedRequests {
         let name = review.spec.pull_request.as_ref()?;
         let object = self.objects.iter().find(|object| object.name_any() == *name)?;
 
-        // An approval must not outlive its PullRequest, whose successor may have missed a withdrawal.
+        // An approval that is older than the PullRequest object was given for an earlier object of the same name. It
+        // does not count, because the new object may have missed that the approval was withdrawn.
         if review.created < object.creation_timestamp()?.0 {
             return None;
         }

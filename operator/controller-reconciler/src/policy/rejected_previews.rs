@@ -27,7 +27,7 @@ pub(crate) struct Rejection {
     pub(crate) review: Review,
     /// Identifies the rejection in its hold.
     pub(crate) request: String,
-    /// Every change counts as rejected if the preview is unknown.
+    /// The rejected changes. If the preview is unknown, every change counts as rejected.
     pub(crate) changes: ChangeSet,
     /// The changes of each preview of the pull request's other commits, until the Workspace has acted on the
     /// merge.
@@ -42,8 +42,8 @@ pub(crate) struct Rejection {
 impl Rejection {
     /// The `planned` changes that may come from the pull request's other commits.
     ///
-    /// A Workspace can plan a merge before the PullRequest records it. Its plan then has every change of a
-    /// preview.
+    /// A Workspace can plan a merge before the PullRequest records it. So a preview also counts as merged if the plan
+    /// has every one of its changes.
     pub(crate) fn related(&self, planned: &ChangeSet) -> ChangeSet {
         let mut shared = ChangeSet::new();
         for changes in &self.related {
@@ -57,8 +57,10 @@ impl Rejection {
 }
 
 impl PreviewDecisions {
-    /// `listed` has the changes in the annotations of rejections. An approval must not be disqualified yet
-    /// for awaiting its merge.
+    /// Collects the `reviews` that name a pull request. `listed` has the changes in the annotations of rejections, by
+    /// the name of the PlanApproval.
+    ///
+    /// Call this before `MergedRequests::require_merge`, which disqualifies the approvals of unmerged pull requests.
     pub(crate) fn new(
         objects: &[PullRequest],
         workspace: &str,

@@ -13,7 +13,7 @@ use serde_json::json;
 use super::objects::{ReferencedObjects, key_reference};
 use crate::cluster::inputs::service_accounts::wants_kubeconfig;
 
-/// No user's file has a name that starts with a dot.
+/// The names of the generated files. They cannot collide with a user's file, whose name never starts with a dot.
 const KUBERNETES_TOKEN: &str = ".kubernetes-token";
 const KUBECONFIG: &str = ".kubeconfig";
 /// The size limit of secret files. Redaction searches every message for each of their lines.
@@ -29,7 +29,8 @@ pub(super) fn add(
     let account = spec.service_account_name.as_ref();
     inputs.files = files(&spec.credential_files, &spec.env, account, objects)?;
 
-    // Without tokens there is no kubeconfig by default, so that a destroy can still succeed.
+    // No token can be created in a terminating namespace, or for a deleted ServiceAccount. Providers then get no
+    // kubeconfig by default, so that a destroy can still succeed.
     let has_tokens = !objects.is_namespace_terminating && objects.missing_account.is_none();
     if wants_kubeconfig(spec, has_tokens) {
         let token_file = KUBERNETES_TOKEN.to_owned();
@@ -112,6 +113,7 @@ pub(super) fn files(
     Ok(files)
 }
 
+/// The content of a file with a ServiceAccount token. `field` names the spec field in the error if there is no account.
 fn token(
     field: &str,
     account: Option<&String>,

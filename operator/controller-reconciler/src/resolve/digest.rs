@@ -15,6 +15,7 @@ use serde_json::json;
 
 use super::sidecars::requested;
 
+/// Computes the input digest: a keyed hash of the plan settings, files, variables, environment and backend settings.
 pub(super) fn inputs_digest(
     spec: &WorkspaceSpec,
     files: &SourceFiles,
@@ -36,7 +37,9 @@ pub(super) fn inputs_digest(
     digest(spec, files, values, keys)
 }
 
-/// Covers only what users edit to change resources: neither credentials nor the outputs of other Workspaces.
+/// A shorter digest of only what users edit to change resources. It covers neither credentials nor the values of other
+/// Workspaces' outputs, so it stays the same when those change. `observe::drift` uses it to distinguish edits from
+/// drift.
 pub(super) fn edits_digest(
     spec: &WorkspaceSpec,
     files: &SourceFiles,

@@ -13,10 +13,13 @@ use super::objects::ReferencedObjects;
 /// The entries of a key Secret. A stored format.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct KeySet {
-    /// The UID of the Workspace that read them.
+    /// The UID of the Workspace that read the keys.
     reader: String,
+    /// The name of the Secret.
     secret: String,
+    /// The name of the key that encrypts. The other keys only decrypt.
     pub active: Option<String>,
+    /// The keys, by name.
     entries: BTreeMap<String, ByteBuf>,
 }
 
@@ -55,7 +58,8 @@ impl KeySet {
         rmp_serde::from_slice(bytes).ok()
     }
 
-    /// Whether the Workspace `reader` may use this copy: it created the copy, or may read a Secret of the same name.
+    /// Whether the Workspace with the UID `reader` may use this stored copy: it created the copy, or may read a Secret
+    /// of the same name. `permitted` is the name of the key Secret in its spec, if it may read that Secret.
     pub(crate) fn is_for(&self, reader: &str, permitted: Option<&str>) -> bool {
         self.reader == reader || permitted == Some(&*self.secret)
     }

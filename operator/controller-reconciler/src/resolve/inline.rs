@@ -59,7 +59,8 @@ pub fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Result<Bundl
     })
 }
 
-/// Whether a fetch has to download modules, or to find out which files of other environments the configuration reads.
+/// Whether these files need a fetch although they are in the cluster. A fetch downloads their modules. It also finds
+/// out whether the configuration reads any of the files that seem to belong to other environments.
 pub(super) fn needs_fetch(spec: &WorkspaceSpec, bundle: &Bundle) -> bool {
     let listed = ListedFiles::of(spec);
     bundle.may_call_modules() || bundle.files.keys().any(|path| listed.excludes(".", path))

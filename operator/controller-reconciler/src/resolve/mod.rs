@@ -1,10 +1,26 @@
 //! Turns a Workspace and the objects that it references into the inputs of a run.
 //!
-//! `objects` reads from the cluster; everything else is pure. Inputs are resolved in every reconcile, so a changed Secret
-//! takes effect immediately. The status records only keyed hashes of them.
+//! Inputs are resolved in every reconcile, so a changed Secret takes effect immediately. The status records only keyed
+//! hashes of them.
 //!
 //! The *input digest* is such a hash of the files, variables, environment and plan settings. A new digest invalidates the
 //! current plan.
+//!
+//! | Module | Reads the cluster | Subject |
+//! |---|---|---|
+//! | `objects` | yes | The referenced Secrets, ConfigMaps and Flux source |
+//! | `outputs` | yes | The outputs in the states of other Workspaces |
+//! | `provider_configs` | yes | ProviderConfigs and ClusterProviderConfigs |
+//! | `inline` | no | The files of an inline or ConfigMap source |
+//! | `source` | no | The request for the next fetch, and whether the last fetch is still valid |
+//! | `variables` | no | Variables and the environment |
+//! | `credentials` | no | Credential files and the kubeconfig |
+//! | `settings` | no | The list of the settings that providers receive |
+//! | `execution`, `sidecars` | no | Whether runs are Jobs, and which providers are sidecars |
+//! | `encryption` | no | The keys of an encrypted state |
+//! | `digest` | no | The input digest |
+//! | `preview` | no | The reduced spec from which the preview of a pull request gets its inputs |
+//! | `retained` | no | The copy of the referenced objects that a destroy can use after they are deleted |
 
 mod credentials;
 mod digest;
@@ -44,6 +60,7 @@ use self::{
 pub(crate) struct ResolvedInputs {
     pub(crate) files: SourceFiles,
     pub(crate) inputs: RunInputs,
+    /// The value of `status.inputs`, which includes the input digest.
     pub(crate) status: InputsStatus,
     /// A digest of the inputs that users edit.
     pub(crate) edits: String,
@@ -51,12 +68,14 @@ pub(crate) struct ResolvedInputs {
 
 /// The result of [`resolve`].
 pub(crate) struct Resolution {
+    /// The inputs of the current spec, or the first problem with them.
     pub(crate) current: Result<ResolvedInputs, InputError>,
-    /// `None` if neither the source nor any module needs to be fetched.
+    /// The source, compared with its last fetch. `None` if neither the source nor any module needs to be fetched.
     pub(crate) source: Option<Result<ResolvedSource, InputError>>,
     /// For a Workspace that is deleted or in `Destroy` mode, the inputs that are still available.
     pub(crate) remaining: Option<Result<RunInputs, InputError>>,
-    /// For such a Workspace, its inline or ConfigMap source if `current` is an error.
+    /// For such a Workspace, the files of its inline or ConfigMap source if `current` is an error. The destroy is then
+    /// planned from the last applied plan, and not from these files.
     pub(crate) unplanned_files: Option<Bundle>,
 }
 
@@ -76,6 +95,7 @@ pub struct Capabilities {
     pub sidecars: Sidecars,
     pub jobs: JobPolicy,
     pub previews: preview::PreviewPolicy,
+    /// Whether the drift checks of several Workspaces may share provider processes.
     pub shared_checks: bool,
 }
 
@@ -86,6 +106,7 @@ impl Capabilities {
     }
 }
 
+/// Resolves the files, variables, environment and credentials of a Workspace from the objects that were read for it.
 pub(crate) fn resolve(
     workspace: &Workspace,
     history: source::History<'_>,
@@ -105,11 +126,11 @@ pub(crate) fn resolve(
         };
     }
 
-    let complete = |inputs| complete(inputs, spec, objects, configs, capabilities, keys);
+    let completed = |inputs| complete(inputs, spec, objects, configs, capabilities, keys);
     let inputs = variables::resolve(spec, objects, OnError::Fail);
     let (files, source) = resolve_files(workspace, history, objects, &inputs, keys);
     let current = files.and_then(|files| {
-        let inputs = complete(inputs)?;
+        let inputs = completed(inputs)?;
         let status = InputsStatus {
             digest: digest::inputs_digest(spec, &files, &inputs, keys),
             observed: objects.hashes(keys),
@@ -122,7 +143,7 @@ pub(crate) fn resolve(
         })
     });
 
-    let remaining = destroys.then(|| complete(variables::resolve(spec, objects, OnError::SkipVariable)));
+    let remaining = destroys.then(|| completed(variables::resolve(spec, objects, OnError::SkipVariable)));
     let is_unplanned = destroys && current.is_err() && !spec.source.is_fetched();
     let unplanned_files = if is_unplanned {
         inline::bundle(spec, objects).ok()
@@ -148,6 +169,7 @@ fn resolve_files(
     Result<SourceFiles, InputError>,
     Option<Result<ResolvedSource, InputError>>,
 ) {
+    // An inline or ConfigMap source can be planned directly, unless it needs a fetch too, for example for its modules.
     let spec = &workspace.spec;
     let inline = if spec.source.is_fetched() {
         None

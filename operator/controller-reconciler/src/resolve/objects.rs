@@ -1,4 +1,11 @@
-//! Lists and reads the objects that a Workspace references.
+//! Lists and reads the objects that a Workspace references, and looks up their entries.
+//!
+//! [`input_references`] and `referenced_keys` list the references in a spec. [`ReferencedObjects::read`] reads the
+//! Secrets, the ConfigMaps and the Flux source once, and the rest of `resolve` then finds their entries without I/O.
+//!
+//! There are two kinds of error. A [`ReadError`] is a failed API request, so nothing is known about the object. An
+//! `InputError` is a problem with the spec or with an object, such as a missing key. A missing object is not an error
+//! until a lookup needs it, because a reference can be optional.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,21 +25,23 @@ use crate::cluster::{
     watches::index::ObjectKey,
 };
 
-/// The size limit of `status.inputs.observed`.
+/// The maximum number of entries in `status.inputs.observed`.
 const MAX_OBSERVED: usize = 100;
 
 /// A reference to a Secret or ConfigMap in the Workspace's namespace.
 pub struct Reference<'a> {
-    /// The path of the field that holds the reference.
+    /// The path of the field that holds the reference, such as `spec.variablesFrom[0]`.
     pub field: String,
     pub kind: InputKind,
     pub name: &'a str,
-    /// `None` refers to the whole object.
+    /// The referenced entry. `None` refers to the whole object.
     pub key: Option<&'a str>,
+    /// Whether the object or the entry may be missing.
     pub optional: bool,
 }
 
-/// The references for files, variables and the environment.
+/// The references in `spec.source.configMapRef`, `spec.variablesFrom`, `spec.variables` and `spec.env`. The Secrets of
+/// credential files, sources, modules and state encryption are not included.
 pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
     let source = spec.source.config_map_ref.iter().map(|map| Reference {
         field: "spec.source.configMapRef".to_owned(),
@@ -42,7 +51,7 @@ pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
         optional: false,
     });
 
-    let bulk = spec
+    let variables_from = spec
         .variables_from
         .iter()
         .enumerate()
@@ -62,7 +71,7 @@ pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
         .env
         .iter()
         .map(|variable| ("env", &variable.name, &variable.value_from));
-    let single = variables.chain(env).filter_map(|(list, name, from)| {
+    let value_from = variables.chain(env).filter_map(|(list, name, from)| {
         let (kind, key) = key_reference(from.as_ref()?)?;
         Some(Reference {
             field: format!("spec.{list}[{name}].valueFrom"),
@@ -73,9 +82,11 @@ pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
         })
     });
 
-    source.chain(bulk).chain(single).collect()
+    source.chain(variables_from).chain(value_from).collect()
 }
 
+/// The Secret or ConfigMap entry that a `valueFrom` selects. Returns `None` for any other source, such as an
+/// `outputRef`.
 pub(super) fn key_reference(source: &ValueSource) -> Option<(InputKind, &KeyRef)> {
     match &source.secret_key_ref {
         Some(key) => Some((InputKind::Secret, key)),
@@ -94,6 +105,7 @@ pub(crate) fn state_encryption(spec: &WorkspaceSpec) -> Option<&StateEncryption>
     spec.state.as_ref()?.encryption.as_ref()
 }
 
+/// The kind and name of every Secret and ConfigMap that the spec references, for any purpose.
 fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> {
     let mut objects = BTreeSet::new();
     for reference in input_references(spec) {
@@ -115,7 +127,8 @@ fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> 
     objects
 }
 
-/// Every referenced object, whether it exists or not.
+/// The keys of the referenced Secrets, ConfigMaps, Flux source and ServiceAccount, whether they exist or not. A change
+/// to any of them triggers a reconcile.
 pub(crate) fn referenced_keys(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<ObjectKey> {
     let key = |(kind, name): (InputKind, &str)| ObjectKey::new(kind.as_str(), namespace, name);
     let mut keys: BTreeSet<_> = secrets_and_config_maps(spec).into_iter().map(key).collect();
@@ -142,6 +155,7 @@ pub struct ReadError {
 }
 
 impl ReadError {
+    /// Returns a function for `map_err`, which wraps the error of a request for `object`.
     pub(super) fn of(object: &ObjectKey) -> impl FnOnce(kube::Error) -> Self + use<> {
         let object = object.clone();
         move |error| Self {
@@ -164,25 +178,39 @@ impl ReadError {
     }
 }
 
-/// The referenced objects that exist.
+/// What was read for a Workspace's references.
+///
+/// [`Self::read`] sets `data` and `artifact`, or else `identity_error`. `workspace::read` sets the other fields
+/// afterwards. Several of them exist for the destroy of a deleted Workspace, whose inputs and ServiceAccount are often
+/// deleted with it. Such a destroy uses the operator's stored copy of the objects; see `resolve::retained`.
 #[derive(Default)]
 pub struct ReferencedObjects {
+    /// The namespace of the Secrets and ConfigMaps.
     pub namespace: String,
+    /// The entries of each Secret and ConfigMap, by kind and name. An object that does not exist is absent, unless the
+    /// stored copy has taken its place.
     pub data: BTreeMap<(InputKind, String), ObjectData>,
-    /// Earlier copies of existing objects. A destroy reads a required key from here if the key was removed.
+    /// For a deleted Workspace, the stored copies of the objects that still exist. If a required key has been removed
+    /// from an object, the destroy reads it from here.
     pub earlier: BTreeMap<(InputKind, String), ObjectData>,
-    /// Whether a destroy continues without permission to read the objects, so that absent ones may still exist.
+    /// Whether the objects of a deleted Workspace could not be read, because its ServiceAccount or that account's
+    /// permissions are gone. An object that is absent from `data` may then still exist.
     pub is_forbidden: bool,
     /// The artifact of `spec.source.sourceRef`, if that field is set.
     pub(crate) artifact: Option<Result<Artifact, InputError>>,
-    /// Set if nothing was read, because the Workspace lacks a usable ServiceAccount.
+    /// Why the Workspace cannot use its ServiceAccount, or must name one. If this is set, nothing was read.
     pub(crate) identity_error: Option<InputError>,
-    /// Set if a destroy continues without its ServiceAccount. It is the error for anything that needs the account.
+    /// Set if the ServiceAccount of a deleted Workspace is gone, and the destroy continues with the stored copy. It is
+    /// the error to report if the run needs the account itself, for example for a token.
     pub(crate) missing_account: Option<InputError>,
+    /// The outputs of the Workspaces that an `outputRef` names.
     pub outputs: DependencyOutputs,
-    /// The secret strings in the withheld outputs of dependencies.
+    /// The secret strings in those outputs that are *withheld*: not declared sensitive, but known to contain a secret.
+    /// The run receives the strings, so that it treats them as secrets too.
     pub(crate) withheld: Vec<ashlar_controller_model::states::withheld::NamedSecret>,
-    /// The states that supplied the outputs of dependencies with the same source.
+    /// Identifies the state from which the outputs of each *peer* were read. A peer is a dependency with the same
+    /// source. The status lists these entries, so that this Workspace's dependents can see whether it has read the
+    /// latest outputs.
     pub(crate) peer_states: Vec<ObservedInput>,
     /// Whether the namespace is terminating, so that neither Jobs nor tokens can be created.
     pub(crate) is_namespace_terminating: bool,
@@ -200,9 +228,9 @@ impl ReferencedObjects {
     ) -> Result<Self, ReadError> {
         let account = spec.service_account_name.as_deref();
         let account_key = ObjectKey::new("ServiceAccount", namespace, account.unwrap_or_default());
-        let tenant = accounts.client(client, namespace, account).await;
-        let tenant = match tenant.map_err(ReadError::of(&account_key))? {
-            Ok(tenant) => tenant,
+        let tenant_client = accounts.client(client, namespace, account).await;
+        let tenant_client = match tenant_client.map_err(ReadError::of(&account_key))? {
+            Ok(tenant_client) => tenant_client,
             Err(error) => {
                 return Ok(Self {
                     identity_error: Some(error),
@@ -211,7 +239,7 @@ impl ReferencedObjects {
             }
         };
 
-        let mut objects = Self::read_data(&tenant, namespace, secrets_and_config_maps(spec)).await?;
+        let mut objects = Self::read_data(&tenant_client, namespace, secrets_and_config_maps(spec)).await?;
         let Some(source) = &spec.source.source_ref else {
             return Ok(objects);
         };
@@ -219,7 +247,7 @@ impl ReferencedObjects {
         let target = source.namespace.as_deref().unwrap_or(namespace);
         let artifact = if target == namespace || allow_cross_namespace {
             let key = ObjectKey::new(source.kind.as_str(), target, &source.name);
-            flux.artifact(&tenant, source, target)
+            flux.artifact(&tenant_client, source, target)
                 .await
                 .map_err(ReadError::of(&key))?
         } else {
@@ -232,6 +260,7 @@ impl ReferencedObjects {
         Ok(objects)
     }
 
+    /// Reads these Secrets and ConfigMaps. Those that do not exist are skipped.
     pub(super) async fn read_data(
         client: &Client,
         namespace: &str,
@@ -270,11 +299,12 @@ impl ReferencedObjects {
         found
     }
 
-    /// Names an object in a message.
+    /// The key of an object in this namespace. Its `Display` form names the object in a message.
     pub fn describe(&self, kind: InputKind, name: &str) -> ObjectKey {
         ObjectKey::new(kind.as_str(), &self.namespace, name)
     }
 
+    /// The entries of a Secret or ConfigMap. Fails if the object does not exist.
     pub fn get(&self, kind: InputKind, name: &str) -> Result<&ObjectData, InputError> {
         self.data
             .get(&(kind, name.to_owned()))
@@ -287,7 +317,9 @@ impl ReferencedObjects {
         InputError::missing_from(object, message)
     }
 
-    /// The entry `key` of an object, or all its entries. An optional reference to something missing selects nothing.
+    /// Returns the entry `key` of an object, or all its entries if `key` is `None`.
+    ///
+    /// A missing object or key is an error, unless the reference is `optional`. The result is then empty.
     pub fn select(
         &self,
         kind: InputKind,
@@ -310,6 +342,7 @@ impl ReferencedObjects {
             return Ok(Vec::new());
         }
 
+        // A required key is missing. For a deleted Workspace, the stored copy of the object may still have it.
         let earlier = self.earlier.get(&(kind, name.to_owned()));
         match earlier.and_then(|earlier| earlier.get_key_value(key)) {
             Some(entry) => Ok(vec![entry]),
@@ -325,6 +358,7 @@ impl ReferencedObjects {
             .transpose()
     }
 
+    /// Decodes `bytes` as text. The other arguments name the entry in the error.
     pub(super) fn utf8(
         &self,
         kind: InputKind,
@@ -340,7 +374,7 @@ impl ReferencedObjects {
         })
     }
 
-    /// The value of `status.inputs.observed`.
+    /// The value of `status.inputs.observed`: a keyed hash of each Secret and ConfigMap, followed by `peer_states`.
     pub(super) fn hashes(&self, keys: &WorkspaceKeys) -> Vec<ObservedInput> {
         self.data
             .iter()

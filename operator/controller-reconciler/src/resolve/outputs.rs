@@ -35,15 +35,17 @@ pub(crate) type DependencyOutputs =
 #[derive(Default)]
 pub(crate) struct ReferencedOutputs {
     pub(crate) outputs: DependencyOutputs,
-    /// The strings in the referenced outputs that their Workspaces withhold.
+    /// The secret strings in the referenced outputs that are *withheld*: not declared sensitive, but known to contain a
+    /// secret.
     pub(crate) withheld: Vec<NamedSecret>,
-    /// The states that were read of dependencies with the same source.
+    /// Identifies each state that was read from a *peer*, a dependency with the same source.
     pub(crate) peer_states: Vec<ObservedInput>,
 }
 
 /// Reads the state of each *producer*, a Workspace whose outputs `spec` references.
 ///
-/// A state is read with the Workspace's own permissions, `tenant`, unless its producer shares it with the namespace.
+/// The client `tenant` has the permissions of the reading Workspace. It reads a state unless the producer lists
+/// `namespace` in `spec.outputs.shareWith`. In that case, the client `operator` reads it.
 pub(crate) async fn read(
     operator: &Client,
     tenant: &Client,
@@ -57,6 +59,7 @@ pub(crate) async fn read(
     let mut found = ReferencedOutputs::default();
     for reference in spec.output_refs() {
         let key = key_of(reference);
+        // A dependency that is missing or not visible gets no entry. Resolving its variable reports that.
         let Some(producer) = dependencies.workspaces.get(&key) else {
             continue;
         };
@@ -71,6 +74,7 @@ pub(crate) async fn read(
         };
         let stored = match dependencies.states.read(client, account, producer).await {
             Ok(stored) => check_state(&key, producer, &stored, namespace).map(|()| stored),
+            // The error is not shown to a tenant in another namespace.
             Err(_) if key.namespace != namespace => Err(unreadable("Its state cannot be read.")),
             Err(diags) => Err(unreadable(explain(format_errors(&diags), account, namespace))),
         };
@@ -98,7 +102,8 @@ fn check_state(
     stored: &Recovered,
     namespace: &str,
 ) -> Result<(), OutputsError> {
-    // Report an error, or an optional reference would silently fall back to the variable's default.
+    // The producer has no state of its own before its cut-over. That must be an error, or an optional reference would
+    // silently fall back to the variable's default.
     if producer
         .status
         .as_ref()

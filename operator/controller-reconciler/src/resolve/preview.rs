@@ -11,10 +11,15 @@ use super::{
 /// What the administrator requires of previews.
 #[derive(Clone, Copy, Default)]
 pub struct PreviewPolicy {
+    /// Whether every preview needs credentials other than the Workspace's. The preview of a fork always does.
     pub requires_identity: bool,
+    /// Whether every preview must run as a Job. The preview of a fork always must.
     pub requires_jobs: bool,
 }
 
+/// Derives the spec for a preview from the Workspace's `own` spec and its `spec.pullRequests`. Fails if the preview
+/// would break the installation's policy.
+///
 /// The result has no source, module or encryption credentials, so that a preview's account needs no access to them.
 pub(crate) fn spec(
     own: &WorkspaceSpec,
@@ -67,7 +72,8 @@ pub(crate) fn spec(
     }
 
     remove_replaced_variables(&mut spec, settings);
-    // Without a ServiceAccount, no RBAC rule has given the remaining values to the preview.
+    // With a ServiceAccount, RBAC decides which Secrets the preview can read. Without one, the operator would read them
+    // with its own permissions, so they are rejected.
     if needs_identity && spec.service_account_name.is_none() {
         reject_secrets(&spec, subject)?;
     }

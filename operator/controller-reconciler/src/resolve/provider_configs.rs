@@ -26,6 +26,7 @@ pub(crate) struct SharedConfig {
     pub(super) key: ObjectKey,
     pub(super) spec: ProviderConfigSpec,
     pub(super) objects: ReferencedObjects,
+    /// Whether its credentials may be passed to a Job. Only a ClusterProviderConfig can forbid that.
     allows_jobs: bool,
 }
 
@@ -43,6 +44,7 @@ impl SharedConfig {
 /// One result for each entry of `spec.providers.configRefs`, in order.
 pub(crate) type SharedConfigs = Vec<Result<SharedConfig, InputError>>;
 
+/// Reads the configurations of one Workspace.
 pub(crate) struct ConfigReader<'a> {
     pub(crate) client: &'a Client,
     pub(crate) namespace: &'a str,
@@ -192,6 +194,7 @@ pub(super) fn add(
     Ok(())
 }
 
+/// Resolves the environment and the credential files of one configuration, and adds its secrets to `inputs.redactor`.
 fn resolve(
     inputs: &mut RunInputs,
     workspace: &WorkspaceSpec,

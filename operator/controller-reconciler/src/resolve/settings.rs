@@ -9,6 +9,9 @@ use super::{
     provider_configs::SharedConfigs,
 };
 
+/// Lists the settings by the path of their field, such as `env.AWS_REGION`. A value from a Secret appears only as the
+/// names of the Secret and its key.
+///
 /// Call this after the inputs were resolved, because it skips references that cannot be read.
 pub(super) fn list(
     spec: &WorkspaceSpec,

@@ -1,4 +1,7 @@
 //! Compares the source in the spec with the last fetch, and builds the request for the next one.
+//!
+//! A *pin* records the version to which a fetch has resolved a remote module. Later fetches use the same version, until
+//! a user requests an upgrade. A MAC authenticates the fetched revision and the pins in the status.
 
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
@@ -43,6 +46,7 @@ pub(crate) struct ResolvedSource {
 }
 
 impl ResolvedSource {
+    /// The fetched files. Fails if the wanted revision has not been fetched.
     pub(super) fn files(&self) -> Result<SourceFiles, InputError> {
         match &self.request.fetched {
             Some(fetched) if !self.outdated => Ok(SourceFiles::Fetched(
@@ -53,7 +57,7 @@ impl ResolvedSource {
         }
     }
 
-    /// Whether another controller looks for new revisions.
+    /// Whether this is a Flux source, for which Flux looks for new revisions.
     pub(crate) fn is_watched(&self) -> bool {
         matches!(self.request.location, SourceLocation::Artifact(_))
     }
@@ -91,7 +95,7 @@ impl ResolvedSource {
 pub(crate) struct History<'a> {
     /// Includes the result of a fetch that has just finished.
     pub(crate) status: Option<&'a SourceStatus>,
-    /// The fallback if the status is missing or was signed with another key.
+    /// The record in the state. It supplies the pins if the status is missing or was signed with another key.
     pub(crate) record: &'a StateRecord,
 }
 
@@ -130,7 +134,8 @@ impl Credentials {
     }
 }
 
-/// `inline` holds the files of an inline or ConfigMap source.
+/// Builds the request for the next fetch, and compares it with the last one. `inline` holds the files of an inline or
+/// ConfigMap source.
 pub(super) fn resolve(
     workspace: &Workspace,
     History { status, record }: History<'_>,
@@ -163,8 +168,8 @@ pub(super) fn resolve(
     let handled = status
         .and_then(|status| status.last_handled_upgrade.as_ref())
         .or(record.last_handled_upgrade.as_ref());
-    let new_upgrade = upgrade.filter(|_| upgrade != handled);
-    let pinned = status.filter(|_| new_upgrade.is_none());
+    let new_upgrade = if upgrade == handled { None } else { upgrade };
+    let pinned = if new_upgrade.is_none() { status } else { None };
     let fetched = pinned.and_then(|status| key.verify(status, keys));
 
     // This hash identifies the request, so that a failure counts only for an identical one.

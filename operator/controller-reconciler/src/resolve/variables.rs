@@ -23,9 +23,11 @@ const WHOLE_OBJECT: &str = "";
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum OnError {
     Fail,
+    /// Omit the variable, and list its name in `RunInputs::unavailable`. A destroy may not need it.
     SkipVariable,
 }
 
+/// Collects the variables and the environment, and registers their secret values for redaction.
 pub fn resolve(
     spec: &WorkspaceSpec,
     objects: &ReferencedObjects,
@@ -244,6 +246,7 @@ pub(super) fn env_var(
             for field in &credential_fields(&value) {
                 redactor.add_with_parts(field);
             }
+            // A literal value is redacted only if it looks like a credential. A value from a Secret always is.
         }
         None if !is_credential => {}
         _ => redactor.add_with_parts(&value),

@@ -31,7 +31,8 @@ pub(super) async fn advance(context: &Context, observed: &mut Observed) {
     discard_replaced(&mut observed.status);
 
     let observation = &observed.observation;
-    // A requested plan is about to replace this one.
+    // No check is started for a plan that a requested one is about to replace, or while the Workspace is suspended or
+    // this replica is draining. The recorded results still count.
     let is_replaced = observation.requested && observation.is_converging();
     if observation.suspended || observation.draining || is_replaced {
         return confirm(context, observed).await;
@@ -98,7 +99,7 @@ fn scope(observed: &Observed) -> CheckScope {
     }
 }
 
-/// Returns `None` if the pending plan needs no check, or is out of date.
+/// The request for the checks of the pending plan. Returns `None` if that plan needs no check, or is out of date.
 fn request(observed: &Observed) -> Option<CheckRequest> {
     let Observed {
         observation, status, ..

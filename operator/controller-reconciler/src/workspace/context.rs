@@ -61,8 +61,8 @@ pub trait HostReader: Send + Sync {
     /// Whether a pull request whose head has a successful status for another target branch was merged since
     /// the Workspace was up to date.
     ///
-    /// Pull requests with a number in `previewed` do not count. `None` means that the next call continues the
-    /// search.
+    /// Pull requests with a number in `previewed` do not count. `None` means that the search is unfinished, and the
+    /// next call continues it.
     async fn foreign_merge(
         &self,
         workspace: &Workspace,
@@ -152,15 +152,18 @@ pub struct Context {
     pub policies: PolicyReader,
     pub(super) approvals: Approvals,
     pub operations: Operations,
+    /// What this process remembers about each Workspace between reconciles.
     pub(super) memos: Memos,
     pub own_writes: OwnWrites,
     /// Limits how many states are read concurrently.
     pub(super) state_reads: Semaphore,
+    /// The Workspaces to reconcile when an object changes.
     pub index: ReferenceIndex,
     pub changes: ChangeFeed,
     pub validation: ValidationQueue,
     pub flux: FluxSources,
     pub(super) gitops: GitOps,
+    /// Which Workspaces belong to this replica.
     pub ownership: Ownership,
     /// Set when the process starts to shut down.
     pub draining: AtomicBool,

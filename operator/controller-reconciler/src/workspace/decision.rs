@@ -111,6 +111,7 @@ impl Decision {
         self.obstacle().is_some_and(|obstacle| obstacle.reason == reason)
     }
 
+    /// Whether `obstacle` prevents this decision from being carried out.
     pub(super) fn is_stopped_by(&self, obstacle: &Obstacle) -> bool {
         let is_apply = matches!(self, Self::Apply { .. });
 

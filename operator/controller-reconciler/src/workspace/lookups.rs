@@ -1,12 +1,15 @@
 //! When a Workspace polls its source, and which lookup of another Workspace it may use. Pure.
 //!
-//! A *lookup* asks a Git server or a registry which revision a reference names. Workspaces with the same
-//! source share lookups.
+//! A *lookup* asks a Git server or a registry which revision a reference names. Hundreds of Workspaces can have the
+//! same source, so they share lookups instead of each asking the server.
 //!
-//! A lookup counts only if it began after the event that needs it. Both times come from the monotonic clock
-//! of this process, and an event counts from when the process has read it, so neither the API server's
-//! timestamps nor another replica's clock matter. Two events are common to many Workspaces: the poll of a
-//! source, and a push.
+//! A shared answer must not be too old. An *event* is something after which a Workspace needs a new answer. Most events
+//! concern one Workspace, such as an edit of its spec or variables, and it then makes its own lookup. Two are common to
+//! many Workspaces, which can then share: the poll of a source, and a push that a webhook reports.
+//!
+//! A lookup counts only if it began after the latest event. Both times come from the monotonic clock of this process,
+//! and an event counts from when the process has read it. So neither the API server's timestamps nor another replica's
+//! clock matter.
 
 use std::time::Duration;
 
@@ -19,7 +22,8 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 const PUSH_PREFIX: &str = "push-";
-/// A Workspace that was busy during a poll or push must not start on a commit that was reverted long ago.
+/// The age limit of a shared lookup. A Workspace that was busy during a poll or push must not start on a commit that
+/// was reverted long ago.
 const MAX_AGE: Duration = Duration::from_secs(60);
 /// The default and the minimum of a source's `interval`.
 const DEFAULT_POLL_SECONDS: u64 = 300;
@@ -53,15 +57,15 @@ pub(super) type Now = (Instant, Timestamp);
 pub(super) struct Lookups {
     /// `None` until this process has seen the Workspace.
     generation: Option<i64>,
-    /// The URL and reference.
+    /// A hash of the source's URL and reference.
     source: Hash,
     /// All Workspaces of the source poll at multiples of their interval from this time.
     origin: Timestamp,
-    /// The namespace and `ashlar.dev/check-source`.
+    /// A hash of the namespace and of the annotation `ashlar.dev/check-source`.
     request: Hash,
     /// If the request is a push, when this process first read it from any Workspace.
     pushed_at: Option<Instant>,
-    /// The variables, credentials and Operation.
+    /// A hash of the variables, credentials and Operation.
     inputs: Option<Hash>,
     /// The fetched revision.
     revision: Option<String>,
@@ -174,7 +178,8 @@ impl Lookups {
             self.not_before = instant;
         }
 
-        // Any earlier lookup can have an older commit, especially if another replica has fetched this one.
+        // After a new revision, do not reuse an earlier lookup. It can name an older commit, especially if another
+        // replica has fetched the new one.
         if self.revision.as_ref() != revision {
             self.revision = revision.cloned();
             self.not_before = instant;
@@ -185,11 +190,12 @@ impl Lookups {
     /// lookup must be a new one.
     pub(super) fn start(&mut self, interval: Option<Duration>, (instant, now): Now) -> Instant {
         let has_own_event = std::mem::take(&mut self.has_own_event);
-        let interval = interval.filter(|_| !has_own_event);
+        let interval = if has_own_event { None } else { interval };
         self.was_shared = interval.is_some();
 
-        // A poll that becomes due during a fetch follows it, but not twice in a row, or a slow server would
-        // prevent all plans.
+        // The next poll normally counts from the start of this fetch, so a poll that becomes due during the fetch
+        // follows it. That must not happen twice in a row, or a slow server would cause endless fetches and prevent all
+        // plans.
         let is_on_schedule = interval.is_some_and(|interval| self.next_poll(interval) > self.finished_at);
         self.started_at = is_on_schedule.then_some(now);
 

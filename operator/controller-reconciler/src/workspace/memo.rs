@@ -28,18 +28,23 @@ const LOCK_RETRY: Duration = Duration::from_secs(5);
 pub(super) const FIRST_RETRY: Duration = Duration::from_secs(2);
 /// An early retry follows after this fraction of the time for which the Workspace has been blocked.
 const EARLY_RETRY_DIVISOR: u32 = 8;
+/// How long reviews on the Git host do not count after the host has failed to confirm them.
 const REVIEW_RETRY: Duration = Duration::from_secs(60);
+/// The delay after a failed attempt to store the holds.
 const STORE_RETRY: Duration = Duration::from_secs(30);
-/// A plan and its apply have waited if together they take longer than this to reach the confirmation.
+/// The source is checked again if a plan and its apply together take longer than this to reach the confirmation.
 const MAX_UNCHECKED: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 pub(super) struct Memo {
+    /// When this process first saw the Workspace.
     first_seen: Timestamp,
     pub(super) lookups: Lookups,
-    /// The result of the last fetch. After a restart, a Workspace that needs it fetches again.
+    /// Which branches of dependencies are the Workspace's own branch under another name, according to the last fetch.
+    /// After a restart, a Workspace that needs to know fetches again.
     pub(super) branches: ComparedBranches,
-    /// It starts as due, because the Workspace has also waited while no process reconciled it.
+    /// Whether the source must be checked for a revert before an apply. It starts as due, because the Workspace has
+    /// also waited while no process reconciled it.
     pub(super) recheck: Recheck,
     /// When the current change began: with the last fetch, or else with its first run. `None` while the Workspace is up to date.
     unchecked_since: Option<Instant>,
@@ -55,7 +60,7 @@ pub(super) struct Memo {
     pub(super) unconfirmed_reviews: Option<Timestamp>,
     /// While checks lack the exported plan: how many plans have not restored it, and when to plan again.
     pub(super) missing_export: Option<(i32, Timestamp)>,
-    /// The trackers that the Workspace last had before its deletion.
+    /// The Applications, Kustomizations and Helm releases that last tracked the Workspace before its deletion.
     pub(super) trackers: Vec<Tracker>,
     /// The last marker of a suspension that could not be written immediately, and when it was first computed.
     pending_marker: Option<(String, tokio::time::Instant)>,
@@ -113,7 +118,8 @@ impl Memo {
             self.branches.clone_from(branches);
         }
 
-        // The result of a Job can be from before a restart, and a shared lookup from before the end of a wait.
+        // A successful fetch counts as the check for a revert, with two exceptions. A shared lookup can be from before
+        // the end of the wait, and the result of a Job can be from before this process started.
         let is_from_this_process = run.id.requested_at >= self.first_seen;
         if outcome.is_ok() && self.lookups.was_shared {
             self.recheck = Recheck::Due;
@@ -152,6 +158,7 @@ impl Memos {
         memo
     }
 
+    /// Calls `access` with the memo of a Workspace. Returns `None` if it has no memo.
     pub(super) fn with<T>(&self, uid: &str, access: impl FnOnce(&mut Memo) -> T) -> Option<T> {
         self.0.lock().get_mut(uid).map(access)
     }
@@ -207,7 +214,8 @@ impl Memos {
         }
     }
 
-    /// Makes the check of the source due if an apply that leaves the queue has waited. No decision shows that wait.
+    /// Makes the check of the source due if an apply that leaves the queue has waited too long. `recheck_after` does
+    /// not notice that wait, because the decision during it is only to watch the run.
     pub(super) fn expire_source_check(&self, uid: &str) {
         let mut memos = self.0.lock();
         let Some(memo) = memos.get_mut(uid) else { return };
@@ -233,7 +241,8 @@ impl Memos {
         *since
     }
 
-    /// Prevents a loop of applies that each take the lock and are cancelled.
+    /// Keeps reviews on the Git host from counting for a minute, after the host has not confirmed them. This prevents a
+    /// loop of applies that each take the lock and are cancelled.
     pub(super) fn distrust_reviews(&self, uid: &str, now: Timestamp) {
         if let Some(memo) = self.0.lock().get_mut(uid) {
             memo.unconfirmed_reviews = now.checked_add(REVIEW_RETRY).ok();

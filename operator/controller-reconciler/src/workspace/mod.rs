@@ -2,8 +2,8 @@
 //!
 //! # A reconcile
 //!
-//! Each step is a module. `observe`, `obstacles` and `decide` are pure, and a model check covers the last
-//! two.
+//! A reconcile takes these steps, each of which is a module. `observe`, `obstacles` and `decide` are pure, and a model
+//! check covers `obstacles` and `decide`.
 //!
 //! | Step | I/O | Result |
 //! |---|---|---|
@@ -11,7 +11,7 @@
 //! | `operations::intake` | writes | new Operations are accepted or failed, and those that need no plan are carried out |
 //! | `read` | reads | the stored state, the referenced objects, policies, approvals and what GitOps tools intend |
 //! | `observe` | none | an `Observation`, and a draft status that includes the result of a finished run |
-//! | `checks` | writes | the checks of the pending plan are started or collected, and their results enter both |
+//! | `checks` | writes | the checks of the pending plan are started or collected; the observation and the draft get their results |
 //! | `obstacles` | none | everything that is in the way, in order |
 //! | `decide` | none | one `Decision`: the next step, or the first obstacle that stops it |
 //! | `act` | writes | the outputs, the copies of inputs and keys, a started or cancelled run, the finalizer and markers |
@@ -20,31 +20,54 @@
 //! Anything slow is a *run*, which the reconciler starts through an `Executor` and never waits for. The
 //! executor retains a run's result until the status records it.
 //!
-//! Reads go through a cache, which a deletion and the confirmation of an apply bypass. A reconcile reads
-//! again if a periodic check may have to give way, or if a delayed watch could explain a problem.
+//! Reads go through a cache, which a deletion and the confirmation of an apply bypass. In two cases, a reconcile reads
+//! twice: to find out whether a drift check or a replica check delays more urgent work, and to verify a problem that an
+//! outdated cache could explain.
 //!
-//! # From an edit to an apply
+//! The other modules support these steps:
 //!
-//! 1. **Resolve.** [`crate::resolve`] computes the *input digest*, a keyed hash of the files, variables,
-//!    environment and plan settings. A new input digest invalidates the current plan.
-//! 2. **Fetch.** A run downloads remote sources and modules. Nothing is applied while a newer revision is
-//!    known but not fetched.
-//! 3. **Plan.** A run stores the encrypted plan, evaluates the rules of PlanPolicies, and reports the *plan
-//!    digest*, which a user approves.
-//! 4. **Approve.** Approvals remove the obstacles that need them. The apply starts when no other obstacle
-//!    stops it. The obstacles and the decision together are called the *gate*.
-//! 5. **Confirm.** The run locks the state and waits. The reconciler reads everything and decides again, and
-//!    either confirms or cancels the run. That reconcile does nothing else; see `act::confirm`.
-//! 6. **Apply.** The run verifies the stored plan against its digest, records the approval as consumed, and
-//!    applies the plan.
+//! | Module | Content |
+//! |---|---|
+//! | `context` | The clients, caches, keys and options that all reconciles share |
+//! | `observation`, `decision` | The input and the output of `decide` |
+//! | `memo` | What this process remembers about a Workspace between reconciles |
+//! | `schedule` | Intervals, backoffs, and the delay before the next reconcile |
+//! | `lookups` | When to poll a source, and when Workspaces can share one request to its server |
+//! | `own_writes` | Skips a reconcile that only the operator's own status write would cause |
+//! | `run_request` | The parts of a run request that a Workspace's own runs and previews have in common |
+//! | `proposal` | Builds the request for the preview of a pull request, and forecasts the gate's decision |
+//! | `error` | The errors that abort a reconcile |
 //!
-//! An Operation that edits the state takes steps 3 to 6, with a plan whose stored form is the new state.
+//! # The path of one change
+//!
+//! A change takes several reconciles. The steps have the same numbers as in `ARCHITECTURE.md`.
+//!
+//! 1. **Resolve.** [`crate::resolve`] computes the *input digest*, a keyed hash of the files, variables, environment
+//!    and plan settings. A new input digest invalidates the current plan.
+//! 2. **Fetch.** A run downloads remote sources and modules. Nothing is applied while a newer revision is known but not
+//!    fetched.
+//! 3. **Plan.** A run stores the encrypted plan, evaluates the rules of PlanPolicies, and reports the *plan digest*,
+//!    which a user approves.
+//! 4. **Check.** If a rule of a PlanPolicy has a *check*, a container examines the masked plan; see `checks`.
+//! 5. **Gate.** The obstacles and the decision together are called the *gate*. Approvals remove the obstacles that need
+//!    them, and the apply starts when no other obstacle stops it.
+//! 6. **Confirm.** The run locks the state and waits. The reconciler reads everything and decides again, and either
+//!    confirms or cancels the run. That reconcile does nothing else; see `act::confirm`.
+//! 7. **Apply.** The run verifies the stored plan against its digest, records the approval as consumed, and applies the
+//!    plan.
+//! 8. **Report.** `status` writes the result to the status, and publishes the events and Run objects.
+//!
+//! An Operation that edits the state takes steps 3 to 8, with a plan whose stored form is the new state.
 //!
 //! # Replicas of the operator
 //!
-//! Each Workspace has one owner among the operator's live replicas, chosen by rendezvous hashing. Ownership
-//! only divides the work: the state's Lease prevents concurrent runs while replicas disagree, and its holder
-//! reports the progress. A replica that loses a Workspace finishes its run and publishes the result.
+//! Each Workspace has one owner among the operator's live replicas, chosen by rendezvous hashing. Ownership only
+//! divides the work. While replicas disagree about the owner, the state's Lease prevents concurrent runs, and the
+//! replica that holds the Lease reports the progress. A replica that loses a Workspace finishes its run and publishes
+//! the result.
+//!
+//! The word *replica* has a second, unrelated meaning in this crate: the *state's replica* is a copy of the state in an
+//! external backend; see `observe::replica`.
 
 mod act;
 mod checks;
@@ -138,6 +161,7 @@ pub async fn reconcile_if_owned(
         return reconcile(context, namespace, name).await;
     }
 
+    // Another replica owns the Workspace, or this one is shutting down.
     context.executor.reject_orphans(namespace, name, Some(uid)).await;
     context.forget(namespace, name, uid).await;
     Ok(Action::await_change())
@@ -174,8 +198,8 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
     };
     context.metrics().record_reconcile(label, started.elapsed());
 
-    // Some references, such as indirect dependencies, are known only after they are read. No watch reports a
-    // change in between.
+    // Some references, such as indirect dependencies, enter the index only after they are read. If such an object
+    // changes between the read and the indexing, its watch event triggers no reconcile, so start one here.
     if result.is_ok() && context.index.has_changes_since(namespace, name, change_count) {
         context.own_writes.forget(namespace, name);
         return Ok(Action::requeue(Duration::ZERO));
@@ -183,6 +207,7 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
     result
 }
 
+/// Takes the steps of a reconcile, in the order of the table at the top of this file.
 async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Result<Action, ReconcileError> {
     let reference = WorkspaceRef::of(&workspace);
     let WorkspaceRef {
@@ -210,7 +235,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         }
     }
 
-    // A periodic check gives way to more urgent work.
+    // A drift check or a check of the state's replica gives way to more urgent work.
     let now = ashlar_clock::now();
     let memo = context.memos.update(&workspace, run.as_ref(), now);
     let check_poll = match &run {
@@ -218,7 +243,8 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         None => None,
     };
 
-    // Read and observe. A suspension that comes with the state must be recorded before any decision.
+    // Read and observe. If the state's previous Workspace was suspended, this Workspace inherits the suspension, and
+    // must record it before any decision.
     let mut observed = read_and_observe(context, workspace, run, &memo, now).await;
     let inherited = observed
         .observation
@@ -322,9 +348,9 @@ async fn confirm_or_cancel(
     }
 }
 
-/// Cancels `run` if it is a periodic check that delays other work.
+/// Cancels `run` if it is a drift check or a replica check that delays other work.
 ///
-/// If a low-priority check continues, returns the delay after which the Workspace may have such work.
+/// If a low-priority drift check continues, returns the delay after which to look for more urgent work again.
 async fn preempt_periodic_check(
     context: &Context,
     workspace: &Workspace,
@@ -336,12 +362,13 @@ async fn preempt_periodic_check(
         return Ok(None);
     };
 
-    // A snapshot with an active run has no inputs or approvals, so this one omits the run.
+    // Observe the Workspace as if it had no run, because the snapshot of a Workspace with an active run has no inputs
+    // or approvals.
     let snapshot = read_snapshot(context, Uncached::Nothing, workspace.clone(), None, memo, now);
     let mut idle = Box::new(observe(Box::pin(snapshot).await));
     Box::pin(checks::advance(context, &mut idle)).await;
 
-    // The status records the results of PlanPolicy checks only between runs.
+    // The status records the results of PlanPolicy checks only between runs, so a new result also ends the run.
     let has_new_results = !checks::are_recorded(&idle);
     if has_new_results || is_preempted(&idle.observation) {
         context.executor.cancel(&run.info).await?;
@@ -388,7 +415,8 @@ fn has_transient_obstacle(decision: &Decision) -> bool {
     obstacle.is_some_and(|obstacle| obstacle.poll == Poll::Transient)
 }
 
-/// Returns the rule by which a run gives way to other work, if it is a check that no user waits for.
+/// If `run` is a drift check or a replica check that can be cancelled for other work, returns the function that decides
+/// whether to cancel it. That function takes the observation of the Workspace without the run.
 fn preemption_rule(run: &Run) -> Option<fn(&Observation) -> bool> {
     match (run.info.kind, &run.state) {
         (_, RunState::Finished(_)) => None,
@@ -398,7 +426,7 @@ fn preemption_rule(run: &Run) -> Option<fn(&Observation) -> bool> {
     }
 }
 
-/// Reads from the cache, except for a deletion and after a Job.
+/// Reads a snapshot and observes it. The reads use the cache, unless the Workspace is being deleted or has a Job.
 async fn read_and_observe(
     context: &Context,
     workspace: Workspace,
@@ -416,7 +444,8 @@ async fn read_and_observe(
 
     let observed = observe(read(Uncached::Nothing, workspace, run).await);
 
-    // A problem that a delayed watch could explain is verified before it is reported.
+    // A state conflict, or an input error just after an edit, may only come from an outdated cache. Read again without
+    // the cache before reporting it.
     let is_new_spec = observed.workspace.metadata.generation != Some(observed.status.observed_generation);
     let lacks_inputs = matches!(observed.observation.inputs, Some(Err(_)));
     if observed.observation.conflict.is_some() || (is_new_spec && lacks_inputs) {
@@ -446,7 +475,8 @@ fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
     decision.run_kind().is_some() && has_news
 }
 
-/// Ignores the addresses. An older CRD drops them, so waiting until they are recorded would never end.
+/// Whether two statuses describe the same version of a state. The lists of addresses are not compared: an older CRD
+/// drops them, so a run that waited for the status to record them would never start.
 fn is_same_state(stored: Option<&StateStatus>, draft: Option<&StateStatus>) -> bool {
     let (Some(stored), Some(draft)) = (stored, draft) else {
         return stored.is_none() && draft.is_none();

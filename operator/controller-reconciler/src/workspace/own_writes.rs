@@ -1,14 +1,16 @@
-//! Skips the reconcile that would follow the recording of a commit that does not affect a Workspace.
+//! Skips the reconcile that the operator's own status write would cause, if that write only records a new revision.
 //!
-//! A push causes such a status write for every Workspace of the repository. Its watch event has no new
-//! information.
+//! After a push, every Workspace of the repository records the new commit in its status, even if its own files are
+//! unchanged. Each write causes a watch event, which has no new information. The reconciler therefore notes the
+//! resource version of such a write, and ignores the event for that version.
 
 use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_clock::Instant;
 use parking_lot::Mutex;
 
-/// An entry, by namespace and name, exists from the start of a reconcile until another one is requested.
+/// The writes whose events need no reconcile, by the Workspace's namespace and name. An entry exists from the start of
+/// a reconcile until another one is requested.
 #[derive(Default)]
 pub struct OwnWrites(Mutex<BTreeMap<(String, String), Entry>>);
 
@@ -25,7 +27,8 @@ fn key(namespace: &str, name: &str) -> (String, String) {
 }
 
 impl OwnWrites {
-    /// Call this for every request to reconcile, except the Workspace's own watch events and its timer.
+    /// Ensures that the next reconcile is not skipped. Call this for every request to reconcile, except the Workspace's
+    /// own watch events and its timer.
     pub fn forget(&self, namespace: &str, name: &str) {
         self.0.lock().remove(&key(namespace, name));
     }

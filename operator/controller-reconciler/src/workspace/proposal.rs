@@ -3,9 +3,11 @@
 //! Such a plan is a *preview*. It takes no lock, stores no plan that can be applied, and changes no state,
 //! hold or Workspace status. Its digest is that of the Workspace's own plan for the same files.
 //!
-//! A preview can use the planned outputs of its dependencies (`planned`). An unknown output becomes an
-//! unknown variable, and makes the preview *provisional*, which has no digest. `forecast` predicts what the
-//! gate would do with a preview's plan.
+//! A preview can use the planned outputs of its dependencies (`planned`). An unknown output becomes an unknown
+//! variable, and makes the preview *provisional*. A provisional preview has no digest.
+//!
+//! `forecast` predicts what the gate would do with a preview's plan, and `upstream` whether the Workspace would wait
+//! for its dependencies.
 
 mod forecast;
 mod planned;
@@ -96,8 +98,8 @@ impl From<InputError> for Problem {
 }
 
 impl<'a> Proposal<'a> {
-    /// `planned` has the outputs to use instead of the current ones, by the name of a dependency in the same
-    /// namespace.
+    /// Reads the objects that the Workspace references. `planned` has the outputs to use instead of the current ones,
+    /// by the name of a dependency in the same namespace.
     pub async fn read(
         context: &'a Context,
         workspace: &'a Workspace,
@@ -177,7 +179,8 @@ impl<'a> Proposal<'a> {
         Ok(record.baseline.is_new_to_flux(&self.workspace.spec.plan))
     }
 
-    /// The request has the preview's credentials, and a description of the Workspace's own for the digest.
+    /// Builds the run request for the preview of `change`. It has the preview's credentials. It also has a description
+    /// of the Workspace's own credentials, so that the plan gets the digest that the Workspace's own plan would have.
     pub async fn request(
         &self,
         settings: &PreviewSettings,
@@ -299,8 +302,10 @@ impl<'a> Proposal<'a> {
     }
 }
 
-/// The state and the settings as JSON, which a preview receives whatever its identity. The preview must mask
-/// the Workspace's secrets in this text, and learn no others.
+/// The state and the provider settings as JSON, which a preview receives whatever its identity.
+///
+/// The preview's redactor gets only those of the Workspace's secrets that occur in this text. It must mask them, and
+/// must not learn any others.
 fn visible_text(state: &State, own: &RunInputs) -> String {
     let encoded = ashlar_state::write(state, ashlar_value::Dialect::default().version()).unwrap_or_default();
     let settings = serde_json::json!(own.settings);

@@ -22,7 +22,7 @@ use super::schedule::Schedule;
 pub(crate) struct Requester<'a> {
     pub(crate) workspace: &'a Workspace,
     pub(crate) reference: &'a WorkspaceRef,
-    /// It can be newer than the status in `workspace`.
+    /// The current status. It can be newer than the one in `workspace`.
     pub(crate) status: &'a WorkspaceStatus,
 }
 

@@ -30,7 +30,9 @@ const MAX_BACKOFF_DOUBLINGS: i32 = 16;
 
 pub(super) const MAX_BACKOFF: Duration = Duration::from_secs(3600);
 const MIN_REQUEUE: Duration = Duration::from_millis(500);
+/// The delay of [`Poll::Soon`], and of a transient problem during a deletion.
 const FINALIZER_REQUEUE: Duration = Duration::from_secs(5);
+/// How often the GitOps tools are read while the Workspace waits for one of them.
 const GITOPS_POLL: SignedDuration = SignedDuration::from_secs(15);
 /// How often a destroy that waits for something else looks for new evidence, such as a revert.
 const EVIDENCE_POLL: SignedDuration = SignedDuration::from_secs(60);

@@ -1,4 +1,8 @@
 //! Checks that the API server verifies the identities in PlanApprovals and Operations, and since when.
+//!
+//! A ValidatingAdmissionPolicy ensures that the username in such an object is that of its creator. The operator tests
+//! the policy: it creates an object with a forged username as a dry run, and expects a denial. An object counts as
+//! verified only if it was created after the policy last changed.
 
 use std::fmt::Debug;
 
@@ -13,7 +17,8 @@ use kube::{
 };
 use serde::{Serialize, de::DeserializeOwned};
 
-/// An API server loads policies once a second, and timestamps are whole seconds.
+/// How long after a change a policy is assumed to be enforced. An API server loads policies once a second, and
+/// timestamps are whole seconds.
 const ACTIVATION_DELAY: SignedDuration = SignedDuration::from_secs(2);
 
 /// An annotation of the admission policy. Edits up to this generation did not interrupt its enforcement.
@@ -25,7 +30,7 @@ const TESTED_POLICY: &str = "ashlar.dev/tested-policy";
 /// Whether an admission policy is enforced.
 pub(in crate::cluster) enum Enforcement {
     Since(Timestamp),
-    /// Holds what is wrong with the policy.
+    /// The policy is not known to be enforced. The text completes a sentence that starts with the policy's name.
     Absent(&'static str),
 }
 

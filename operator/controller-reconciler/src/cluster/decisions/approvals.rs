@@ -29,7 +29,8 @@ use crate::cluster::{
     watches::index::ObjectKey,
 };
 
-/// Velero adds this label to everything that it restores, including PlanApprovals that never had the annotation.
+/// Velero adds this label to everything that it restores. It identifies a restored PlanApproval even if the original
+/// did not have the annotation [`ORIGINAL_UID`].
 const VELERO_RESTORE: &str = "velero.io/restore-name";
 
 /// A PlanApproval without the metadata that could make a whole list undecodable.

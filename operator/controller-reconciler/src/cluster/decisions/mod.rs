@@ -1,4 +1,12 @@
 //! Reads what users and administrators have decided: policies, approvals, Operations and pull requests.
+//!
+//! | Module | Subject |
+//! |---|---|
+//! | `policies` | PlanPolicies |
+//! | `approvals` | PlanApprovals |
+//! | `operations` | Operations |
+//! | `pull_requests` | PullRequests, and whether their statuses are authentic |
+//! | `admission` | Whether the API server verifies the users that approvals and Operations name |
 
 pub(crate) mod admission;
 pub mod approvals;

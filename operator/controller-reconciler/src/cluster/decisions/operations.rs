@@ -32,7 +32,7 @@ pub struct StoredOperation {
     pub status: Option<OperationStatus>,
 }
 
-/// A status from a newer version is treated as final.
+/// Decodes the status. One that cannot be decoded comes from a newer version, and is treated as final.
 fn status<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<OperationStatus>, D::Error> {
     let unknown = || OperationStatus {
         phase: ashlar_api::OperationPhase::Skipped,
@@ -104,7 +104,8 @@ fn api(client: &Client, namespace: &str) -> Api<StoredOperation> {
     Api::namespaced(client.clone(), namespace)
 }
 
-/// Every write is conditional, so that two replicas cannot both carry out an Operation.
+/// Sets an annotation. This write and [`set_status`] are conditional on the resource version, so that two replicas
+/// cannot both carry out an Operation.
 pub(crate) async fn annotate(
     client: &Client,
     operation: &Operation,

@@ -29,13 +29,14 @@ struct Node {
     names: BTreeSet<String>,
     /// The dependencies in the Workspace's spec.
     declared: BTreeSet<String>,
-    /// `status.dependencies`.
+    /// The dependencies that its applied resources use, from `status.dependencies`.
     applied: BTreeSet<String>,
     /// The Secrets and ConfigMaps that the Workspace takes inputs from.
     reads: BTreeSet<(InputKind, String)>,
     /// Its outputs Secret and ConfigMap.
     writes: BTreeSet<(InputKind, String)>,
     may_have_resources: bool,
+    /// Whether the Workspace is in `Destroy` mode, or is being deleted with the policy `Destroy`.
     is_destroyed: bool,
     /// Whether this is a state that was handed over and has no Workspace yet. The key then has the name of its Secret.
     is_handed_over: bool,
@@ -104,10 +105,13 @@ impl Node {
         })
     }
 
+    /// Whether this Workspace has applied a plan that uses `other`.
     fn has_applied(&self, other: &Self) -> bool {
         !self.applied.is_disjoint(&other.names)
     }
 
+    /// Whether this Workspace depends on `other`: in an applied plan, in its spec, or by reading an output object of
+    /// `other`.
     fn uses(&self, other: &Self) -> bool {
         self.has_applied(other)
             || !self.declared.is_disjoint(&other.names)
@@ -168,6 +172,8 @@ fn lacks_state(workspace: &Workspace) -> bool {
         .is_none_or(|status| status.state.is_none())
 }
 
+/// Whether the Workspace's resources are to be destroyed, by a deletion or by `Destroy` mode. The destroy need not be
+/// complete.
 pub(crate) fn is_destroyed(workspace: &Workspace) -> bool {
     match workspace.metadata.deletion_timestamp {
         Some(_) => workspace.effective_deletion_policy() == DeletionPolicy::Destroy,
@@ -175,7 +181,8 @@ pub(crate) fn is_destroyed(workspace: &Workspace) -> bool {
     }
 }
 
-/// `local` has the Workspaces of the same namespace. States of terminating namespaces are in `rescue_namespace`.
+/// Finds the dependents of `workspace`. `local` has the Workspaces of the same namespace. The states of terminating
+/// namespaces are in `rescue_namespace`.
 pub(crate) async fn find(
     client: &Client,
     rescue_namespace: Option<&str>,
@@ -206,7 +213,8 @@ pub(crate) async fn find(
     }
 }
 
-/// The namespaces that have lost their consent, but still have a Workspace that has applied this one. `record` is that of its state.
+/// The namespaces that have lost their consent, but still have a Workspace whose applied resources use `workspace`.
+/// `record` is the record in the state of `workspace`.
 ///
 /// They do not delay the destroy, because another tenant could then block it against the owner's will.
 pub(crate) async fn find_unshared(

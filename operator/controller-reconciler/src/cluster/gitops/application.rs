@@ -20,9 +20,11 @@ const COMPARISON_ERRORS: [&str; 3] = ["ComparisonError", "InvalidSpecError", "Un
 /// The default branch, whose name the status does not show.
 const HEAD: &str = "HEAD";
 
-/// It does not implement `Debug`, because a URL can contain credentials.
+/// An Argo CD Application. It does not implement `Debug`, because a URL can contain credentials.
 pub(super) struct Application {
+    /// The kind, namespace and name of the Application.
     pub(super) key: ObjectKey,
+    /// The namespace of the Argo CD instance that manages it.
     controller_namespace: Option<String>,
     pub(super) project: Option<String>,
     /// The address or name of the destination. `None` if it is the Application's own cluster, or is missing.
@@ -36,7 +38,7 @@ pub(super) struct Application {
     pub(super) cascades: bool,
     /// Whether the last comparison with the manifests succeeded.
     pub(super) is_compared: bool,
-    /// Whether it failed. Before the first comparison, neither is true.
+    /// Whether the last comparison failed. Before the first comparison, this and `is_compared` are both false.
     pub(super) has_failed: bool,
     /// Since when it has failed with the same message.
     pub(super) failed_since: Option<Timestamp>,
@@ -61,6 +63,7 @@ pub(super) struct Source {
 pub(super) struct Entry {
     pub(super) group: String,
     pub(super) key: ObjectKey,
+    /// Whether the Application's manifests contain the object.
     pub(super) is_desired: bool,
     pub(super) requires_pruning: bool,
     /// Whether a sync may have pruned it since the comparison.
@@ -126,7 +129,8 @@ impl Application {
         self.key.name == instance.name && namespace.is_none_or(|namespace| *namespace == self.key.namespace)
     }
 
-    /// Its own and the other Application's view of each source that both follow.
+    /// The sources that both Applications follow, each as a pair of this Application's and the other's entry. `HEAD`
+    /// may name any branch, so it matches every target revision.
     pub(super) fn shared_sources<'a>(
         &'a self,
         other: &'a Self,
@@ -151,7 +155,7 @@ impl Application {
 }
 
 impl Entry {
-    /// Other operators also have a kind with this name.
+    /// Whether the entry is one of Ashlar's Workspaces. Other operators also have a kind with this name.
     fn is_workspace(&self) -> bool {
         self.key.kind == "Workspace" && matches!(&*self.group, "ashlar.dev" | "")
     }
@@ -257,7 +261,10 @@ fn is_same_object(one: &Value, other: &Value) -> bool {
     fields.all(|field| text(&one[field]) == text(&other[field]))
 }
 
-/// A manual sync resolves the latest revision itself, and the status describes that revision only after the next comparison.
+/// Whether the latest sync prunes for a revision that the Application has not compared yet.
+///
+/// A manual sync resolves the latest revision itself, and the status describes that revision only after the next
+/// comparison.
 fn prunes_uncompared_revision(status: &Value) -> bool {
     let operation = &status["operationState"];
     let requested = &operation["operation"]["sync"];

@@ -1,6 +1,9 @@
 //! Finds what the Argo CD Applications show about a deleted Workspace.
 //!
 //! The Workspace's *own* Application is the one that its metadata names. If several may be that one, all of them are `owners`.
+//!
+//! A *peer* is another Application with the same source, which may have received the manifest in the commit that
+//! removed it.
 
 use ashlar_api::Workspace;
 use kube::Client;
@@ -16,7 +19,8 @@ use crate::cluster::{
     watches::index::ObjectKey,
 };
 
-/// Reads the Workspace's own Application first, because evidence there makes the list of all others unnecessary.
+/// Returns the finding for Argo CD. It reads the Workspace's own Application first, because evidence there makes the
+/// list of all others unnecessary.
 pub(super) async fn read(
     lists: &Lists<Application>,
     client: &Client,
@@ -141,8 +145,10 @@ fn is_other_local(other: &Application, owners: &[&Application]) -> bool {
     is_local && other.deleted_at.is_none() && owners.iter().all(|own| own.key != other.key)
 }
 
-/// Whether the missing Workspaces of `other` count. Any Application can list them, but Argo CD authorizes its project and its
-/// destination, so those of another tenant do not.
+/// Whether a Workspace that `other` desires, but has not created yet, can count as a successor under any name.
+///
+/// Any Application can list such Workspaces, so another tenant could block the destroy with one. Argo CD authorizes an
+/// Application's project and destination, so one of the two must match.
 fn may_replace(other: &Application, owners: &[&Application], namespace: &str) -> bool {
     other.destination.as_deref().is_none_or(|name| name == namespace)
         || other.project.is_none()
@@ -151,6 +157,8 @@ fn may_replace(other: &Application, owners: &[&Application], namespace: &str) ->
             .any(|own| own.project.is_none() || own.project == other.project)
 }
 
+/// The evidence in the Workspace's own Application: it has not compared its manifests, still lists the Workspace, or
+/// has yet to create another one.
 fn find_own_evidence(
     own: &Application,
     workspace: &ObjectKey,
@@ -218,7 +226,7 @@ fn has_default_state(name: &str, workspace: &Workspace) -> bool {
 ///
 /// Each Application polls its repository separately, so one commit can reach the next owner minutes after the prune.
 fn is_behind(other: &Application, own: &Application, deletion: &Deletion<'_>) -> bool {
-    // An ApplicationSet deletes an Application for a revision that this one has never compared.
+    // An ApplicationSet deletes `own` without letting it compare the new revision, so compare the times instead.
     if own.deleted_at.is_some() {
         return other.compared_at <= own.deleted_at;
     }

@@ -24,7 +24,7 @@ const APPLY_FAILURES: [&str; 2] = ["BuildFailed", "ReconciliationFailed"];
 
 pub(super) struct Kustomization {
     key: ObjectKey,
-    /// What it is to the Workspaces that name it.
+    /// Its state as the owner of the Workspaces that name it: active, terminating or unreadable.
     role: Owner,
     /// Whether it applies to the cluster of a kubeconfig.
     is_remote: bool,
@@ -107,7 +107,9 @@ impl Kustomization {
 
     /// Whether it may be about to apply a revision that also removed `own`, whose status does not show that revision.
     ///
-    /// Once `own` is gone, its source is unknown. Any tenant can set `targetNamespace`, so that alone counts only next to `tracker`.
+    /// Once `own` is gone, its source is unknown, so the namespaces must show a relation. Any tenant can set
+    /// `targetNamespace`, so this Kustomization must also be in the namespace of `tracker` or of the Workspace, or have
+    /// applied objects to the Workspace's namespace.
     fn may_replace(&self, own: Option<&Self>, tracker: &ObjectKey, namespace: &str) -> bool {
         let is_related = match own {
             Some(own) => own.source == self.source,
@@ -136,7 +138,7 @@ impl Kustomization {
     }
 }
 
-/// `ready` is the Kustomization's condition `Ready`.
+/// Determines whether a Kustomization is terminating, has no inventory, or is active. `ready` is its condition `Ready`.
 fn decode_role(object: &Value, ready: Option<&Value>) -> Owner {
     let spec = &object["spec"];
     if object["metadata"]["deletionTimestamp"].is_string() {
@@ -157,7 +159,8 @@ fn decode_role(object: &Value, ready: Option<&Value>) -> Owner {
     Owner::Active(succeeded.and_then(|ready| json::time(&ready["lastTransitionTime"])))
 }
 
-/// Reads the Workspace's own Kustomization first, because evidence there makes the list of all others unnecessary.
+/// Returns the finding for Flux. It reads the Workspace's own Kustomization first, because evidence there makes the
+/// list of all others unnecessary.
 pub(super) async fn read(
     lists: &Lists<Kustomization>,
     client: &Client,
@@ -241,7 +244,8 @@ impl<'a> Peers<'a> {
     ) -> Self {
         let mut peers = others.filter(|other| other.may_replace(own, tracker, namespace));
         let failed = peers.clone().find(|other| {
-            // Without the source, the failure of any application in the namespace would otherwise count.
+            // If `own` is gone, its source is unknown. Only a peer that has Workspaces or has never applied counts
+            // then, or the failure of any application in the namespace would be evidence.
             let is_candidate =
                 own.is_some() || !other.workspaces.is_empty() || other.applied_revision.is_none();
             is_candidate
@@ -258,7 +262,8 @@ impl<'a> Peers<'a> {
 /// Flux applies a Namespace first, and waits until it is ready. A new owner therefore leaves a trace only on the Namespace.
 fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option<SuccessorEvidence> {
     let deleted = namespace.deletion_timestamp.as_ref()?.0;
-    // Flux does not prune an object with another owner's labels, so a write in the same second came second.
+    // A write in the same second as the deletion counts as later. Flux does not prune an object with another owner's
+    // labels, so an earlier write would have prevented the deletion.
     let claimed = synced_at(namespace).filter(|written| *written >= deleted)?;
     let claimant = trackers(namespace)
         .into_iter()

@@ -49,13 +49,15 @@ struct Metadata {
     namespace: Option<String>,
 }
 
+/// Returns the finding for Helm. A release that cannot be read gives no evidence.
 pub(super) async fn read(
     client: &Client,
     release: &ObjectKey,
     deletion: &Deletion<'_>,
 ) -> Result<ToolFinding, String> {
     let workspace = key_of(deletion.workspace);
-    // A release is deleted with its namespace, although the admission policy delays that.
+    // A release in a terminating namespace is about to be deleted too, although the admission policy delays that. It is
+    // no evidence that such a release still lists the Workspace.
     let is_deleted = deletion.terminating.is_some() && release.namespace == workspace.namespace;
 
     match read_newest(client, release, &workspace).await {

@@ -15,8 +15,9 @@ use crate::cluster::{dependencies::dependents::secret_of, watches::index::Object
 /// The type of the condition that records evidence.
 pub(crate) const STILL_DESIRED: &str = "StillDesired";
 
-/// By default, Argo CD polls every three minutes, and reports an error only at the first poll three minutes after it occurred.
-/// An owner that is still behind after this time is not working.
+/// How long a destroy waits for an owner that is behind. By default, Argo CD polls every three minutes, and reports an
+/// error only at the first poll three minutes after it occurred. An owner that is still behind after this time is not
+/// working.
 const MAX_BEHIND: SignedDuration = SignedDuration::from_secs(600);
 
 /// A deleted Workspace, and what the operator knows about it without asking a tool.
@@ -47,14 +48,12 @@ pub(crate) enum Intent {
     /// The Workspace is not tracked, its owner is unreadable, or nothing was read.
     #[default]
     NoEvidence,
+    /// There is evidence of a rename, a move or a re-creation.
     Desired(SuccessorEvidence),
     /// A request failed, so evidence may exist.
     Failed(String),
     /// The Workspace was pruned, but `owner` has not seen that revision, which may have moved the manifest there.
-    Behind {
-        owner: ObjectKey,
-        until: Timestamp,
-    },
+    Behind { owner: ObjectKey, until: Timestamp },
     /// Its owner no longer desires it.
     Removed,
 }
@@ -68,6 +67,7 @@ pub(crate) enum SuccessorEvidence {
     MissingWorkspace(ObjectKey, String),
     /// The Workspace's owner, or another one that may have received the manifest, failed. Its status does not show what it desires.
     NotCompared(ObjectKey),
+    /// A sync has applied the Workspace again after its deletion.
     ClaimedAgain,
     /// This Kustomization applied the terminating Namespace, and applies no Workspace until that is gone.
     ClaimedNamespace(ObjectKey),
@@ -113,7 +113,8 @@ pub(super) enum Owner {
 impl Deletion<'_> {
     /// Whether the Workspace with this name is yet to be created, and so may be a successor.
     ///
-    /// A terminating namespace loses all Workspaces. Only those with another state are known to be unrelated.
+    /// In a terminating namespace, all Workspaces are deleted and may be created again. A name then counts as missing
+    /// unless its Workspace is known to have another state.
     pub(super) fn is_missing(&self, name: &str) -> bool {
         let found = self.local.iter().find(|other| other.name_any() == name);
         match (found, self.terminating) {
@@ -143,7 +144,8 @@ impl Deletion<'_> {
 }
 
 impl Owner {
-    /// Whether a claim that it made at this time has ended, provided that it does not list the Workspace.
+    /// Whether the owner has withdrawn a claim that it made at the time `claimed`: it is being deleted, or has compared
+    /// its manifests since. Call this only for an owner that does not list the Workspace.
     pub(super) fn has_withdrawn(self, claimed: Timestamp) -> bool {
         match self {
             Self::Terminating { .. } => true,
@@ -310,6 +312,7 @@ fn find_sibling<'a>(deletion: &Deletion<'a>) -> Option<&'a Workspace> {
     others().find(|sibling| is_waiting(sibling) && shares_state(sibling))
 }
 
+/// Whether the last reconcile found evidence.
 fn was_desired(workspace: &Workspace) -> bool {
     workspace.status.as_ref().and_then(still_desired).is_some()
 }

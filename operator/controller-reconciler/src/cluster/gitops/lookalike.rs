@@ -19,7 +19,8 @@ use crate::cluster::{
     watches::index::ObjectKey,
 };
 
-/// A Workspace that was created longer than this before the deletion and its sync does not come from the same commit.
+/// The age limit of a successor. A Workspace that was created more than this long before the deletion, or before the
+/// sync that caused it, does not come from the same commit.
 const MAX_AGE: SignedDuration = SignedDuration::from_secs(600);
 
 /// Searches the namespace for a renamed Workspace, and then other namespaces for a desired one with the same name.
@@ -59,7 +60,8 @@ pub(super) async fn find(
 
 /// Finds a Workspace whose `secretSuffix` is the name of the deleted one, but names another state.
 ///
-/// After a first rename, the name of a Workspace is no longer the suffix of its state.
+/// This is a likely mistake in a second rename. Suppose that `a` was renamed to `b`, which keeps the suffix `a`. When
+/// renaming `b` to `c`, the user sets the suffix `b`, although the state still has the suffix `a`.
 fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Option<SuccessorEvidence> {
     let own = deletion.workspace;
     let terraform_workspace = &own.spec.terraform_workspace;

@@ -3,17 +3,19 @@
 //! # Deletions
 //!
 //! A tool deletes a Workspace when its manifest is removed, but also when it is renamed, moved or created again. Only a removal
-//! should destroy resources. A *tracker* is the Application, Kustomization or Helm release that the Workspace's metadata names
-//! (`tracker`), and the *owner* is the object behind that name.
+//! should destroy resources. A *tracker* is the Application, Kustomization or Helm release that the Workspace's
+//! metadata names, and the *owner* is the object behind that name. An owner *prunes* an object when it deletes it
+//! because its manifests no longer contain it.
 //!
-//! Thirty seconds after a deletion, `argo`, `flux` and `helm` each return a *finding* with what their tool shows. `intent`
-//! combines the findings, and decides whether there is *evidence* of a rename, move or re-creation. If there is none, `lookalike`
-//! searches for a successor with another state. The condition `StillDesired` stores that there was evidence, until an owner shows
-//! the removal.
+//! Thirty seconds after a deletion, `argo`, `flux` and `helm` each return a *finding* with what their tool shows.
+//! `intent` combines the findings, and decides whether there is *evidence* of a rename, move or re-creation. If there
+//! is none, `lookalike` searches for a successor with another state. The condition `StillDesired` stores that there was
+//! evidence, until an owner shows the removal.
 //!
-//! A *handover* is an annotation with the Workspace's UID, which turns the deletion policy into `Retain`. The state records it, and
-//! counts as a dependent until a Workspace names it. Output objects have a second owner, the state's *anchor*
-//! (`workspace::act::outputs::anchor`), so they outlast a foreground deletion and a handover.
+//! With evidence, the destroy needs approval. To keep the resources instead, a user requests a *handover*: an
+//! annotation with the Workspace's UID, which turns the deletion policy into `Retain`. The state records the handover,
+//! and still counts as a dependent of its dependencies until another Workspace names it. The outputs Secret and
+//! ConfigMap outlast a handover too; see `workspace::act::outputs::anchor`.
 //!
 //! # Waits
 //!
@@ -21,10 +23,26 @@
 //!
 //! # Requests
 //!
-//! The tools' objects are polled (`lists`). A deletion always reads its own tracker's object. The list of all others is reduced
-//! to a few fields, and shared for one second per ten objects, up to five minutes. The confirmation of a destroy accepts a list
-//! of up to one minute, and then reads the Workspace again. Live Workspaces share the lookup of their Application: for a minute
-//! to warn, and for ten seconds to advise.
+//! The tools' objects are polled. To limit the load on the API server, reconciles share the results:
+//!
+//! | Request | Is reused for |
+//! |---|---|
+//! | A deleted Workspace's own tracker | Not reused |
+//! | All Applications or Kustomizations | One second per ten objects, up to five minutes. The confirmation of a destroy accepts one minute |
+//! | Whether a live Workspace's Application is readable | One minute |
+//! | The Application of a waiting Workspace, for `sync_wait` | Ten seconds |
+//!
+//! # Modules
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `tracker` | Finds the trackers and their writes in an object's metadata |
+//! | `argo`, `flux`, `helm` | Each returns the finding of one tool |
+//! | `intent` | Combines the findings |
+//! | `lookalike` | Finds a likely successor that has another state |
+//! | `sync_wait` | Advises if a Workspace and a sync wait for each other |
+//! | `lists` | Lists the tools' objects, and shares the results |
+//! | `application`, `json` | Decode an Argo CD Application, and the fields of any tool's objects |
 
 mod application;
 mod argo;

@@ -33,7 +33,7 @@ pub(crate) struct SyncWait {
     pub(crate) is_active: bool,
     /// Whether a later sync could need advice. One that leaves the Workspace unchanged triggers no reconcile.
     pub(crate) is_exposed: bool,
-    /// Whole sentences.
+    /// The advice for the user, in whole sentences.
     pub(crate) advice: Option<String>,
 }
 
@@ -49,7 +49,7 @@ pub(super) fn oldest_lookup(metadata: &ObjectMeta, now: Timestamp) -> Timestamp 
     (now - SHARED_FOR).max(after_change.unwrap_or(Timestamp::MIN))
 }
 
-/// `own` is the Application of `workspace`.
+/// Finds out whether the sync of `own`, the Application of `workspace`, keeps that Workspace waiting.
 pub(super) fn find(own: &Application, workspace: &ObjectKey, awaited: &Awaited) -> SyncWait {
     let is_awaited = own.workspace(workspace).is_some_and(|entry| entry.is_awaited);
     let advice = match awaited {

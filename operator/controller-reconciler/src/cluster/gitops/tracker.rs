@@ -66,6 +66,7 @@ impl fmt::Display for Instance {
     }
 }
 
+/// The trackers that the labels and annotations name, at most one for each tool.
 pub(crate) fn trackers(metadata: &ObjectMeta) -> Vec<Tracker> {
     let owner = |kind, namespace, name| {
         let valid = |key| value(metadata, key).filter(|text| is_name(text));
@@ -193,7 +194,8 @@ pub(super) fn claimed_at(metadata: &ObjectMeta, earlier: &[Tracker]) -> Option<T
         return (written > deleted).then_some(written);
     }
 
-    // These times have whole seconds, so only a new tracker shows that the write came second.
+    // The last sync is unknown, or in the same second as the deletion. Only a tracker that the object did not have
+    // before its deletion then shows that the sync came later.
     let has_moved = trackers(metadata)
         .iter()
         .any(|tracker| !earlier.contains(tracker));

@@ -107,7 +107,7 @@ impl FluxSources {
     }
 }
 
-/// The error completes a sentence that starts with the object's name.
+/// Extracts the artifact from a Flux source. The error completes a sentence that starts with the object's name.
 fn parse_artifact(object: &serde_json::Value, generation: Option<i64>) -> Result<Artifact, String> {
     let status = &object["status"];
     let artifact = &status["artifact"];
@@ -141,7 +141,8 @@ fn parse_artifact(object: &serde_json::Value, generation: Option<i64>) -> Result
     })
 }
 
-/// Flux reports no subject or author. An OCI artifact can name its origin in annotations, as `flux push artifact` does.
+/// The Git commit of the artifact, without a subject or author, because Flux reports neither. An OCI artifact can name
+/// its commit in annotations, as `flux push artifact` does.
 fn commit(object: &serde_json::Value) -> Option<Commit> {
     let artifact = &object["status"]["artifact"];
     let annotation = |name: &str| artifact["metadata"][format!("org.opencontainers.image.{name}")].as_str();

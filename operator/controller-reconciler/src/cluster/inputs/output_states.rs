@@ -19,7 +19,8 @@ struct ReadKey {
     account: Option<String>,
 }
 
-/// Its clones share their reads, and must serve the Workspaces of only one namespace.
+/// Reads each state once. Its clones share their reads, and must serve the Workspaces of only one namespace, because a
+/// read is identified by the name of its ServiceAccount, without the namespace.
 #[derive(Clone, Default)]
 pub struct OutputStates(Arc<OnceMap<ReadKey, Result<Arc<Recovered>, Diags>>>);
 

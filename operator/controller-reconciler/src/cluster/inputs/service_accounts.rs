@@ -23,6 +23,7 @@ pub enum ServiceAccountMode {
     Required,
 }
 
+/// The installation's rules for `spec.serviceAccountName`.
 #[derive(Default)]
 pub struct ServiceAccounts {
     mode: ServiceAccountMode,

@@ -8,7 +8,13 @@
 //! Every replica computes them from its own watches, and writes a difference conditionally. Each Helm release has its own prefix,
 //! so shards do not interfere, and the annotations of an uninstalled release have no effect. An idle cluster costs no requests.
 //!
-//! `watches` feeds the `view`, which derives the annotations. `destroy` decides whether one Workspace blocks the deletion.
+//! | Module | Purpose |
+//! |---|---|
+//! | `watches` | Watches the namespaces, Workspaces, states, policies and provider configurations |
+//! | `object` | Decodes a watched object leniently |
+//! | `mirror` | Holds a summary of each object of one watch |
+//! | `view` | Holds all mirrors, and derives the annotations from them |
+//! | `destroy` | Decides whether one Workspace blocks the deletion of its namespace |
 
 mod destroy;
 mod mirror;
@@ -90,6 +96,7 @@ impl NamespaceProtection {
             }
         };
 
+        // A rule can select resource types, which only the state shows. Read the states that the view asks for.
         let reads = async {
             loop {
                 let next = self.view.lock().take_unread(Instant::now());
@@ -207,6 +214,7 @@ impl NamespaceProtection {
         }))
     }
 
+    /// The resource types in the Workspace's state. Returns `None` if the state cannot be read.
     async fn resource_types(&self, workspace: &WorkspaceRef) -> Option<BTreeSet<String>> {
         let slot = workspace.slot().ok()?;
         let stored = peek(&self.client, &slot).await.ok()?;

@@ -220,8 +220,8 @@ impl View {
             return None;
         }
 
-        // A terminating namespace ignores releases, because `has-workspaces` also protects the Role that lets the operator remove
-        // the finalizer.
+        // In a terminating namespace, a released Workspace counts until it is really gone. `has-workspaces` also
+        // protects the Role that lets the operator remove the finalizer.
         let is_active = metadata.deletion_timestamp.is_none();
         let (released, members): (Vec<&Member>, Vec<&Member>) = contents
             .workspaces

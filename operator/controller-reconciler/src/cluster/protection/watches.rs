@@ -27,7 +27,8 @@ use crate::cluster::{
     watches::trigger::{Scope, scoped_api},
 };
 
-/// Changes are collected for this long. It also lets another replica remove a finalizer after it has removed the annotations.
+/// Changes are collected for this long before a namespace is updated. The delay also gives another replica, which has
+/// just removed the annotations for a Workspace, the time to remove that Workspace's finalizer.
 pub(super) const DELAY: Duration = Duration::from_millis(300);
 /// Limits the memory that a list of whole Workspaces takes.
 const PAGE_SIZE: u32 = 100;
@@ -47,7 +48,7 @@ struct Watches {
     tasks: JoinSet<()>,
 }
 
-/// The watches run until the result is dropped.
+/// Starts the watches, which run until the result is dropped.
 pub(super) fn start(view: &Arc<Mutex<View>>, client: &Client, settings: &ProtectionSettings) -> JoinSet<()> {
     let mut watches = Watches {
         view: view.clone(),

@@ -15,7 +15,9 @@ type Reader = (String, String);
 
 #[derive(Default)]
 struct Tables {
+    /// The Workspaces that reference each object.
     readers: BTreeMap<ObjectKey, BTreeSet<Reader>>,
+    /// The inverse: the objects that each Workspace references.
     reads: BTreeMap<Reader, BTreeSet<ObjectKey>>,
     /// The Workspaces with a reference that was added after its object was read.
     late_readers: BTreeSet<Reader>,
@@ -70,7 +72,8 @@ impl ReferenceIndex {
         }
     }
 
-    /// Call this before [`Self::readers`], so that a Workspace that adds the reference later also finds the change.
+    /// Remembers that an object has changed. Call this before [`Self::readers`], so that a Workspace that adds the
+    /// reference later also finds the change.
     pub fn record_change(&self, object: &ObjectKey) {
         let mut tables = self.0.lock();
         tables.changes.truncate(MAX_CHANGES - 1);

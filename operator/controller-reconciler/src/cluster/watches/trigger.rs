@@ -20,7 +20,8 @@ where
     }
 }
 
-/// The queues are unbounded because the controller drains them continuously and removes duplicates.
+/// Sends requests to the controller of each scope. The queues are unbounded because a controller drains them
+/// continuously and removes duplicates.
 #[derive(Clone)]
 pub struct ReconcileTrigger(BTreeMap<Scope, UnboundedSender<ObjectRef<Workspace>>>);
 

@@ -1,4 +1,6 @@
-//! The pending work of `manager/validation`, which watches and reconciles add to.
+//! The objects other than Workspaces whose status or annotations must be updated, such as PlanPolicies and provider
+//! configurations. Watches and reconciles add to this queue, and `manager/validation` in `ashlar-controller` works
+//! through it.
 
 use std::{collections::BTreeMap, time::Duration};
 

@@ -25,7 +25,9 @@ use crate::workspace::{
     status::history,
 };
 
-/// `cached` is the Workspace as the reconciler has read it.
+/// Confirms or cancels a run that waits for confirmation. `cached` is the Workspace as the reconciler has read it.
+///
+/// An apply must pass the gate again. For a plan, it suffices that the Workspace has not changed since the request.
 pub(crate) async fn answer(
     context: &Context,
     cached: Workspace,
@@ -45,7 +47,8 @@ pub(crate) async fn answer(
     }
 }
 
-/// Returns `None` if the precondition has changed or anything cannot be read.
+/// Evaluates the gate again, and records the apply in a Run object if it may start. Returns `None` if the precondition
+/// has changed or anything cannot be read.
 async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option<()> {
     context.memos.expire_source_check(&run.workspace.uid);
     let mut passed = Box::pin(evaluate_gate(context, run, is_job)).await?;
@@ -59,14 +62,16 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
             return None;
         }
 
-        // The server can take long enough for a user to revoke an approval, or to suspend the Workspace.
+        // The source's server can be slow enough for a user to revoke an approval or suspend the Workspace meanwhile,
+        // so evaluate the gate once more. The result must not depend on a revision that was not checked.
         passed = Box::pin(evaluate_gate(context, run, is_job)).await?;
         if !checked.include(&passed.later_revisions) {
             return None;
         }
     }
 
-    // Listing the Applications can take long enough for a handover or a claim to arrive.
+    // For a deleted Workspace, the gate lists the Argo CD Applications, which can be slow. Meanwhile a user can hand
+    // the state over, or a sync can apply the Workspace again. Both change the resource version.
     let metadata = &passed.observed.workspace.metadata;
     if metadata.deletion_timestamp.is_some() {
         let latest = read_workspace(context, run).await?;
@@ -80,7 +85,8 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     Some(())
 }
 
-/// An apply that the gate allows, provided that the later revisions of its source are unrelated.
+/// An apply that the gate allows, provided that the later revisions of its source have the same files for this
+/// Workspace. See [`super::source_check`].
 struct PassedGate {
     observed: Observed,
     memo: Memo,
@@ -100,7 +106,8 @@ async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option
         decisions, neighbors, ..
     } = &mut snapshot.contents
     {
-        // After a restart, only a fetch finds out whether a dependency follows the same branch, and must come first.
+        // A dependency that follows the same branch must be applied first. After a restart, only a fetch can find out
+        // whether a dependency does, so cancel the apply while that is unknown.
         let is_ordered = matches!(run.kind, RunKind::Apply(PlanKind::Apply | PlanKind::Refresh));
         if is_ordered
             && neighbors
@@ -123,8 +130,9 @@ async fn evaluate_gate(context: &Context, run: &RunInfo, is_job: bool) -> Option
         context.memos.distrust_reviews(&run.workspace.uid, now);
     }
 
-    // The gate is evaluated as if the source had been checked. That check is due after a restart, a wait in the queue or for the
-    // lock, or a request such as a webhook. It follows only if the decision depends on it.
+    // A check of the source for newer revisions is due after a restart, a wait in the queue or for the lock, or a
+    // request such as a webhook. Decide twice: as things are, and as if that check had found nothing new. The second
+    // decision counts. If the two differ, the caller must make the check.
     let unchecked = decide_under_lock(&observed.observation);
     observed.observation = with_checked_source(&observed.observation);
     let decision = decide_under_lock(&observed.observation);

@@ -1,4 +1,7 @@
 //! Looks for the state of a Workspace that was restored, renamed or recreated without it.
+//!
+//! Such a Workspace starts with an empty state, and would create its resources a second time. This module only collects
+//! the evidence for the run request. The run decides whether the evidence stops the plan.
 
 use ashlar_api::{DeletionPolicy, HAS_STATE, Reason};
 use ashlar_controller_model::{

@@ -1,6 +1,7 @@
-//! Tells a Workspace's [`Lookups`](crate::workspace::lookups::Lookups) about changed inputs and starting fetches.
+//! Reports changed inputs and starting fetches to a Workspace's [`Lookups`](crate::workspace::lookups::Lookups).
 //!
-//! It derives from them whether a fetch may use another Workspace's lookup of the revision.
+//! A *lookup* asks a Git server or a registry which revision a reference names. From these reports, `Lookups` derives
+//! whether a fetch may reuse the lookup of another Workspace.
 
 use ashlar_clock::Instant;
 use serde_json::json;
@@ -10,10 +11,12 @@ use crate::{
     workspace::{context::Context, observation::Recheck, observe::Observed},
 };
 
+/// The Workspace's source, if it has one to fetch and its settings are valid.
 pub(super) fn resolved(observed: &Observed) -> Option<&ResolvedSource> {
     observed.resolution.as_ref()?.source.as_ref()?.as_ref().ok()
 }
 
+/// Reports the current inputs of a fetch, and the fetched revision. A change to either needs a newer lookup.
 pub(crate) fn note_inputs(context: &Context, observed: &Observed) {
     let Some(source) = resolved(observed) else { return };
     let operation = observed
@@ -28,8 +31,10 @@ pub(crate) fn note_inputs(context: &Context, observed: &Observed) {
     });
 }
 
-/// The time after which the lookup of a starting fetch must begin. It is in the past only for a poll or a push.
-/// The check before an apply has none, and makes its own lookup once it leaves the queue.
+/// Notes that a fetch starts, and returns the time after which a lookup must have begun for the fetch to reuse it.
+///
+/// That time is in the past only for a poll or a push. Returns `None` for the fetch that checks the source before an
+/// apply, which makes its own lookup once it leaves the queue.
 pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Instant> {
     let source = resolved(observed)?;
     let state = observed.observation.source.as_ref()?;

@@ -10,7 +10,9 @@ use crate::{
     workspace::{context::Context, observe::Observed, read::state_keys::StateKeys},
 };
 
-/// Call this before a run starts. A failure is only logged, because the keys are in their Secret at this moment.
+/// Saves or removes the copy, so that it has the keys that the state needs. Call this before a run starts.
+///
+/// A failure is only logged, because the keys are still in their Secret at this moment.
 pub(crate) async fn update(context: &Context, observed: &Observed) {
     let observation = &observed.observation;
     let StateKeys { current, copy, .. } = &observed.state_keys;

@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-/// Call this after the status is written, because it changes the resource version.
+/// Updates both annotations. Call this after the status is written, because it changes the resource version.
 pub(crate) async fn update(
     context: &Context,
     observed: &Observed,
@@ -42,7 +42,8 @@ pub(crate) async fn update(
         }
     }
 
-    // Ask both sides to fetch, because either may be behind. Annotating this Workspace last marks the request as sent.
+    // This Workspace and some dependencies have the same source, but different revisions. Ask all of them to fetch,
+    // because any may be behind. This Workspace is annotated last, so its annotation shows that the request was sent.
     if let Some(check) = &observed.source_check
         && check.is_awaited(decision)
         && workspace.annotations().get(CHECK_SOURCE) != Some(&check.token)
@@ -54,6 +55,7 @@ pub(crate) async fn update(
     Ok(())
 }
 
+/// Sets an annotation of a Workspace, or removes it if `value` is `None`. A missing Workspace is not an error.
 pub async fn annotate(
     context: &Context,
     key: &WorkspaceKey,

@@ -1,4 +1,18 @@
-//! Carries out a decision. It never waits for a run.
+//! Carries out a decision, and maintains the objects that accompany a Workspace. It never waits for a run.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `request` | Builds the run request for a decision |
+//! | `fetch` | Determines whether a fetch can reuse another Workspace's request to the source's server |
+//! | `elsewhere` | Looks for an existing state under another name, before a Workspace creates its resources twice |
+//! | `confirm` | Confirms or cancels a plan or apply when it leaves the queue |
+//! | `source_check` | For `confirm`, examines the commits that arrived while an apply was queued |
+//! | `outputs` | Writes the outputs Secret and ConfigMap |
+//! | `retained` | Stores a copy of the inputs, for a destroy after they are deleted |
+//! | `key_copy` | Stores a copy of the keys of an encrypted state |
+//! | `markers` | Sets the operator's annotations on Workspaces |
+//! | `rejections` | Deletes the rejections of previews whose holds have ended |
+//! | `ownerless` | Deletes the Plans and Runs that were created during a deletion |
 
 pub(super) mod confirm;
 pub(super) mod elsewhere;
@@ -36,9 +50,11 @@ pub(super) enum ActionOutcome {
     PublishStatus,
     /// The action triggers another reconcile, which publishes the status.
     SkipStatus,
+    /// The Workspace is gone, or no longer has Ashlar's finalizer, so there is no status to publish.
     Deleted,
 }
 
+/// Starts or cancels the run that `decision` names, or adds or removes the finalizer.
 pub(super) async fn act(
     context: &Context,
     observed: &Observed,
@@ -147,7 +163,8 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
             .await
             .map_err(ReconcileError::Search)?;
 
-        // Without the admission policy, an editor can name any author. An Operation's requester is verified already.
+        // The authors come from an annotation. Unless the admission policy verifies it, an editor can name anyone, so
+        // the run names no author. The requester of an Operation was verified when the Operation was accepted.
         let client = &context.cached_client;
         let namespace = &observed.reference.namespace;
         if let Some(attribution) = &mut request.info.attribution

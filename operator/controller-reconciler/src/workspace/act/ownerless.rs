@@ -1,7 +1,8 @@
 //! The Plans and Runs of a deleted Workspace that have no owner.
 //!
-//! The operator creates these objects during the deletion, and deletes them at its end. An earlier one has lost its owner to
-//! `--cascade=orphan`, and remains.
+//! The Plans and Runs that the operator creates during a deletion have no owner reference, so the operator deletes them
+//! itself at the end. An object from before the deletion lacks an owner only if the user has passed `--cascade=orphan`.
+//! Such an object is left in place.
 
 use std::fmt::Debug;
 
@@ -21,6 +22,7 @@ pub(super) async fn discard(client: &Client, workspace: &Workspace) -> kube::Res
     discard_kind::<Run>(client, workspace).await
 }
 
+/// Whether a Run from before the deletion has lost its owner, which shows that the deletion has `--cascade=orphan`.
 pub(super) async fn has_orphaned_run(client: &Client, workspace: &Workspace) -> kube::Result<bool> {
     let runs = list::<Run>(client, workspace).await?;
     Ok(runs.iter().any(|run| precedes_deletion(run, workspace)))

@@ -1,4 +1,5 @@
-//! Deletes the PlanApprovals that reject a preview, once their holds have ended. Otherwise they would begin the holds again.
+//! Deletes the PlanApprovals that reject a preview, once their [holds](crate::workspace::observe::holds) have ended. A
+//! rejection that remained would begin its hold again.
 
 use ashlar_api::Reason;
 
@@ -7,6 +8,7 @@ use crate::{
     workspace::{context::Context, error::ReconcileError, observe::Observed},
 };
 
+/// Publishes an event for each dismissed rejection, and deletes the PlanApprovals of all ended ones.
 pub(crate) async fn conclude(context: &Context, observed: &Observed) -> Result<(), ReconcileError> {
     let ended = &observed.ended_rejections;
     for message in &ended.dismissals {

@@ -38,7 +38,8 @@ use crate::{
     },
 };
 
-/// Returns `None` if the decision starts no run.
+/// Builds the request for the run that `decision` starts. Returns `None` if it starts no run, or if something that the
+/// run needs was not resolved.
 pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<RunRequest> {
     let observation = &observed.observation;
     let kind = decision.run_kind()?;
@@ -71,6 +72,7 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
     add_history(&mut request.history, observed, decision);
     add_annotations(&mut request, observed);
     adapt_to_operation(&mut request);
+    // An earlier configuration may name a location that the replica has left, so the run gets the known location.
     if uses_earlier_configuration(observed, &request.action)
         && let Some(replica) = &observed.status.replica
     {
@@ -96,6 +98,7 @@ fn operation_of(action: &RunAction) -> Option<&OperationSpec> {
     }
 }
 
+/// The authors and the commit to which a plan is attributed. It is empty for any other run.
 fn attribution(observed: &Observed, request: &RunRequest) -> Attribution {
     match (request.info.kind, operation_of(&request.action)) {
         (RunKind::Plan(..), Some(operation)) => Attribution {
@@ -109,7 +112,10 @@ fn attribution(observed: &Observed, request: &RunRequest) -> Attribution {
     }
 }
 
-/// Operations and background runs leave reconcile requests and provider upgrades to the Workspace's next regular plan.
+/// Sets the annotations that the run handles.
+///
+/// Operations and background runs handle only the check of the replica. They leave reconcile requests and provider
+/// upgrades to the Workspace's next regular plan.
 fn add_annotations(request: &mut RunRequest, observed: &Observed) {
     let is_background = matches!(
         request.info.kind,
@@ -131,6 +137,8 @@ fn add_annotations(request: &mut RunRequest, observed: &Observed) {
     }
 }
 
+/// Replaces the Workspace's plan settings and expected state with what an Operation needs. Other requests are
+/// unchanged.
 fn adapt_to_operation(request: &mut RunRequest) {
     let Some(operation) = operation_of(&request.action) else {
         return;
@@ -144,7 +152,8 @@ fn adapt_to_operation(request: &mut RunRequest) {
     if operation.ty.restores_state() {
         request.history.expected_state = None;
     }
-    // The replaced state may have changes that exist nowhere else.
+    // A recovery replaces a state that may have changes that exist nowhere else, so at least one earlier version is
+    // retained.
     if operation.ty == OperationType::Recover {
         request.settings.retained_states = request.settings.retained_states.max(1);
     }
@@ -183,11 +192,13 @@ fn precondition(observed: &Observed, action: &RunAction) -> Option<(String, Prec
     Some((inputs_digest.clone(), precondition))
 }
 
-/// Adds what the run stores with the state.
+/// Completes `history.record`, the facts that the run stores with the state.
 fn add_history(history: &mut History, observed: &Observed, decision: &Decision) {
     let status = &observed.status;
     let observation = &observed.observation;
 
+    // An apply stores the status's facts as they will be once it has started. With a request for a provider upgrade,
+    // any other run forgets the selected provider versions.
     if let Decision::Apply { digest, kind } = decision {
         let mut started = status.clone();
         record_started_apply(&mut started, digest);
@@ -211,6 +222,7 @@ fn add_history(history: &mut History, observed: &Observed, decision: &Decision) 
     history.is_read_only = observation.is_read_only();
 }
 
+/// How the pending plan has passed the gate, and who approved it.
 fn approval(observation: &Observation) -> RunApproval {
     let approvals = assess(observation).approvals;
     let method = approvals.method;
@@ -232,6 +244,7 @@ fn approval(observation: &Observation) -> RunApproval {
     approval
 }
 
+/// Why the plan was created, as the status and the Run object show it. An apply has the cause of its plan.
 fn cause(observed: &Observed, decision: &Decision) -> Option<String> {
     match decision {
         Decision::Plan { cause, .. } if observed.observation.deleting && *cause != Cause::Operation => {
@@ -280,12 +293,14 @@ fn defers_lock(observation: &Observation, cause: Cause) -> bool {
     }
 }
 
+/// Describes the drift check that is due, for the plan that performs it.
 fn check(observed: &Observed) -> Option<Check> {
     let workspace = &observed.workspace;
     let status = &observed.status;
     let due = observed.observation.due?;
 
-    // A shared check only confirms the latest plan, so it would not end the holds that a minimal plan has left.
+    // A shared check uses the provider processes of several Workspaces, and only confirms the latest plan. After a plan
+    // with a minimal refresh, it would not end the holds that only a full plan can end.
     let is_empty = status
         .plan
         .iter()
@@ -301,16 +316,18 @@ fn check(observed: &Observed) -> Option<Check> {
     })
 }
 
-/// Whether a plan's full refresh must find what a check would: one is due, or later minimal plans will rely on this refresh.
+/// Whether a plan with another cause also serves as a drift check, so that its full refresh must find what a check
+/// would. That is so if a check is due, or if later plans with a minimal refresh will rely on this refresh.
 fn replaces_check(observed: &Observed, cause: Cause) -> bool {
     let observation = &observed.observation;
-    // `due` is also the time of a retry, and of the plan for deferred changes.
+    // `due` can also be the time of a retry, or of the plan for deferred changes. Neither is a drift check.
     let is_due = observation.due.is_some_and(|due| due <= observation.now)
         && observation.failure.is_none()
         && cause != Cause::Deferred;
     cause != Cause::Interval && (is_due || observed.workspace.spec.plan.minimal_refresh)
 }
 
+/// The action for a decision that does not concern an Operation.
 fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     let Observed {
         observation, status, ..
@@ -381,7 +398,8 @@ fn plan_params(observed: &Observed, kind: PlanKind, source: PlanSource, cause: C
         ..
     } = observed;
 
-    // A pending plan of an earlier release, whose digest does not cover the provider settings.
+    // Earlier releases created *unbound* plans, whose digests do not cover the provider settings. If the new plan is
+    // identical to such a pending plan, it keeps that digest, so that its approvals still count.
     let unbound = status.plan.as_ref().filter(|plan| {
         plan.standing == Standing::Pending
             && plan.basis.references.is_none()
@@ -432,6 +450,7 @@ fn apply_params(observed: &Observed, digest: &str) -> Option<ApplyParams> {
     })
 }
 
+/// What is known about the newest source, for a destroy that is planned from the last applied plan instead.
 fn latest_source(observed: &Observed) -> LatestSource {
     let resolution = observed.resolution.as_ref();
     // `status.source` outlasts a change to a source that needs no fetch.
@@ -445,6 +464,7 @@ fn latest_source(observed: &Observed) -> LatestSource {
     }
 }
 
+/// Whether the current inputs are unavailable, or the run applies a plan that was created from other inputs.
 fn uses_earlier_configuration(observed: &Observed, action: &RunAction) -> bool {
     let Some(current) = observed.current_inputs() else {
         return true;
@@ -452,6 +472,7 @@ fn uses_earlier_configuration(observed: &Observed, action: &RunAction) -> bool {
     matches!(action, RunAction::Apply(params) if params.inputs_digest != current.status.digest)
 }
 
+/// The configuration and inputs with which a run reaches the module's backend or the state's replica.
 fn backend_params(observed: &Observed) -> Option<BackendParams> {
     let resolution = observed.resolution.as_ref()?;
     Some(BackendParams {
@@ -463,6 +484,7 @@ fn backend_params(observed: &Observed) -> Option<BackendParams> {
     })
 }
 
+/// The action that plans or applies the first Operation in the queue.
 fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     let operation = StateOperation::of(observed.operations.current()?);
     let inputs_digest = observed.observation.operation.as_ref()?.inputs.clone().ok()?;

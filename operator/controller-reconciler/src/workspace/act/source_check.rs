@@ -1,9 +1,11 @@
 //! Checks the revisions that have appeared while an apply was queued.
 //!
-//! A revision is *unrelated* if the Workspace's files in it are those of the fetched revision. It does not stop the apply. Otherwise
-//! a repository that gets a commit during every wait in the queue would prevent the apply for ever.
+//! A revision is *unrelated* if the Workspace's files in it are the same as in the fetched revision. An unrelated
+//! revision does not stop the apply. If it did, a repository that gets a commit during every wait in the queue would
+//! prevent the apply for ever.
 //!
-//! Any other answer, or none in time, cancels the apply. A fetch then reports the new revision or the error.
+//! A revision with other files, an error or a timeout cancels the apply. A fetch then reports the new revision or the
+//! error.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -21,9 +23,10 @@ use crate::workspace::{
     read::{Contents, Snapshot},
 };
 
-/// The apply holds the state lock meanwhile. A slower server is left to a fetch.
+/// The time limit of the check. It is short, because the apply holds the state lock meanwhile.
 const SOURCE_TIMEOUT: Duration = Duration::from_secs(10);
-/// The limit after a timeout. Otherwise a slow server and a long queue would cancel every apply. A run waits for two minutes.
+/// The time limit if the previous check was slow. Without it, a slow server and a long queue would cancel every apply.
+/// It must be less than the two minutes for which a run waits for its confirmation.
 const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The revisions that must be unrelated for an apply to start.
@@ -31,7 +34,7 @@ const SLOW_SOURCE_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) struct LaterRevisions {
     /// Whether the server must be asked for its latest revision.
     pub(super) includes_latest: bool,
-    /// The revisions to which dependencies with the same source have moved on.
+    /// The revisions to which peers, the dependencies with the same source, have moved on.
     of_peers: BTreeSet<String>,
     /// The merged pull requests whose approvals and reviews still count.
     merged: Vec<PullRequest>,
@@ -78,6 +81,7 @@ impl LaterRevisions {
         later
     }
 
+    /// Whether there is any revision to check.
     pub(super) fn need_check(&self) -> bool {
         self.includes_latest || !self.of_peers.is_empty()
     }
@@ -87,6 +91,7 @@ impl LaterRevisions {
         (self.includes_latest || !other.includes_latest) && self.of_peers.is_superset(&other.of_peers)
     }
 
+    /// Asks the source's server whether all of these revisions are unrelated. An error or a timeout counts as no.
     pub(super) async fn are_unrelated(&self, context: &Context, observed: &Observed, memo: &Memo) -> bool {
         let limit = if memo.is_source_slow {
             SLOW_SOURCE_TIMEOUT
@@ -103,7 +108,8 @@ impl LaterRevisions {
         answer == Ok(Some(true))
     }
 
-    /// Returns `None` if the answer is unknown.
+    /// Compares the Workspace's files in each revision with the fetched ones. Returns whether all revisions are
+    /// unrelated, or `None` if the server or a revision could not be read.
     async fn compare(&self, context: &Context, observed: &Observed, limit: Duration) -> Option<bool> {
         let reader = context.options.revision_reader.as_ref()?;
         let request = &fetch::resolved(observed)?.request;
@@ -126,7 +132,10 @@ impl LaterRevisions {
         Some(true)
     }
 
-    /// A revert ends the approvals and reviews of a preview, even if a later commit restores the files.
+    /// Whether a merged pull request whose approval the plan relies on may have been reverted before `revision`.
+    ///
+    /// Equal files do not rule that out, because a later commit can restore them. The revert still ends the approvals
+    /// and reviews of the preview, so the Git host is asked. No answer counts as a revert.
     async fn may_hide_revert(&self, context: &Context, observed: &Observed, revision: &str) -> bool {
         let (Some(host), Some(plan)) = (&context.options.host_reader, &observed.status.plan) else {
             return false;

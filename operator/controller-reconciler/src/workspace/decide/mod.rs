@@ -25,6 +25,7 @@ use super::{
     },
 };
 
+/// The one action that this reconcile takes.
 pub(super) fn decide(observed: &Observation) -> Decision {
     if let Some(run) = observed.run {
         return supervise(observed, run);
@@ -39,6 +40,7 @@ pub(super) fn decide(observed: &Observation) -> Decision {
     }
 
     let mut obstacles = assess(observed).obstacles;
+    // Once the finalize run has succeeded, only a held lock can still delay the removal of the finalizer.
     let next = if is_finalized {
         obstacles.retain(is_lock);
         Decision::RemoveFinalizer
@@ -112,7 +114,7 @@ pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     decide(&observed)
 }
 
-/// The observation as it would be after a check that finds the fetched revision.
+/// The observation as it would be after a check of the source that finds no newer revision.
 pub(super) fn with_checked_source(observed: &Observation) -> Observation {
     let mut observed = without_recheck(observed);
     if let Some(source) = &mut observed.source
@@ -124,6 +126,7 @@ pub(super) fn with_checked_source(observed: &Observation) -> Observation {
     observed
 }
 
+/// The observation without the second check of the source that follows a wait.
 fn without_recheck(observed: &Observation) -> Observation {
     let mut observed = observed.clone();
     if let Some(source) = &mut observed.source {
@@ -166,7 +169,7 @@ pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Opti
     }
 }
 
-/// Whether `decision` starts a periodic check that no apply is waiting for.
+/// Whether `decision` starts a drift check that no apply is waiting for.
 pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bool {
     let is_periodic = matches!(decision, Decision::Plan { cause, .. } if *cause == Cause::Interval);
     if !is_periodic {
@@ -177,14 +180,14 @@ pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bo
     !matches!(without_check, Decision::Apply { .. })
 }
 
-/// Whether a queued drift check has become urgent, or is no longer the next step. `observed` is the Workspace
-/// without it.
+/// Whether a queued drift check has become urgent, or is no longer the next step. `observed` describes the Workspace as
+/// if it had no run.
 pub(super) fn preempts_drift_check(observed: &Observation) -> bool {
     !is_low_priority(observed, &decide_unlocked(observed.clone()))
 }
 
-/// The run to start after `decision` is reported. Other runs come first; an apply stores the holds and writes
-/// the replica itself.
+/// The background run to start after `decision` is reported: one that stores the holds, or checks the replica. It
+/// starts only if the Workspace is idle or waiting, because an apply does both itself.
 pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<Decision> {
     let is_resting = match decision {
         Decision::Idle(Idle::Gone | Idle::Draining) => false,
@@ -208,7 +211,8 @@ pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<
 
 /// Whether an active replica check delays another run. `observed` is the Workspace without that check.
 ///
-/// A poll or drift check counts only during an outage. Otherwise a short interval could prevent every write.
+/// A due poll or drift check preempts it only while the replica is unreachable. If they always did, a short interval
+/// could prevent every write of the replica.
 pub(super) fn preempts_replica_check(observed: &Observation) -> bool {
     let next = if observed.replica.is_unreachable {
         decide_unlocked(observed.clone())

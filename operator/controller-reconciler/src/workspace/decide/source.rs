@@ -1,9 +1,12 @@
 //! Decides when a fetch of the source comes before the next step.
 //!
-//! The source is checked before an edit takes effect, so that the edit meets a commit that was pushed just
-//! before it. A check that becomes due while an apply is queued needs no fetch: `act::confirm` asks the
-//! server, so that an unchanged revision keeps its place. A Flux source is treated as unchecked while it is
-//! not ready, or while Flux has not processed its current spec.
+//! The source is checked for a new revision before an edit of the spec takes effect. A user often pushes a commit and
+//! then edits the spec to match, and one plan must have both.
+//!
+//! A check that becomes due while an apply is queued needs no fetch. `act::confirm` asks the server instead, so that
+//! the apply keeps its place in the queue if the revision is unchanged.
+//!
+//! A Flux source is treated as unchecked while it is not ready, or while Flux has not processed its current spec.
 
 use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::run::request::Cause;
@@ -52,12 +55,11 @@ pub(super) fn precedes(
     (is_waiting || observed.deleting) && is_fetch_due(observed, FetchFor::Polls)
 }
 
-/// Whether a failed destroy gets newer files. An edit of an inline source counts immediately, as it does if
-/// it needs no fetch.
+/// Whether to fetch newer files for a destroy that has failed.
 ///
-/// Only a newer revision can remove the `prevent_destroy` or the error that stops a deletion. Fetching it
-/// needs a request, because the commit that removed the Workspace may also have removed the protected
-/// resource's block.
+/// Only a newer revision can remove the `prevent_destroy` or the error that stops a deletion. A user must request that
+/// fetch, because the commit that removed the Workspace may also have removed the protected resource's block. An edit
+/// of an inline source needs no request, whether or not that source needs a fetch.
 fn may_repair_destroy(observed: &Observation) -> bool {
     let (Some(source), Some(failure)) = (&observed.source, &observed.failure) else {
         return false;
@@ -70,8 +72,8 @@ fn may_repair_destroy(observed: &Observation) -> bool {
 
 /// Whether the source must be checked for a revert before the apply starts.
 fn needs_recheck(observed: &Observation) -> bool {
-    // Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check
-    // waits for the run's confirmation.
+    // The last run found the state locked, and only another run finds out whether the lock is free again. A fetch
+    // before each of those attempts would be wasteful, so the confirmation of the apply checks the source instead.
     if observed.lock.is_some() {
         return false;
     }
@@ -90,6 +92,7 @@ fn needs_recheck(observed: &Observation) -> bool {
     is_due && (observed.deletes_objects() || relies_on_preview)
 }
 
+/// Whether one of these `occasions` makes a fetch due now.
 pub(super) fn is_fetch_due(observed: &Observation, occasions: FetchFor) -> bool {
     // A deletion uses the fetched revision or the last applied plan, and does not wait for a newer one.
     let has_files = observed.inputs_digest().is_some() || observed.last_applied.is_some();

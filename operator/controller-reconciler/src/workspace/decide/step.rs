@@ -29,8 +29,8 @@ pub(super) fn next(observed: &Observation) -> Decision {
 fn release(observed: &Observation) -> Decision {
     let is_read_only = observed.mode == Mode::PlanOnly && !observed.state.lineage.is_empty();
 
-    // Holds, a handover and a suspension must reach the state even if the inputs are unreadable. Each of
-    // these conditions implies that the state itself is readable and owned.
+    // Holds, a handover and a suspension must be stored with the state even if the inputs are unreadable. Each part of
+    // `has_unstored_record` implies that the state itself is readable and owned, so a finalize run can write it.
     let has_unstored_release = observed.must_record_release()
         && observed.state.is_own()
         && observed.conflict.is_none()
@@ -45,7 +45,7 @@ fn release(observed: &Observation) -> Decision {
         return Decision::RemoveFinalizer;
     }
 
-    // Try only once, because neither an outage nor a user's lock may block the deletion.
+    // Try to write the replica only once, because neither an outage nor a user's lock may block the deletion.
     if observed.replica.has_untried_write && observed.lock.is_none() {
         return Decision::Replicate;
     }
@@ -56,6 +56,7 @@ fn release(observed: &Observation) -> Decision {
     }
 }
 
+/// The next step of an Operation that edits the state: fetch, plan or apply.
 fn operate(observed: &Observation, operation: &ObservedOperation) -> Decision {
     let kind = PlanKind::Operation;
 
@@ -80,6 +81,7 @@ fn operate(observed: &Observation, operation: &ObservedOperation) -> Decision {
 
 /// The step towards an applied plan of this kind: plan, apply, or rest.
 fn converge(observed: &Observation, kind: PlanKind) -> Decision {
+    // Without inputs, the next step is nominally a plan. An obstacle stops it, and reports the missing input.
     let Some(Ok((inputs, from))) = observed.task_inputs() else {
         return Decision::Plan {
             kind,

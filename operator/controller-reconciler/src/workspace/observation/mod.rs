@@ -1,6 +1,8 @@
 //! The facts about a Workspace on which a decision is based. They contain no sensitive values.
 //!
 //! `observe` builds an [`Observation`], and `obstacles` and `decide` read nothing else.
+//!
+//! `task` derives the Workspace's most urgent work from these facts.
 
 pub(crate) mod task;
 
@@ -25,6 +27,7 @@ use crate::{
     workspace::suspension::verdict::Suspension,
 };
 
+/// Everything that the gate knows about a Workspace in one reconcile.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Observation {
     // The object and its spec.
@@ -33,7 +36,7 @@ pub(crate) struct Observation {
     pub(crate) generation: i64,
     pub(crate) mode: Mode,
     pub(crate) suspended: bool,
-    /// Set if the suspension has a record, so that a sync cannot end it.
+    /// Set if the suspension has a record of who requested it and why. A GitOps sync cannot end such a suspension.
     pub(crate) suspension: Option<Suspension>,
     /// Whether the `Drifted` condition is reported.
     pub(crate) detects_drift: bool,
@@ -53,7 +56,7 @@ pub(crate) struct Observation {
     pub(crate) due: Option<Timestamp>,
     /// Whether an immediate plan was requested.
     pub(crate) requested: bool,
-    /// The addresses in a new `ashlar.dev/settled` annotation.
+    /// The addresses in a new `ashlar.dev/settled` annotation, with which a user acknowledges uncertain changes.
     pub(crate) settled: Vec<String>,
     /// The next Operation that edits the state.
     pub(crate) operation: Option<ObservedOperation>,
@@ -73,13 +76,14 @@ pub(crate) struct Observation {
     pub(crate) unreadable: Option<String>,
 
     // The state.
-    /// Meaningful only if [`Self::is_reliable`] holds.
+    /// The stored state. It is meaningful only if [`Self::is_reliable`] holds.
     pub(crate) state: ObservedState,
     /// Whether plans use the state in the module's backend, because the Workspace has none.
     pub(crate) is_trial: bool,
     /// The name of another existing Workspace that owns the state. `unreadable` is then set too.
     pub(crate) state_owner: Option<String>,
-    /// A sentence, if the Workspace cannot be ready until its own Application prunes the owner of a state.
+    /// Set if the Workspace cannot be ready until its own Argo CD Application prunes the Workspace that owns a state.
+    /// The value is a sentence for the status.
     pub(crate) awaited_prune: Option<String>,
     /// Set if the stored state is neither the state in the status nor a later version of it.
     pub(crate) conflict: Option<Conflict>,
@@ -90,13 +94,16 @@ pub(crate) struct Observation {
     pub(crate) outputs_error: Option<String>,
 
     // The latest plan, and the decisions of users and policies about it.
+    /// The latest plan. It can be pending, empty or applied.
     pub(crate) plan: Option<ObservedPlan>,
     /// Set if `plan` is the preview of this pull request, and not yet the Workspace's own plan.
     pub(crate) pull_request: Option<i64>,
-    /// The digest of the last applied plan, or before the first apply of `status.fallbackPlan`. A destroy can
-    /// be planned from it when the inputs are gone.
+    /// The digest of the last applied plan. Until an apply has succeeded, it is `status.fallbackPlan`. A destroy can be
+    /// planned from that plan when the inputs are gone.
     pub(crate) last_applied: Option<String>,
+    /// The value of `spec.approval`.
     pub(crate) approval: Approval,
+    /// The rules, checks, approvals and windows that apply to the Workspace and its pending plan.
     pub(crate) findings: Findings,
     /// The digests of the plans whose approvals were used, and cannot be used again.
     pub(crate) consumed_approvals: Vec<String>,
@@ -107,8 +114,8 @@ pub(crate) struct Observation {
     pub(crate) has_cancelled_hold: bool,
     /// When to update the state's copy of the holds and of the namespaces in `shareWith`, if it is outdated.
     pub(crate) store_holds_at: Option<Timestamp>,
-    /// Why the PlanApprovals could not be read, if the state would have to store the hold of a rejection
-    /// among them.
+    /// Why the PlanApprovals could not be read. It is set only if the state could store holds, because an unread
+    /// PlanApproval may be a rejection whose hold the state still lacks.
     pub(crate) unread_rejections: Option<String>,
 
     // Dependencies and dependents.
@@ -120,7 +127,8 @@ pub(crate) struct Observation {
     pub(crate) dependents: Vec<WorkspaceKey>,
     /// The states without a Workspace that were handed over and may use this one's resources.
     pub(crate) handed_over_dependents: Vec<String>,
-    /// The namespaces that have dependents, but may no longer delay the destroy.
+    /// The namespaces that have dependents, but are no longer in `spec.outputs.shareWith`. They cannot delay the
+    /// destroy.
     pub(crate) unshared_dependents: Vec<String>,
     /// The other Workspaces that name the state. They are read only if this one is to be destroyed.
     pub(crate) state_sharers: Vec<String>,
@@ -128,7 +136,7 @@ pub(crate) struct Observation {
     // Deletion.
     pub(crate) deleting: bool,
     pub(crate) has_finalizer: bool,
-    /// It is `Retain` after a handover.
+    /// The effective deletion policy. It is `Retain` after a handover, whatever the spec says.
     pub(crate) deletion_policy: DeletionPolicy,
     pub(crate) deletion_protection: bool,
     /// Whether a user has ended the deletion with `kubectl ashlar handover`.
@@ -145,8 +153,8 @@ pub(crate) struct Observation {
     /// What the tools that track this deleted Workspace intend. It is read after `successor_deadline`, and
     /// only with safeguards.
     pub(crate) intent: Intent,
-    /// It concerns the obstacle of the decision, so it is read afterwards and affects only the status and the
-    /// schedule.
+    /// Whether the Workspace and an Argo CD sync wait for each other. That depends on the obstacle of the decision, so
+    /// it is read after the decision, and affects only the status and the schedule.
     pub(crate) sync_wait: SyncWait,
 }
 
@@ -164,6 +172,7 @@ pub(crate) struct ObservedReplica {
     pub(crate) other_writer: Option<Problem>,
 }
 
+/// An Operation that edits the state.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ObservedOperation {
     /// The input digest of its plan.
@@ -256,6 +265,7 @@ pub(crate) enum Correction {
     Withheld,
 }
 
+/// A source that needs a fetch: how recent its fetched revision is, and when to fetch it again.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ObservedSource {
     pub(crate) freshness: Freshness,
@@ -288,19 +298,22 @@ impl ObservedSource {
     }
 }
 
-/// The second check of the branch or tag before a waiting plan deletes objects or relies on a preview's
-/// approval. The commit may have been reverted during the wait.
+/// The progress of a second check of the branch or tag.
+///
+/// A commit can be reverted while its plan waits. So before a plan that has waited deletes objects, or relies on the
+/// approval of a preview, the source is fetched again.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Recheck {
     /// The Workspace has not waited since the last fetch, or has applied the fetched revision.
     #[default]
     NotNeeded,
-    /// It is made when nothing else stops the apply. A poll that fails until then does not replace it.
+    /// The check starts when nothing else stops the apply. A poll that fails before then does not count as the check.
     Due,
     Started,
     Failed,
 }
 
+/// Whether, and when, the source must be fetched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Freshness {
     /// The source is up to date and not polled, or it cannot be located.
@@ -312,7 +325,7 @@ pub(crate) enum Freshness {
     PollAt(Timestamp),
 }
 
-/// The default value means that no state exists.
+/// The facts about the stored state. The default value means that no state exists.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ObservedState {
     pub(crate) lineage: String,
@@ -341,7 +354,8 @@ impl ObservedState {
         !self.lineage.is_empty() && !self.foreign
     }
 
-    /// The reconciler's view of [`ashlar_controller_model::states::state::is_absent`].
+    /// Whether there is no state, or only the empty placeholder that `terraform init` writes. It corresponds to
+    /// [`ashlar_controller_model::states::state::is_absent`].
     pub(crate) fn is_absent(&self) -> bool {
         self.entry_count == 0 && (self.lineage.is_empty() || self.begun_plan.is_none())
     }
@@ -351,7 +365,9 @@ impl ObservedState {
 pub(crate) struct ObservedPlan {
     pub(crate) digest: String,
     pub(crate) kind: PlanKind,
+    /// Whether the plan is pending, empty or applied.
     pub(crate) standing: Standing,
+    /// The inputs and the version of the state from which the plan was created.
     pub(crate) basis: Basis,
     /// Whether targets or exclusions limit the plan.
     pub(crate) partial: bool,
@@ -372,6 +388,7 @@ pub(crate) struct ObservedPlan {
     pub(crate) has_unlimited_holds: bool,
 }
 
+/// The failure of the last run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
     pub(crate) reason: Reason,
@@ -384,6 +401,7 @@ pub(crate) struct Failure {
     pub(crate) until: Timestamp,
 }
 
+/// A wait for a state lock that another process holds.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct LockWait {
     pub(crate) lock: Box<HeldLock>,

@@ -12,9 +12,12 @@ use super::{Observation, ObservedOperation, ObservedPlan};
 /// The most urgent work, if no run is active.
 #[derive(Debug, PartialEq)]
 pub(crate) enum Task<'a> {
-    /// Remove a deleted Workspace without destroying anything.
+    /// Remove a deleted Workspace without destroying anything. Its state is *released*: left for another Workspace, or
+    /// deleted if it is empty.
     Release,
+    /// Plan and apply this edit of the state.
     Operation(&'a ObservedOperation),
+    /// Encrypt the state again with the active key.
     Reencrypt,
     /// Record that a user has checked these uncertain changes.
     Settle(Vec<String>),
@@ -26,6 +29,7 @@ pub(crate) enum Task<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PlanFrom {
     Spec,
+    /// The last applied plan, which a destroy uses if the source or an input is gone.
     LastApplied,
 }
 
@@ -64,6 +68,7 @@ impl Observation {
         }
     }
 
+    /// Whether the task is the Workspace's ordinary work of planning and applying.
     pub(crate) fn is_converging(&self) -> bool {
         matches!(self.task(), Task::Converge(_))
     }
@@ -106,8 +111,10 @@ impl Observation {
         }
     }
 
-    /// If the source or an input is unavailable, a destroy uses the last applied plan, because inputs are
-    /// often deleted together with their Workspace.
+    /// Chooses between the spec and the last applied plan as the basis of the next plan.
+    ///
+    /// If the source or an input is unavailable, a destroy uses the last applied plan, because inputs are often deleted
+    /// together with their Workspace.
     fn select_inputs(&self) -> Option<Result<(String, PlanFrom), &InputError>> {
         let inputs = self.inputs.as_ref()?;
         let are_inputs_gone =

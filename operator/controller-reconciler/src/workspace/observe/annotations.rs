@@ -4,8 +4,10 @@ use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Workspace, WorkspaceStatus};
 use ashlar_controller_model::run::request::HandledAnnotations;
 use kube::ResourceExt;
 
-/// The reconcile request that a run would handle. It differs from `status.lastHandledReconcileAt` only if
-/// either annotation is new.
+/// The values of the two annotations that request a reconcile, Ashlar's and Flux's, as a run would record them.
+///
+/// `requested_at` differs from `status.lastHandledReconcileAt` only if either annotation is new. `other_requested_at`
+/// has the value of the other annotation, so that it does not look new later.
 pub(crate) fn reconcile_request(workspace: &Workspace, status: &WorkspaceStatus) -> HandledAnnotations {
     let values: Vec<_> = [REQUESTED_AT, FLUX_REQUESTED_AT]
         .into_iter()

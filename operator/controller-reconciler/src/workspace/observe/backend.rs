@@ -10,8 +10,8 @@ use serde_json::json;
 
 use crate::{resolve::Resolution, workspace::observation::ObservedState};
 
-/// Gives a trial its own input digest. Its plan therefore becomes invalid with another backend, or in a mode
-/// that applies.
+/// Gives a trial its own input digest, so that its plan becomes invalid with another backend, or in a mode that
+/// applies. Without a trial, clears `status.backend`.
 pub(super) fn track_trial(
     status: &mut WorkspaceStatus,
     spec: &WorkspaceSpec,
@@ -40,8 +40,10 @@ pub(super) fn retry_after_edit(status: &mut WorkspaceStatus) {
         });
 }
 
-/// Whether the outputs must not be published yet. A trial has none, and only a plan finds the secrets in the
-/// outputs of a copied state.
+/// Whether the outputs must not be published yet.
+///
+/// A trial publishes none. A state that was copied from a backend or a replica can have secrets in outputs that are not
+/// marked as sensitive. Only a plan finds those, so its outputs wait for a plan.
 pub(super) fn delays_outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, state: &ObservedState) -> bool {
     let is_in_sync = status
         .plan

@@ -1,6 +1,8 @@
 //! Tracks an interrupted apply, so that its approval also covers a plan of the remaining changes. Pure.
 //!
-//! `status.continuation` is authenticated, and lasts only while the state stays as the interruption left it.
+//! The record of that apply is the *continuation*, in `status.continuation`. It has a MAC, and lasts only while the
+//! state stays as the interruption left it. The *remainder* is a new plan all of whose changes were in the interrupted
+//! one.
 
 use ashlar_api::{ContinuationStatus, PlanKind, PlanStatus, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{run::result::Outcome, states::state::state_identity};
@@ -114,7 +116,8 @@ fn was_interrupted(status: &WorkspaceStatus, plan: &PlanStatus) -> bool {
 /// The unsigned continuation of the interrupted `plan`, which has left the state at `serial`.
 fn continue_plan(status: &WorkspaceStatus, plan: &PlanStatus, serial: i64) -> ContinuationStatus {
     let plans = [&plan.digest].into_iter().chain(continued_plans(status));
-    // The run compares the inputs that a plan binds, so that Secrets may rotate.
+    // A plan with `references` binds its inputs, and the run compares those itself, which lets Secrets rotate. For a
+    // plan of an earlier release, the whole input digest must stay the same.
     let inputs = match plan.basis.references {
         Some(_) => String::new(),
         None => plan.basis.inputs.clone(),

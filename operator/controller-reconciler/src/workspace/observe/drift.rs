@@ -49,6 +49,7 @@ pub(crate) fn correction(
     correction
 }
 
+/// Updates `status.syncedEdits`, the digest of the user-edited inputs that belong to `status.syncedInputs`.
 fn track_synced_edits(status: &mut WorkspaceStatus, inputs: Option<&ResolvedInputs>) {
     let Some(synced) = &status.synced_inputs else {
         return;
@@ -71,7 +72,8 @@ fn correctable_drift(plan: PendingPlan<'_>) -> Option<&DriftStatus> {
     }
 }
 
-/// `has_edits` is set if a user has changed the inputs since the Workspace was last in sync.
+/// Decides whether a plan may correct its drift automatically. `has_edits` is set if a user has changed the inputs
+/// since the Workspace was last in sync.
 pub(crate) fn correction_of(spec: &WorkspaceSpec, plan: PendingPlan<'_>, has_edits: bool) -> Correction {
     let Some(drift) = correctable_drift(plan) else {
         return Correction::Allowed;
@@ -90,7 +92,8 @@ pub(crate) fn correction_of(spec: &WorkspaceSpec, plan: PendingPlan<'_>, has_edi
         return Correction::Allowed;
     }
 
-    // The plan alone does not prove an edit, because `plantimestamp()` looks like one.
+    // The plan has other changes besides the drift. They do not prove that a user has edited anything, because
+    // `plantimestamp()` also causes changes. So the inputs must have changed too.
     let is_edited = drift.accompanies_edit && has_edits;
     if is_only_reported && !is_edited {
         Correction::NeedsApproval
@@ -110,8 +113,8 @@ pub(crate) fn is_outdated(spec: &WorkspaceSpec, plan: &PlanStatus) -> bool {
     used_hash.is_some_and(|hash| *hash != ignored_drift::hash(rules))
 }
 
-/// Makes an overdue check due now. After an edit, such as the end of a suspension, the operator is not late
-/// for it.
+/// Moves the due time of an overdue drift check to now. Call this after an edit, such as the end of a suspension, so
+/// that the time in which no check could run does not count as the operator's delay.
 pub(crate) fn reset_overdue(status: &mut WorkspaceStatus, now: Timestamp) {
     if let Some(due) = status.next_run_at.as_mut().filter(|due| due.0 < now) {
         *due = status_time(now);

@@ -26,11 +26,11 @@ use crate::{
 /// How often to fetch a source that is not polled, while runs cannot load it.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(300);
 
-/// Updates `status.source.checkedFor`, and returns the value that it must have for the source to count as
-/// checked.
+/// Updates `status.source.checkedFor`, and returns the value that it must have for the source to count as checked.
 ///
-/// The field is set to that value if the check needs no fetch, and is cleared if it has another value.
-/// Returns `None` for a pinned source, which needs no check.
+/// That value is a hash of everything whose change needs a new check. Normally, a fetch stores it in the field. This
+/// function stores it if no fetch is needed, and clears the field if it has another value. Returns `None` for a source
+/// that is pinned to a commit or a digest, which needs no check.
 pub(crate) fn update_checked_for(
     status: &mut WorkspaceStatus,
     workspace: &Workspace,
@@ -61,7 +61,8 @@ pub(crate) fn update_checked_for(
             status.checked_for = Some(wanted.clone());
         }
 
-        // An earlier check must not count again when an Operation ends.
+        // Clear an outdated value. The hash returns to its earlier value when an Operation ends, and the check from
+        // before the Operation must not count again.
         if status.checked_for.as_ref() != Some(&wanted) {
             status.checked_for = Some(String::new());
         }
@@ -101,15 +102,15 @@ pub(crate) fn observe(
         Recheck::Failed if failure.is_none() => Recheck::Due,
         recheck => recheck,
     };
-    let failed_recheck = failure.filter(|_| recheck == Recheck::Failed);
+    let failed_recheck = if recheck == Recheck::Failed { failure } else { None };
 
-    // Flux does the checking of its sources, which counts while they are ready.
+    // The operator does not check a Flux source itself. It relies on Flux, but only while that source is ready.
     let has_waited = memo.recheck != Recheck::NotNeeded;
     let is_flux_behind =
         source.awaits_flux() || (source.is_watched() && has_waited && source.error().is_some());
 
-    // After an upgrade, the same revision can load more modules. Only a fetch records them, or clears the
-    // failure of a fetch.
+    // A source that is not polled is still fetched again after a failure, because an upgraded operator may load more
+    // modules from the same revision. Only a fetch records them, or clears the failure of a fetch.
     let reload_interval = (source.request.reloads || failure.is_some()).then_some(RELOAD_INTERVAL);
     let interval = source.poll_interval.or(reload_interval);
     let freshness = match (interval, failed_check.or(failed_recheck)) {

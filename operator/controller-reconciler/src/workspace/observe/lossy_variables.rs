@@ -1,8 +1,8 @@
 //! Finds the variables that an Argo CD action would change. Pure.
 //!
-//! Argo CD converts the object to Lua and back, which drops every `null` and turns `{}` in a list into `[]`.
-//! A script cannot detect that, so it reads the result of this check from the status. No other field of a
-//! Workspace has such values.
+//! Argo CD converts the object to Lua and back, which drops every `null` and turns `{}` in a list into `[]`. The
+//! action's script cannot detect that loss, so the operator reports it in the condition `ActionsUnsafe`. Only variables
+//! can have such values.
 
 use std::collections::BTreeSet;
 

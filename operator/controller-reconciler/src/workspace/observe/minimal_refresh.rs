@@ -1,8 +1,8 @@
 //! Decides whether the plan for an edit or a pull request may try a minimal refresh. Pure.
 //!
-//! A minimal plan relies on the last full refresh for the objects that it does not read. That refresh must be
-//! recent, and must have left nothing that only another one would find again. The run checks the state and
-//! the provider inputs.
+//! A *minimal refresh* reads only some objects from their providers, and relies on the last full refresh for the
+//! others. That full refresh must be recent, and must not have found changes that the state still lacks. This module
+//! checks the status. The run also checks the state and the provider inputs.
 
 use ashlar_api::{Hold, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -13,7 +13,8 @@ use jiff::Timestamp;
 
 use crate::workspace::schedule::Schedule;
 
-/// Returns `None` if the plan must read every object, which includes a status that lacks a field.
+/// Returns the permission for a minimal refresh, or `None` if the plan must read every object. A status that lacks one
+/// of the required fields gives no permission.
 pub(crate) fn permit(
     workspace: &Workspace,
     status: &WorkspaceStatus,

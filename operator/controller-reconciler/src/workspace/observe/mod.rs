@@ -1,12 +1,24 @@
 //! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
 //!
-//! The modules in `stages` run in order. Each adds to the *draft status*, which the reconcile publishes at
-//! its end, and returns what the later stages need. The other modules each maintain one part of the status.
+//! The modules in `stages` run in order. Each adds to the *draft status*, which the reconcile publishes at its end, and
+//! returns what the later stages need. The stages call the other modules:
 //!
-//! Workspaces are ordered by what they have applied (`ordering`). A dependency enters `status.dependencies`
-//! with the first plan that uses it, and leaves after a plan that does not. A destroy waits for the
-//! Workspaces that list this one, even if they cannot be decoded. The state's record has the namespaces that
-//! `shareWith` has listed, so that dependents there are still found.
+//! | Module | Subject |
+//! |---|---|
+//! | `stored` | The stored state: its owner, conflicts, and edits by other tools |
+//! | `protections` | The protections in which a Workspace differs from the current owner of its state |
+//! | `backend` | A state that is still in the module's backend |
+//! | `replica` | The copy of the state in an external backend |
+//! | `annotations` | Requests to reconcile |
+//! | `freshness` | When the source must be fetched again |
+//! | `drift` | When drift is checked, and whether its correction needs approval |
+//! | `minimal_refresh` | Whether a plan may skip the refresh of some objects |
+//! | `holds` | The changes that need approval in every plan, for example after a rejection |
+//! | `continuation` | The approval of an interrupted apply, which covers its remaining changes |
+//! | `ordering` | `status.dependencies`, and the wait for dependencies with the same source |
+//! | `warnings`, `lossy_variables` | Mistakes in a spec that block nothing |
+//!
+//! `of_preview` is separate from the stages. It builds the observation that a Workspace would have after a merge.
 
 pub(super) mod annotations;
 mod backend;
@@ -56,14 +68,17 @@ pub(super) struct Observed {
     /// The object as it was read.
     pub(super) workspace: Workspace,
     pub(super) reference: WorkspaceRef,
-    /// The referenced objects that exist, if they could be read.
+    /// A copy of the referenced objects, to be stored for a later destroy. `None` if they could not be read.
     pub(super) retainable: Option<RetainedInputs>,
     /// The status to publish, without its conditions updated yet.
     pub(super) status: WorkspaceStatus,
+    /// The resolved source and inputs. `None` if the referenced objects were not read.
     pub(super) resolution: Option<Resolution>,
     /// The rules that a plan would be checked against if it started now.
     pub(super) rules: Rules,
+    /// This replica's run, whether it is active or finished.
     pub(super) run: Option<Run>,
+    /// The operator's keys for this Workspace's hashes and MACs.
     pub(super) keys: WorkspaceKeys,
     /// The keys of the state, if it was read.
     pub(super) state_keys: StateKeys,
@@ -72,7 +87,7 @@ pub(super) struct Observed {
     pub(super) source_check: Option<SourceCheck>,
     /// The dependencies that keep the Workspace from planning or applying.
     pub(super) awaited_dependencies: Vec<WorkspaceKey>,
-    /// The branches that a fetch must compare with the Workspace's own.
+    /// The branches of dependencies that may be the Workspace's own branch under another name. A fetch compares them.
     pub(super) possible_aliases: BTreeSet<Branch>,
     /// The namespaces that `spec.outputs.shareWith` lists or has listed.
     pub(super) consents: Vec<String>,
@@ -136,10 +151,13 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     }
 }
 
-/// The digests that a new plan may keep, because a decision can name them.
+/// The digests that approvals or rejections may already name.
 ///
-/// They belong to the latest plan that was not applied, the plan that the spec approves, merged previews and
-/// rejected plans.
+/// Releases compute digests differently. A new plan keeps one of these digests if an earlier release would have given
+/// it that digest, so that the decisions on it still count.
+///
+/// They belong to the latest plan that was not applied, the plan that the spec approves, merged previews and rejected
+/// plans.
 fn known_digests(
     workspace: &Workspace,
     status: &WorkspaceStatus,
@@ -156,8 +174,8 @@ fn known_digests(
         known.extend(previewed_digests(workspace, decisions).cloned());
     }
 
-    // A replaced plan gets its digest back only if it was rejected. A destination that the digest does not
-    // cover may have replaced it.
+    // A plan that a later one has replaced gets its digest back only if it was rejected. The cause of the replacement
+    // may be another destination, such as an account, that the old digest does not cover.
     known.retain(|digest| !replaced.contains(digest));
     if let Some(decisions) = decisions {
         known.extend(rejected_digests(decisions).cloned());
@@ -188,8 +206,8 @@ fn rejected_digests(decisions: &Decisions) -> impl Iterator<Item = &String> {
         .map(|review| &review.spec.digest)
 }
 
-/// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that it
-/// matches.
+/// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that the state
+/// matches the configuration.
 fn publishes_outputs(observed: &Observation) -> bool {
     let is_in_sync = observed
         .plan

@@ -101,7 +101,7 @@ pub(crate) fn observe(merge: AssumedMerge<'_>) -> Observation {
         correction,
         consumed_approvals,
 
-        // The caller knows these.
+        // The caller sets these afterwards.
         blocker: None,
         unreadable: None,
         is_new_to_flux: false,

@@ -1,9 +1,13 @@
 //! Orders Workspaces by what they have applied, not only by their specs. Pure.
 //!
-//! A dependency enters `status.dependencies` with the first plan that uses it, and leaves after a plan that does not. A destroy
-//! waits for the Workspaces that list this one there.
+//! Applied resources can still use a dependency that was removed from the spec. So a dependency enters
+//! `status.dependencies` with the first plan that uses it, and leaves only after a plan that does not. A destroy waits
+//! for the Workspaces that list this one there, even if they cannot be decoded.
 //!
 //! A *peer* is a dependency with the same source. A Workspace waits until its peers are ready at its own revision.
+//!
+//! A namespace has *consent* to depend on a Workspace while `spec.outputs.shareWith` lists it. The state's record also
+//! keeps the namespaces that have lost their consent, so that the dependents there are still found.
 
 use std::collections::BTreeSet;
 
@@ -62,7 +66,8 @@ pub(crate) struct Tracking {
 /// Updates `status.dependencies`. A dependency is added before the apply that can use it. It is removed once a plan without it is
 /// applied or has no changes, because a data source can read it without any input changing.
 ///
-/// `is_source_current` is false while the commit that goes with an edit of the spec may be unknown.
+/// `is_source_current` is false while the source has not been checked for a commit that belongs to the latest edit of
+/// the spec. No dependency is removed until then.
 pub(crate) fn track(
     status: &mut WorkspaceStatus,
     mode: Mode,
@@ -86,13 +91,15 @@ pub(crate) fn track(
         .plan
         .as_ref()
         .is_some_and(|plan| plan.kind == PlanKind::Apply && plan.basis.inputs == inputs);
-    // Nothing is applied in a cycle. The list keeps the direction that orders the destroys of its members.
+    // Nothing is applied in a cycle, so no dependency is added. The list then still shows the order in which the
+    // members were applied, which their destroys need.
     if has_plan && !matches!(neighbors.blocker, Some(Blocker::Cycle(_))) {
         let all: BTreeSet<_> = used.iter().chain(&status.dependencies).cloned().collect();
         status.dependencies = all.into_iter().take(MAX_DEPENDENCIES).collect();
     }
 
-    // A dependency that is missing or not ready may not show what it uses.
+    // Remove nothing while a dependency is missing or not ready, because its status may not list all of its own
+    // dependencies.
     let removes = has_unused(status, neighbors) && neighbors.blocker.is_none() && is_source_current;
     Tracking {
         planned_for: removes.then_some(hash),
@@ -100,7 +107,8 @@ pub(crate) fn track(
     }
 }
 
-/// The next value of [`StateRecord::shared_with`]. A dependent can outlast the consent of its namespace.
+/// The next value of [`StateRecord::shared_with`]: the namespaces that have consent, followed by those that once had
+/// it. A dependent can outlast the consent of its namespace.
 pub(crate) fn consents(spec: &WorkspaceSpec, record: &StateRecord) -> Vec<String> {
     let current: Vec<_> = spec
         .outputs
@@ -112,6 +120,7 @@ pub(crate) fn consents(spec: &WorkspaceSpec, record: &StateRecord) -> Vec<String
     all.cloned().collect()
 }
 
+/// Whether `status.dependencies` lists a Workspace that the current spec no longer uses.
 fn has_unused(status: &WorkspaceStatus, neighbors: &Neighbors) -> bool {
     let used = neighbors.used.as_ref();
     used.is_some_and(|used| status.dependencies.iter().any(|name| !used.contains(name)))
@@ -121,9 +130,10 @@ fn short_hash(value: &Value) -> String {
     hex::encode(&Sha256::digest(value.to_string())[..8])
 }
 
-/// Makes a poll due if a dependency may follow the same branch. That fetch precedes any plan, and compares the branches.
+/// Makes a poll due if a dependency may follow the same branch, as when one Workspace names `main` and the other
+/// follows the default branch. That fetch precedes any plan, and compares the branches.
 ///
-/// While it fails, the Workspace is blocked, because it could otherwise apply a commit before that dependency.
+/// While the fetch fails, the Workspace is blocked, because it could otherwise apply a commit before that dependency.
 pub(crate) fn await_comparison(neighbors: &mut Neighbors, source: &mut ObservedSource, now: Timestamp) {
     let Some(key) = neighbors.possible_peers.first() else {
         return;
@@ -139,7 +149,8 @@ pub(crate) fn await_comparison(neighbors: &mut Neighbors, source: &mut ObservedS
     }
 }
 
-/// Blocks the Workspace until its dependencies with the same source are ready at its own revision.
+/// Blocks the Workspace until its peers are ready at its own revision. Returns the request to fetch, if a peer has
+/// another revision.
 pub(crate) fn await_peers(
     neighbors: &mut Neighbors,
     spec: &WorkspaceSpec,
@@ -158,7 +169,8 @@ pub(crate) fn await_peers(
         }
     }
 
-    // Flux reports its revisions to all Workspaces, and the members of a cycle would overwrite each other's requests endlessly.
+    // No request is sent for a Flux source, because Flux reports its revisions to all Workspaces. None is sent in a
+    // cycle either, because its members would overwrite each other's requests endlessly.
     let is_cycle = matches!(neighbors.blocker, Some(Blocker::Cycle(_)));
     if spec.source.source_ref.is_some() || is_cycle {
         return None;
@@ -195,7 +207,7 @@ fn source_check(neighbors: &Neighbors, status: &WorkspaceStatus, revision: &str)
         .iter()
         .map(|peer| json!([peer.key.to_string(), peer.generation, peer.revision]))
         .collect();
-    // After a rollback, the same revisions can differ again.
+    // After a rollback, the same revisions can differ again. The time of the last plan makes that a new request.
     let last_plan = status.plan.as_ref().map(|plan| &plan.created_at);
     Some(SourceCheck {
         token: short_hash(&json!([revision, asked, last_plan])),

@@ -32,10 +32,11 @@ use crate::{
     workspace::observation::{Observation, ObservedReplica, ObservedSource},
 };
 
-/// The value of `status.replica.checkedFor` after a check that starts now, if there is a replica.
+/// The value of `status.replica.checkedFor` after a check that starts now. `None` if the spec has no replica.
 ///
-/// It has two hashes. The first covers the settings, whose change voids earlier results. The second only
-/// causes a check.
+/// It has the form `SETTINGS.OCCASION`, with two hashes. The first covers the replica's settings, and a change to it
+/// discards the earlier results. The second covers the generation, the inputs and the reconcile requests, and a change
+/// to it only causes a check.
 pub(crate) fn check_token(
     workspace: &Workspace,
     inputs: Option<&str>,
@@ -93,6 +94,7 @@ pub(crate) fn merge_result(
     }
 }
 
+/// Copies the result of a check or a write into the status. `token` is the [`check_token`] of its run.
 fn merge_report(
     replica: &mut ReplicaStatus,
     report: ReplicaReport,

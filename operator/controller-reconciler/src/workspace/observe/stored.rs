@@ -1,7 +1,7 @@
 //! Interprets the stored state, and merges it into the status.
 //!
-//! A state that is unreadable, missing or replaced is never treated as empty. The state's *record* has what
-//! must outlive the Workspace, such as holds and module pins.
+//! A state that is unreadable, missing or replaced is never treated as empty. The state's *record* is stored with it,
+//! and has the facts that must outlive the Workspace, such as holds and module pins.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -48,8 +48,9 @@ use crate::{
 pub(crate) struct Stored {
     pub(crate) state: ObservedState,
     pub(crate) keys: StateKeys,
-    /// Empty if the state belongs to another Workspace.
+    /// The state's record. It is empty if the state belongs to another Workspace.
     pub(crate) record: StateRecord,
+    /// The Operations that have edited the state.
     pub(crate) completed: Vec<CompletedOperation>,
     pub(crate) outputs: Option<BTreeMap<Arc<str>, OutputState>>,
     /// The outputs that only the Secret may contain, although they are not sensitive.
@@ -58,6 +59,7 @@ pub(crate) struct Stored {
     pub(crate) error: Option<String>,
     /// The name of another existing Workspace that owns the state.
     pub(crate) other_owner: Option<String>,
+    /// Set if the state is neither the one in the status nor a later version of it.
     pub(crate) conflict: Option<Conflict>,
     /// The `ashlar.dev/settled` annotation, if a run must handle it.
     pub(crate) settled: Option<String>,
@@ -69,6 +71,7 @@ pub(crate) struct Stored {
     pub(crate) is_writable: bool,
 }
 
+/// Merges the state that was `read` into the status, unless another Workspace owns it or it conflicts with the status.
 pub(crate) fn merge(
     status: &mut WorkspaceStatus,
     workspace: &Workspace,
@@ -199,8 +202,10 @@ fn merge_expected_state(
     found.is_writable = may_write && !found.state.foreign && !read.awaits_move;
 }
 
-/// Whether any resources in the state must come from `state push`. The owner does not show that, because a
-/// Secret that stored only holds already has one.
+/// Whether any resources in the state must have come from `state push`, because no Workspace has applied a plan to it.
+///
+/// A pushed state usually has no owner, but that is no reliable sign: if the Secret existed only to store holds, it
+/// already has an owner.
 fn is_pushed(status: &WorkspaceStatus, stored: &Recovered, record: &StateRecord) -> bool {
     let was_empty = status
         .state
@@ -244,7 +249,8 @@ fn observe_state(read: &StoredState, workspace: &Workspace, status: &WorkspaceSt
         None => status.last_applied_plan.is_none() && !stored.state.lineage.is_empty(),
     };
 
-    // A Workspace that has handed the state over must not wait until its successor has deleted it.
+    // This counts only for a Workspace that has never had the state. One that has handed the state over must not wait
+    // until its deleted successor is gone.
     let other_owner = read
         .other_owner
         .as_ref()

@@ -34,8 +34,8 @@ pub(crate) struct WarningFacts<'a> {
     pub(crate) namespace: &'a str,
     /// Whether an editor of the Workspace cannot remove the need for an approval.
     pub(crate) is_gate_enforced: bool,
-    /// Whether a sync could destroy the resources unasked, because the Application is unreadable. `None` if
-    /// that is unknown.
+    /// Whether a sync could destroy the resources without approval, because the operator cannot read the Argo CD
+    /// Application to recognize a rename or a move. `None` if that is unknown.
     pub(crate) is_exposed: Option<bool>,
     /// Whether an Argo CD Application tracks the Workspace.
     pub(crate) has_application: bool,
@@ -49,15 +49,18 @@ pub(crate) struct WarningFacts<'a> {
     pub(crate) modules: Option<&'a [ModulePin]>,
 }
 
+/// A warning that may apply.
 struct Candidate {
     warning: LastingWarning,
-    /// With `None`, the warning keeps its previous state, so that its event is not repeated.
+    /// Whether it applies. With `None`, that is unknown: the warning is shown if it was before, so that it does not
+    /// disappear and cause another event when it returns.
     applies: Option<bool>,
 }
 
+/// The warnings for the status.
 pub(crate) struct Warnings {
     texts: Vec<String>,
-    /// Identifies those that the next reconcile may have to keep.
+    /// The typed form of the warnings that a later reconcile keeps if it cannot determine whether they still apply.
     lasting: Vec<LastingWarning>,
 }
 
@@ -226,7 +229,8 @@ fn dependencies(spec: &WorkspaceSpec, facts: &WarningFacts<'_>) -> Vec<String> {
     warnings
 }
 
-/// While a dependency is not ready, its outputs may still change, so the previous warnings remain.
+/// The warnings for optional `outputRef`s whose outputs do not exist. While a dependency is not ready, its outputs may
+/// still change, so the previous warnings remain.
 fn optional_outputs(
     spec: &WorkspaceSpec,
     previous: &[LastingWarning],

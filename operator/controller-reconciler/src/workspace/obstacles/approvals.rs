@@ -7,6 +7,9 @@
 //!   that `spec.approval.require` or a rule of a PlanPolicy asks for.
 //! - `spec.approval.approvedPlan`, if no requirement applies.
 //! - Reviews on the Git host, if no requirement applies and no safeguard has stopped the plan.
+//!
+//! A *safeguard* is a reason for approval that the operator finds itself, such as a hold or an unverified source. The
+//! other reasons, which come from the approval policy or from a rule, are *ordinary*.
 
 use ashlar_api::{
     AUTHOR, ApprovalMethod, ApprovalPolicy, ApprovalProgress, ApprovalRequirement, ObstacleEffect as Effect,
@@ -25,8 +28,9 @@ const NO_APPROVALS_WHILE_TERMINATING: &str = "No PlanApproval can be created in 
 pub(crate) struct Approvals {
     /// How the pending plan passes the gate, if it does.
     pub(crate) method: ApprovalMethod,
+    /// Who has approved or rejected the plan, and which requirements are not met.
     pub(crate) tally: Tally,
-    /// An approval in the spec that names another plan.
+    /// The digest in `spec.approval.approvedPlan`, if it is ignored because it names another plan.
     pub(crate) refused: Option<String>,
     /// Why the plan needs approval, and what is missing.
     pub(crate) explanation: Vec<String>,
@@ -34,8 +38,8 @@ pub(crate) struct Approvals {
     pub(crate) instruction: String,
 }
 
-/// Whether the reason is the Workspace's ordinary approval policy or a rule, as opposed to a safeguard.
-/// Reviewers on a Git host have not seen the safeguards, so their reviews cover only these.
+/// Whether the reason comes from the Workspace's approval policy or from a rule, as opposed to a safeguard. Reviewers
+/// on a Git host have not seen the safeguards, so their reviews cover only ordinary reasons.
 pub(crate) fn is_ordinary(reason: Reason) -> bool {
     matches!(
         reason,
@@ -109,7 +113,11 @@ pub(super) fn count(observed: &Observation, obstacles: &mut Vec<Obstacle>) -> Ap
     );
     let has_plan_approvals = tally.shortfalls.is_empty();
     let digest = observed.pending_plan().map(|plan| &plan.digest);
-    let named_digest = spec.approved_plan.as_ref().filter(|_| needs.accepts_digest);
+    let named_digest = if needs.accepts_digest {
+        spec.approved_plan.as_ref()
+    } else {
+        None
+    };
     let is_named =
         named_digest.is_some_and(|named| Some(named) == digest || observed.continues.contains(named));
     let is_reviewed = needs.accepts_reviews && findings.host.reviews.is_some();
@@ -181,8 +189,8 @@ fn attach_spec_requirement(obstacles: &mut Vec<Obstacle>, requirement: &Approval
     obstacles.insert(last_waiting.map_or(0, |last| last + 1), obstacle);
 }
 
-/// Adds the counts, and removes the rules whose own requirement is met. `shortfalls` numbers the requirements
-/// in the order of their obstacles.
+/// Adds to each obstacle how many approvals it has and needs, and removes the ordinary obstacles whose own requirement
+/// is met. `shortfalls` numbers the requirements in the order of their obstacles.
 fn add_progress(
     observed: &Observation,
     obstacles: &mut Vec<Obstacle>,
@@ -266,7 +274,7 @@ fn describe_progress(
     text + "."
 }
 
-/// `text` may be empty.
+/// Appends `sentence` after a space, or returns it alone if `text` is empty.
 fn append_sentence(text: &str, sentence: &str) -> String {
     format!("{text} {sentence}").trim_start().to_owned()
 }
@@ -375,7 +383,8 @@ fn choose_remedy(
     ApprovalRemedy::for_approver(text, Some(command))
 }
 
-/// An approval would not help a denied plan, and would repeat uncertain changes unchecked.
+/// Whether the user should not be asked to approve yet. An approval would not help a denied plan, and would repeat
+/// uncertain changes that no user has checked.
 fn is_approval_premature(obstacles: &[Obstacle]) -> bool {
     obstacles.iter().any(|obstacle| {
         let is_denial = obstacle.effect == Effect::Deny && obstacle.reason != Reason::ApprovalRejected;

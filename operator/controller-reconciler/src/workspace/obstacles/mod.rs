@@ -5,6 +5,8 @@
 //!
 //! To add a rule, write a module in `rules`, and add it to the table there and to `docs/why-a-plan-waits.md`.
 //! A mistake that blocks nothing belongs in `observe::warnings` instead.
+//!
+//! `obstacle` defines the type. `approvals` runs after the rules, and removes the obstacles that are approved.
 
 pub(crate) mod approvals;
 pub(crate) mod obstacle;
@@ -30,6 +32,7 @@ pub(crate) struct Assessment {
     pub(crate) approvals: Approvals,
 }
 
+/// Evaluates every rule, and then counts the approvals of the pending plan.
 pub(crate) fn assess(observed: &Observation) -> Assessment {
     let mut obstacles = rules::TABLE.iter().flat_map(|(_, find)| find(observed)).collect();
     let approvals = approvals::count(observed, &mut obstacles);
@@ -59,8 +62,8 @@ impl Assessment {
         let is_reviewed = match self.at_gate().map(|obstacle| obstacle.reason) {
             Some(Reason::PolicyDenied | Reason::PolicyInconclusive | Reason::UncertainChanges) => false,
             Some(_) => true,
-            // Otherwise a plan whose digest varies could never outlast a check that is slower than the
-            // interval.
+            // A plan with checks also retains its digest. If every drift check gave the plan a new digest, a PlanPolicy
+            // check that takes longer than the interval would never finish.
             None => self.approvals.method.is_reviewed() || !observed.findings.checks.is_empty(),
         };
         if is_reviewed {
@@ -104,7 +107,8 @@ impl Assessment {
             Stops::Gate => has_plan && can_apply,
             Stops::Apply => has_work && can_apply,
             Stops::Change => has_work,
-            // Only a run finds the lock, and that knowledge expires between the attempts of a background run.
+            // A held lock is listed only as the first obstacle. Only a run finds the lock, and that knowledge expires
+            // between the attempts of a background run.
             Stops::Locking { .. } => false,
             _ => true,
         });

@@ -4,12 +4,15 @@ use ashlar_api::{ApprovalProgress, ApprovalRequirement, ObstacleEffect as Effect
 use ashlar_controller_model::reporting::{message::truncate, time::status_time};
 use jiff::Timestamp;
 
-/// A suspension delays a deletion only if that would destroy resources.
+/// The warning for a suspended Workspace that is being deleted. A suspension delays a deletion only if that would
+/// destroy resources.
 pub(crate) const RESUMING_DESTROYS: &str =
     "This Workspace is being deleted, so resuming it starts the destroy.";
 
+/// One thing that keeps a Workspace from planning, applying, being ready or being deleted.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Obstacle {
+    /// Whether the obstacle denies, needs approval or delays.
     pub(crate) effect: Effect,
     pub(crate) stops: Stops,
     pub(crate) reason: Reason,
@@ -17,7 +20,9 @@ pub(crate) struct Obstacle {
     /// Whether `message` needs no advice, or has its own, as an error does. The condition then omits the
     /// remedy.
     pub(crate) is_complete: bool,
+    /// Who can remove the obstacle, such as an editor or an approver.
     pub(crate) removed_by: Remover,
+    /// What that user must do.
     pub(crate) remedy: String,
     /// The commands that carry out the remedy.
     pub(crate) commands: Vec<String>,
@@ -35,6 +40,7 @@ pub(crate) struct Obstacle {
 /// The decisions that an obstacle prevents, from the most to the fewest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Stops {
+    /// Every step of the Workspace.
     Everything,
     /// Everything but adding the finalizer.
     Work,
@@ -61,16 +67,18 @@ pub(crate) enum Stops {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Report {
     Stalled,
+    /// `Reconciling`, for a problem that the operator retries.
     Retrying,
-    /// Neither of the above: the wait is intended.
+    /// Neither `Stalled` nor `Reconciling`, because the wait is intended.
     Waiting,
+    /// `Reconciling`, for ordinary work. `Ready` is unknown instead of false.
     Progressing,
 }
 
 /// The event that is published when the obstacle begins to stop the Workspace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Event {
-    /// A run has already published one.
+    /// No event, usually because a run has already published one.
     None,
     Normal,
     Warning,

@@ -144,7 +144,8 @@ async fn conclusion(
             return Ok(None);
         };
 
-        // After a run that cannot be cancelled, continue: storing holds may change no status, so no reconcile may follow.
+        // A run that cannot be cancelled falls through to the test below. After such a run, for example one that stored
+        // the holds, the status may not change, so no later reconcile would conclude the Operation.
         if let Some(stopped) = stopped_by(run.info.kind) {
             let is_too_late = result.outcome.is_ok();
             return Ok(is_too_late.then(|| too_late(stopped)));
@@ -171,7 +172,7 @@ fn too_late(stopped: Stopped) -> Transition {
     Transition::new(Failed, message)
 }
 
-/// Returns `None` for a run that cannot be cancelled.
+/// What cancelling a run of this kind stops. Returns `None` for a run that cannot be cancelled.
 fn stopped_by(kind: RunKind) -> Option<Stopped> {
     match kind {
         RunKind::Plan(PlanKind::Operation, _)

@@ -20,6 +20,7 @@ use crate::{
     workspace::{context::Context, error::ReconcileError, read::owner::other_owner},
 };
 
+/// What the rest of the reconcile needs to know about the Operations.
 pub(crate) struct Intake {
     /// Whether a user has cancelled the run.
     pub(crate) is_cancelled: bool,
@@ -45,7 +46,7 @@ pub(crate) async fn run(
         let transition = match operation.spec.ty {
             _ if is_finished(&operation) => None,
             OperationType::ForceUnlock => Some(unlock(context, &reference, &operation).await?),
-            // The task of the Repository reads the permission from this result.
+            // This Operation only permits a preview. The Repository's task sees its success, and starts the preview.
             OperationType::Preview => Some(Transition::new(Succeeded, "The commit may be previewed.")),
             OperationType::Cancel => cancel::carry_out(context, workspace, run, &operation).await?,
             _ => None,

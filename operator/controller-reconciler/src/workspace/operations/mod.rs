@@ -1,7 +1,12 @@
 //! Carries out Operations.
 //!
-//! `intake` verifies new ones, and handles those that need no plan. One that edits the state waits in `queue`, and then passes
-//! through the same plan, gate and apply as any other change. `progress` derives its status. `orphans` reports those without a Workspace.
+//! | Module | Purpose |
+//! |---|---|
+//! | `intake` | Verifies new Operations, and carries out those that need no plan |
+//! | `cancel` | Carries out a `Cancel` Operation for `intake` |
+//! | `queue` | Orders the Operations that edit the state. Each passes the same plan, gate and apply as any other change |
+//! | `progress` | Derives the status of the first Operation in the queue |
+//! | `orphans` | Reports the Operations whose Workspace does not exist |
 //!
 //! An Operation counts only if the admission policy verified it, and only under the UID with which it was first seen.
 
@@ -19,7 +24,8 @@ use self::queue::Transition;
 use super::{context::Context, decision::Decision, error::ReconcileError, observe::Observed};
 use crate::cluster::{decisions::operations::set_status, events::Notice};
 
-/// Updates the Operations in the queue. This precedes the Workspace's status, after which the result of a run is discarded.
+/// Writes the status of each Operation in the queue. Call this before the Workspace's status is published, because the
+/// result of a run is discarded after that.
 pub(super) async fn report(
     context: &Context,
     observed: &Observed,
@@ -82,7 +88,7 @@ async fn advance(
     Ok(updated)
 }
 
-/// Without a `digest`, the status keeps the one that it has.
+/// The status of an Operation after `transition`. Without a `digest`, the status keeps the one that it has.
 fn new_status(operation: &Operation, transition: Transition, digest: Option<String>) -> OperationStatus {
     let Transition { phase, message } = transition;
     OperationStatus {

@@ -202,8 +202,8 @@ fn accepts_reviews(mut observed: Observation) -> bool {
     assessment.approvals.method == ApprovalMethod::PullRequestReviews && assessment.at_gate().is_none()
 }
 
-/// A source that has stopped working keeps the merge from being fetched, unless the merge fixes it. One that
-/// never worked usually lacks a directory that the pull request adds.
+/// Reports a source that has stopped working, which keeps the merge from being fetched unless the merge fixes it. A
+/// source that has never worked is not reported, because it usually lacks a directory that the pull request adds.
 fn source_problem(workspace: &Workspace) -> Option<String> {
     let view = StatusView::of(workspace);
     view.failed_source()?;

@@ -53,8 +53,8 @@ impl OutputChanges {
         Ok(changes)
     }
 
-    /// Changes only the outputs of states that were readable, so that planned outputs need the same
-    /// permission as current ones.
+    /// Replaces the current outputs in `objects` with the planned ones. It changes only the outputs of states that were
+    /// readable, so that planned outputs need the same permission as current ones.
     pub(super) fn apply(&self, spec: &WorkspaceSpec, objects: &mut ReferencedObjects) {
         for reference in spec.output_refs() {
             let key = key_of(reference, objects);

@@ -53,7 +53,8 @@ impl Upstream {
         }
     }
 
-    /// A Workspace has a higher rank than each dependency whose forecast its own forecast uses.
+    /// A key by which to sort the forecasts of a pull request. A Workspace has a higher rank than each dependency whose
+    /// forecast its own forecast uses.
     pub fn rank(&self) -> usize {
         self.peers.len()
     }

@@ -57,7 +57,10 @@ pub(crate) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
     deleted_at.checked_add(SUCCESSOR_DELAY).ok()
 }
 
-/// Adds the intent of a deletion that would destroy resources. Before the deletion, checks that the intent will be readable.
+/// Completes `neighbors` with what the GitOps tools show.
+///
+/// For a deletion that would destroy resources, it sets `intent`. Before a deletion, it sets `is_exposed`, which warns
+/// the user if that intent would not be readable.
 pub(super) async fn complete(
     context: &Context,
     workspace: &Workspace,
@@ -110,7 +113,8 @@ fn is_safeguarded(workspace: &Workspace) -> bool {
         && workspace.spec.approval.safeguards != Some(Safeguards::Disabled)
 }
 
-/// The value of [`Neighbors::is_exposed`].
+/// Whether a sync could destroy the resources without approval, because the operator cannot read the Argo CD
+/// Application. Returns `None` if the request failed.
 async fn is_exposed(context: &Context, workspace: &Workspace) -> Option<bool> {
     let spec = &workspace.spec;
     let destroys_unasked = is_safeguarded(workspace)
@@ -216,7 +220,8 @@ pub(crate) async fn read_sync_wait(
             let source = flux_source_key(&observed.key.namespace, &workspace.spec);
             Awaited::Inputs(source.into_iter().collect())
         }
-        // With evidence, or where no PlanApproval can be created, the message already has the way out.
+        // No advice is needed in a terminating namespace, where no PlanApproval can be created, or with evidence of a
+        // successor. The obstacle's own message then says what to do.
         _ if observed.is_namespace_terminating => return SyncWait::default(),
         _ if obstacle.awaits_approval() && observed.intent.evidence().is_none() => Awaited::Approval,
         _ => return SyncWait::default(),

@@ -21,6 +21,7 @@ use crate::{
     workspace::context::Context,
 };
 
+/// Reads the referenced objects, the outputs of `dependencies`, and the provider configurations.
 pub(crate) async fn read_objects(
     context: &Context,
     client: &Client,
@@ -108,7 +109,8 @@ async fn add_outputs(
 
 /// Adjusts the result of `read` for a deleted Workspace whose ServiceAccount or permissions are gone.
 ///
-/// With a retained copy, the objects count as missing, so that the copy replaces them. An account's opt-out remains an error.
+/// If there is a retained copy, the objects count as missing, so that the copy replaces them. It remains an error if
+/// the account still exists but lacks the annotation that allows Workspaces to use it.
 async fn without_access(
     client: &Client,
     namespace: &str,
@@ -131,7 +133,7 @@ async fn without_access(
         read => read?,
     };
 
-    // The same kind of error reports an account that has opted out, so check that the account is gone.
+    // An account without that annotation is also reported as a missing input, so check that the account is really gone.
     let Some(error) = objects.identity_error.clone().filter(InputError::is_missing) else {
         return Ok(objects);
     };

@@ -2,6 +2,16 @@
 //!
 //! Reads go through the [cache](crate::cluster::requests::cache), except as [`Uncached`] selects. A deletion and the confirmation of an
 //! apply bypass it.
+//!
+//! | Module | Reads |
+//! |---|---|
+//! | `undecodable` | The Workspace itself, even if it does not match the schema |
+//! | `inputs` | The referenced objects, provider configurations and outputs of dependencies |
+//! | `state_keys` | The keys of an encrypted state |
+//! | `owner` | Another Workspace that owns the state |
+//! | `neighbors` | Dependencies, dependents, and Workspaces that name the same state |
+//! | `pull_requests` | PullRequests, and what the Git host knows about their merges |
+//! | `gitops` | What Argo CD, Flux and Helm intend for the Workspace |
 
 pub(super) mod gitops;
 pub(super) mod inputs;
@@ -86,6 +96,7 @@ pub(crate) enum Contents {
         objects: Result<(ReferencedObjects, SharedConfigs), ReadError>,
         neighbors: Result<Neighbors, String>,
         decisions: Decisions,
+        /// The name in `spec.pullRequests.repositoryRef`, if that Repository does not exist.
         missing_repository: Option<String>,
     },
 }
@@ -153,6 +164,7 @@ impl Uncached {
     }
 }
 
+/// Reads everything that `observe` needs. It never fails: the snapshot has the error of each read.
 pub(super) async fn read_snapshot<'a>(
     context: &'a Context,
     uncached: Uncached,
@@ -189,7 +201,8 @@ pub(super) async fn read_snapshot<'a>(
     };
     let operations = context.operations.list(client, &reference).await;
 
-    // A replica that has lost a Workspace completes its run and reports the result, but starts nothing more.
+    // A replica that has lost a Workspace completes its run and reports the result, but starts nothing more. During a
+    // shutdown, an active Job is not cancelled, because it does not depend on this process.
     let is_lost =
         !is_running && run.is_some() && !context.ownership.owns(&reference.namespace, &reference.name);
     let is_running_as_job = is_running && run.as_ref().is_some_and(|run| run.is_job);
@@ -353,7 +366,10 @@ fn reviewable_plans<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Vec<&
     digests
 }
 
-/// In a terminating namespace, points `workspace` to the new location of its state once that has been moved.
+/// Reads the state of a deleted Workspace, without the cache.
+///
+/// The state of a terminating namespace is moved to the operator's namespace. Until then, the result has `awaits_move`.
+/// Afterwards, this function points `workspace` to the new location, and reads the state from there.
 async fn read_state_for_deletion(
     context: &Context,
     workspace: &mut WorkspaceRef,
@@ -384,6 +400,7 @@ async fn read_state_for_deletion(
     read_state(context, client, workspace, keys).await
 }
 
+/// Reads and decrypts the state without locking it, and finds out whether another Workspace owns it.
 pub(super) async fn read_state(
     context: &Context,
     client: &Client,

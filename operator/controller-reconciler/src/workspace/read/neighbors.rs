@@ -20,18 +20,23 @@ use crate::{
 /// What a reconcile knows about the Workspaces and the GitOps tools that are related to its Workspace.
 #[derive(Default)]
 pub(crate) struct Neighbors {
+    /// Why the dependencies keep the Workspace from planning or applying.
     pub(crate) blocker: Option<Blocker>,
     /// The dependencies that a [`Blocker::NotReady`] waits for.
     pub(crate) awaited_dependencies: Vec<WorkspaceKey>,
     pub(crate) missing_dependencies: Vec<WorkspaceKey>,
     /// What `status.dependencies` would be after an apply of the current spec. `None` if nothing was read.
     pub(crate) used: Option<BTreeSet<String>>,
-    /// This field and the next two are those of [`Dependencies`].
+    /// The direct and indirect dependencies with the same source.
     pub(crate) peers: Vec<Peer>,
+    /// The branches of dependencies that may be the Workspace's own branch under another name.
     pub(crate) possible_aliases: BTreeSet<Branch>,
+    /// The dependencies that follow one of those branches, if no fetch has compared it yet.
     pub(crate) possible_peers: BTreeSet<WorkspaceKey>,
-    /// A sentence, if the Workspace cannot be ready until its own Application prunes the owner of a state.
+    /// Set if the Workspace cannot be ready until its own Argo CD Application prunes the Workspace that owns a state.
+    /// The value is a sentence for the status.
     pub(crate) awaited_prune: Option<String>,
+    /// The Workspaces that must be destroyed before this one.
     pub(crate) dependents: Vec<WorkspaceKey>,
     /// The states without a Workspace that were handed over and may use this one's resources.
     pub(crate) handed_over_dependents: Vec<String>,
@@ -43,12 +48,14 @@ pub(crate) struct Neighbors {
     pub(crate) successor: Option<StateOwner>,
     /// The Workspaces of the namespace, if this one is to be destroyed.
     pub(crate) local: Vec<Workspace>,
-    /// `read::gitops` sets this field and the next.
+    /// Why a GitOps tool has deleted the Workspace. `read::gitops` sets this field and the next.
     pub(crate) intent: Intent,
-    /// Whether a sync could destroy the resources unasked, because the Application is unreadable. `None` if that is unknown.
+    /// Whether a sync could destroy the resources without approval, because the operator cannot read the Argo CD
+    /// Application. `None` if that is unknown.
     pub(crate) is_exposed: Option<bool>,
 }
 
+/// Builds the neighbors from the `dependencies`. For a destroy, it also reads the Workspaces that would be affected.
 pub(crate) async fn read(
     context: &Context,
     workspace: &Workspace,

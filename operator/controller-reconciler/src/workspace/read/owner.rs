@@ -1,6 +1,7 @@
 //! Reads the Workspace that owns a state, for those that wait until it is deleted.
 //!
-//! An Argo CD sync can postpone the prune of such an owner until its successor is healthy. This module therefore finds the
+//! A renamed Workspace waits until its predecessor, which owns the state, is deleted. An Argo CD sync can postpone that
+//! prune until the new Workspace is healthy, so the two would wait for each other. This module therefore also finds the
 //! Workspaces that wait for a prune by their own Application, and the health check counts them as healthy.
 
 use ashlar_api::{Mode, Workspace, WorkspaceKey, WorkspaceSpec};
@@ -112,7 +113,8 @@ pub(super) async fn awaited_prune(
     None
 }
 
-/// Separate from [`read_metadata`], which must also find an owner that cannot be decoded.
+/// Reads the owner's spec. This request is separate from [`read_metadata`], which must also find an owner whose spec
+/// cannot be decoded.
 async fn read_spec(context: &Context, key: &ObjectKey) -> Option<Box<WorkspaceSpec>> {
     let api: Api<Workspace> = Api::namespaced(context.client.clone(), &key.namespace);
     Some(Box::new(api.get(&key.name).await.ok()?.spec))

@@ -139,7 +139,8 @@ fn synced_revision(workspace: &Workspace) -> Option<&str> {
     workspace.status.as_ref()?.synced_revision.as_deref()
 }
 
-/// Asks the host whether `revision` contains a merge that this Workspace has not previewed.
+/// Asks the host whether `revision` contains a *foreign merge*: a pull request that was merged with a successful commit
+/// status for another target branch, and so without this Workspace's preview.
 async fn find_foreign_merge(
     context: &Context,
     client: &Client,
@@ -165,7 +166,8 @@ fn previewed_requests(merged: &[PullRequest], workspace: &Workspace) -> Vec<i64>
 
     let name = workspace.name_any();
     let settings = workspace.spec.pull_requests.as_ref();
-    // The result is not updated at the merge, but an entry becomes pending if the commit or the target was new.
+    // The overall result is not updated at the merge, so it can describe an earlier commit or target. In that case the
+    // Workspace's entry has become pending, so both are tested.
     let is_previewed = |status: &PullRequestStatus| {
         status.result == PreviewResult::Succeeded
             && entry(status, &name)
@@ -216,7 +218,9 @@ async fn check_history(
     }
 }
 
-/// Whether a commit can have a success for a branch that the Workspace does not follow, as far as the cluster shows.
+/// Whether a commit can have a successful status for a branch that the Workspace does not follow, as far as the cluster
+/// shows. That is so if the Repository has a pull request that this Workspace has not previewed, or if another
+/// Workspace follows another of its branches.
 async fn has_other_targets(
     context: &Context,
     client: &Client,

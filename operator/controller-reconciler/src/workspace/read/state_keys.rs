@@ -31,6 +31,7 @@ pub(crate) struct StateKeys {
     pub(crate) copy: Option<KeySet>,
 }
 
+/// Builds the keyring for the state in `slot`. Fails if the spec's keys are unavailable, except during a deletion.
 pub(crate) async fn read(
     context: &Context,
     client: &Client,
@@ -43,7 +44,8 @@ pub(crate) async fn read(
     };
     let uid = workspace.uid().unwrap_or_default();
 
-    // The API server reports that a Secret is absent only to a client that may read it.
+    // The Workspace may use another Workspace's copy of the keys only if it may read their Secret. The Secret need not
+    // exist for that test, because the API server reports an absent Secret only to a client that may read it.
     let is_permitted = objects
         .as_ref()
         .is_ok_and(|objects| objects.identity_error.is_none() && !objects.is_forbidden);

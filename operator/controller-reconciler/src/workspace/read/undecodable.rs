@@ -20,7 +20,8 @@ use crate::{
     workspace::status::conditions::Conditions,
 };
 
-/// The decoder allows 127 levels of nesting. This many of them count for the objects around a variable's value, with a margin.
+/// The decoder allows 127 levels of nesting. This many of them are reserved for the objects around a variable's value,
+/// with a margin, which leaves 100 for the value.
 const ENCLOSING_LEVELS: usize = 27;
 
 /// The parts of a Workspace that can be read whatever else it contains.

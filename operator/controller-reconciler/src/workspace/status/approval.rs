@@ -23,7 +23,8 @@ pub(super) fn after(
     decision: &Decision,
 ) -> Option<ApprovalStatus> {
     let standing = status.plan.as_ref().map(|plan| plan.standing);
-    // A dependency or a lock can stop an apply, but also the plan that would replace this one.
+    // A dependency or a lock stops both applies and plans. It delays this plan's apply only if the plan is still valid.
+    // Otherwise it delays the plan that will replace this one.
     let is_at_gate = |stops| match stops {
         Stops::Change | Stops::Locking { .. } => {
             observed.current_plan().is_some() && !observed.is_read_only()

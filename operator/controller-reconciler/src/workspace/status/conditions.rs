@@ -154,7 +154,10 @@ impl<'a> Conditions<'a> {
         }
     }
 
-    /// Call this whenever `status.observedGeneration` is set, because the Argo CD actions then rely on the condition's absence.
+    /// Sets the condition `ActionsUnsafe`, or removes it if there is no message.
+    ///
+    /// Call this whenever `status.observedGeneration` is set, because the Argo CD actions then rely on the condition's
+    /// absence.
     pub(crate) fn actions_unsafe(&mut self, message: Option<&str>) {
         match message {
             Some(message) => self.set(ACTIONS_UNSAFE, Status::True, Reason::LossyVariables, message),

@@ -42,6 +42,7 @@ const RETAIN_ADVICE: &str =
 /// How much of an obstacle's message remains if it is shortened for the advice that follows it.
 const MIN_CAUSE_BYTES: usize = 150;
 
+/// Updates the conditions, `status.approval`, `status.obstacles` and `status.delays`.
 pub(super) fn describe(
     status: &mut WorkspaceStatus,
     observed: &Observation,
@@ -129,6 +130,7 @@ fn is_routine(observed: &Observation, decision: &Decision) -> bool {
     }
 }
 
+/// Sets `Ready` and `Reconciling` while a run starts, continues or stops.
 fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &WorkspaceStatus) {
     let (reason, message) = match decision.subject() {
         _ if matches!(decision, Decision::Cancel(_)) => (
@@ -168,6 +170,7 @@ fn drift_advice(observed: &Observation, assessment: &Assessment) -> String {
     }
 }
 
+/// Sets `Ready` for a Workspace that has nothing to do.
 fn describe_idle(
     conditions: &mut Conditions<'_>,
     idle: Idle,
@@ -254,7 +257,8 @@ fn still_desired(assessment: &Assessment) -> Option<&Obstacle> {
     obstacles.find(|obstacle| obstacle.reason == Reason::StillDesired)
 }
 
-/// Uncertain changes alone have their own reason, because a user should resolve them instead of approving.
+/// Whether uncertain changes are the only obstacle at the gate. They are then reported with their own reason, because a
+/// user should resolve them instead of approving.
 fn has_only_uncertain_changes(assessment: &Assessment) -> bool {
     assessment
         .at_gate()
@@ -298,6 +302,7 @@ fn approval_reason(observed: &Observation, assessment: &Assessment) -> Reason {
     ordinary.unwrap_or(first.reason)
 }
 
+/// Sets `Ready`, and the condition that the obstacle's [`Report`] selects.
 fn describe_wait(
     conditions: &mut Conditions<'_>,
     obstacle: &Obstacle,
@@ -455,7 +460,10 @@ fn describe_replica(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
     conditions.set(REPLICATED, replicated, reason, &message);
 }
 
-/// The condition outlasts its evidence until an owner shows the removal. `SuccessorEvidence::Earlier` relies on that.
+/// Sets `StillDesired` if there is evidence that a GitOps tool still wants the deleted Workspace.
+///
+/// The condition outlasts its evidence, until the tool shows that the Workspace was removed.
+/// `SuccessorEvidence::Earlier` relies on that.
 fn describe_intent(conditions: &mut Conditions<'_>, observed: &Observation) {
     match &observed.intent {
         Intent::Desired(evidence) => {
@@ -466,7 +474,7 @@ fn describe_intent(conditions: &mut Conditions<'_>, observed: &Observation) {
     }
 }
 
-/// The record lasts as long as the condition of [`describe_intent`].
+/// Stores the kind of evidence in typed form, for as long as [`describe_intent`] keeps its condition.
 fn record_evidence(status: &mut WorkspaceStatus, observed: &Observation) {
     let evidence = match &observed.intent {
         Intent::Desired(evidence) => Some(evidence.to_record()),
@@ -476,6 +484,8 @@ fn record_evidence(status: &mut WorkspaceStatus, observed: &Observation) {
     Bookkeeping::update(status, |facts| facts.evidence = evidence);
 }
 
+/// Sets `AwaitingPrune` while the Workspace waits for its own Application to prune the owner of a state.
+///
 /// The health check of Argo CD counts a Workspace with this condition as healthy, so that the sync reaches the prune.
 fn describe_prune(conditions: &mut Conditions<'_>, decision: &Decision, observed: &Observation) {
     let waits =

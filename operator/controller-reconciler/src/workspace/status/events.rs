@@ -85,7 +85,8 @@ fn fetch_error(status: &WorkspaceStatus) -> Option<&str> {
     Some(&failure.message)
 }
 
-/// Names the approvers, because an unsuccessful apply may have changed infrastructure too.
+/// The event for a failed run. For an apply, it names the approvers, because a failed apply may have changed
+/// infrastructure too.
 fn failure_notice(reason: Reason, message: &str, approval: Option<&RunApproval>) -> Notice {
     let approvers = approval.map(approved_by).unwrap_or_default();
     let period = if approvers.is_empty() || message.ends_with('.') {

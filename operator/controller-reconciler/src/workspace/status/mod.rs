@@ -1,7 +1,20 @@
 //! Completes and writes the status of a Workspace, and publishes its events.
 //!
-//! `observe` drafts the status with `state`, `run_result` and `applied`. This module adds the parts that depend on the decision,
-//! most of them with `describe`. `history` writes the Run objects; the other submodules are pure.
+//! `observe` drafts the status. This module adds the parts that depend on the decision, and writes the result. Of the
+//! submodules, only `history` does I/O.
+//!
+//! | Module | Subject |
+//! |---|---|
+//! | `run_result` | Merges the result of a run into the draft |
+//! | `state` | Merges the stored state into the draft |
+//! | `applied` | Reports a failed or lost apply in the draft's condition `Applied` |
+//! | `describe` | Derives the conditions and obstacles from the decision |
+//! | `approval` | Derives `status.approval` |
+//! | `conditions` | Edits a list of conditions |
+//! | `messages`, `drift` | The text of the conditions that describe a plan or drift |
+//! | `events` | Chooses the events for a change of the status |
+//! | `history` | Writes the Run objects |
+//! | `outdated_crd` | Detects an older CRD that drops status fields |
 
 pub(super) mod applied;
 mod approval;
@@ -101,9 +114,10 @@ pub(super) async fn publish(
     Ok(None)
 }
 
-/// Keeps `status.source.checkedFor` when a fetch starts for a push.
+/// Keeps the stored value of `status.source.checkedFor` when a fetch starts for a push.
 ///
-/// The request of a push never returns to an earlier value, so clearing the last check is not worth a write.
+/// `observe` clears an outdated value, so that it cannot count again if the reason for a check is withdrawn. The
+/// request of a push is never withdrawn, so clearing the field is not worth a write.
 fn keep_source_check(
     context: &Context,
     observed: &Observed,
@@ -165,6 +179,7 @@ fn notices(
     notices.into_iter().flatten()
 }
 
+/// Whether the statuses are equal, apart from the fetched revision and the messages of the conditions.
 fn differs_only_in_source(old: &WorkspaceStatus, new: &WorkspaceStatus) -> bool {
     let mut expected = old.clone();
     expected.source.clone_from(&new.source);
@@ -250,7 +265,7 @@ pub(super) fn blocks_actions(observed: &Observed) -> bool {
         return false;
     }
 
-    // An action can change only lists and maps by accident.
+    // An Argo CD action can corrupt only variables that are lists or maps; see `lossy_variables`.
     let spec = &workspace.spec;
     let preview_variables = spec.pull_requests.iter().flat_map(|previews| &previews.variables);
     let variables = spec.variables.iter().chain(preview_variables);
@@ -277,7 +292,8 @@ async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
         .result()
         .is_some_and(|result| !matches!(result.outcome, Err(RunError::LockHeld(_) | RunError::Abandoned)));
 
-    // A fetch needs no lock, so it can end during another replica's apply. Its status would report that apply as lost.
+    // A fetch needs no lock, so it can end during another replica's apply. Writing its result would report that apply
+    // as lost, so the result of such a fetch waits for the lock holder too.
     let is_fetch = observed
         .run
         .as_ref()

@@ -51,6 +51,7 @@ pub(crate) fn end_with_failure(draft: &mut WorkspaceStatus, workspace: &Workspac
     }
 }
 
+/// Whether the last failure is that of an outdated CRD.
 pub(crate) fn is_crd_outdated(status: &WorkspaceStatus) -> bool {
     let Some(failure) = &status.last_failure else {
         return false;

@@ -27,6 +27,7 @@ use crate::{
     workspace::schedule::{MAX_BACKOFF, Schedule},
 };
 
+/// Updates the state's version, the handled requests, the plan and the backoff from the result of `run`.
 pub(crate) fn merge_result(
     status: &mut WorkspaceStatus,
     run: &RunInfo,
@@ -183,7 +184,8 @@ impl Merge<'_> {
                     .take_if(|failure| Reason::parse(&failure.reason) != Some(Reason::Cancelled));
             }
             Outcome::Rechecked { drift, contents } => {
-                // A shared check has no contents. It repeats the latest plan.
+                // A check that shares its providers with other Workspaces reports no contents. It repeats the latest
+                // plan, so its refresh is full if that plan's was.
                 let is_full = match contents {
                     Some(contents) => contents.is_exhaustive,
                     None => self.status.last_full_refresh_at.is_some(),
@@ -249,7 +251,8 @@ impl Merge<'_> {
 
     fn fetched(&mut self, source: &SourceStatus) {
         let commit = attribution::commit_after_fetch(self.status.source.as_ref(), source);
-        // A fetch does not load an unchanged revision again, so its result lacks the destroy settings.
+        // A fetch does not load an unchanged revision again, so its result lacks the destroy settings. Keep the known
+        // ones in that case. An equal MAC shows that the fetch is unchanged.
         let destroy_settings = match self.status.source.take() {
             Some(known) if known.seal == source.seal && source.destroy_settings.is_empty() => {
                 known.destroy_settings
@@ -337,11 +340,12 @@ impl Merge<'_> {
         self.note_synced();
     }
 
+    /// Records the time of a full refresh, or clears that time after a refresh that did not read every object.
     fn refreshed(&mut self, is_full: bool) {
         self.status.last_full_refresh_at = is_full.then(|| status_time(self.now));
     }
 
-    /// Neither a minimal plan nor its apply postpones the check.
+    /// Schedules the next drift check. Neither a plan with a minimal refresh nor its apply postpones the check.
     fn schedule_check(&mut self) {
         if self.status.plan.as_ref().is_some_and(|plan| plan.minimal_refresh) {
             self.status.next_run_at.get_or_insert(status_time(self.now));
@@ -350,8 +354,10 @@ impl Merge<'_> {
         }
     }
 
-    /// Deferred changes are planned immediately after an apply, but only while that makes progress. A configuration that uses
-    /// `timestamp()` would otherwise be applied in a loop.
+    /// The time of the next periodic plan.
+    ///
+    /// Deferred changes are planned immediately after an apply, but only while that makes progress. A configuration
+    /// that uses `timestamp()` would otherwise be applied in a loop.
     fn next_plan(&self) -> Time {
         let interval = self.schedule.until_check(self.now);
         let Some(deferring) = self.status.plan.as_ref().filter(|plan| !plan.deferred.is_empty()) else {
@@ -401,6 +407,7 @@ impl Merge<'_> {
         self.schedule.backoff(self.status.failures)
     }
 
+    /// Records a failure, and schedules its retry.
     fn retry_after(&mut self, delay: Duration, reason: Reason, message: &str) {
         self.status.last_failure = Some(FailureStatus {
             reason: reason.as_str().to_owned(),
@@ -413,7 +420,8 @@ impl Merge<'_> {
         self.status.next_run_at = Some(status_time_after(self.now, delay));
     }
 
-    /// False if another replica has recorded a fetch, possibly of a newer revision, since this one started.
+    /// Whether the result of this fetch may be stored. It may not if another replica has recorded a fetch, possibly of
+    /// a newer revision, since this one started.
     fn is_latest_fetch(&self, previous_mac: &Option<String>) -> bool {
         let source = self.status.source.as_ref();
         previous_mac.as_ref() == source.and_then(|source| source.seal.as_ref())

@@ -17,6 +17,7 @@ const MAX_CONSUMED_APPROVALS: usize = 10;
 /// The size limit of `status.stateHistory`.
 const MAX_STATE_VERSIONS: usize = 20;
 
+/// Copies the state's version, history, last started apply and uncertain changes into the status.
 pub(crate) fn merge_state(
     status: &mut WorkspaceStatus,
     spec: &WorkspaceSpec,
@@ -82,7 +83,7 @@ fn end_state_elsewhere(
     }
 }
 
-/// `status.run` remains after a run only to list its uncertain changes.
+/// The value of `status.run` when no run is active. The field then exists only to list uncertain changes.
 pub(super) fn ended_run(uncertain: Vec<UncertainChange>) -> Option<RunStatus> {
     if uncertain.is_empty() {
         return None;
@@ -97,8 +98,10 @@ pub(super) fn ended_run(uncertain: Vec<UncertainChange>) -> Option<RunStatus> {
     })
 }
 
-/// Once an apply has started, its approval, replacements and action invocations are used up, even if it fails. The status
-/// records them because the state can be restored from an older copy.
+/// Records that the apply of the plan with this digest has started.
+///
+/// Its approval, replacements and action invocations are then used up, even if it fails. The status records them
+/// because the state can be restored from an older copy.
 pub(crate) fn record_started_apply(status: &mut WorkspaceStatus, digest: &String) {
     if let Some(plan) = status.plan.as_ref().filter(|plan| plan.digest == *digest) {
         status.replaced.clone_from(&plan.replaced);

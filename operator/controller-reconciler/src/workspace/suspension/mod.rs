@@ -1,8 +1,14 @@
 //! Keeps a suspension that a user has requested until a user ends it.
 //!
-//! A suspension's *record* is an annotation that says who suspended the Workspace and why. The operator copies it to a
-//! condition, which outlasts a replacement of the object, and at a deletion to the state. `verdict` uses `managedFields` to
-//! determine whether a user or a GitOps sync has changed `spec.suspend`, and defines the *marker* that helps with that.
+//! A user suspends a Workspace by setting `spec.suspend`. If a GitOps tool manages the Workspace, its next sync can
+//! remove or overwrite that field, and would resume the Workspace by accident. This module detects that, and keeps the
+//! suspension.
+//!
+//! A suspension's *record* is an annotation that says who suspended the Workspace and why. The operator copies the
+//! record to a condition, which outlasts a replacement of the object. At a deletion, it also copies it to the state.
+//!
+//! `verdict` uses `managedFields` to determine whether a user or a sync has changed `spec.suspend`. For that, it needs
+//! the *marker*, an annotation that lists the syncs that the operator has already seen.
 //!
 //! Restoring `spec.suspend` is the operator's only write to a spec. A sync can leave the field false, so other code must call
 //! `Workspace::is_suspended` instead of reading it.
@@ -70,7 +76,8 @@ pub(super) async fn retain(
     let stored_marker = workspace.annotations().get(&key);
     let lacks_marker = stored_marker != Some(&marker) && stored_marker != Some(&provisional);
     let lacks_record = !workspace.annotations().contains_key(SUSPENSION);
-    // Overwriting a `false` would compete with self-heal. A field that the manifest omits is no drift.
+    // Restore only a field that a sync has removed. If the manifest sets it to `false`, Argo CD's self-heal would
+    // revert every write. A field that the manifest omits does not count as drift.
     let lacks_field = !workspace.spec.suspend && !suspension.is_overridden;
 
     if lacks_record || lacks_field || lacks_marker {

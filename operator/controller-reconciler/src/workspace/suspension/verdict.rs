@@ -129,7 +129,10 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Suspensi
     }
 }
 
-/// The name of the marker. It avoids the markers that were exported to Git, because self-heal reverts every change to them.
+/// The name of the marker's annotation.
+///
+/// A user can export a Workspace to Git together with its marker. Self-heal then reverts every change to that
+/// annotation, so the operator uses another name, with the suffix `-2`.
 pub(super) fn marker_key(metadata: &ObjectMeta) -> String {
     let keys = metadata.annotations.iter().flat_map(|all| all.keys());
     let markers: Vec<_> = keys.filter(|key| key.starts_with(LAST_SYNC)).cloned().collect();
@@ -164,7 +167,10 @@ pub(super) fn marker(metadata: &ObjectMeta) -> String {
     words.join(" ")
 }
 
-/// The value to write first. Times have whole seconds, so a server-side apply leaves no trace within the second of the last one.
+/// The value to write first, until a second has passed.
+///
+/// The times in `managedFields` have whole seconds, so a server-side apply within the second of the previous one leaves
+/// no new trace. The provisional marker therefore says that a sync can remove the field without a trace.
 pub(super) fn provisional(marker: &str) -> String {
     marker.replace(APPLIED_FIELD, SYNCED_FIELD)
 }

@@ -4,9 +4,11 @@
 //! so a replica holds only the objects that it uses, and always reads what it has written. A read that the cache cannot vouch
 //! for goes to the API server, as does every request of an impersonated user.
 //!
-//! Reconciles read through this cache. A deletion and the confirmation of an apply bypass it, and a reconcile reads again without
-//! it if a delayed watch could explain a problem, or if a periodic check may have to give way. Writes use the store's
-//! `request_client`, which retries the conflicts of quota admission.
+//! Reconciles read through this cache. A deletion and the confirmation of an apply bypass it, and so does a second read
+//! that verifies a problem. Writes use the store's `request_client`, which retries the conflicts of quota admission.
+//!
+//! The cache wraps a `kube::Client`, so callers use the ordinary API. `path` parses the URL of a request, and `table`
+//! decides whether a stored response is current.
 
 mod path;
 mod table;
@@ -110,18 +112,19 @@ impl ApiCache {
         let ticket = self.0.lock().begin(path, access);
         let response = client.send(request).await?;
         match ticket {
-            // The object may exist, with an older CRD that has no status subresource.
+            // A 404 for the status does not show that the object is absent. An older CRD may lack that subresource.
             Some(_) if is_status && response.status() == StatusCode::NOT_FOUND => Ok(response),
             Some(ticket) if is_whole && method != Method::DELETE => self.record(ticket, response).await,
             _ => Ok(response),
         }
     }
 
+    /// Stores a response in the cache, and returns it with its body intact.
     async fn record(&self, ticket: Ticket, response: Response<Body>) -> kube::Result<Response<Body>> {
         let (parts, body) = response.into_parts();
         let body = body.collect_bytes().await?;
         if parts.status.is_success() {
-            // The response can be a slice of a much larger receive buffer.
+            // Copy the body, because it can be a slice of a much larger receive buffer that the cache would keep alive.
             self.0.lock().found(ticket, Bytes::copy_from_slice(&body));
         } else if parts.status == StatusCode::NOT_FOUND {
             self.0.lock().not_found(&ticket);
@@ -148,7 +151,7 @@ fn respond(status: StatusCode, body: Body) -> kube::Result<Response<Body>> {
 }
 
 impl CacheFeed {
-    /// Call this before the event triggers a reconcile.
+    /// Passes a watch event to the cache. Call this before the event triggers a reconcile.
     pub fn observe<K: Resource>(&self, event: &watcher::Result<watcher::Event<K>>) {
         let change = match event {
             Ok(watcher::Event::Init) => Change::ListStarted,

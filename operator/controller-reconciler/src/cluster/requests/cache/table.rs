@@ -20,6 +20,7 @@ const EMPTY_LIST: &[u8] = br#"{"metadata":{},"items":[]}"#;
 /// A resource, and a namespace or the empty string.
 pub(super) type WatchId = (String, String);
 
+/// The stored responses, and the versions that the watches have reported. A response is current if both agree.
 pub(super) struct Table {
     watches: HashMap<WatchId, Watch>,
     bodies: Cache<ApiPath, Stored, BySize>,
@@ -87,7 +88,7 @@ pub(super) enum Access {
     Write,
 }
 
-/// The state of the watch at the time a request was sent.
+/// A request in progress, with the state of the watch at the time it was sent.
 pub(super) struct Ticket {
     path: ApiPath,
     access: Access,

@@ -1,8 +1,30 @@
-//! The *anchor* of a state: a Lease that is the second owner of its output objects.
+//! The *anchor* of a state: a Lease that keeps the outputs Secret and ConfigMap from being garbage-collected too early.
 //!
-//! A foreground deletion removes a Workspace's dependents before its resources are destroyed. The garbage collector keeps an
-//! object that has another owner. The anchor belongs to the state Secret, so a handover needs no change of owners, which
-//! `OwnerReferencesPermissionEnforcement` could reject.
+//! A Workspace owns these *output objects*, so the garbage collector deletes them with it. That is too early in two
+//! cases:
+//!
+//! - A foreground deletion removes a Workspace's dependent objects first, while its resources are not destroyed yet.
+//! - In a *handover*, such as a rename, the Workspace is deleted and another Workspace continues with its state.
+//!
+//! The garbage collector keeps an object while any of its owners exists. So each output object gets the anchor as a
+//! second owner. The anchor belongs to the state, not to the Workspace:
+//!
+//! ```text
+//! Workspace ---------------- owns ----------------+
+//!                                                 +--> outputs Secret and ConfigMap
+//! state Secret -- owns --> anchor (Lease) - owns -+
+//! ```
+//!
+//! The Lease is not a lock, and has no content. Its name is derived from the name of the state Secret, so the next
+//! Workspace of a state has the same anchor. At the end of a deletion, [`release`] deletes the anchor unless the
+//! outputs are still needed, and the garbage collector then deletes the output objects.
+//!
+//! A handover therefore works without a change to the owners of an output object. That matters in clusters with the
+//! admission plugin `OwnerReferencesPermissionEnforcement`, such as OpenShift. There, only a client that may delete an
+//! object may change its owners, and a Workspace's ServiceAccount often may not.
+//!
+//! A *former anchor* is the anchor of another state that is the only owner left on an output object. A Workspace finds
+//! one if it uses the name of an output object that an earlier Workspace with another state has left behind.
 
 use std::fmt::Debug;
 
@@ -44,17 +66,25 @@ use crate::{
 
 const NAME_PREFIX: &str = "ashlar-outputs-";
 
+/// The anchor of one state. The Lease itself may not exist yet.
 pub(super) struct Anchor {
-    /// The operator's own client.
+    /// The operator's own client, not that of the Workspace's ServiceAccount.
     client: Client,
+    /// The location of the state. The Lease is in the same namespace.
     slot: Slot,
+    /// The name of the Lease.
     name: String,
 }
 
 impl Anchor {
-    /// Returns `None` if the state has an invalid name or has left the namespace.
+    /// The anchor of the Workspace's state. Returns `None` if the state has an invalid name, or has been moved out of a
+    /// terminating namespace.
     pub(super) fn new(client: &Client, workspace: &WorkspaceRef) -> Option<Self> {
-        let slot = workspace.slot().ok().filter(|_| workspace.relocation.is_none())?;
+        let slot = workspace.slot().ok()?;
+        if workspace.relocation.is_some() {
+            return None;
+        }
+
         Some(Self {
             client: client.clone(),
             name: lease_name(&slot.secret()),
@@ -62,7 +92,10 @@ impl Anchor {
         })
     }
 
-    /// The UID is not compared, because the garbage collector removes a reference to an earlier Lease.
+    /// Whether an owner reference names this anchor.
+    ///
+    /// The UID is not compared. If the Lease was deleted and created again, the garbage collector removes the
+    /// references to the deleted one.
     pub(super) fn matches(&self, owner: &OwnerReference) -> bool {
         owner.kind == "Lease" && owner.name == self.name
     }
@@ -81,9 +114,11 @@ impl Anchor {
         }
     }
 
-    /// Adds the anchor to an object that the Workspace owns, or adopts from another owner.
+    /// Adds the anchor to the owners of the output object `name`, if the Workspace owns that object or has adopted it.
+    /// A failure is not reported, and the next reconcile tries again.
     ///
-    /// The operator writes this itself: it only extends the object's life, and a ServiceAccount may be unable to change owners.
+    /// This write uses the operator's permissions, because the Workspace's ServiceAccount may be unable to change
+    /// owners. That is safe, because an additional owner can only make the object live longer.
     pub(super) async fn attach<K>(&self, name: &str, workspace: &WorkspaceRef)
     where
         K: Resource<DynamicType = (), Scope = NamespaceResourceScope>
@@ -101,18 +136,23 @@ impl Anchor {
             .owner_references()
             .iter()
             .any(|owner| owner.uid == workspace.uid);
-        // A first owner would let the Workspace delete the object. `retain_former` handles the anchor of another state.
-        let is_adopted = object.annotations().get(OUTPUTS_OF) == Some(&workspace.name)
-            && !object.owner_references().is_empty()
-            && self.former_anchor(object.meta()).is_none();
         let is_anchored = object.owner_references().iter().any(|owner| self.matches(owner));
+
+        // An object is adopted if its annotation names the Workspace. Two kinds of such objects get no anchor:
+        // - An object without any owner is never garbage-collected. With the anchor as its only owner, deleting the
+        //   Workspace would delete the object, although the ServiceAccount may lack the permission for that.
+        // - An object that a former anchor owns is kept alive by `retain_former` instead.
+        let names_workspace = object.annotations().get(OUTPUTS_OF) == Some(&workspace.name);
+        let has_owner = !object.owner_references().is_empty();
+        let is_adopted = names_workspace && has_owner && self.former_anchor(object.meta()).is_none();
 
         if (is_owned || is_adopted)
             && !is_anchored
             && let Some(reference) = self.ensure().await
         {
             object.owner_references_mut().push(reference);
-            // With `OwnerReferencesPermissionEnforcement`, this always fails for a ConfigMap.
+            // With `OwnerReferencesPermissionEnforcement`, this always fails for a ConfigMap, because the operator may
+            // not delete ConfigMaps. The failure is expected there, so it is logged only at the debug level.
             if let Err(error) = api.replace(name, &post_params(), &object).await {
                 tracing::debug!(
                     error = api_error(&error),
@@ -122,47 +162,59 @@ impl Anchor {
         }
     }
 
-    /// Whether only the anchor of another state keeps the object, and no Workspace is expected to continue with that state.
+    /// Whether an existing output object was left behind by another state, so that this Workspace may adopt it.
+    ///
+    /// That is so if a former anchor is the object's only owner, no Workspace uses the object or that anchor's state,
+    /// and no user has handed that state over to a future Workspace.
     pub(super) async fn is_abandoned(&self, object: &ObjectMeta) -> Result<bool, String> {
         let Some(former) = self.former_anchor(object) else {
             return Ok(false);
         };
 
         let namespace = self.slot.namespace();
-        let local = outline::list(&self.client, namespace).await;
-        let local = local.map_err(failed_to("list the Workspaces"))?;
-        // A Workspace that could not change the owners has adopted the object through the annotation.
+        let workspaces = outline::list(&self.client, namespace).await;
+        let workspaces = workspaces.map_err(failed_to("list the Workspaces"))?;
+
+        // A Workspace that adopts the object, but may not change its owners, appears only in the annotation.
         let writer = object.annotations.as_ref().and_then(|map| map.get(OUTPUTS_OF));
-        let is_used = local.iter().any(|other| {
-            other.metadata.name.as_ref() == writer
-                || secret_of(other).is_some_and(|secret| lease_name(&secret) == former)
+        let is_used = workspaces.iter().any(|other| {
+            let writes_object = other.metadata.name.as_ref() == writer;
+            writes_object || secret_of(other).is_some_and(|secret| lease_name(&secret) == former)
         });
         if is_used {
             return Ok(false);
         }
 
         let states = list_states(&self.client, namespace).await?;
-        Ok(!states.iter().any(|state| {
+        let is_handed_over = states.iter().any(|state| {
             lease_name(&state.slot.secret()) == former
                 && StateRecord::parse(state.record.as_deref()).handed_over
-        }))
+        });
+        Ok(!is_handed_over)
     }
 
-    /// Makes this anchor an owner of the one that still owns an adopted object, so that the object outlasts the other state.
+    /// Keeps an adopted object alive if its owners cannot be changed, and a former anchor is its only owner.
+    ///
+    /// Deleting the other state would delete the former anchor, and with it the object. To prevent that, this anchor
+    /// becomes an owner of the former anchor:
+    ///
+    /// ```text
+    /// this anchor -- owns --> former anchor -- owns --> object
+    /// ```
     pub(super) async fn retain_former(&self, object: &ObjectMeta) -> kube::Result<()> {
         let Some(name) = self.former_anchor(object) else {
             return Ok(());
         };
-        let mut lease = self.leases().get(name).await?;
-        if !lease.owner_references().iter().any(|owner| self.matches(owner)) {
+        let mut former = self.leases().get(name).await?;
+        if !former.owner_references().iter().any(|owner| self.matches(owner)) {
             let own = self.get_or_create().await?;
-            lease.owner_references_mut().push(reference_to(&own));
-            self.leases().replace(name, &post_params(), &lease).await?;
+            former.owner_references_mut().push(reference_to(&own));
+            self.leases().replace(name, &post_params(), &former).await?;
         }
         Ok(())
     }
 
-    /// The name of another state's anchor, if that is the object's only owner.
+    /// The name of the object's former anchor: the anchor of another state, if that is the object's only owner.
     fn former_anchor<'a>(&self, object: &'a ObjectMeta) -> Option<&'a str> {
         let [owner] = object.owner_references.as_deref()? else {
             return None;
@@ -175,6 +227,8 @@ impl Anchor {
         Api::namespaced(self.client.clone(), self.slot.namespace())
     }
 
+    /// Reads the Lease, or creates it with the state Secret as its owner. Creating it fails if the state does not
+    /// exist.
     async fn get_or_create(&self) -> kube::Result<Lease> {
         if let Some(lease) = self.leases().get_opt(&self.name).await? {
             return Ok(lease);
@@ -190,6 +244,7 @@ impl Anchor {
     }
 }
 
+/// The name of the anchor of the state in this Secret: the prefix and 20 hexadecimal digits.
 fn lease_name(state_secret: &str) -> String {
     format!(
         "{NAME_PREFIX}{}",
@@ -207,12 +262,17 @@ fn reference_to<K: Resource<DynamicType = ()>>(object: &K) -> OwnerReference {
     }
 }
 
-/// Deletes the anchor of a deleted Workspace, and with it the outputs, unless they are to outlast the Workspace.
+/// Deletes the anchor at the end of a Workspace's deletion, so that the garbage collector deletes the output objects.
+///
+/// The anchor remains if the outputs are to outlast the Workspace: after a handover, if another Workspace continues
+/// with the state, and with `--cascade=orphan`.
 pub(crate) async fn release(context: &Context, observed: &Observed) -> Result<(), String> {
-    let anchor = Anchor::new(&context.client, &observed.reference);
-    let Some(anchor) = anchor.filter(|_| !observed.observation.is_handed_over) else {
+    let Some(anchor) = Anchor::new(&context.client, &observed.reference) else {
         return Ok(());
     };
+    if observed.observation.is_handed_over {
+        return Ok(());
+    }
 
     let leases = anchor.leases();
     let found = leases.get_opt(&anchor.name).await;
@@ -227,7 +287,8 @@ pub(crate) async fn release(context: &Context, observed: &Observed) -> Result<()
     ignore_not_found(deleted).map_err(failed_to("delete their Lease"))
 }
 
-/// Whether another Workspace owns or names the state, or a sync may be about to create one.
+/// Whether another Workspace continues with the state: it owns the state, its spec names the state, or an Argo CD sync
+/// may be about to create it. For an empty state, only another owner counts.
 async fn has_next_user(context: &Context, observed: &Observed, slot: &Slot) -> Result<bool, String> {
     let (workspace, own) = (&observed.workspace, &observed.reference);
     let owner = owner_of(&context.client, slot).await;
@@ -246,8 +307,11 @@ async fn has_next_user(context: &Context, observed: &Observed, slot: &Slot) -> R
     Ok(is_named || expects_successor(context, workspace, &local, observed.observation.now).await?)
 }
 
-/// Whether the deletion has `--cascade=orphan`. The output objects cannot show that, because a foreground deletion also removes
-/// their reference to the Workspace. It deletes the Runs, however.
+/// Whether the Workspace was deleted with `--cascade=orphan`.
+///
+/// Such a deletion adds the finalizer `orphan`, but only until the garbage collector has removed the owner references
+/// to the Workspace. After that, the sign is a Run that has lost its owner. The output objects are no such sign: a
+/// foreground deletion also removes their reference to the Workspace, whereas it deletes the Runs.
 async fn is_orphaning(context: &Context, observed: &Observed) -> Result<bool, String> {
     let finalizers = observed.workspace.finalizers();
     if finalizers.iter().any(|name| name == "orphan") {

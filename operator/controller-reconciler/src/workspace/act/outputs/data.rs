@@ -58,7 +58,8 @@ fn entry((key, output): (&str, &OutputState)) -> Option<(String, String)> {
     Some((key.to_owned(), text(&output.value)?))
 }
 
-/// tofu-controller reads a value as a string unless the key `KEY__type` has its type.
+/// The entries `KEY__type` that `spec.outputs.typeKeys` requests, with the type of each output that is not a string.
+/// tofu-controller reads a value as a string unless it has such an entry.
 fn type_entries(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -> Vec<(String, String)> {
     let typed = selected(spec, outputs)
         .into_iter()

@@ -21,9 +21,12 @@ use crate::{
     workspace::{context::Context, observe::Observed, read::neighbors::state_sharers},
 };
 
-/// Holds the name of the Workspace. Unlike the owner reference, it survives a backup.
+/// An annotation of an output object, with the name of the Workspace that writes it. Unlike the owner reference, it is
+/// still valid after a restore from a backup.
 pub(super) const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
 
+/// Makes the successor the owner of the output objects, if the state is retained and another Workspace names it.
+///
 /// Fails only if a retry can help. A missing ServiceAccount or permission must not block the deletion.
 pub(crate) async fn hand_over(context: &Context, observed: &Observed) -> kube::Result<()> {
     ignore_rejection(transfer_all(context, observed).await)
@@ -64,6 +67,7 @@ async fn transfer_all(context: &Context, observed: &Observed) -> kube::Result<()
     Ok(())
 }
 
+/// Turns an error that a retry would repeat, such as a missing permission, into a logged warning.
 fn ignore_rejection(result: kube::Result<()>) -> kube::Result<()> {
     match result {
         Err(kube::Error::Api(status)) if matches!(status.code, 400 | 403 | 404 | 422) => {
@@ -78,6 +82,7 @@ fn ignore_rejection(result: kube::Result<()>) -> kube::Result<()> {
     }
 }
 
+/// Replaces the Workspace `from` with `to` in the object's owners and annotation. Another writer's object is unchanged.
 async fn transfer<K>(client: &Client, name: &str, from: &WorkspaceRef, to: &WorkspaceRef) -> kube::Result<()>
 where
     K: Resource<DynamicType = (), Scope = NamespaceResourceScope>

@@ -1,7 +1,15 @@
 //! Keeps the outputs Secret and ConfigMap equal to the outputs in the state, independently of any run.
 //!
-//! These *output objects* have two owners: the Workspace, and the [`anchor`] of its state. They are written with the Workspace's
-//! ServiceAccount. A Workspace *adopts* an existing object that has its anchor or its name in the annotation [`OUTPUTS_OF`].
+//! These two are the *output objects*. They are written with the Workspace's ServiceAccount, and have two owners: the
+//! Workspace, and a Lease that is called the [`anchor`] of its state.
+//!
+//! A Workspace does not overwrite an existing object unless it owns or can *adopt* it. It can adopt an object if:
+//!
+//! - the anchor of its state owns the object,
+//! - the object's annotation [`OUTPUTS_OF`] has the Workspace's name, or
+//! - only the anchor of an abandoned state owns the object.
+//!
+//! `data` computes the content. `handover` passes the objects from a deleted Workspace to its successor.
 
 pub(crate) mod anchor;
 mod data;
@@ -26,7 +34,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use self::{anchor::Anchor, handover::OUTPUTS_OF};
 use crate::workspace::{context::Context, observe::Observed};
 
-/// Lists the labels that came from the spec, so that they can be removed.
+/// An annotation that lists the keys of the labels that came from the spec, so that they can be removed later.
 const OWN_LABELS: &str = "ashlar.dev/output-labels";
 
 const ONBOARD_ADVICE: &str = " If the Secret comes from kubectl ashlar onboard, apply that manifest again. A sync that waits for \
@@ -58,9 +66,9 @@ impl OutputObject for ConfigMap {
 struct Publication<'a> {
     workspace: &'a WorkspaceRef,
     spec: &'a Outputs,
-    /// Set if the Workspace owns the state.
+    /// The anchor of the state. It is set only if the Workspace owns the state.
     anchor: Option<&'a Anchor>,
-    /// A deleted Workspace only restores missing objects, and does not become their owner.
+    /// Whether the Workspace is being deleted. It then only restores missing objects, and does not become their owner.
     is_deleted: bool,
 }
 
@@ -105,7 +113,7 @@ impl Publication<'_> {
     }
 }
 
-/// The error is a message for the status.
+/// Writes the output objects, and makes the anchor their owner. The error is a message for the status.
 pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<(), String> {
     let workspace = &observed.reference;
     let observation = &observed.observation;
@@ -114,10 +122,11 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
     };
 
     let anchor = Anchor::new(&context.cached_client, workspace);
+    let owns_state = observation.state.is_own();
     let publication = Publication {
         workspace,
         spec,
-        anchor: anchor.as_ref().filter(|_| observation.state.is_own()),
+        anchor: if owns_state { anchor.as_ref() } else { None },
         is_deleted: observation.deleting,
     };
     let written = Box::pin(write_objects(context, observed, &publication)).await;
@@ -131,7 +140,8 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
         }
     }
 
-    // The ServiceAccount and its permissions are often deleted together with the Workspace.
+    // A failure must not block a deletion, because the ServiceAccount and its permissions are often deleted together
+    // with the Workspace.
     if publication.is_deleted { Ok(()) } else { written }
 }
 
@@ -194,6 +204,7 @@ async fn write_config_map(
         return Ok(());
     };
 
+    // A withheld output is not declared sensitive, but contains a secret. Only the Secret may have it.
     let mut public = outputs.clone();
     public.retain(|name, _| !observed.withheld_outputs.contains(&**name));
     let entries = data::config_map_entries(publication.spec, &public);
@@ -205,12 +216,14 @@ async fn write_config_map(
     write(client, publication, &target.name, fill).await
 }
 
-/// The API server omits an empty map, which would otherwise look like a change.
+/// Turns an empty map into `None`. The API server omits an empty map, so the object would otherwise always look
+/// changed.
 fn non_empty<V>(map: BTreeMap<String, V>) -> Option<BTreeMap<String, V>> {
     if map.is_empty() { None } else { Some(map) }
 }
 
-/// Never overwrites an object that the Workspace neither owns nor may adopt.
+/// Creates or updates an output object, whose data `fill` sets. It never overwrites an object that the Workspace
+/// neither owns nor may adopt.
 async fn write<K: OutputObject>(
     client: &Client,
     publication: &Publication<'_>,
@@ -290,8 +303,9 @@ async fn create<K: OutputObject>(
 
 /// Writes an adopted object with the Workspace as its owner. Returns false if the ServiceAccount may not change the owners.
 ///
-/// With `OwnerReferencesPermissionEnforcement`, that change needs the verb `delete`. The annotation or the anchor then permits
-/// later writes, and [`Anchor::attach`] makes a Secret outlast its other owners.
+/// With the admission plugin `OwnerReferencesPermissionEnforcement`, changing the owners needs the verb `delete`.
+/// Without that verb, the object keeps its owners. Its annotation or its anchor still permits later writes, and
+/// [`Anchor::attach`] adds the anchor to a Secret, so that the Secret outlasts its other owners.
 async fn replace_as_owner<K: OutputObject>(
     api: &Api<K>,
     publication: &Publication<'_>,
@@ -323,6 +337,7 @@ fn is_forbidden(error: &kube::Error) -> bool {
     matches!(error, kube::Error::Api(status) if status.code == 403)
 }
 
+/// Sets the labels from the spec, and removes those that an earlier spec had. Labels from other writers remain.
 fn set_labels(object: &mut impl Resource, wanted: &BTreeMap<String, String>) {
     let previous = object.annotations_mut().remove(OWN_LABELS).unwrap_or_default();
     let mut labels = object.labels().clone();

@@ -26,7 +26,8 @@ pub(super) fn end(status: &mut WorkspaceStatus) {
     status.holds.retain(|hold| !is_backend_change(hold));
 }
 
-/// Ends the hold without `spec.state.backend`, and after a recovery, whose own hold takes its place.
+/// Ends the hold if `spec.state.backend` was removed. It also ends after a recovery, whose own hold covers every
+/// change.
 pub(super) fn end_if_obsolete(status: &mut WorkspaceStatus, spec: &WorkspaceSpec) {
     if spec.backend().is_none() || status.holds.iter().any(recovery::covers_everything) {
         end(status);

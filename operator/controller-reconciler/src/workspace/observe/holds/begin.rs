@@ -102,6 +102,7 @@ pub(super) fn rejections(status: &mut WorkspaceStatus, reviews: &[Review], now: 
     add_rejections(status, holds);
 }
 
+/// Adds the holds of rejections. If a change is already held, the time of its hold moves to the new rejection.
 pub(super) fn add_rejections(status: &mut WorkspaceStatus, holds: Vec<Hold>) {
     for hold in holds {
         // Approvals from before a repeated rejection do not count either.
@@ -146,8 +147,8 @@ fn cancelled(workspace: &Workspace, user: Option<&str>, changes: &ChangeSet, now
     }
 }
 
-/// Hashes the current reconcile requests, which must not end a new hold, even after a restore has lost the
-/// status.
+/// Hashes the values of the annotations that request a reconcile. The hold of a cancellation stores them, and only a
+/// request with another value ends it. That also works after a restore has lost the status.
 pub(super) fn reconcile_requests(workspace: &Workspace) -> Vec<String> {
     let values = [REQUESTED_AT, FLUX_REQUESTED_AT]
         .into_iter()

@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use super::{backend, begin, losses, recovery};
 use crate::policy::merge_progress::MergeProgress;
 
-/// Whose changes are shrunk.
+/// Where a set of changes comes from, which determines how a plan or an apply shrinks it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
     /// A plan of the Workspace itself, or a hold that did not come from a preview.
@@ -24,6 +24,7 @@ enum Origin {
     RejectedPreview,
 }
 
+/// Updates the holds and the recent plans from `run`, if it has finished.
 pub(super) fn merge_result(
     status: &mut WorkspaceStatus,
     run: &Run,
@@ -58,15 +59,16 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, progress: &Mer
     let is_pending = plan.standing == Standing::Pending;
     let changes = change_set::bounded(&contents.changes, MAX_BYTES);
 
-    // A cut-over is often planned before the switch to `Manage`, which does not repeat an empty plan.
+    // An empty plan shows that an adopted state matches the configuration, so that hold ends in any mode. A cut-over is
+    // often planned in `PlanOnly` mode, and the switch to `Manage` does not repeat an empty plan.
     if plan.kind == PlanKind::Apply && !is_pending && contents.is_exhaustive {
         status
             .holds
             .retain(|hold| hold.reason != Reason::StateAdopted.as_str());
     }
 
-    // Earlier plans drop their outputs, which unrelated plans often change too. They and the holds follow
-    // moved objects.
+    // Remove the output changes from earlier plans, because unrelated plans often change the same outputs. Then update
+    // the addresses of moved objects, in those plans and in the holds.
     status.unapplied_plans.retain(|earlier| earlier.digest != digest);
     for earlier in &mut status.unapplied_plans {
         earlier.changes = change_set::essential(&earlier.changes);
@@ -115,7 +117,8 @@ fn applied(status: &mut WorkspaceStatus, digest: &str, progress: &MergeProgress)
     release_tainted(status);
 
     shrink(status, progress, |held, origin| {
-        // The patterns of a preview stand for changes that even a whole plan does not have.
+        // A plan without targets has every change that a pattern stands for, so its apply ends the pattern. That is not
+        // true for a rejected preview, whose changes may not be merged yet.
         let ends_patterns = is_whole_plan && origin == Origin::Workspace;
         change_set::remainder(held, &changes, ends_patterns)
     });

@@ -24,6 +24,7 @@ pub(super) fn narrow(status: &mut WorkspaceStatus, contents: &PlanContents) {
     }
 }
 
+/// Holds the changes that follow from the objects and files that the plan found missing.
 pub(super) fn hold(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp) {
     let of_objects = begin::new(Reason::ObjectsMissing, None, &contents.lost_objects, now);
     begin::add(status, of_objects);

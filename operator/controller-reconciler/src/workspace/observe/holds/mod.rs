@@ -1,15 +1,28 @@
 //! Holds: what users have decided about changes, independently of the digest of any plan. Pure.
 //!
-//! A digest identifies one plan, but a user's decision must also apply to later plans. A rejection, a
-//! cancellation or a state edit therefore leaves a *hold* on pairs of an action and an address, and the gate
-//! asks for approval of every plan that contains one. A plan begins a hold itself if objects or files are
-//! missing for a reason that no user intended. An address can be a *pattern* that ends in `*`.
+//! A digest identifies one plan, but a user's decision must also apply to later plans. A rejection, a cancellation or a
+//! state edit therefore leaves a *hold* on pairs of an action and an address, such as the deletion of
+//! `aws_instance.web`. The gate asks for approval of every plan that contains a held pair. A plan also begins a hold
+//! itself if objects or files are missing for a reason that no user intended. An address can be a *pattern* that ends
+//! in `*`.
 //!
 //! The gate reads `status.holds`. A run copies the holds to the state, where they outlive the status. The
 //! copy with the higher version is the newer one. An Operation's hold is stored before its edit.
 //!
-//! `status.unappliedPlans` has the changes of recent plans. They shrink in the same way as holds do, so that
-//! a rejection has the same effect whenever the operator learns of it.
+//! `status.unappliedPlans` has the changes of recent plans, because a user can reject a plan after it was replaced.
+//! These lists shrink in the same way as holds do, so that a rejection has the same effect whenever the operator learns
+//! of it.
+//!
+//! | Module | Subject |
+//! |---|---|
+//! | `begin` | Adds holds, in particular those of rejections and cancellations |
+//! | `end` | Shrinks and ends holds after a plan or an apply |
+//! | `limit` | Merges and broadens holds that exceed the size limits |
+//! | `previews` | The holds of pull requests |
+//! | `state_edits` | The holds after an Operation or another tool has edited the state |
+//! | `losses` | The holds for missing objects and files |
+//! | `recovery` | The hold after a `Recover` Operation |
+//! | `backend` | The hold after another tool has written the module's backend |
 //!
 //! # Invariants
 //!
@@ -77,8 +90,9 @@ pub(crate) fn update(
 
     let before = merge_stored_copy(status, &stored.record, run);
 
-    // The holds of newly rejected previews follow the moves of a plan, so they are added before its result.
-    // An apply that began before the rejection must not end them, so they are added after its result.
+    // When the holds of newly rejected previews are added depends on the run. With a plan, they are added before its
+    // result, so that they follow the objects that it moves. With an apply, they are added after its result, because an
+    // apply that began before the rejection must not end them.
     let mut new_preview_holds = previews::new_holds(status, on_previews);
     let is_apply = run.is_some_and(|run| matches!(run.info.kind, RunKind::Apply(_)));
     if !is_apply {
@@ -92,6 +106,7 @@ pub(crate) fn update(
     if let Some(run) = run {
         end::merge_result(status, run, &merged.progress, now);
     }
+    // `append` empties its argument, so the holds are added here only if they were not added above.
     previews::release_applied(status, &merged.progress);
     status.holds.append(&mut new_preview_holds);
 
@@ -169,6 +184,7 @@ pub(crate) fn after_merge(
     status.holds
 }
 
+/// The changes of the plan, and those that they imply. It is empty if the changes are unknown.
 fn changes_with_implied(plan: Option<PendingPlan<'_>>) -> ChangeSet {
     let changes = plan.and_then(|plan| plan.changes);
     changes.map(change_set::with_implied).unwrap_or_default()

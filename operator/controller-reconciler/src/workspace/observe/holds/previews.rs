@@ -1,11 +1,11 @@
 //! The holds of pull requests.
 //!
-//! The target branch never had the changes of a rejected preview, so a plan that lacks them does not end
-//! their hold. The PlanApproval of the rejection exists for as long as the hold does, and would begin it
-//! again.
+//! The target branch never had the changes of a rejected preview, so a plan that lacks them does not end their hold.
+//! The PlanApproval of the rejection exists for as long as the hold does. It is deleted when the hold ends, because it
+//! would otherwise begin the hold again.
 //!
-//! Such a hold lists its rejections in `earlierRequests`. A *dismissal* is an approval of the hold's own
-//! digest, which ends the hold.
+//! Such a hold identifies its rejections in `earlierRequests`, and has a digest of its own. A *dismissal* is an
+//! approval of that digest, which ends the hold.
 
 use std::collections::BTreeSet;
 
@@ -62,7 +62,8 @@ pub(super) fn new_holds(status: &WorkspaceStatus, decisions: &PreviewDecisions) 
         .collect()
 }
 
-/// Ends the hold on the changes that were applied after the merge of each of its pull requests.
+/// Removes from each preview's hold the changes that were applied after the merge. If a hold has several pull requests,
+/// a change is removed only if that is true for all of them.
 pub(super) fn release_applied(status: &mut WorkspaceStatus, progress: &MergeProgress) {
     let mut holds = std::mem::take(&mut status.holds);
     for hold in holds.iter_mut().filter(|hold| hold.is_of_preview()) {
@@ -232,8 +233,8 @@ pub(super) fn hold_related(status: &mut WorkspaceStatus, planned: &ChangeSet, de
     }
 }
 
-/// Holds the deletions that no preview showed, if a pull request was merged with a success for another target
-/// branch.
+/// Holds the deletions that no preview showed, if a pull request was merged with a successful commit status that it had
+/// received for another target branch.
 pub(super) fn hold_unpreviewed(status: &mut WorkspaceStatus, merged: &MergedRequests, now: Timestamp) {
     let Some(plan) = &status.plan else { return };
 

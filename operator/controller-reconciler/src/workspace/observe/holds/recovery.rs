@@ -15,8 +15,8 @@ pub(super) fn covers_everything(hold: &Hold) -> bool {
     is_recovery(hold) && hold.changes.len() == ACTIONS.len()
 }
 
-/// Ends the hold on the kinds of change that the latest plan could have had. That plan is complete, and empty
-/// or applied.
+/// Ends the hold on the kinds of change that the latest plan could have had. For example, a refresh-only plan ends no
+/// hold on creations. Call this only if that plan is complete, and is empty or applied.
 pub(super) fn end(status: &mut WorkspaceStatus) {
     let Some(plan) = status.plan.as_ref().filter(|plan| plan.invokes.is_empty()) else {
         return;

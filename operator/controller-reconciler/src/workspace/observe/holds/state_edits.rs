@@ -58,8 +58,8 @@ pub(super) fn hold_external(status: &mut WorkspaceStatus, now: Timestamp) {
 /// Updates `status.stateFingerprint`, and returns whether addresses or IDs changed although no apply has
 /// begun.
 ///
-/// The fingerprint has three hashes: of the state's version, of the last plan whose apply began, and of the
-/// objects.
+/// This detects edits by other tools. The fingerprint has the form `VERSION.BEGUN.OBJECTS`, with the hashes of the
+/// state's version, of the last plan whose apply began, and of the addresses and IDs of the objects.
 pub(crate) fn track(status: &mut WorkspaceStatus, stored: &Recovered, keys: &WorkspaceKeys) -> bool {
     let identity = state_identity(stored);
     if status.state_fingerprint.is_none() && identity.resource_count == 0 {

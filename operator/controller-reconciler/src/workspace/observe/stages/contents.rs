@@ -41,6 +41,7 @@ pub(crate) struct Resolved {
     pub(crate) requests: HandledAnnotations,
 }
 
+/// Merges the state into the status, and resolves the inputs from the referenced objects.
 pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, contents: Contents) -> Resolved {
     let workspace = &subject.workspace;
     let run = subject.run.as_ref();
@@ -92,6 +93,7 @@ impl Resolved {
     }
 }
 
+/// Sets `found.resolution` and the fields that follow from it, and updates `status.inputs`.
 fn resolve_inputs(
     subject: &Subject<'_>,
     status: &mut WorkspaceStatus,

@@ -32,6 +32,7 @@ use crate::{
     },
 };
 
+/// Builds the observation, and updates `status.replica`. It moves several fields out of `tracked`.
 pub(crate) fn collect(
     subject: &Subject<'_>,
     status: &mut WorkspaceStatus,

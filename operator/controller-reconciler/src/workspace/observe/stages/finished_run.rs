@@ -8,6 +8,7 @@ use crate::workspace::{
     status::{applied, outdated_crd, run_result::merge_result},
 };
 
+/// Returns the draft status.
 pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
     let Subject {
         workspace, run, keys, ..
@@ -37,6 +38,7 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
         drift::reset_overdue(&mut status, now);
     }
 
+    // If the spec has changed since the run started or the status was written, some failures need no backoff.
     let reported_generation = match run {
         Some(run) => run.info.generation,
         None => status.observed_generation,

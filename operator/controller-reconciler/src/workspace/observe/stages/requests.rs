@@ -12,6 +12,7 @@ use crate::workspace::{
     status::{outdated_crd, run_result::merge_cancellation},
 };
 
+/// Updates the holds and any cancellation in the status, and returns the queue of Operations.
 pub(crate) fn merge(
     subject: &Subject<'_>,
     status: &mut WorkspaceStatus,

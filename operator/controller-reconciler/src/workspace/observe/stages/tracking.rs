@@ -166,7 +166,7 @@ fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inp
         let is_whole = plan.kind == PlanKind::Apply && !plan.partial && plan.deferred.is_empty();
         is_whole && plan.standing != Standing::Pending && Some(&*plan.basis.inputs) == inputs
     });
-    // A limited plan leaves changes of any earlier merge.
+    // A plan with targets or exclusions can skip changes of any earlier merge, so no revision counts as applied.
     let is_limited = status.plan.as_ref().is_some_and(|plan| plan.partial);
 
     if spec.pull_requests.is_none() || is_limited {

@@ -25,7 +25,7 @@ fn describe(rule: &MatchedRule) -> Obstacle {
     };
     let origin = format!("rule {policy}/{}", result.rule);
 
-    // The count of approvals already names a rule that matches every plan.
+    // An unconditional rule with a requirement needs no message. The sentence that counts its approvals names it.
     let is_named_by_count = rule.is_unconditional && rule.requirement.is_some();
     let message = if is_named_by_count { "" } else { &result.message };
 

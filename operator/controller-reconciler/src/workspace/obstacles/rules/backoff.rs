@@ -12,7 +12,7 @@ const ENDS_HOLD: &str = "kubectl ashlar reconcile plans sooner, but it ends the 
                          and leaves them to the approval policy.";
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    // The input digest of the next run. These two tasks have none, and a request skips the backoff.
+    // The input digest of the next run. A run that encrypts or settles has none. A reconcile request skips the backoff.
     let inputs = match (observed.task(), observed.task_inputs()) {
         (Task::Reencrypt | Task::Settle(_), _) => None,
         (Task::Converge(_), _) if observed.requested => return Vec::new(),

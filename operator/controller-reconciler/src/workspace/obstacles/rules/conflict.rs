@@ -1,5 +1,5 @@
-//! Planning against a missing, replaced or rolled-back state would duplicate resources or destroy unrelated
-//! ones.
+//! A Workspace stops if its state is missing, replaced or rolled back. A plan against such a state would duplicate
+//! resources or destroy unrelated ones.
 
 use ashlar_api::{Reason, Remover};
 use ashlar_controller_model::states::state_conflict::Divergence;

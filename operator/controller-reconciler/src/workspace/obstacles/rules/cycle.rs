@@ -1,4 +1,5 @@
-//! The members of a dependency cycle would wait for each other.
+//! A Workspace in a dependency cycle does not plan or apply, because the members would wait for each other for ever. A
+//! destroy is exempt.
 
 use ashlar_api::{PlanKind, Reason, Remover};
 use ashlar_controller_model::reporting::message::join_truncated;

@@ -1,4 +1,5 @@
-//! The deleted owner of a state may be handing it to this Workspace, which must then destroy it.
+//! A deleted Workspace waits while its state belongs to another Workspace that is being deleted too. That owner may be
+//! handing the state to this Workspace, which must then destroy the resources.
 
 use ashlar_api::{DeletionPolicy, Reason, Remover};
 

@@ -1,4 +1,17 @@
 //! The table of rules. `docs/why-a-plan-waits.md` lists them in the same order, which a test checks.
+//!
+//! Each rule is a module with one function `find`, which returns the rule's obstacles for an observation.
+//!
+//! | Subject | Rules |
+//! |---|---|
+//! | The state and its lock | `unreadable`, `conflict`, `uncertain`, `lock`, `replica`, `namespace_move` |
+//! | Inputs, outputs and failed runs | `inputs`, `outputs`, `backoff` |
+//! | The spec's mode and approval policy | `suspension`, `plan_only`, `manual`, `drift` |
+//! | PlanPolicies and approvers | `denial`, `approval_rules`, `checks`, `policy_error`, `rejection` |
+//! | The time of an apply | `freeze`, `window` |
+//! | Safeguards against unintended changes | `holds`, `unverified_source`, `unconfirmed_merge`, `switch_to_flux` |
+//! | Dependencies | `dependencies`, `cycle` |
+//! | Deletion and destroy | `protection`, `former_owner`, `successor`, `still_desired`, `state_in_use`, `release` |
 
 mod approval_rules;
 mod backoff;

@@ -1,4 +1,4 @@
-//! A policy or an approval that cannot be read or evaluated might forbid the plan.
+//! A plan is blocked while a policy or an approval cannot be read or evaluated, because it might forbid the plan.
 
 use ashlar_api::{Reason, Remover};
 

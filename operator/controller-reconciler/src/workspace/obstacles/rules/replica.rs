@@ -1,4 +1,5 @@
-//! Another writer's state or lock in the replica means that a second tool may be managing the same resources.
+//! Applies wait while the state's replica has another writer's state or lock, because a second tool may be managing the
+//! same resources.
 
 use ashlar_api::{Reason, Remover};
 

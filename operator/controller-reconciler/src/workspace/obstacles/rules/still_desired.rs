@@ -1,5 +1,6 @@
-//! A sync also deletes a Workspace to rename, move or recreate it. With evidence of that, the destroy needs
-//! approval.
+//! A destroy needs approval if there is evidence that a GitOps tool still wants the resources. A sync deletes a
+//! Workspace not only to remove it, but also to rename, move or recreate it. [`crate::cluster::gitops`] finds the
+//! evidence.
 
 use ashlar_api::{PlanKind, Reason, Remover};
 
@@ -32,7 +33,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let obstacle = if observed.has_pending_destroy() {
         Obstacle::needs_approval(Reason::StillDesired, message, &advice)
     } else {
-        // Dependents can prevent the plan, and a handover does not wait for them.
+        // There is no plan to approve yet, for example because the destroy waits for dependents. Report the evidence
+        // anyway, because the user can already hand the state over.
         Obstacle::delay(Stops::Nothing, Reason::StillDesired, message).remedy(Remover::Editor, advice)
     };
 

@@ -1,4 +1,6 @@
-//! A sync can delete a Workspace before it, or the sync of another owner, creates the successor.
+//! The destroy of a Workspace that a GitOps tool has deleted waits for a *successor*, a Workspace that takes over its
+//! state. A sync can delete a Workspace before the same sync, or that of another Application or Kustomization, creates
+//! the successor.
 
 use ashlar_api::{Reason, Remover};
 

@@ -1,5 +1,5 @@
-//! Suspending lets a user edit the state and the configuration without a plan in between, so Operations still
-//! run.
+//! A suspended Workspace starts no plan or apply. Operations still run, because suspending is how a user edits the
+//! state and the configuration without a plan in between.
 
 use ashlar_api::{Reason, Remover};
 

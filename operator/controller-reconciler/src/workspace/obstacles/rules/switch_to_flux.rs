@@ -1,4 +1,5 @@
-//! A Flux artifact can lack files that the repository has, which would delete their resources.
+//! The first plan from a Flux source needs approval if it deletes objects. A Flux artifact can lack files that the
+//! repository has, and the plan would then delete their resources.
 
 use ashlar_api::Reason;
 

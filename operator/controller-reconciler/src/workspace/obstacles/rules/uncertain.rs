@@ -1,5 +1,6 @@
-//! A change whose outcome is unknown may have created a resource. An apply could create it again, and a
-//! deletion would lose it.
+//! An *uncertain* change is one whose outcome is unknown after an interruption. It may have created a resource that the
+//! state lacks. An apply could create that resource again, so it needs approval. A deletion would lose the resource, so
+//! it waits.
 
 use ashlar_api::{ID_PLACEHOLDER, ObstacleEffect as Effect, PlanKind, Reason, Remover, SETTLED};
 use ashlar_controller_model::reporting::message::join_truncated;

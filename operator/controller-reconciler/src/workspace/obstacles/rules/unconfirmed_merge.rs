@@ -1,5 +1,7 @@
-//! A commit status outlasts a change of the target branch, so only the Git host knows whether a merge was
-//! previewed.
+//! A plan with deletions that no preview showed needs approval while the Git host cannot confirm how they were merged.
+//!
+//! A pull request keeps its successful commit status when its target branch is changed. It can then be merged without a
+//! preview for the new target, and only the Git host knows whether that has happened.
 
 use ashlar_api::{Reason, escape_line};
 

@@ -1,4 +1,5 @@
-//! A deletion from a revision that may be outdated could already have been reverted.
+//! A plan that deletes objects needs approval if the source could not be checked for a newer revision. The commit that
+//! causes the deletions may already have been reverted.
 
 use ashlar_api::Reason;
 

@@ -56,6 +56,7 @@ pub(crate) async fn begin_apply(context: &Context, observed: &Observed, run: &Ru
     let api = api(context, workspace);
     let approvals = &context.approvals;
     let client = &context.cached_client;
+    // With no earlier Run and no PlanApproval, there is nothing to prune, which saves a list request.
     if is_first(workspace, RunType::Apply) && !approvals.exist(client, &run.workspace).await {
         if let Err(error) = create(&api, &object).await {
             log_failure(&error);
@@ -107,7 +108,7 @@ pub(crate) async fn record(context: &Context, observed: &Observed) -> Result<(),
     };
     let Err(error) = written else { return Ok(()) };
 
-    // A failed reconcile is repeated before the status discards the result.
+    // After a transient error, fail the reconcile. It is then repeated while the executor still has the result.
     let is_recent = |time| observed.observation.now.duration_since(time) < RETRY_PERIOD;
     let is_transient = !matches!(&error, kube::Error::Api(status) if status.code < 500 && status.code != 429);
     if is_transient && run.transcript.finished_at.is_some_and(is_recent) {
@@ -179,7 +180,8 @@ pub(crate) async fn close_lost_apply(context: &Context, observed: &Observed, new
     }
 }
 
-/// The update is conditional, because the other replica may still report the real result.
+/// Marks a Run that is still reported as running as interrupted. The update is conditional on the resource version,
+/// because the replica that ran it may still report the real result.
 async fn mark_lost(api: &Api<Run>, run: Run) {
     let name = run.name_any();
     let version = run.resource_version();
@@ -190,7 +192,8 @@ async fn mark_lost(api: &Api<Run>, run: Run) {
     }
 }
 
-/// Does nothing if the Run does not exist, as for an apply that was never confirmed.
+/// Updates the status of a Run. It does nothing if the Run has changed since `version`, or does not exist, as for an
+/// apply that was never confirmed.
 async fn update(api: &Api<Run>, name: &str, version: Option<String>, report: RunReport) -> kube::Result<()> {
     let mut patch = json!({"status": report});
     // A late result replaces all of a report that marked the run as lost.

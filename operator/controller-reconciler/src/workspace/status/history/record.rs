@@ -18,7 +18,7 @@ use kube::ResourceExt;
 
 use crate::{policy::attribution, workspace::status::applied::LOST_APPLY};
 
-/// Returns `None` for the kinds of run that are not recorded.
+/// Builds the Run object for a plan or an apply. Returns `None` for the other kinds of run, which are not recorded.
 pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport) -> Option<ashlar_api::Run> {
     let (ty, plan_kind) = match run.kind {
         RunKind::Plan(kind, _) => (RunType::Plan, kind),
