@@ -1,6 +1,6 @@
 //! Splits a comma-separated list of resource addresses.
 
-/// Commas inside a quoted instance key do not separate addresses.
+/// Splits a list at the commas outside of quoted instance keys: `a.b["x,y"], c.d` yields `a.b["x,y"]` and `c.d`.
 pub fn split_addresses(list: &str) -> impl Iterator<Item = &str> {
     let mut is_quoted = false;
     let mut is_escaped = false;

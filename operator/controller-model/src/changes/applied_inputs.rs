@@ -18,9 +18,11 @@ const CONTEXT_BYTES: usize = 60;
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct AppliedInputs {
     pub revision: Option<String>,
-    /// By provider configuration and name. The empty group has the inputs that belong to no provider block.
+    /// The inputs by group and name. Each provider configuration has a group for its arguments, and the group with the
+    /// empty name has all other inputs. A map or object is split into one input for each part, such as `var.tags.team`.
     pub groups: BTreeMap<String, BTreeMap<String, Input>>,
-    /// The whole values of the variables that `groups` splits, because it omits their null and empty parts.
+    /// The whole value of each variable that `groups` splits into parts. Null and empty parts have no entry there, so
+    /// only the whole value shows their changes. `None` if an earlier release stored these inputs.
     #[serde(default)]
     pub collections: Option<BTreeMap<String, Input>>,
 }
@@ -30,7 +32,7 @@ pub struct AppliedInputs {
 pub struct Input {
     /// A keyed hash of the whole value.
     pub hash: String,
-    /// The start of the value, unless it is masked.
+    /// The start of the value as text. `None` if the value is masked.
     pub text: Option<String>,
 }
 
@@ -42,7 +44,8 @@ impl AppliedInputs {
         for (group, current) in &self.groups {
             let earlier_inputs = earlier.groups.get(group).unwrap_or(&no_inputs);
             let mut found = differences(group, earlier_inputs, current, redactor);
-            // Earlier releases stored the text of any provider argument that was not declared sensitive.
+            // Earlier releases, which had no `collections`, stored the text of any provider argument that was not
+            // declared sensitive. Such a text can be a credential.
             if earlier.collections.is_none() && !group.is_empty() {
                 mask_possible_credentials(&mut found);
             }

@@ -1,7 +1,7 @@
-//! Set operations on changes, which are pairs of an action and an address.
+//! Set operations on *changes*, which are pairs of an action and an address, such as `delete` and `aws_instance.web`.
 //!
-//! A set is stored in the status, so its size is bounded. A set that is too large becomes less exact, never smaller: its
-//! addresses are replaced with patterns that end in `*`.
+//! A set is stored in the status, so its size is bounded. A set that is too large becomes less exact, but loses no change:
+//! its addresses are replaced with *patterns*, which end in `*` and stand for every address with that prefix.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -81,7 +81,8 @@ pub fn filter(changes: &ChangeSet, is_kept: impl Fn(&str, &str) -> bool) -> Chan
     selected
 }
 
-/// Returns a function that checks whether `changes` includes everything that an action and an address stand for.
+/// Returns a function that checks whether `changes` has an action on an address, either literally or through a pattern.
+/// If the given address is itself a pattern, `changes` must cover everything that it matches.
 pub fn includes(changes: &ChangeSet) -> impl Fn(&str, &str) -> bool {
     let patterns: Vec<_> = pairs(changes)
         .filter_map(|(action, address)| Some((action, address.strip_suffix(ANY)?)))
@@ -105,7 +106,8 @@ pub fn intersection(one: &ChangeSet, other: &ChangeSet) -> ChangeSet {
     common
 }
 
-/// Adds an update for each creation, because a new object gets the values that the update would set.
+/// Returns `changes` with an update added for each creation. An object that is created later also gets the values
+/// that an update would have set.
 pub fn with_implied(changes: &ChangeSet) -> ChangeSet {
     let mut all = changes.clone();
     for address in changes.get(CREATE).into_iter().flatten() {
@@ -116,8 +118,8 @@ pub fn with_implied(changes: &ChangeSet) -> ChangeSet {
 
 /// The changes that remain once `applied` has been carried out.
 ///
-/// A pattern does not show which changes it stands for. It is removed only if `is_whole_plan`, which means that the
-/// configuration has no further change.
+/// A pattern does not show which changes it stands for, so applying some of them does not prove that none remains. A
+/// pattern is therefore removed only if `is_whole_plan`, which means that the configuration has no further change.
 pub fn remainder(changes: &ChangeSet, applied: &ChangeSet, is_whole_plan: bool) -> ChangeSet {
     if !is_whole_plan {
         let exact = filter(applied, |_, address| !address.ends_with(ANY));
@@ -134,13 +136,14 @@ pub fn remainder(changes: &ChangeSet, applied: &ChangeSet, is_whole_plan: bool) 
             return true;
         };
 
-        // A pattern ends with the apply of any change that it matches.
+        // The plan had every remaining change, so a pattern is removed if it matches any change of that plan.
         let mut applied_addresses = applied.get(action).into_iter().flatten();
         !applied_addresses.any(|other| other.starts_with(prefix))
     })
 }
 
-/// Leaves out the outputs, unless nothing else changes. Unrelated plans often change the same outputs.
+/// Returns `changes` without the outputs, unless nothing else changes. Unrelated plans often change the same outputs,
+/// and would otherwise seem to overlap.
 pub fn essential(changes: &ChangeSet) -> ChangeSet {
     filter(changes, |action, _| action != OUTPUT || changes.len() == 1)
 }
@@ -157,7 +160,7 @@ fn addresses_size(addresses: &BTreeSet<String>) -> usize {
         .sum()
 }
 
-/// A superset of `changes` that fits in about `max_bytes`.
+/// A superset of `changes` that fits in about `max_bytes`. Only the actions in [`ACTIONS`] are retained.
 pub fn bounded(changes: &ChangeSet, max_bytes: usize) -> ChangeSet {
     let mut changes = filter(changes, |action, _| ACTIONS.contains(&action));
     while size(&changes) > max_bytes.max(MIN_LIMIT_BYTES)
@@ -190,7 +193,8 @@ fn generalize(addresses: &BTreeSet<String>) -> BTreeSet<String> {
         .collect()
 }
 
-/// The changes of a plan that an earlier release created, as far as its status lists them.
+/// The changes of a plan according to its status, for a plan of an earlier release that reported no change set.
+/// If the status does not list every change, the result has every action on every address.
 pub fn of_status(plan: &PlanStatus) -> ChangeSet {
     if plan.truncated || plan.changes.is_empty() {
         return all(&ACTIONS);

@@ -14,7 +14,8 @@ pub fn selects(pattern: &str, address: &str) -> bool {
     }
 }
 
-/// Whether a rule selects this attribute. Only a rule without attributes selects the empty path, which is the whole object.
+/// Whether a rule selects the attribute at `path` of an instance. The empty path stands for the whole object, which
+/// only a rule without attributes selects.
 pub fn is_ignored(rules: &[DriftIgnore], address: &str, path: &str) -> bool {
     let mut rules = rules.iter().filter(|rule| selects(&rule.address, address));
     rules.any(|rule| {
@@ -22,7 +23,8 @@ pub fn is_ignored(rules: &[DriftIgnore], address: &str, path: &str) -> bool {
     })
 }
 
-/// The value of `status.plan.drift.ignoreHash`.
+/// A hash of the rules, which a plan records in `status.plan.drift.ignoreHash`. If the rules change, the operator
+/// plans again.
 pub fn hash(rules: &[DriftIgnore]) -> String {
     hex::encode(&Sha256::digest(serde_json::json!(rules).to_string())[..8])
 }

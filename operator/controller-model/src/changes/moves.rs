@@ -1,6 +1,6 @@
-//! Carries what is known about an object to its new address.
+//! Copies what is known about an object, such as its held changes and its known drift, to its new address after a move.
 //!
-//! The old address keeps its entry, because the move may never be saved.
+//! The old address keeps its entry, because the plan that has the move may never be applied.
 
 use std::collections::BTreeMap;
 
@@ -23,6 +23,7 @@ pub struct Move {
 }
 
 impl Move {
+    /// The move of an Operation. `None` unless it has a valid `address` and a valid `destination`.
     pub fn of_operation(operation: &OperationSpec) -> Option<Self> {
         let canonical =
             |address: &Option<String>| Some(address.as_ref()?.parse::<Target>().ok()?.to_string());
@@ -32,7 +33,9 @@ impl Move {
         })
     }
 
-    /// The new address of an object that the move includes, or a pattern that matches it.
+    /// The new address of the object at `address`, or a pattern that matches it. `None` if the move does not include it.
+    ///
+    /// For example, a move from `module.a` to `module.b` takes `module.a.x.y[0]` to `module.b.x.y[0]`.
     pub fn destination(&self, address: &str) -> Option<String> {
         if let Some(prefix) = self.from.strip_suffix(ANY) {
             return address.starts_with(prefix).then(|| self.to.clone());
@@ -69,8 +72,9 @@ pub fn common_pattern(addresses: impl IntoIterator<Item = impl ToString>) -> Opt
     Some(format!("{}{ANY}", prefix.trim_end_matches(ANY)))
 }
 
-/// Limits the size of a run's result. Moves beyond the limit become patterns, so that no hold loses its object: one for
-/// each resource type of the root module, and one for all other modules.
+/// Limits the size of the moves in a run's result. Those beyond the limit are merged into moves between patterns: one for
+/// each resource type of the root module, and one for all other modules. Dropping them instead would let a moved object
+/// escape a hold on its old address.
 pub fn bounded(moves: Vec<Move>) -> Vec<Move> {
     let mut bytes = 0;
     let (mut kept, excess): (Vec<_>, Vec<_>) = moves.into_iter().partition(|moved| {
@@ -105,7 +109,8 @@ pub fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
             }
         }
 
-        // A pattern can include the old address and not the new one.
+        // The loop above misses an old address that only a pattern includes, such as `a.*` for a move from `a.x` to
+        // `b.x`. Add a pattern for the new address, unless that is included already.
         for (action, addresses) in &earlier {
             let is_matched = includes(action, &moved.from) && !addresses.contains(&moved.from);
             if is_matched && !includes(action, &moved.to) {

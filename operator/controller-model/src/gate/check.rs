@@ -10,7 +10,7 @@ use async_trait::async_trait;
 
 use crate::kubernetes::workspace_ref::WorkspaceRef;
 
-/// Whose plan is checked. A scope has one plan at a time.
+/// Whose plan is checked: that of a Workspace, or that of one of its previews. A scope has one plan at a time.
 #[derive(Clone, Debug)]
 pub struct CheckScope {
     pub workspace: WorkspaceRef,
@@ -21,7 +21,7 @@ pub struct CheckScope {
 /// A rule that has a check.
 #[derive(Clone, Debug)]
 pub struct CheckRule {
-    /// `POLICY/RULE`.
+    /// The name of the rule with that of its policy, as `POLICY/RULE`.
     pub name: String,
     pub rule: PolicyRule,
 }
@@ -30,12 +30,15 @@ pub struct CheckRule {
 #[derive(Clone, Debug)]
 pub struct CheckRequest {
     pub scope: CheckScope,
+    /// The digest of the plan.
     pub digest: String,
-    /// Results for another round do not count. A user's request to reconcile begins a new round.
+    /// Identifies one execution of the checks. A user's request to reconcile begins a new round, and the results of
+    /// other rounds do not count.
     pub round: String,
     pub rules: Vec<CheckRule>,
+    /// The attributes that masking hides from the checks, if there are any.
     pub masked: Option<MaskedAttributes>,
-    /// The plan's diff. Output is published only if there is one, and is deleted with it.
+    /// The plan's published diff. The output of a check is published only if there is a diff, and is deleted with it.
     pub diff: Option<PlanRef>,
     /// The results that the caller has recorded. Those that are not authentic and current are ignored.
     pub recorded: Vec<CheckResult>,
@@ -54,7 +57,7 @@ pub struct CheckProgress {
 pub trait Checker: Send + Sync {
     /// Starts and collects the checks of the request, and stops all others of its scope.
     ///
-    /// A finished Job remains until its result is among the recorded ones.
+    /// A finished Job is deleted only once the request has its result in `recorded`, so that no result is lost.
     async fn advance(&self, request: &CheckRequest) -> CheckProgress;
 
     /// Returns the recorded results that are authentic and current, and `Pending` for the other rules.

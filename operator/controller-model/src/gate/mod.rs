@@ -1,4 +1,5 @@
-//! Holds policies, authenticated rule results, and the interface to checks.
+//! What the *gate*, which decides whether a plan may be applied, needs from policies: the PlanPolicies themselves, the
+//! authenticated results of their rules, and the interface to their checks.
 
 pub mod check;
 pub mod policies;

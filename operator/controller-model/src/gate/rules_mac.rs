@@ -24,7 +24,8 @@ pub fn sign(
     status
 }
 
-/// The results, if the operator evaluated these rules for the plan with this digest. The required checks are then authentic too.
+/// Returns the results, if the operator evaluated these rules for the plan with this digest. The MAC also covers
+/// `status.checks`, so the caller can then trust that field too.
 pub fn verify<'a>(
     status: Option<&'a RulesStatus>,
     digest: &str,

@@ -8,7 +8,7 @@ use futures::Stream;
 use sha2::{Digest, Sha256};
 use tokio::sync::watch;
 
-/// The live replicas, as this one last saw them. By default it owns every Workspace.
+/// The live replicas of the operator, as this replica last saw them. Until it knows of others, it owns every Workspace.
 #[derive(Default)]
 pub struct Ownership(watch::Sender<Members>);
 
@@ -19,7 +19,7 @@ struct Members {
 }
 
 impl Ownership {
-    /// Returns whether the members changed.
+    /// Records the ID of this replica and those of the other live ones. Returns whether any of them changed.
     pub fn set(&self, own: &str, mut others: BTreeSet<String>) -> bool {
         others.remove(own);
         let members = Members {

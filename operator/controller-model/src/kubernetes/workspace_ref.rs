@@ -20,7 +20,7 @@ pub struct WorkspaceRef {
     pub name: String,
     pub uid: String,
     pub terraform_workspace: String,
-    /// `spec.state.secretSuffix`.
+    /// The suffix of the state Secret's name (`spec.state.secretSuffix`). By default it is derived from `name`.
     pub secret_suffix: Option<String>,
     /// Set once the state has been moved out of a terminating namespace.
     #[serde(default)]
@@ -30,10 +30,11 @@ pub struct WorkspaceRef {
     pub is_deleted: bool,
 }
 
-/// The name under which the plan store holds a copy of the referenced objects. No digest has this form.
+/// The name under which the plan store holds a copy of the objects that the Workspace refers to. Plans are stored
+/// under their digests, which never have this form.
 pub const RETAINED_INPUTS: &str = "inputs";
 
-/// Where a state is stored after its namespace has been deleted.
+/// The place in the operator's namespace to which a state is moved when its own namespace is deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Relocation {
     pub namespace: String,
@@ -41,7 +42,8 @@ pub struct Relocation {
 }
 
 impl Relocation {
-    /// The UID ensures that a later namespace with the same name neither inherits nor overwrites the state.
+    /// The new place of the state at `original`. It depends on the UID of the deleted namespace, so that a later
+    /// namespace with the same name neither inherits nor overwrites the state.
     pub fn of(operator_namespace: &str, namespace_uid: &str, original: &Slot) -> Self {
         Self::of_secret(operator_namespace, namespace_uid, &original.secret())
     }
@@ -103,7 +105,8 @@ impl WorkspaceRef {
         )
     }
 
-    /// The slot with which the state itself is read or written.
+    /// Like [`Self::slot`], with the encryption keys that are needed to read or write the state. The keys of a relocated
+    /// state are read from their moved copy.
     pub fn keyed_slot(&self, keyring: &Keyring) -> Result<Slot, Diags> {
         let slot = self.slot()?;
         let keyring = match self.relocation {
@@ -123,8 +126,8 @@ impl WorkspaceRef {
         }
     }
 
-    /// The owners of a new Plan or Run. It has none during a deletion, because a foreground deletion would remove it before the
-    /// destroy has ended. The reconciler deletes it instead.
+    /// The owners of a new Plan or Run object: the Workspace, unless it is being deleted. A foreground deletion would
+    /// remove an owned object before the destroy has ended, so the reconciler deletes such objects itself.
     pub fn history_owners(&self) -> Option<Vec<OwnerReference>> {
         (!self.is_deleted).then(|| vec![self.owner_reference()])
     }
@@ -136,7 +139,8 @@ impl WorkspaceRef {
     }
 }
 
-/// Terraform's backend cannot use a suffix that is too long or ends in a number, so such names end in a hash instead.
+/// The suffix of a Workspace's state Secret, which is normally its name. Terraform's backend cannot use a suffix that is
+/// too long or ends in a number, so such a name gets a hash: `app-1` becomes `app-1-h` and eight hexadecimal digits.
 fn default_suffix(name: &str) -> String {
     let last_part = name.rsplit('-').next().unwrap_or_default();
     let ends_in_number = last_part.bytes().all(|byte| byte.is_ascii_digit());

@@ -25,11 +25,11 @@ pub struct PlannedOutput {
     /// It can be wholly or partly unknown, and is null if the apply removes the output.
     pub value: Value,
     pub sensitive: bool,
-    /// The strings in it that the Workspace would withhold.
+    /// The secret strings in `value` for which the Workspace would withhold this output; see [`crate::states::withheld`].
     pub withheld: Vec<NamedSecret>,
 }
 
-/// The default value means that no output changes.
+/// The outputs that a preview would change, in encrypted form. The default value means that no output changes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PlannedOutputs {
     /// The names of the outputs that the apply adds, changes or removes, or whose changes are deferred.
@@ -60,7 +60,8 @@ impl Encoded {
 }
 
 impl PlannedOutputs {
-    /// Beyond the size limit, the largest values become unknown. Returns `None` if that does not suffice.
+    /// Encrypts the changed outputs. Beyond the size limit, the largest values are replaced with unknown ones. Returns
+    /// `None` if the result is still too large.
     pub fn encrypt(outputs: BTreeMap<String, PlannedOutput>, keys: &WorkspaceKeys) -> Option<Self> {
         if outputs.is_empty() {
             return Some(Self::default());

@@ -52,7 +52,7 @@ pub struct PreviewInfo {
     pub kind: ChangeKind,
     /// The Workspace's own ServiceAccount, which the digest covers. The run may use another.
     pub workspace_account: Option<String>,
-    /// Whether the code must get only what was given to previews explicitly.
+    /// Whether the proposed code is untrusted. The run then gets only the access that was given to previews explicitly.
     pub is_untrusted: bool,
 }
 
@@ -76,7 +76,8 @@ impl PreviewInfo {
         }
     }
 
-    /// Names the private directories of the run. No namespace or Workspace starts with a dot.
+    /// The name of the run's private directories. It starts with a dot, so it cannot collide with the directories that
+    /// are named after a namespace or a Workspace.
     pub fn directory(&self, workspace_uid: &str) -> String {
         format!(".preview-{}-{workspace_uid}", self.uid)
     }

@@ -13,9 +13,11 @@ pub const MAX_ADDRESSES: usize = 10;
 /// How many addresses with drift a message names.
 const MAX_NAMED_ADDRESSES: usize = 3;
 
-/// Binds a status to one object. The gate relies on it to learn of a merge, so no Job has these `keys`.
+/// The MAC that binds a status to one PullRequest. The gate learns of a merge from that status, so `keys` must be keys
+/// that no Job has.
 ///
-/// The obstacles are left out, because an older CRD prunes them. The operator recomputes them, and the gate never reads them.
+/// The MAC leaves out the obstacles, because an older CRD prunes them. That is safe: the operator recomputes them, and
+/// the gate never reads them.
 pub fn mac(object: &PullRequest, status: &PullRequestStatus, keys: &WorkspaceKeys) -> String {
     let mut unsigned = PullRequestStatus {
         mac: None,
@@ -35,7 +37,7 @@ pub fn verified<'a>(object: &'a PullRequest, keys: &WorkspaceKeys) -> Option<&'a
     (status.mac == Some(mac(object, status, keys))).then_some(status)
 }
 
-/// The UID of the Repository.
+/// The UID of the Repository that owns the PullRequest.
 pub fn owner_uid(object: &PullRequest) -> Option<&str> {
     Some(&object.metadata.owner_references.as_ref()?.first()?.uid)
 }
@@ -126,7 +128,8 @@ pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, p
     if drifted.is_empty() && !preview.drift.is_empty() && causes.is_empty() {
         causes.push("the drift in the preview is gone".to_owned());
     }
-    // Drift at the same addresses can still have other values.
+    // Mention drift if its addresses differ from those in the preview. Also mention it if nothing else explains the
+    // difference, because drift at the same addresses can have other values. New addresses are named first.
     if !drifted.is_empty() && (causes.is_empty() || drifted != preview.drift) {
         drifted.sort_by_key(|address| preview.drift.contains(address));
         drifted.truncate(MAX_NAMED_ADDRESSES);

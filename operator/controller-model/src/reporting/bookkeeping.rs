@@ -19,7 +19,7 @@ pub struct Bookkeeping {
     /// The record of a suspension. `Workspace::recorded_suspension` reads it by this name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub suspension: Option<String>,
-    /// Whether `status.lastFailure` is that of a destroy whose configuration has `prevent_destroy`.
+    /// Whether the failure in `status.lastFailure` is that of a destroy whose configuration has `prevent_destroy`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_destroy_prevented: bool,
     /// The evidence behind the condition `StillDesired`.

@@ -32,12 +32,14 @@ pub struct Redactor {
     /// The engine's redactor, which also knows evaluated values and those in the state.
     #[serde(skip)]
     engine: Option<ashlar_provider::Redactor>,
-    /// The secrets that are public constants too. They are redacted, but a text that contains them is no copy of a secret.
+    /// The secrets that the configuration also has as public constants, such as a user name. [`Self::redact`] still
+    /// replaces them, but [`Self::finds_secret`] does not count a text that contains one as a copy of a secret.
     #[serde(skip)]
     public: Option<Arc<Redactor>>,
 }
 
 impl Redactor {
+    /// Adds a secret and its decoded forms. A form that is shorter than `MIN_SECRET_BYTES` is ignored.
     pub fn add(&mut self, secret: &str) {
         let secret = secret.trim();
         for form in decoded_forms(secret).chain([secret.to_owned()]) {
@@ -48,7 +50,7 @@ impl Redactor {
         }
     }
 
-    /// Also adds the credential fields of a structured secret.
+    /// Like [`Self::add`], and also adds the credential fields of a structured secret, such as a JSON document.
     pub fn add_with_parts(&mut self, secret: &str) {
         self.add(secret);
         for form in &ashlar_runner::secret_forms(secret) {
@@ -56,7 +58,7 @@ impl Redactor {
         }
     }
 
-    /// Adds those of the other's secrets that occur in a JSON document.
+    /// Adds those secrets of `other` that occur in the JSON document `json`.
     pub fn extend(&mut self, other: &Self, json: &str) {
         // Terraform's state format escapes these characters too.
         let json = json
@@ -85,6 +87,7 @@ impl Redactor {
             return false;
         }
 
+        // If redacting only the public constants gives the same result, the text contains no other secret.
         match &self.public {
             Some(public) => public.redact(text) != redacted,
             None => true,
@@ -178,13 +181,15 @@ impl Redactor {
 
     /// The lines of the configuration that an error refers to.
     ///
-    /// A literal can be a secret that the failed run never evaluated, so only those that `message` quotes are shown.
+    /// A literal in those lines can be a secret that the failed run never evaluated, and that the redactor therefore
+    /// does not know. Literals are masked unless `message` already quotes them.
     fn excerpt(&self, diag: &Diag, sources: &Sources, message: &str) -> Option<SourceExcerpt> {
         let span = diag.primary_span().filter(|_| diag.is_error())?;
         let source = sources.get(span.file)?;
         let range = sources.resolve(span)?;
 
-        // In a variable file, and after a syntax error, a secret can look like a name.
+        // Only literals are masked. In a variable file, and after a syntax error, a secret can look like a name instead,
+        // so such files get no excerpt.
         let is_configuration = source.name.ends_with(".tf") || source.name.ends_with(".tofu");
         if !is_configuration {
             return None;
@@ -271,7 +276,7 @@ pub fn truncate(text: &str) -> String {
     truncate_to(text, MAX_MESSAGE_BYTES)
 }
 
-/// Names the revision that an error is about, because it may not be the one that the user expects.
+/// Appends the source revision to an error message. The user may expect the run to have used another revision.
 pub fn with_revision(message: &str, revision: &str) -> String {
     let suffix = format!("\nSource revision: {revision:.150}");
     truncate_to(message, MAX_MESSAGE_BYTES.saturating_sub(suffix.len())) + &suffix

@@ -1,4 +1,12 @@
 //! Formats bounded, redacted values and bookkeeping for a status.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | [`message`] | Redacts secrets, and formats diagnostics within a size limit |
+//! | `repeats` | Drops the diagnostics that repeat an earlier one |
+//! | [`warnings`] | Builds `status.warnings` |
+//! | [`bookkeeping`] | Reads and writes `status.internal` |
+//! | [`time`] | Parses durations, and rounds timestamps as the API server does |
 
 pub mod bookkeeping;
 pub mod message;

@@ -15,7 +15,7 @@ use sha2::{Digest, Sha256};
 use crate::run::{run_state::RunState, transcript::Transcript};
 
 pub const SECRET_TYPE: &str = "ashlar.dev/job";
-/// An annotation of the Secret.
+/// The annotation of the Secret that names its Workspace. The Secret's own name is a hash.
 pub const WORKSPACE_NAME: &str = "ashlar.dev/workspace-name";
 /// The ServiceAccount, Role and RoleBinding with which Jobs store states and plans.
 pub const STORAGE_ACCOUNT: &str = "ashlar-job";
@@ -61,7 +61,7 @@ pub struct JobReport {
     pub transcript: Transcript,
 }
 
-/// `lane` is the name of the Workspace, except for a preview; see `RunInfo::lane`.
+/// The name of a run's Secret. `lane` is the name of the Workspace, except for a preview; see `RunInfo::lane`.
 pub fn secret_name(lane: &str) -> String {
     format!("ashlar-job-{}", hex::encode(&Sha256::digest(lane)[..12]))
 }

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// The upper bounds of the duration buckets, in seconds. Jobs report counts by position.
+/// The upper bounds of the duration buckets, in seconds. A Job reports its counts by position, so the bounds must be
+/// the same in the Job's release and the operator's.
 pub const DURATION_BOUNDS: [f64; 12] = [
     0.1, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 900.0, 3600.0,
 ];
@@ -14,11 +15,12 @@ pub const DURATION_BOUNDS: [f64; 12] = [
 pub struct Measurements {
     /// The durations of resource operations, by action.
     pub operations: BTreeMap<String, Durations>,
+    /// Whether the run took the state lock from a holder that had not released it.
     pub took_over_lock: bool,
     /// The time from when a periodic check was due until it began.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub check_delay_ms: Option<u64>,
-    /// Whether an attempt with shared provider processes found that nothing had changed.
+    /// Whether a drift check's attempt with shared provider processes found no change. `None` if it made no attempt.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shared_check: Option<bool>,
 }
@@ -39,7 +41,7 @@ impl Durations {
         self.total_ms = self.total_ms.saturating_add(elapsed_ms);
     }
 
-    /// `other` can come from a Job, so its numbers are limited to keep the sums of the counts from overflowing.
+    /// Adds the durations of `other`. Those can come from a Job, so each count is limited, and their sum cannot overflow.
     pub fn merge(&mut self, other: &Self) {
         self.counts.resize(DURATION_BOUNDS.len() + 1, 0);
         for (own, added) in self.counts.iter_mut().zip(&other.counts) {

@@ -18,11 +18,12 @@ pub struct Claims {
     pub secret_name: String,
     pub secret_uid: String,
     pub expires_at: Timestamp,
-    /// Identifies the Jobs that share schemas.
+    /// A Job receives only the provider schemas that Jobs with the same scope have stored.
     pub schema_scope: String,
     pub may_store_schemas: bool,
 }
 
+/// The address of the cache, and what a Job needs to authenticate to it.
 #[derive(Serialize, Deserialize)]
 pub struct Ticket {
     pub host: String,

@@ -19,6 +19,7 @@ use crate::{
     states::replica::ReplicaReport,
 };
 
+/// The outcome of a run, and what the run has learned even if it failed.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RunResult {
     pub version: FormatVersion,
@@ -62,11 +63,12 @@ pub enum Outcome {
     /// The source was fetched, or had no newer revision.
     Fetched {
         source: Box<SourceStatus>,
+        /// The `previous_mac` of the request. The reconciler discards the result if the status now has another.
         previous_mac: Option<String>,
         #[serde(default)]
         branches: ComparedBranches,
     },
-    /// `outputs` is set if the plan has no changes.
+    /// A new plan was created. `outputs` is set if it has no changes.
     Planned {
         plan: Box<PlanStatus>,
         outputs: Option<Vec<OutputStatus>>,
@@ -79,7 +81,8 @@ pub enum Outcome {
         #[serde(default)]
         contents: Option<PlanContents>,
     },
-    /// The latest plan is still valid: one that awaits approval, or an empty one after a check with shared providers.
+    /// A drift check found that the latest plan is still valid, and stored no new one. That plan either awaits
+    /// approval, or is empty and was confirmed by an attempt with shared provider processes.
     Rechecked {
         drift: Option<DriftStatus>,
         #[serde(default)]
@@ -103,7 +106,7 @@ pub enum Outcome {
     OperationFailed(String),
     Reencrypted,
     HoldsStored,
-    /// [`RunResult::replica`] has the result, which can be a problem.
+    /// The replica was checked or written. [`RunResult::replica`] reports its condition, which can be a failure.
     ReplicaChecked,
     Settled,
     Finalized,
@@ -113,9 +116,11 @@ pub enum Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PlanContents {
     pub changes: ChangeSet,
-    /// The changes that recreate or drop objects because their provider may be using the wrong account.
+    /// The changes that create missing objects again or drop them from the state, if the objects may only seem to be
+    /// missing because their provider uses the wrong account. Such objects are called *lost*.
     pub lost_objects: ChangeSet,
-    /// The held creations of lost objects that an earlier apply removed from the state. No refresh can find them again.
+    /// The creations that are held because their objects were lost, and whose objects have since left the state. A
+    /// refresh reads only what the state has, so no plan can show that they exist after all.
     pub dropped_objects: ChangeSet,
     /// The deletions that may result from a file that the operator lost or could not keep.
     #[serde(default)]
@@ -123,6 +128,7 @@ pub struct PlanContents {
     /// Whether the module's backend has another writer's state. `None` if the plan did not find that out.
     #[serde(default)]
     pub is_backend_changed: Option<bool>,
+    /// The moves that the apply would save. Holds follow them to the new addresses.
     pub moves: Vec<Move>,
     /// Whether the plan refreshed every object and deferred nothing.
     pub is_exhaustive: bool,
@@ -131,10 +137,12 @@ pub struct PlanContents {
     pub minimal_since: Option<Timestamp>,
     /// Whether the plan compared the whole configuration with the state, in `Manage` mode.
     pub is_managing: bool,
-    /// Whether the plan becomes `status.fallbackPlan`.
+    /// Whether the plan becomes `status.fallbackPlan`, which a destroy uses if the inputs are gone and no applied plan
+    /// is stored.
     #[serde(default)]
     pub is_fallback: bool,
-    /// Set for a preview, unless a Job of an earlier release planned it or it changes too many outputs.
+    /// The outputs that the plan of a preview would change, for the previews of its dependents. `None` for other plans,
+    /// and also if a Job of an earlier release planned the preview or it changes too many outputs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub planned_outputs: Option<PlannedOutputs>,
     /// What the reviewers of a preview need to know about its approval. The texts contain no values.
@@ -205,6 +213,7 @@ pub fn is_permanent(reason: Reason) -> bool {
     matches!(reason, Reason::InvalidConfiguration | Reason::StateElsewhere)
 }
 
+/// A fetch that has failed. `previous_mac` and `attempt` are those of its [`FetchRequest`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FetchFailure {
     pub previous_mac: Option<String>,

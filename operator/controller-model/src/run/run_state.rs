@@ -9,6 +9,7 @@ use crate::run::{
     transcript::Transcript,
 };
 
+/// A run as its executor reports it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Run {
     pub info: RunInfo,
@@ -22,7 +23,7 @@ pub struct Run {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub enum RunState {
-    /// Does not hold the state lock: waiting for a concurrency slot or the lock, or fetching.
+    /// The run does not hold the state lock. It is waiting for a concurrency slot or for the lock, or it is a fetch.
     #[default]
     Started,
     /// The run waits for the reconciler to confirm its precondition. Only a plan run can wait without the lock.

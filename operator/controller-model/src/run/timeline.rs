@@ -1,4 +1,5 @@
-//! When each operation of a run started and ended. The list is bounded, and retains the most informative operations.
+//! When each resource operation of a run started and ended. The list is bounded, and retains the failed and the
+//! slowest operations.
 
 use ashlar_api::{RunOutcome, RunStep};
 use ashlar_diag::{DiagKind, Diags};
@@ -18,7 +19,8 @@ pub struct Timeline {
 }
 
 impl Timeline {
-    /// Records the start of an operation. If the list is full, it replaces the shortest successful operation.
+    /// Records the start of an operation. If the list is full, the new entry replaces the shortest successful operation,
+    /// or is itself omitted if none has succeeded.
     pub fn start(&mut self, address: &str, action: &str, start_millis: i64) {
         if self.steps.len() >= MAX_STEPS {
             self.omitted += 1;

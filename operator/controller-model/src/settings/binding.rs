@@ -1,4 +1,5 @@
-//! The provider inputs that an approval binds: all of them except the contents of Secrets, which may rotate.
+//! Hashes the provider inputs that an approval *binds*, which means that the plan digest covers them. A value from a
+//! Secret may rotate while a plan waits, so only the reference to it is hashed here, and not its content.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -8,7 +9,8 @@ use serde_json::json;
 
 use crate::settings::{inputs::RunInputs, variables::is_document_key};
 
-/// The part of a plan's digest that covers the provider settings, the identity, the image and the `ephemeral` variables.
+/// The part of a plan's digest that covers the provider settings, the ServiceAccount, the `bindings` of the run's
+/// settings, and the variables named in `ephemeral`, whose values the plan itself does not store.
 pub fn for_digest(
     inputs: &RunInputs,
     account: Option<&String>,
@@ -34,7 +36,8 @@ pub fn for_digest(
     keys.keyed_hash(bound.to_string().as_bytes())
 }
 
-/// Reduces inputs to what this module reads. The result has no contents of Secrets.
+/// Reduces inputs to the parts that [`for_digest`] and [`references`] read. The result has no contents of Secrets, so a
+/// preview can receive it, and compute the digest that the Workspace's own plan would have.
 pub fn bound_inputs(inputs: &RunInputs) -> RunInputs {
     let mut variables = inputs.variables.clone();
     for value in variables.values_mut().filter(|value| value.is_from_secret) {
@@ -48,7 +51,8 @@ pub fn bound_inputs(inputs: &RunInputs) -> RunInputs {
     }
 }
 
-/// The value of `status.plan.basis.references`. Unlike the input digest, it differs if equal values come from other places.
+/// A hash of the provider settings and of the place where each variable is set, for `status.plan.basis.references`.
+/// Unlike the input digest, it differs if equal values come from other places, such as another Secret.
 pub fn references(inputs: &RunInputs, keys: &WorkspaceKeys) -> String {
     let locations: Vec<_> = inputs
         .variables

@@ -14,8 +14,10 @@ pub struct FileRequest {
 
 #[derive(Clone, Serialize, Deserialize)]
 pub enum FileContent {
+    /// A text from a Secret, which is redacted from messages.
     Secret(String),
     Public(String),
+    /// A token of this ServiceAccount, which the run obtains and renews.
     Token {
         account: String,
         settings: ServiceAccountToken,

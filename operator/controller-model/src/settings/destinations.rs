@@ -1,7 +1,10 @@
 //! Keyed hashes of the *destinations* in a run's environment and files: the hosts, accounts and similar settings that
 //! determine where a provider acts.
 //!
-//! An approval binds those that come from Secrets, so that only the rest of a Secret can rotate.
+//! The content of a Secret may rotate while a plan waits for its apply, but a new content must not redirect the changes.
+//! An approval therefore binds the destinations inside Secrets, such as the host in a database URL, but not the password.
+//!
+//! A *location* is a destination other than a role. Two identities can reach the same location with different roles.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,11 +21,13 @@ use crate::settings::{
 /// The hashes of one run's destinations. They reveal no values, so a preview receives those of its Workspace.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Destinations {
-    /// The destination in each value from a Secret that has one, by a name such as `env.PGHOST`.
+    /// For each environment variable or file from a Secret that contains destinations, one hash of them. The key is a
+    /// name such as `env.PGHOST`.
     pub secrets: BTreeMap<String, String>,
-    /// The values of the variables from Secrets, except those that are named like credentials.
+    /// A hash of each Terraform variable from a Secret, except those that are named like credentials.
     pub variables: BTreeMap<String, String>,
-    /// The locations in values of any origin, by name and by a hash of the field. A role is no location.
+    /// The hashes of the locations in all environment variables and files, from Secrets or not. They are indexed by the
+    /// name of the variable or file, and then by a hash of the field that has the location.
     locations: BTreeMap<String, BTreeMap<String, String>>,
 }
 
@@ -52,7 +57,8 @@ impl Destinations {
                         .or_default()
                         .push(json!([field, text]));
                 }
-                // The files of two identities can have other sections for the same settings.
+                // Only the last part of the field's path counts. The files of two identities can have the same setting
+                // in sections with different names.
                 if kind == Kind::Location {
                     let fields = locations.entry(setting.name.to_owned()).or_default();
                     fields
@@ -89,10 +95,10 @@ impl Destinations {
         }
     }
 
-    /// The names of the environment variables and files in which a location differs.
+    /// The names of the environment variables and files in which `self` and `other` have different locations.
     ///
-    /// The files of two identities can have other fields, so a location that one of them lacks counts only if its name says
-    /// that it is one.
+    /// The files of two identities can have different fields, so only the fields that both have are compared. If only
+    /// one side has any location under a name, that is a difference only if the name itself denotes a location.
     pub fn other_locations<'a>(&'a self, other: &'a Self) -> Vec<&'a str> {
         let differs = |name: &&String| match self.locations.get(*name).zip(other.locations.get(*name)) {
             Some((own, theirs)) => own

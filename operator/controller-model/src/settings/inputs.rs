@@ -36,19 +36,24 @@ pub struct RunInputs {
     pub variables: RawValues,
     /// The environment of provider processes.
     pub env: Vec<EnvVar>,
+    /// The credential files that all providers can read.
     pub files: Vec<FileRequest>,
     /// The addresses of the providers that are reached as sidecars.
     pub sidecars: BTreeSet<String>,
+    /// The environment variables and files that only one provider receives.
     pub providers: Vec<ProviderInputs>,
+    /// The spec fields from which the inputs above come, without the contents of Secrets.
     #[serde(default)]
     pub settings: ProviderSettings,
-    /// The strings in the referenced outputs that their Workspaces withhold.
+    /// The secret strings in the outputs of other Workspaces that these variables refer to. Those outputs are not
+    /// marked as sensitive; see [`crate::states::withheld`].
     #[serde(default)]
     pub withheld: Vec<NamedSecret>,
-    /// The variables whose values a destroy can no longer read. The empty name means a whole Secret or ConfigMap.
+    /// The names of the variables whose values a destroy can no longer read. The empty name means that a whole Secret or
+    /// ConfigMap is unavailable, which could have set any variable.
     #[serde(default)]
     pub unavailable: BTreeSet<String>,
-    /// Set if the run executes in a Job.
+    /// The settings of the run's Job. `None` if the run executes in the operator.
     pub job: Option<Execution>,
     /// Redacts every sensitive value in these inputs.
     pub redactor: Redactor,
@@ -77,7 +82,7 @@ pub struct ProviderInputs {
 pub struct EnvVar {
     pub name: String,
     pub value: String,
-    /// Whether the value is a reference or looks like a credential. This affects only digests, not redaction.
+    /// Whether the value comes from a reference or looks like a credential. This affects only digests, not redaction.
     pub sensitive: bool,
 }
 
@@ -202,7 +207,8 @@ impl InputError {
         self
     }
 
-    /// Like [`Self::within`], for the object that has the reference. An update of that object can correct the reference.
+    /// Like [`Self::within`], for an error in a reference that `object` contains. An update of `object` can correct the
+    /// reference, so it becomes one of the awaited objects.
     pub fn within_object(mut self, object: &ObjectKey) -> Self {
         if let Self::MissingFrom { objects, .. } = &mut self {
             objects.push(object.clone());

@@ -1,4 +1,14 @@
 //! Holds a run's variables, environment and credentials, and what an approval binds of them.
+//!
+//! An approval *binds* a setting if the plan digest covers it, so that another value needs another approval.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | [`inputs`] | All resolved inputs of a run, and the errors of resolving them |
+//! | [`variables`] | Variable values before they are parsed |
+//! | [`credentials`] | The files that a run writes for its providers |
+//! | [`binding`] | Hashes the provider settings that an approval binds |
+//! | [`destinations`] | Hashes the hosts and accounts in environment variables and files, including those from Secrets |
 
 pub mod binding;
 pub mod credentials;

@@ -40,7 +40,8 @@ impl Branch {
     }
 }
 
-/// Which branches of its dependencies a fetch found to be the Workspace's own. A branch in neither set was not compared.
+/// The result of comparing the Workspace's branch with those of its dependencies. One spec can name a branch that
+/// another selects as the default, and only a fetch can find that out. A branch in neither set was not compared.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ComparedBranches {
     pub same: BTreeSet<Branch>,

@@ -21,6 +21,7 @@ use crate::sources::path::{prefix, source_path};
 pub struct Bundle {
     /// The directory of the root module.
     pub root: String,
+    /// The content of each file, by its path relative to the top of the source.
     pub files: BTreeMap<String, Arc<[u8]>>,
     /// The paths of the executable files.
     pub executables: BTreeSet<String>,
@@ -38,7 +39,7 @@ pub struct Bundle {
     /// Whether paths that the configuration may use were left out because of the size limit. It is set with `modules`.
     #[serde(default)]
     pub is_reduced: bool,
-    /// `spec.variableFiles`. Each of them is in `files`.
+    /// The variable files that `spec.variableFiles` lists, relative to the root module. Each of them is in `files`.
     #[serde(default)]
     pub variable_files: Vec<String>,
     /// Further paths of the source, which an error about a missing variable can suggest. It is set with `modules`.
@@ -189,7 +190,8 @@ impl Bundle {
         self.parts_without_modes().chain(executables).chain(listed)
     }
 
-    /// The content that digests of format 1 cover.
+    /// The part of [`Self::parts`] that the digests of format 1 cover. It lacks the executable bits and the list of
+    /// variable files.
     pub fn parts_without_modes(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
         let files = self.files.iter().map(|(path, bytes)| (path.as_bytes(), &**bytes));
         std::iter::once((&b"root"[..], self.root.as_bytes())).chain(files)

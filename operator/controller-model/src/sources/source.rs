@@ -73,7 +73,7 @@ impl SourceLocation {
 /// The files of a run, with their modules already loaded.
 pub struct LoadedFiles {
     pub bundle: Bundle,
-    /// Comparable with `status.source.configDigest`.
+    /// A keyed hash of these files, which is computed like `status.source.configDigest` and can be compared with it.
     pub config_digest: String,
     /// Whether the configuration has errors. Its paths are then unknown, so `bundle` and the digest cover the whole source.
     pub has_errors: bool,
@@ -109,14 +109,17 @@ pub struct FetchRequest {
     pub module_credentials: Vec<(String, CredentialSecret)>,
     /// The variable values. An error here matters only if a module's source or version depends on variables.
     pub variables: Result<RawValues, InputError>,
+    /// The revisions of the remote modules that earlier fetches selected.
     pub pins: Vec<ModulePin>,
-    /// Whether the pins come from the state instead of the authenticated status.
+    /// Whether the pins come from the state's record, which a tenant can edit, instead of the authenticated status.
     #[serde(default)]
     pub has_untrusted_pins: bool,
     /// The last fetch, if it is valid for `key`.
     pub fetched: Option<FetchedRevision>,
+    /// What this fetch is for. The MAC of its result covers it.
     pub key: SourceKey,
-    /// `status.source.seal` at the time of the request. The result is discarded if another replica has changed it.
+    /// The MAC in `status.source.seal` at the time of the request. If the status has another when the fetch ends,
+    /// another replica has recorded a fetch, and this result is discarded.
     pub previous_mac: Option<String>,
     /// A keyed hash of the request, including its credentials. Backoff applies only to identical attempts.
     pub attempt: String,
@@ -127,13 +130,14 @@ pub struct FetchRequest {
     /// Whether a module without a pin is an error, so that an anonymous author cannot cause downloads.
     #[serde(default)]
     pub allows_only_pins: bool,
-    /// `spec.source.extraFiles`.
+    /// The files that `spec.source.extraFiles` adds to the source, by their path relative to the root module.
     #[serde(default)]
     pub extra_files: BTreeMap<String, FileText>,
-    /// Whether a run failed to load `fetched`, so that a fetch loads even an unchanged revision again.
+    /// Whether a run failed to load the files of `fetched`. The fetch then loads the revision again even if it is unchanged.
     #[serde(default)]
     pub reloads: bool,
-    /// The run may use another Workspace's lookup if that began after this time. Without a time, it makes its own.
+    /// Workspaces share *lookups*, which ask a server for the latest revision. The run may use another Workspace's lookup
+    /// if that began after this time. With `None`, the run makes its own.
     #[serde(skip)]
     pub not_before: Option<Instant>,
     /// Whether a user requested the fetch, which then does not wait for an earlier download.

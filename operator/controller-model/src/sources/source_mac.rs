@@ -14,8 +14,9 @@ use crate::hash::canonical;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct FetchedRevision {
     pub revision: String,
+    /// The digest of the whole download.
     pub digest: String,
-    /// A keyed hash of the bundle.
+    /// A keyed hash of the bundle, which has only the files that a run can read.
     pub config_digest: String,
     /// Whether a module's source or version depends on variables. If so, other values require another fetch.
     pub depends_on_variables: bool,

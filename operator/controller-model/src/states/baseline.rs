@@ -1,10 +1,13 @@
 //! The *baseline*: facts from the last apply or empty plan, which later plans use to explain their changes.
 //!
-//! It is stored with the state, so it is a stored format. It has hashes of each provider's inputs and of attributes before
-//! their drift, and lists the outputs that contain a secret but are not sensitive. The hashes follow a moved object.
+//! The baseline is part of the record that is stored with the state, so it is a stored format. It answers questions that
+//! the state itself cannot:
 //!
-//! It also records `destroy = false` and destroy events, so that a destroy from an earlier configuration stops instead of
-//! ignoring them.
+//! - Does a change revert drift that an earlier apply saved to the state? See `drift`, whose entries follow a moved object.
+//! - Is an object gone, or does its provider now use another account? See `providers`.
+//! - Which outputs contain a secret without being sensitive? See `withheld`.
+//! - Has the configuration gained a setting such as `prevent_destroy` or `destroy = false`? A destroy from an earlier
+//!   configuration must then stop instead of ignoring it. See `protected` and `destroy_settings`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +32,8 @@ pub struct Baseline {
     /// The drift that an apply saved to the state without correcting it, so that later plans still recognize it.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub drift: KnownDrift,
-    /// The first address whose drift is in the state, but exceeded the size limit. Later addresses are missing too.
+    /// The first address whose drift is in the state, but did not fit into `drift`. Any address that sorts after it may
+    /// have unrecorded drift too.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forgotten_drift: Option<String>,
     /// A keyed hash of the inputs of each provider configuration.
@@ -38,35 +42,41 @@ pub struct Baseline {
     /// Like `providers`, without the identity and the environment. Recorded only with `spec.plan.minimalRefresh`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub provider_arguments: BTreeMap<String, String>,
-    /// How many consecutive plans have had other `provider_arguments` than their predecessor, up to a small limit.
+    /// How many consecutive plans have had different `provider_arguments` than the plan before, up to a small limit.
+    /// At that limit, plans no longer try a minimal refresh, which requires unchanged arguments.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub argument_changes: Option<u8>,
-    /// A resource with `prevent_destroy`. Adding the argument needs no apply, so the last applied plan may lack it.
+    /// The address of one resource that has `prevent_destroy`. Adding that argument needs no apply, so the last applied
+    /// plan may lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protected: Option<String>,
     /// A short hash for each `destroy = false` and destroy event of a resource, which the last applied plan may also lack.
-    /// A failed plan also adds `prevent_destroy`, and the settings in text that did not load.
+    /// A failed plan also adds hashes for `prevent_destroy`, and for the settings that it finds in the text of a
+    /// configuration that does not load.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub destroy_settings: BTreeSet<String>,
     /// The outputs that contain a secret without being sensitive. Each save of an apply updates this in the same write.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub withheld: Withheld,
-    /// A keyed hash of the files that the last apply was to keep, if there were any.
+    /// A keyed hash of the files that the last apply wrote and had to store for later runs, if there were any. A plan
+    /// compares it with the stored files, to notice that they are lost. It is `unfinished` until the apply stores them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub files: Option<String>,
     /// The namespace and name of an earlier owner, in whose working directory the last complete plan was created.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub former_directory: Option<String>,
-    /// Whether a complete plan has used a Flux artifact since the last plan from another source.
+    /// Whether the state was last planned from a Flux artifact. After a plan from another source it is false, and only
+    /// a plan without targets or exclusions makes it true again. `None` if no plan has recorded its source.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_from_flux: Option<bool>,
-    /// The [`limits`] of the last plan from a Flux artifact, if none was complete.
+    /// While `is_from_flux` is false, the [`limits`] of the last plan that used a Flux artifact with targets or exclusions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub flux_limits: Option<String>,
-    /// The latest Workspaces that were deleted without destroying this state. Dependents may still use their names.
+    /// The names of the latest Workspaces that were deleted without destroying this state, newest first. Dependents may
+    /// still use those names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub former_owners: Vec<String>,
-    /// The outputs that are no longer withheld. A restore can bring back their earlier values.
+    /// The outputs that were withheld, but no longer are. Restoring an earlier state can bring back their secret values.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub once_withheld: BTreeSet<String>,
     /// The outputs that a restore withheld as a precaution, because it had no configuration to analyze.
@@ -74,7 +84,8 @@ pub struct Baseline {
     pub suspected: BTreeSet<String>,
 }
 
-/// Identifies the settings that keep a plan from reading or changing some objects. A stored format.
+/// A hash of the settings that keep a plan from reading or changing some objects: its targets, its exclusions and
+/// whether it refreshes. A stored format.
 pub fn limits(settings: &PlanSettings) -> String {
     let targets: BTreeSet<_> = settings.targets.iter().collect();
     let exclude: BTreeSet<_> = settings.exclude.iter().collect();
@@ -147,7 +158,7 @@ impl Baseline {
         Some(first)
     }
 
-    /// Records that the drift that [`Self::limit_drift`] has dropped stays in the state.
+    /// Records that the state has drift which `drift` lacks. `first` is the result of [`Self::limit_drift`].
     pub fn forget_drift(&mut self, first: Option<String>) {
         let earlier = self.forgotten_drift.take();
         self.forgotten_drift = earlier.into_iter().chain(first).min();

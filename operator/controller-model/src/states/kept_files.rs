@@ -9,13 +9,16 @@ use crate::kubernetes::workspace_ref::WorkspaceRef;
 /// The name of the entry in the store of the state's files.
 pub const STATE_ENTRY: &str = "files";
 
-/// The name of the entry in a Workspace's plan store, which earlier releases and relocated states use. After the operator's key
-/// is replaced, the earlier entry is pruned and never read.
+/// The name of the entry in a Workspace's own plan store, where earlier releases and relocated states have their files.
+///
+/// The name depends on the keys. If the operator's key is replaced, the old entry, which can no longer be decrypted, is
+/// therefore never read, and is pruned.
 pub fn entry_name(keys: &WorkspaceKeys) -> String {
     format!("files {}", keys.keyed_hash(b"kept files"))
 }
 
-/// The state to which a Workspace's files belong. They do not follow it out of a terminating namespace.
+/// The location of the state to which a Workspace's files belong. It is the original location even if the state has been
+/// moved out of a terminating namespace, because the files are not moved with it.
 pub fn state_slot(workspace: &WorkspaceRef) -> Option<Slot> {
     let original = WorkspaceRef {
         relocation: None,

@@ -8,8 +8,8 @@ use kube::ResourceExt;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
-/// Equal for specs that would create the same objects. Versions and source credentials change during the life of an environment, so
-/// they are left out.
+/// The origin of a spec, which is equal for specs that would create the same objects. Versions and source credentials
+/// change during the life of an environment, so they are left out.
 pub fn of(spec: &WorkspaceSpec) -> String {
     let source = &spec.source;
     let git = source.git.as_ref().map(|git| {
@@ -60,7 +60,8 @@ pub fn marker(workspace: &Workspace) -> String {
     format!("{}.{}", hash(&place), of(&workspace.spec))
 }
 
-/// Whether the annotation belongs to this Workspace. A copy with another name and other settings is a new environment.
+/// Whether the Workspace has the [`HAS_STATE`] annotation, and it was written for this Workspace. If a user copies a
+/// manifest with the annotation, and changes both its name and its settings, the copy is a new environment.
 pub fn has_own_marker(workspace: &Workspace) -> bool {
     let own = marker(workspace);
     let Some(found) = workspace.annotations().get(HAS_STATE) else {

@@ -50,7 +50,7 @@ pub fn observed_state(producer: &WorkspaceKey, stored: &Recovered) -> ObservedIn
 }
 
 /// The serials of the states that a Workspace's status is based on, by the `NAMESPACE/NAME` of their Workspaces.
-/// If one of those has a higher serial, the reader only seems to be up to date.
+/// If one of those states now has a higher serial, the reader's status is outdated, even if it reports success.
 pub fn observed_serials(reader: &Workspace) -> impl Iterator<Item = (&str, i64)> {
     let inputs = reader.status.iter().flat_map(|status| &status.inputs);
     let states = inputs
@@ -62,8 +62,9 @@ pub fn observed_serials(reader: &Workspace) -> impl Iterator<Item = (&str, i64)>
 /// What the reader of a state needs from the status of its Workspace. It contains no values.
 #[derive(Default, Serialize, Deserialize)]
 pub struct ProducerStatus {
-    /// The lineage and serial.
+    /// The lineage and serial of the state in the status.
     expected: Option<(String, i64)>,
+    /// The outputs that the status reports as withheld.
     pub withheld: Vec<OutputStatus>,
 }
 
@@ -128,7 +129,7 @@ pub struct StateOutputs {
 }
 
 impl StateOutputs {
-    /// `reported` is `status.outputs` of the state's Workspace.
+    /// Extracts the outputs of a state. `reported` is `status.outputs` of the state's Workspace.
     pub fn of(stored: &Recovered, reported: &[OutputStatus]) -> Result<Self, String> {
         let positions = withheld::with_reported(StateRecord::read(stored).baseline.withheld, reported);
 

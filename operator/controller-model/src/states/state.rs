@@ -74,7 +74,7 @@ pub fn state_status(slot: &Slot, stored: &Recovered) -> Option<StateStatus> {
     })
 }
 
-/// The first addresses, and the number of others.
+/// The addresses of the managed instances that fit into the status, and the number of the others, if there are any.
 pub fn managed_addresses(stored: &Recovered) -> (Vec<String>, Option<i64>) {
     let mut managed = ashlar_state::instances(&stored.state)
         .filter(|address| address.resource.resource.mode == ashlar_addr::Mode::Managed);

@@ -60,6 +60,8 @@ pub fn conflict(
     let expected = expected(status)?;
     let divergence = divergence(expected, found)?;
 
+    // A user accepts a conflict in one of two ways: by declaring the expected lineage lost, which permits only an
+    // empty state, or by naming the token of exactly this conflict.
     let token = token(status, expected, found);
     let starts_over = divergence != Divergence::OlderSerial
         && found.resource_count == 0

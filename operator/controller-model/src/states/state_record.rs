@@ -1,6 +1,8 @@
-//! The facts about a Workspace that are stored with its state, because a backup omits the status and changes the UID.
+//! The *record*: the facts about a Workspace that are stored with its state, in an annotation of the state's Secret.
 //!
-//! They include the pins of modules and providers, the one-time operations that were applied, and the holds.
+//! A Workspace that is restored from a backup has no status and a new UID, so it recovers these facts from the record.
+//! They include the pins of modules and providers, the one-time operations that were applied, and the *holds*, which
+//! list changes that need approval in any later plan.
 
 use ashlar_api::{Hold, ModulePin, ProviderVersion, WorkspaceStatus};
 use ashlar_store::Recovered;
@@ -29,7 +31,8 @@ pub fn add_requester(requesters: &mut Vec<String>, requester: &str) {
     }
 }
 
-/// Identifies a version of a state, without a key. A stored format.
+/// Identifies a version of a state by its lineage, serial and resource count. It needs no key, so it stays valid in a
+/// restored cluster. A stored format.
 pub fn version(stored: &Recovered) -> String {
     let identity = state_identity(stored);
     format!(
@@ -47,7 +50,7 @@ pub struct StateRecord {
     invoked: Vec<String>,
     pub providers: Vec<ProviderVersion>,
     pub last_handled_provider_upgrade: Option<String>,
-    /// Anyone who can write Secrets can change these, so they must not select content from a shared cache.
+    /// The module pins. Anyone who can write Secrets can change them, so they must not select content from a shared cache.
     pub modules: Vec<ModulePin>,
     pub last_handled_upgrade: Option<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -56,7 +59,7 @@ pub struct StateRecord {
     pub holds_version: Option<i32>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dependencies: Vec<String>,
-    /// Identifies the settings with which the objects were created; see `model::origin`.
+    /// Identifies the settings with which the objects were created; see [`super::origin`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
     /// The namespaces that `spec.outputs.shareWith` lists or has listed. They may have dependents.
@@ -68,13 +71,15 @@ pub struct StateRecord {
     /// The [`version`] of the state when its last Workspace was deleted. The next apply or plan without changes removes it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub released: Option<String>,
-    /// Whether a user handed the state over, so that its resources still use its dependencies. It ends with `released`.
+    /// Whether a user handed the state over when its Workspace was deleted, so that its resources still use its
+    /// dependencies. It is removed together with `released`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub handed_over: bool,
-    /// Who had suspended that Workspace and why, if a GitOps tool tracked it. It ends with `released`.
+    /// Who had suspended the deleted Workspace and why, if a GitOps tool tracked it. The next Workspace of the state
+    /// inherits the suspension. It is removed together with `released`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub suspension: Option<String>,
-    /// Runs maintain this, so it is empty in a request.
+    /// Runs read and update the stored baseline themselves, so this field is empty in a request.
     #[serde(skip_serializing_if = "Baseline::is_empty")]
     pub baseline: Baseline,
 }

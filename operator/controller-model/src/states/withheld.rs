@@ -1,6 +1,8 @@
 //! The *withheld* outputs: those that are not declared sensitive but contain a secret.
 //!
-//! Runs find them (`run/output_guard` in `ashlar-controller-runs`), and store their names.
+//! A provider can copy a secret to another attribute without its sensitive mark. An output with such a value is kept out
+//! of the status and of ConfigMaps. Runs find these outputs (`run/output_guard` in `ashlar-controller-runs`), and store
+//! their names with the state.
 
 use std::collections::BTreeMap;
 
@@ -36,7 +38,7 @@ pub fn with_reported(mut withheld: Withheld, reported: &[OutputStatus]) -> Withh
     withheld
 }
 
-/// The strings at these positions of a withheld output.
+/// The secret strings of a withheld output. `positions` is its entry in [`Withheld`], so an empty list selects all.
 pub fn secrets(value: &Value, positions: &[usize]) -> Vec<NamedSecret> {
     let all = strings("", value);
     if positions.is_empty() {

@@ -14,25 +14,29 @@ use crate::{
     sources::source::FetchRequest,
 };
 
+/// What a run does, with the parameters that only this kind of run needs.
 #[derive(Serialize, Deserialize)]
 pub enum RunAction {
     Fetch(Box<FetchRequest>),
     Plan(Box<PlanParams>),
     Preview(Box<PreviewParams>),
     Apply(Box<ApplyParams>),
+    /// Plans an Operation that edits the state.
     PlanOperation(Box<OperationPlanParams>),
     ApplyOperation(Box<OperationApplyParams>),
-    /// Rewrites the state, its journal and its history with the active key.
+    /// Rewrites the state, its journal and its history with the active encryption key.
     Reencrypt,
-    /// Copies the holds in the request's history to the state.
+    /// Copies the holds in the request's history to the state's record, so that they outlast the status. A *hold* lists
+    /// changes that need approval in any later plan, for example because a user has rejected them.
     StoreHolds,
-    /// Checks the replica, and writes the state to it if necessary.
+    /// Checks the replica, which is the copy of the state in an outside backend, and updates it if necessary.
     Replicate {
         backend: Box<BackendParams>,
         /// Whether this state was already replicated, so that the run probably needs no lock.
         is_current: bool,
     },
-    /// Records that a user has checked these uncertain changes.
+    /// Records that a user has checked the *uncertain* changes at these addresses: those that an interrupted apply
+    /// started, and whose outcome it did not record.
     Settle {
         addresses: Vec<String>,
     },
@@ -40,27 +44,33 @@ pub enum RunAction {
     Finalize {
         delete_state: bool,
         state_exists: bool,
-        /// The Workspace that becomes the owner.
+        /// The Workspace that becomes the owner of the state.
         #[serde(default)]
         successor: Option<StateOwner>,
     },
 }
 
+/// The parameters of a preview.
+///
+/// A preview can run with its own credentials, but its digest must equal that of the Workspace's plan after the merge.
+/// `plan` therefore has the inputs that the preview uses, and `bound` and `destinations` describe those of the Workspace.
 #[derive(Serialize, Deserialize)]
 pub struct PreviewParams {
     pub plan: PlanParams,
     /// The part of the Workspace's own inputs that an approval binds; see `binding::bound_inputs`.
     pub bound: RunInputs,
-    /// The destinations in the Workspace's own inputs.
+    /// The hashes of the hosts and accounts that the Workspace's own inputs select.
     #[serde(default)]
     pub destinations: Destinations,
-    /// The values that the unknown variables have before the merge. Empty unless each of them has one.
+    /// The values that the [unknown variables](Self::unknown_variables) have before the merge. The run uses them for a
+    /// second evaluation of the rules. Empty unless each unknown variable has such a value.
     #[serde(default)]
     pub current_values: RawValues,
 }
 
 impl PreviewParams {
-    /// The variables that are known only after the apply of a dependency. If there are any, the preview is provisional.
+    /// The variables that are known only after the apply of a dependency. If there are any, the preview is
+    /// *provisional*: it has no digest that can be approved.
     pub fn unknown_variables(&self) -> BTreeSet<&str> {
         let all_inputs = self.plan.inputs.get().into_iter().chain([&self.bound]);
         let unknown = all_inputs
@@ -77,19 +87,24 @@ pub struct BackendParams {
     pub inputs: RunInputs,
 }
 
+/// The parameters of the apply of a stored plan.
 #[derive(Serialize, Deserialize)]
 pub struct ApplyParams {
     /// The digest of the stored plan.
     pub digest: String,
+    /// The current inputs. A stored plan has neither credentials nor the values of ephemeral variables.
     pub inputs: Inputs,
+    /// The input digest of the stored plan, which the run reports again as part of the new basis.
     pub inputs_digest: String,
-    /// Whether a user approved the plan. If not, it is not applied while changes are uncertain.
+    /// Whether a user approved this plan. If not, the run does not apply it while the outcome of an earlier change is
+    /// unknown.
     pub reviewed: bool,
-    /// When the plan was first created.
+    /// When the plan was first created. An apply that does not follow its plan immediately gets new provider processes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub planned_at: Option<Timestamp>,
 }
 
+/// The parameters for planning an Operation that edits the state.
 #[derive(Serialize, Deserialize)]
 pub struct OperationPlanParams {
     pub operation: StateOperation,
@@ -97,23 +112,27 @@ pub struct OperationPlanParams {
     pub rules: Rules,
     /// The plan that reads the object of an import.
     pub import: Option<PlanParams>,
-    /// Set for a `Cutover` or `Recover`.
+    /// How to reach the state that a `Cutover` or `Recover` copies. `None` for other types.
     #[serde(default)]
     pub backend: Option<BackendParams>,
     /// The lineage that a restored state must have, if one is known.
     pub lineage: Option<String>,
-    /// `status.replaced`.
+    /// The entries of `spec.plan.replace` that an apply has consumed (`status.replaced`). The run only copies them to
+    /// the status of its plan.
     pub replaced: Vec<String>,
 }
 
+/// The parameters for applying the plan of an Operation.
 #[derive(Serialize, Deserialize)]
 pub struct OperationApplyParams {
     pub operation: StateOperation,
+    /// The digest of the stored plan.
     pub digest: String,
     pub inputs_digest: String,
-    /// `status.state.serial`.
+    /// The serial of the last known state (`status.state.serial`). The edited state gets a higher one, even if the
+    /// stored state is older or missing.
     pub expected_serial: u64,
-    /// Set for a `Cutover` or `Recover`.
+    /// How to reach the state that a `Cutover` or `Recover` copies. `None` for other types.
     #[serde(default)]
     pub backend: Option<BackendParams>,
 }

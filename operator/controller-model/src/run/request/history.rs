@@ -12,17 +12,17 @@ pub struct History {
     pub consumed_approvals: Vec<String>,
     /// The last known state. The stored state must be this version or a later one.
     pub expected_state: Option<StateStatus>,
-    /// The digest of the last plan that was applied completely.
+    /// The digest of the last plan that was applied completely, or else that of the fallback plan; see [`last_applied`].
     pub last_applied: Option<String>,
-    /// Whether `last_applied` is `status.fallbackPlan`, which was not applied.
+    /// Whether `last_applied` is the fallback plan, and therefore was never applied.
     #[serde(default)]
     pub has_only_fallback: bool,
     /// The digest of an interrupted plan whose approval can cover its remaining changes.
     #[serde(default)]
     pub interrupted: Option<String>,
-    /// Whether this is the first run, so that there is nothing to prune.
+    /// Whether the status shows no earlier plan, failure or apply. The run then has no earlier plans or diffs to delete.
     pub is_empty: bool,
-    /// What the run stores with the state. Its providers are the versions to use.
+    /// The record that the run stores with the state. Its `providers` are the provider versions that the run uses.
     #[serde(default)]
     pub record: StateRecord,
     /// Why the objects of a Workspace without a state may exist already.
@@ -34,7 +34,8 @@ pub struct History {
     /// Whether the current source is a Flux artifact.
     #[serde(default)]
     pub is_from_flux: bool,
-    /// `status.lastHandledReconcileAt`.
+    /// The last value of the reconcile annotation that a plan handled (`status.lastHandledReconcileAt`). If the run has
+    /// another value, a user has requested it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handled_request: Option<String>,
 }
@@ -44,17 +45,21 @@ pub struct History {
 pub struct Elsewhere {
     /// The message text: the evidence of another state, followed by the remedy.
     pub text: String,
-    /// Whether a plan may proceed if it creates no object with a provider.
+    /// Whether the evidence stops only a plan that involves real infrastructure. If so, a plan that creates nothing but
+    /// objects of the built-in provider, such as `terraform_data`, may proceed.
     pub is_of_provider_objects: bool,
 }
 
-/// The stored plan whose configuration the state reflects.
+/// The digest of the stored plan that a destroy uses if the current inputs are gone.
+///
+/// That is the last applied plan. If there is none, as after a restore or an adoption, it is the *fallback plan*, which
+/// was stored only for this purpose and was never applied.
 pub fn last_applied(status: &WorkspaceStatus) -> Option<String> {
     status.last_applied_plan.clone().or(status.fallback_plan.clone())
 }
 
 impl History {
-    /// The value of `status.lastAppliedPlan`.
+    /// The digest of the last plan that was really applied (`status.lastAppliedPlan`). It is never the fallback plan.
     pub fn applied_plan(&self) -> Option<&String> {
         if self.has_only_fallback {
             None
@@ -63,6 +68,7 @@ impl History {
         }
     }
 
+    /// The history according to a status. The caller sets `elsewhere`, `is_read_only` and `is_from_flux`.
     pub fn of(status: &WorkspaceStatus) -> Self {
         Self {
             consumed_approvals: status.spent_plans.clone(),

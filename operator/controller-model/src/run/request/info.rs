@@ -25,6 +25,7 @@ pub struct RunId {
 pub struct RunInfo {
     pub id: RunId,
     pub workspace: WorkspaceRef,
+    /// The Workspace's `metadata.generation` when the run was requested.
     pub generation: i64,
     pub kind: RunKind,
     /// The value of `status.plan.cause` for the plan that is created or applied.
@@ -36,16 +37,18 @@ pub struct RunInfo {
     /// What the reconciler must confirm once a plan or apply holds the state lock.
     pub precondition: Option<Precondition>,
     pub annotations: HandledAnnotations,
+    /// Set if the run is a preview of a proposed change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preview: Option<PreviewInfo>,
     /// Whether this is a periodic check that no apply is waiting for.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_low_priority: bool,
-    /// The authors and the commit of a plan. Its result has the changed inputs.
+    /// The authors and the commit of a plan. The run's result adds the names of the changed inputs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attribution: Option<Box<Attribution>>,
 }
 
+/// The kind of a run. Unlike [`super::RunAction`], it has no parameters that could be secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RunKind {
     /// Fetches the source for a plan of this kind.
@@ -67,6 +70,7 @@ pub enum Cause {
     InputsChanged,
     StateChanged,
     Requested,
+    /// A periodic drift check is due.
     Interval,
     /// The previous plan only invoked actions.
     Invoked,
@@ -97,7 +101,9 @@ impl Cause {
     }
 }
 
-/// See [`RunInfo::lane`].
+/// The *lane* of a run: a name that it shares with the runs that must not execute at the same time.
+///
+/// A Workspace's own runs have the lane `WORKSPACE`, and its previews of one change have `WORKSPACE/CHANGE_UID`.
 pub fn lane(workspace: &WorkspaceRef, preview: Option<&PreviewInfo>) -> String {
     match preview {
         Some(preview) => format!("{}/{}", workspace.name, preview.uid),
@@ -147,11 +153,14 @@ impl RunInfo {
     }
 }
 
+/// What must still be true when a run leaves the queue. The run waits until the reconciler has confirmed that.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Precondition {
-    /// The spec has not changed, and no other replica has recorded a run.
+    /// For a plan: the spec has not changed, and no other replica has recorded a run. `fingerprint` is a hash of the
+    /// generation and of the status fields that such a run would change.
     Unchanged { fingerprint: String },
-    /// The gate still admits this plan, and the variables and environment in the request are current.
+    /// For an apply: the gate still admits the plan with this digest, and the variables and environment in the
+    /// request, of which `values_hash` is a keyed hash, are current.
     Approved {
         digest: String,
         values_hash: Option<String>,
@@ -159,10 +168,12 @@ pub enum Precondition {
     },
 }
 
-/// The annotation values and other requests that a run responds to.
+/// The annotation values and other requests that a run responds to. The status records them as handled when the run
+/// ends, so a request that arrives during the run causes another one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct HandledAnnotations {
+    /// The value of an annotation that requests a reconcile: `ashlar.dev/requestedAt`, or its Flux equivalent.
     pub requested_at: Option<String>,
     /// The value of the other of the two annotations that request a reconcile.
     pub other_requested_at: Option<String>,

@@ -4,6 +4,14 @@
 //!
 //! A request is self-contained and serializable, so a run can execute in another process. It contains secrets; only its
 //! [`RunInfo`] may be logged or published.
+//!
+//! | Module | Part of a [`RunRequest`] |
+//! |---|---|
+//! | `info` | Which run this is, why it was started, and what the reconciler must confirm |
+//! | `action` | What the run does, with the parameters of each action |
+//! | `plan` | The parameters of a plan |
+//! | `settings` | The fields of the spec that the run needs |
+//! | `history` | What the status records about earlier runs |
 
 mod action;
 mod history;
@@ -36,6 +44,7 @@ pub enum FormatVersion {
     V1,
 }
 
+/// Everything that a run receives, apart from its keys.
 #[derive(Serialize, Deserialize)]
 pub struct RunRequest {
     pub version: FormatVersion,
@@ -48,11 +57,14 @@ pub struct RunRequest {
     pub review: ReviewContext,
 }
 
-/// What the reconciler knows for the review of a plan.
+/// What the reconciler contributes to the *review* of a plan: the text that precedes the diff for an approver.
 #[derive(Default, Serialize, Deserialize)]
 pub struct ReviewContext {
+    /// The source revision that is planned.
     pub revision: Option<String>,
+    /// Why the plan is created, as a value of `status.plan.cause`.
     pub cause: Option<String>,
+    /// What would delay the apply even after an approval, such as a freeze or a closed window.
     pub delays: Vec<String>,
     /// The digest and cause of the latest plan. A plan with the same digest keeps that cause.
     pub latest: Option<(String, String)>,

@@ -1,4 +1,21 @@
-//! The parameters of a plan: its scope, configuration and inputs, and how it refreshes.
+//! The parameters of a plan run: what it covers, its configuration and inputs, and how it refreshes.
+//!
+//! # Digests
+//!
+//! An approval names a *plan digest*, so it is void once a new plan gets another digest. The run computes that digest.
+//! Four fields of [`PlanParams`] hold the digests of *earlier* plans, and several of them can name the same plan:
+//!
+//! | Field | The earlier plan | What the run does with it |
+//! |---|---|---|
+//! | `recheck` | The pending plan, during a drift check | Loads it, and keeps it if the new plan is equivalent |
+//! | `unapplied_plan` | The latest plan that was not applied | Loads it, to report changed hosts and accounts |
+//! | `known_digests` | Any plan that a user's decision may name | Reuses the digest if its older formula matches |
+//! | `unbound_digest` | A pending plan with the oldest formula | Reuses the digest if that formula matches |
+//!
+//! The last two let approvals survive an upgrade of the operator that changes how digests are computed. The run loads
+//! no plan for them. It hashes the new plan with the older formula, and keeps the result if that is the given digest.
+//!
+//! `inputs_digest` is not a plan digest. It is a hash of what goes into a plan, which the reconciler computes.
 
 use std::{collections::BTreeSet, time::Duration};
 
@@ -12,65 +29,90 @@ use crate::{
     sources::{bundle::Bundle, source::FetchRequest, source_mac::FetchedRevision},
 };
 
+/// The parameters of a plan. A preview and an import use them too.
 #[derive(Serialize, Deserialize)]
 pub struct PlanParams {
     pub scope: PlanScope,
     pub configuration: Configuration,
     pub inputs: Inputs,
+    /// The hash of the configuration and the inputs. The run copies it to `status.plan.basis.inputs`, which shows later
+    /// reconciles whether the plan is outdated.
     pub inputs_digest: String,
+    /// The policy rules that the run evaluates against the new plan.
     pub rules: Rules,
-    /// Whether the plan probably writes nothing that the state lock protects.
+    /// Whether the run starts without the state lock, and takes it only if it has something to write. It is set for a
+    /// first plan, and for a drift check or a requested plan while no plan is pending.
     pub defer_lock: bool,
-    /// The digest of a plan that awaits approval, if this plan only checks whether that one is still valid.
+    /// The digest of the pending plan, if this run is a drift check and a user may be reviewing that plan or have
+    /// approved it. If the new plan is equivalent, the run discards the new plan and reports `Outcome::Rechecked`.
     #[serde(default)]
     pub recheck: Option<String>,
-    /// The digest that an earlier release gave the pending plan. An identical new plan keeps this digest.
+    /// The digest of the pending plan, if that digest is *unbound*: it comes from a release whose digests did not
+    /// cover the provider settings. If the new plan has the same digest without those settings, it keeps this digest.
     #[serde(default)]
     pub unbound_digest: Option<String>,
-    /// The digests that approvals may name. The new plan keeps one that an earlier release would give it too.
+    /// The digests that an approval or a rejection may name, such as those of the latest unapplied plan and of merged
+    /// previews. If version 1 of the new plan's digest is among them, the plan keeps it instead of getting version 2.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub known_digests: BTreeSet<String>,
-    /// The digest of the latest plan that had changes and was not applied.
+    /// The digest of the latest plan that had changes and was not applied. The run compares the *destinations* of both
+    /// plans, which are the provider settings that select a host, an account or a role, and warns if they differ.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unapplied_plan: Option<String>,
+    /// Set if this plan is a periodic drift check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check: Option<Check>,
+    /// Used only with [`Configuration::LastApplied`].
     #[serde(default)]
     pub latest: LatestSource,
+    /// Set if the plan may try a minimal refresh. Otherwise, a refresh reads every object.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub minimal_refresh: Option<MinimalRefresh>,
-    /// The interval of the periodic checks, if a full refresh in this plan takes the place of one.
+    /// The interval of the drift checks, if this plan is not a drift check but its full refresh will count as one. That
+    /// is the case if a check is due, or if later minimal refreshes will rely on this refresh. The run then starts
+    /// new provider processes whenever a check with this interval would, so that no provider's cache hides drift.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replaced_check_interval: Option<Duration>,
 }
 
-/// For [`Configuration::LastApplied`], what is known about the newest source. No plan may have loaded it.
+/// What is known about the newest source, when a destroy has to use [`Configuration::LastApplied`] instead.
+///
+/// The newest source may have added a *destroy setting*, such as `prevent_destroy` or `destroy = false`, which the
+/// destroy must not ignore. The state records the settings of planned sources, but this source may never have been planned.
 #[derive(Default, Serialize, Deserialize)]
 pub struct LatestSource {
-    /// `status.source.destroySettings`, unless it is empty.
+    /// The identifiers of the destroy settings that the last fetch found (`status.source.destroySettings`). An empty
+    /// list becomes `None`, because it can also mean that an older CRD has pruned the field.
     pub destroy_settings: Option<Vec<String>>,
-    /// The files of an inline or ConfigMap source.
+    /// The files of an inline or ConfigMap source, in which the run looks for destroy settings itself.
     pub files: Option<Bundle>,
 }
 
-/// Allows a plan to try a minimal refresh.
+/// Allows a plan to try a *minimal refresh*, which reads only the objects that the plan changes or refers to.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct MinimalRefresh {
+    /// When a plan last read every object. The new plan reports this time as the age of the objects that it skips.
     pub last_full_refresh_at: Timestamp,
-    /// The basis of the latest plan. Any other state results from an edit or an unfinished apply.
+    /// The basis of the latest plan. If the stored state does not match it, a state edit or an unfinished apply has
+    /// changed the state since then, and the run uses a full refresh.
     pub basis: Basis,
-    /// Set for a preview with its own identity, whose environment never equals that of the Workspace.
+    /// A minimal refresh requires that the providers' inputs have not changed. If this is set, only their arguments are
+    /// compared. It is set for a preview with its own identity, whose environment never equals that of the Workspace.
     pub compares_only_arguments: bool,
 }
 
-/// Describes a plan that is a periodic check.
+/// Describes a plan that is a periodic drift check. It is unrelated to the check of a policy rule.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Check {
+    /// When the check became due. Of the queued checks of a namespace, the earliest starts first.
     pub due: Timestamp,
+    /// The time between two drift checks of the Workspace.
     pub interval: Duration,
-    /// Whether it would suffice to learn that nothing has changed since the latest plan.
+    /// Whether the check may first try provider processes that it shares with other Workspaces. Such an attempt can
+    /// only confirm that nothing has changed, so the latest plan must be empty and cover every resource.
     pub may_share: bool,
-    /// Whether the latest plan had warnings, such as those of a `check` block.
+    /// Whether the latest plan had warnings. One of them may come from a failing `check` block, so after a restart of
+    /// the operator, such a Workspace first plans with its own provider processes.
     #[serde(default)]
     pub has_warnings: bool,
 }
@@ -81,9 +123,9 @@ pub struct PlanScope {
     pub kind: PlanKind,
     /// Whether the Workspace is being deleted. Targets and exclusions are then ignored.
     pub deleting: bool,
-    /// `status.invoked`.
+    /// The `spec.plan.invoke` list whose apply last started (`status.invoked`). The same list is not invoked again.
     pub invoked: Vec<String>,
-    /// `status.replaced`.
+    /// The entries of `spec.plan.replace` that an apply has consumed (`status.replaced`). They are not replaced again.
     pub replaced: Vec<String>,
 }
 
@@ -99,14 +141,16 @@ pub fn plan_kind(mode: Mode) -> PlanKind {
 /// The configuration that a plan loads.
 #[derive(Serialize, Deserialize)]
 pub enum Configuration {
+    /// The files that the spec selects now.
     Current(SourceFiles),
-    /// The files and variables in the stored plan with this digest.
+    /// The files and variables in the stored plan with this digest. A destroy uses them if the current ones are gone.
     LastApplied(String),
 }
 
 /// The files of the current source.
 #[derive(Clone, Serialize, Deserialize)]
 pub enum SourceFiles {
+    /// The request contains the files themselves.
     Inline(Bundle),
     /// The run reads the fetched revision from the cache, or fetches that revision again.
     Fetched(Box<FetchRequest>, FetchedRevision),
@@ -115,6 +159,7 @@ pub enum SourceFiles {
 /// The variables, environment and credentials of a plan or apply.
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Inputs {
+    /// Every input of the spec was resolved.
     Complete(RunInputs),
     /// What remains of the inputs of a deleted Workspace. Variables may be missing, but a missing environment variable or
     /// sidecar is an error: the provider could fall back to another identity and find nothing to destroy.
@@ -122,6 +167,7 @@ pub enum Inputs {
 }
 
 impl Inputs {
+    /// The inputs, or the reason why those of a deleted Workspace cannot be used.
     pub fn get(&self) -> Result<&RunInputs, &InputError> {
         match self {
             Self::Complete(inputs) => Ok(inputs),

@@ -17,29 +17,32 @@ pub struct RunSettings {
     pub plan: PlanSettings,
     #[serde(default)]
     pub ignored_drift: Vec<DriftIgnore>,
-    /// The reconciler requests a plan or apply only if the Workspace may use this account.
+    /// The ServiceAccount that the run acts as. The run does not check that the Workspace may use it: the reconciler
+    /// requests no plan or apply otherwise.
     pub service_account: Option<String>,
-    /// Further settings that an approval is bound to: the provider configurations and the image.
+    /// Further settings that the plan digest covers: `KIND:NAME` for each provider configuration that the spec refers
+    /// to, and `image:IMAGE` for the image of a Job.
     pub bindings: Vec<String>,
     /// Whether stored plans must survive a foreground deletion of the Workspace.
     #[serde(default)]
     pub destroys_on_deletion: bool,
     /// Whether to look for a state stored elsewhere while the Workspace has no resources.
     pub check_external_state: bool,
-    /// `spec.state.ignoreExternal`.
+    /// Whether the Workspace may start from an empty state despite evidence of another one (`spec.state.ignoreExternal`).
     #[serde(default)]
     pub ignore_external: bool,
-    /// `spec.history.plans`.
+    /// How many of the latest diffs are retained as Plan objects (`spec.history.plans`). With 0, none is published.
     pub retained_plans: usize,
-    /// `spec.history.appliedPlans`.
+    /// How many of the latest applies retain their diffs beyond that limit (`spec.history.appliedPlans`).
     #[serde(default)]
     pub retained_applied_plans: usize,
-    /// `spec.history.states`.
+    /// How many earlier versions of the state are retained (`spec.history.states`).
     #[serde(default)]
     pub retained_states: usize,
+    /// The keys that encrypt and decrypt the state.
     #[serde(default)]
     pub keyring: Keyring,
-    /// The keys of the state's kept files. A request of an earlier release has none.
+    /// The keys that encrypt the *kept files*, which earlier applies wrote. A request of an earlier release has none.
     #[serde(default)]
     pub file_keys: Option<WorkspaceKeys>,
     /// Whether `spec.state.encryption` has an active key.
@@ -49,12 +52,14 @@ pub struct RunSettings {
     pub backend: Option<BackendSettings>,
     #[serde(default)]
     pub replica: Option<ReplicaSettings>,
-    /// Where the replica is known to be. Set only if the run uses an earlier configuration, which may name a former location.
+    /// The location of the replica according to the status. It is set only if the run uses an earlier configuration.
+    /// That configuration may name a location that the replica has left, which the run must then not write.
     #[serde(default)]
     pub replica_location: Option<String>,
 }
 
 impl RunSettings {
+    /// The settings that follow from the spec alone. `keyring`, `file_keys` and `replica_location` are set later.
     pub fn of(spec: &WorkspaceSpec) -> Self {
         let limits = spec.history.clone().unwrap_or_default();
         let ignore_external = spec.state.as_ref().is_some_and(|state| state.ignore_external);
@@ -96,7 +101,7 @@ impl RunSettings {
         }
     }
 
-    /// Whether plans use the state in the module's backend while the Workspace has none.
+    /// Whether plans may be *trials*, which read the state in the module's backend while the Workspace has none.
     pub fn allows_trial(&self) -> bool {
         self.mode == Mode::PlanOnly && self.backend.is_some()
     }
