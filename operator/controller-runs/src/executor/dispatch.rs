@@ -19,7 +19,8 @@ use super::{
     job::{JobExecutor, launch::LaunchError},
 };
 
-/// Used if Jobs are enabled. A run that uses neither a provider nor a backend always executes in process.
+/// The executor of an operator that has Jobs enabled. A run executes in a Job if its inputs select one. A run that uses
+/// neither a provider nor a backend has no such inputs, and always executes in this process.
 pub struct Dispatcher {
     pub local: Arc<InProcessExecutor>,
     pub jobs: Arc<JobExecutor>,
@@ -36,6 +37,7 @@ impl Executor for Dispatcher {
             Ok(()) => Ok(()),
             Err(LaunchError::Busy) => Err(ExecutorError::Busy),
             Err(LaunchError::Failed(error)) => {
+                // No Job exists that could report the failure, so the local executor holds it as the run's result.
                 self.local.record_failure(request.info, error);
                 Ok(())
             }
@@ -54,6 +56,7 @@ impl Executor for Dispatcher {
     }
 
     async fn confirm(&self, run: &RunInfo) -> Result<(), ExecutorError> {
+        // The run is in only one of the executors. The other ignores this call, as it does for `cancel` and `remove`.
         self.local.confirm(run).await?;
         Ok(self.jobs.command(run, key::CONFIRMED).await?)
     }

@@ -88,7 +88,8 @@ impl Runs {
 }
 
 impl InProcessExecutor {
-    /// `on_change` is called when a run changes state, and periodically while it makes progress.
+    /// Creates an executor without runs. `on_change` is called when a run changes state, and periodically while it
+    /// makes progress.
     pub fn new(
         resources: Arc<SharedResources>,
         limits: ConcurrencyLimits,

@@ -54,7 +54,8 @@ pub trait Executor: Send + Sync {
     /// Stops and discards the Job of a deleted Workspace with this name.
     async fn discard_orphaned_job(&self, _namespace: &str, _name: &str, _current_uid: Option<&str>) {}
 
-    /// Cancels and discards the run of this process for a Workspace that it no longer manages, and stops its idle providers.
+    /// Called for a Workspace that this process no longer manages. Cancels and discards the Workspace's run in this
+    /// process, and stops its idle providers.
     async fn forget(&self, namespace: &str, workspace_uid: &str);
 }
 

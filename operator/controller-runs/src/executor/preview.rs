@@ -1,4 +1,4 @@
-//! Executes previews. They have their own concurrency limit, and never occupy a Workspace's one run.
+//! Executes previews. They have their own concurrency limit, and can execute while their Workspace has a run.
 
 use std::{pin::pin, sync::Arc, time::Duration};
 
@@ -42,7 +42,7 @@ impl PreviewExecutor {
         &self.resources.fetcher
     }
 
-    /// Returns the finished run. If `cancelled` completes first, it stops the run and cleans up.
+    /// Executes a preview, and returns the finished run. If `cancelled` completes first, stops the run and cleans up.
     pub async fn run(
         &self,
         request: RunRequest,
@@ -75,6 +75,7 @@ impl PreviewExecutor {
         let env = RunEnv {
             shared: self.resources.clone(),
             keys,
+            // The caller already holds a slot of `self.plans`, so the run gets a queue that admits it immediately.
             queue: FairQueue::new(1),
         };
 

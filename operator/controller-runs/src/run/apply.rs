@@ -75,7 +75,8 @@ struct Applied {
 }
 
 pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<RunResult, RunError> {
-    // The apply may yet wait in the queue, and a sidecar can be restarted only when it is reserved.
+    // The apply may still have to wait in the queue, after which it needs restarted sidecars. A sidecar can be restarted
+    // only at the moment that it is reserved, so request the restart now.
     session.restarts_sidecars.store(true, Ordering::Relaxed);
 
     // Wait for sidecars before taking anything that other runs wait for, and before the approval is confirmed.
@@ -93,7 +94,7 @@ pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<Ru
     })
 }
 
-/// Sets `report` to what the run learns about the replica, also if it fails.
+/// Locks the state, applies the plan and unlocks. Sets `report` to what the run learns about the replica, even if it fails.
 async fn run_admitted(
     session: &RunSession,
     params: &ApplyParams,
@@ -127,7 +128,8 @@ async fn confirm_and_apply(
     sidecars: Option<&SidecarGuard>,
     report: &mut Option<ReplicaReport>,
 ) -> Result<Applied, RunError> {
-    // This precedes the confirmation, so that the gate is evaluated after any delay, and a held apply records no Run.
+    // Check the backends before the confirmation. A slow backend then cannot delay an apply that the gate has already
+    // admitted, and an apply that the replica blocks leaves no Run object.
     let (backend, replica_problem) = Box::pin(check_backends(session, locked, params)).await?;
     if replica_problem.is_some() {
         *report = replica_problem;
@@ -142,7 +144,8 @@ async fn confirm_and_apply(
     apply(session, locked, params, sidecars, report).await
 }
 
-/// Checks the module's backend, and returns the report of a replica that holds the apply.
+/// Checks the module's backend and the replica for other writers. The report is set if the apply must wait for the
+/// replica, for example because that is locked.
 ///
 /// Fails if the Workspace has no state but a backend may have one, or if the backend has changes that the plan did not
 /// report.
@@ -154,14 +157,15 @@ async fn check_backends(
     let own = &locked.stored;
     let mut backend = BackendCheck::default();
     let has_backend = backend_check::is_needed(session, own);
-    if session.settings.replica.is_none() && !has_backend && !StateEvidence::Occupied.counts_in(session, own)
-    {
+    let is_needed =
+        session.settings.replica.is_some() || has_backend || StateEvidence::Occupied.counts_in(session, own);
+    if !is_needed {
         return Ok((backend, None));
     }
 
     let (bundle, binding) = match load_verified(session, own, params).await {
         Ok(stored) => (stored.bundle, stored.notes.binding),
-        // An outdated plan is a failure only if the reconciler still wants it applied.
+        // An outdated plan is a failure only if the reconciler still wants it applied. Otherwise `confirm` abandons the run.
         Err(error) => {
             locked.confirm(session).await?;
             return Err(error);
@@ -184,6 +188,7 @@ async fn check_backends(
 
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
     let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
+    // A replica with invalid settings does not block the apply. `apply` opens it again and reports the problem.
     let Some(Ok(replica)) = Replica::open(session, &bundle, inputs, &credentials) else {
         return Ok((backend, None));
     };
@@ -191,7 +196,8 @@ async fn check_backends(
     Ok((backend, problem.filter(|problem| problem.phase.holds_applies())))
 }
 
-/// Waits for a slot. A large apply first waits for other large runs, without occupying one.
+/// Waits for a slot in the queue. A large apply gives that slot back, waits for its turn among the large runs, and
+/// then waits for a slot again.
 async fn admit(
     session: &RunSession,
     params: &ApplyParams,
@@ -209,7 +215,8 @@ async fn admit(
     Ok((session.admit().await?, Some(turn)))
 }
 
-/// Nothing is large without a memory limit. A plan that cannot be loaded is reported later, under the lock.
+/// Whether the stored plan is large compared with the container's memory limit. Without a limit, no plan is large. A
+/// plan that cannot be loaded is not large either; its error is reported later, under the lock.
 async fn is_large(session: &RunSession, params: &ApplyParams) -> bool {
     if container_memory_limit().is_none() {
         return false;
@@ -258,7 +265,8 @@ async fn load_verified(
         ));
     }
 
-    // The input digest of a deleted Workspace does not cover its Secrets.
+    // The input digest of a deleted Workspace does not cover its Secrets, so the reconciler may not have noticed that
+    // one of them now selects another host or account.
     if let (Some(reviewed), Ok(inputs)) = (&stored.notes.destinations, params.inputs.get()) {
         let current = Destinations::of(inputs, &session.env.keys);
         if let Some(changes) = describe_changes(&reviewed.changed_secrets(&current.secrets)) {
@@ -289,7 +297,7 @@ async fn apply(
         notes,
     } = load_verified(session, &locked.stored, params).await?;
 
-    // The three states mostly have the same objects, so sharing them saves memory.
+    // The stored state and the plan's two states mostly have the same objects, so sharing them saves memory.
     plan.previous_state.share_objects(&locked.stored.state);
     plan.prior_state.share_objects(&plan.previous_state);
 
@@ -312,6 +320,7 @@ async fn apply(
     let destroys = plan.options.mode == ashlar_plan::Mode::Destroy;
     let remote_states = RemoteStates::for_run(session, &locked.stored.state, destroys).await;
     settings.states = Some(remote_states.clone());
+    // The run has already reserved the sidecars, so the runner must not wait for them again.
     if sidecars.is_some() {
         settings = settings.without_sidecar_locks();
     }
@@ -334,7 +343,8 @@ async fn apply(
         .destinations
         .as_ref()
         .map(|reviewed| DestinationCheck::new(&start, reviewed, &hooks));
-    // With a check, the engine begins the apply after it has compared the providers' settings.
+    // With a check, the engine calls `begin` itself, after it has compared the providers' settings with the reviewed
+    // ones. The plan of an earlier release has no such settings, so its approval is consumed here.
     if check.is_none() {
         start
             .begin()
@@ -561,7 +571,7 @@ fn describe_stop(session: &RunSession, inputs: &RunInputs) -> Option<String> {
     Some(cause.to_owned())
 }
 
-/// After the timeout no operation starts. Those in progress finish and are recorded.
+/// Stops the run after `timeout`. No further operation then starts, and those in progress finish and are recorded.
 async fn stop_after(timeout: Duration, handle: Arc<RunHandle>) {
     tokio::time::sleep(timeout).await;
     handle.time_out();

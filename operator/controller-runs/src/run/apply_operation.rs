@@ -59,7 +59,8 @@ async fn edit_state(
 
 /// Waits for the reconciler's confirmation.
 ///
-/// The copy of an external state is verified first, so that waiting for the backend's lock records no Runs.
+/// For a copy of an external state, the source is verified first. While the source is locked, each attempt then fails
+/// before the confirmation, and leaves no Run object. Other errors are ignored here, because `edit_state` verifies again.
 async fn confirm(
     session: &RunSession,
     locked: &LockedState,
@@ -95,6 +96,7 @@ async fn load_verified(
     Ok(edit)
 }
 
+/// Consumes the approval, and saves the edited state with a new serial.
 async fn write(
     session: &RunSession,
     locked: &mut LockedState,
@@ -105,7 +107,7 @@ async fn write(
     if state.lineage.is_empty() {
         state.lineage = SystemHost::default().uuid();
     }
-    // A restored state must also be newer than a lost one.
+    // The new serial must also exceed the last known one, because the state that is replaced may be lost or rolled back.
     let latest = locked.stored.state.serial.max(params.expected_serial);
     state.serial = state.serial.max(latest).saturating_add(1);
     let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
@@ -131,7 +133,8 @@ async fn write(
     resolve_intents(locked, &resolved, Some(&state)).await?;
     let store = &locked.store;
     match edit.copied {
-        // One write stores the copy and permits overwriting its source.
+        // Save the copied state and the ledger in one write. The ledger's entry permits overwriting the source of
+        // the copy, if that is also the replica.
         Some(version) => {
             let mut ledger = Ledger::parse(store.replica_record().await);
             if params.operation.spec.ty == OperationType::Cutover {

@@ -36,7 +36,8 @@ pub(super) fn outside(
         .collect()
 }
 
-/// In `module.a.b`, the last name is an instance key if the call has `for_each`. Any output can follow it.
+/// What a reference refers to. `module.a.b` normally selects the output `b`. But if the call has `for_each`, `b` is an
+/// instance key that any output can follow, so the result then selects no particular output.
 fn subject(tree: &Tree, module: &Module, mut reference: Reference<'_>) -> Subject {
     if let Subject::Module { call, output } = &mut reference.subject
         && reference.key == InstanceKey::None

@@ -86,6 +86,8 @@ impl LockedState {
     }
 
     /// The record that an apply stores with the state. Without a `baseline`, the stored one remains.
+    ///
+    /// A state edit passes its `requester`, who joins those of earlier edits. Any other apply clears that list.
     pub(super) fn next_record(
         &self,
         session: &RunSession,
@@ -104,7 +106,8 @@ impl LockedState {
 
     /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
     ///
-    /// `change` is the same for all retries of an apply, and `None` for a state edit.
+    /// `change` identifies what is applied. It is the same for all retries of an apply, so that the history recognizes
+    /// them, and is `None` for a state edit.
     pub(super) async fn begin(
         &self,
         session: &RunSession,
@@ -128,13 +131,15 @@ impl LockedState {
         let Some(mut attempt) = change.map(Attempt::new) else {
             return self.store.archive(state, limit).await;
         };
+        // The last apply that began is not the last one that succeeded, so it has failed.
         if self.stored.begun.is_some() && self.stored.begun.as_ref() != session.history.applied_plan() {
             attempt = attempt.after_failure();
         }
         self.store.archive_before(&attempt, state, limit).await
     }
 
-    /// Brings the holds and the consents in the state up to date, and leaves the rest of its record unchanged.
+    /// Brings the holds and the namespaces that may read the outputs (`shared_with`) up to date in the state's record,
+    /// and leaves the rest of the record unchanged.
     pub(super) async fn store_holds(&self, session: &RunSession) -> Result<(), Diags> {
         let record = self.record_with_holds(session);
         let stored = StateRecord::read(&self.stored);
@@ -145,7 +150,7 @@ impl LockedState {
         self.store.save_record().await
     }
 
-    /// The stored record, with the request's consents, and with its holds unless the stored holds are newer.
+    /// The stored record, with the request's `shared_with`, and with the request's holds unless the stored ones are newer.
     pub(super) fn record_with_holds(&self, session: &RunSession) -> StateRecord {
         let wanted = &session.history.record;
         let mut record = match self.stored.record {
@@ -213,7 +218,8 @@ pub(super) async fn take_lock(
     );
     let lock_id = info.id.clone();
 
-    // Leases are never cached. Opening the store reads the state again, and fails if the fencing number is too low.
+    // The cached client is safe here. Leases are never cached, and if the cache has an outdated state Secret, opening
+    // the store reads it again, and fails if the lock's fencing number is too low.
     let lock = match acquire(session.cached_client(), &slot, presence, info, stop.clone())
         .await
         .map_err(failed)?
@@ -227,10 +233,11 @@ pub(super) async fn take_lock(
     Ok((slot, lock, lock_id))
 }
 
-/// Waits until the reconciler confirms the run that holds `lock`. Fails if the lock's previous holder was lost.
+/// Waits until the reconciler confirms the run that holds `lock`. Fails if a replica of the operator ended while it held
+/// this lock.
 pub(super) async fn confirm_under_lock(session: &RunSession, lock: &Lock, id: &str) -> Result<(), RunError> {
     session.handle.await_confirmation(Some(id)).await?;
-    // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
+    // The previous run may have crashed that replica, so fail now and retry with a backoff. This does not apply to a
     // lost Job, which the operator has already reported.
     match lock.previous_holder() {
         Some(holder) if !holder.is_job() => Err(lost_holder(holder)),

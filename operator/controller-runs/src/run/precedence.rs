@@ -17,7 +17,7 @@ pub struct Precedence(Mutex<Vec<Weak<Claim>>>);
 /// Registers a run as a user of a working directory until it is dropped.
 pub(super) struct Claim {
     directory: PathBuf,
-    /// Set for a preview.
+    /// The flag that stops the run, if it is a preview.
     stop: Option<StopFlag>,
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A *destination* is a provider setting that selects where changes go, such as a host, an account or a role. The apply
 //! evaluates the settings again to renew their credentials. Each block is compared before its provider is configured, and
-//! the approval is consumed when nothing more can be prepared. [`super::bound_arguments`] describes the whole design.
+//! the approval is consumed when nothing more can be prepared. [`super::stored::bound_arguments`] describes the whole design.
 
 use std::{
     collections::BTreeSet,
@@ -29,7 +29,7 @@ pub(super) struct ApplyStart<'a> {
     pub(super) session: &'a RunSession,
     pub(super) locked: &'a LockedState,
     pub(super) digest: &'a str,
-    /// The same for all retries of an apply.
+    /// Identifies what is applied. It is the same for all retries of an apply; see [`LockedState::begin`].
     pub(super) change: String,
     pub(super) record: &'a StateRecord,
 }
@@ -77,7 +77,8 @@ impl<'a> DestinationCheck<'a> {
         self.compare(BlockArguments::new())
     }
 
-    /// Compares `blocks` and all reads so far with the plan. After one difference, no further provider is used.
+    /// Compares `blocks`, and the data sources and ephemeral resources that were read since the last call, with the plan.
+    /// Describes all differences so far, so after one difference every later call fails, and no further provider is used.
     fn compare(&self, blocks: BlockArguments) -> Option<String> {
         let keys = &self.start.session.env.keys;
         let mut changed = self.changed.lock();

@@ -18,7 +18,8 @@ use ashlar_store::{
 
 use super::{context::session::RunSession, inputs::kept_files, lock::LockedState};
 
-/// Records that a user has checked these uncertain changes.
+/// Records that a user has checked the *uncertain* changes at these addresses: those that an interrupted apply started,
+/// and whose outcome it did not record.
 pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
     let mut locked = LockedState::acquire(session, "OperationTypeSettle").await?;
@@ -32,7 +33,7 @@ pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result
     Ok(locked.finish(outcome).await)
 }
 
-/// Opening the store rewrites whatever does not use the active key.
+/// Encrypts the state with the active key. Locking it suffices, because opening the store rewrites whatever uses another.
 pub(super) async fn reencrypt(session: &RunSession) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
     let locked = LockedState::acquire(session, "OperationTypeEncrypt").await?;
@@ -46,7 +47,8 @@ pub(super) async fn store_holds(session: &RunSession) -> Result<RunResult, RunEr
     Ok(locked.finish(outcome.map(|()| Outcome::HoldsStored)).await)
 }
 
-/// Journals each object in `state`, or else in the stored state, as the outcome of its uncertain change.
+/// Ends uncertain changes by writing an outcome for each to the journal. The outcome is the object in `state`, or in the
+/// stored state if that is `None`.
 pub(super) async fn resolve_intents(
     locked: &mut LockedState,
     intents: &[Intent],
@@ -85,8 +87,8 @@ pub(super) async fn finalize(
     let wanted = &session.history.record;
     let needs_record = wanted.handed_over || wanted.suspension.is_some();
     let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
-        // A user's lock protects the state, which stays. It delays the deletion only if holds, a handover or a
-        // suspension would be lost.
+        // A user has locked the state, so it is neither changed nor deleted. The Workspace's deletion waits for that
+        // lock only if holds, a handover or a suspension would otherwise not be recorded.
         Err(RunError::LockHeld(lock)) if !lock.by_replica => {
             let would_lose_record =
                 !delete_state && (needs_record || has_unstored_holds(session).await.map_err(failed)?);

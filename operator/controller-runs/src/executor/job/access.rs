@@ -1,7 +1,7 @@
 //! Gives a Job access to the states and plans of its namespace.
 //!
-//! RBAC cannot limit that access to one Workspace's Secrets. It is therefore granted to a separate account, not to the
-//! Workspace's, whose tokens providers receive.
+//! RBAC cannot limit that access to one Workspace's Secrets. Providers receive tokens of the Workspace's ServiceAccount, so
+//! that account must not have it. The access is granted to a separate *storage account* instead.
 
 use std::{fmt::Debug, time::Duration};
 
@@ -21,7 +21,8 @@ use kube::{Api, Client, Resource, api::Patch};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-/// Covers the start of the Pod, and saving the state after a timeout.
+/// How much longer than the run's timeout a token is valid. It covers the start of the Pod, and saving the state
+/// after a timeout.
 pub(super) const TOKEN_MARGIN: Duration = Duration::from_secs(2 * 3600);
 
 /// Creates or repairs the storage account, and returns its UID.
@@ -46,7 +47,8 @@ pub(super) async fn ensure_account(client: &Client, namespace: &str) -> kube::Re
     Ok(account.metadata.uid.unwrap_or_default())
 }
 
-/// Server-side apply lets RBAC restrict even the creation to this name.
+/// Creates or updates an object that is named like the storage account. With server-side apply, unlike with a create
+/// request, RBAC can restrict even the creation to this name.
 async fn apply<K>(client: &Client, namespace: &str, mut object: Value) -> kube::Result<K>
 where
     K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned,

@@ -31,7 +31,7 @@ use super::{JobExecutor, access, manifest};
 pub(crate) enum LaunchError {
     /// Another replica has started a Job.
     Busy,
-    /// The result of the run.
+    /// The Job could not be started. The error becomes the result of the run.
     Failed(RunError),
 }
 
@@ -128,7 +128,8 @@ impl JobExecutor {
         Secret {
             metadata: ObjectMeta {
                 name: Some(job::secret_name(&run.lane())),
-                // The Workspace is no owner, because its foreground deletion would revoke the token during an apply.
+                // The Workspace does not own the Secret. Its foreground deletion would otherwise delete the Secret,
+                // which revokes the Job's token during an apply.
                 owner_references: preview.map(|preview| vec![preview.owner_reference()]),
                 labels: Some(labels.into()),
                 annotations: Some([(job::WORKSPACE_NAME.to_owned(), run.workspace.name.clone())].into()),
@@ -181,10 +182,10 @@ fn claims(request: &RunRequest, secret: &Secret, account_uid: String) -> Claims 
         expires_at: ashlar_clock::now()
             .checked_add(lifetime)
             .unwrap_or(Timestamp::MAX),
-        // Jobs with the same storage account can already falsify each other's plans. Unlike the namespace's name, the
-        // account's UID does not pass to a later tenant.
+        // Jobs share schemas if they have the same storage account, because they can already falsify each other's
+        // plans. Unlike the namespace's name, the account's UID does not pass to a later tenant.
         schema_scope: account_uid,
-        // A preview runs unreviewed code.
+        // A preview runs unreviewed code, so other Jobs must not receive schemas from it.
         may_store_schemas: request.info.preview.is_none(),
     }
 }

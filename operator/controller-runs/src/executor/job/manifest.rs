@@ -27,7 +27,7 @@ const TOKEN_DIRECTORY: &str = "/var/run/secrets/ashlar.dev";
 
 /// What the operator passes on to every Job.
 pub struct JobSettings {
-    /// Its first container executes the run.
+    /// The administrator's Pod template. Its first container executes the run.
     pub template: PodTemplateSpec,
     /// The `cluster` entry of a kubeconfig.
     pub cluster: Value,
@@ -83,7 +83,8 @@ pub(super) fn job(
     let account = request.settings.service_account.as_deref();
     pod["serviceAccountName"] = json!(account.unwrap_or(STORAGE_ACCOUNT));
     pod["automountServiceAccountToken"] = json!(false);
-    // A Service named after a flag would otherwise set that flag.
+    // Kubernetes would otherwise set environment variables for each Service of the namespace, and a Service with a
+    // suitable name could set one of Ashlar's flags.
     pod["enableServiceLinks"] = json!(false);
 
     let container = &mut pod["containers"][0];
@@ -140,9 +141,12 @@ fn configure_container(
     let in_template = container["env"].as_array().cloned().unwrap_or_default();
     let is_overridden = |name: &str| in_template.iter().any(|variable| variable["name"] == name);
     let inherited = settings.env.iter().filter(|setting| !is_overridden(setting.name));
-    let inherited = inherited.map(|setting| match setting.is_secret {
-        true => reference(setting.name, setting.name),
-        false => literal(setting.name, &setting.value),
+    let inherited = inherited.map(|setting| {
+        if setting.is_secret {
+            reference(setting.name, setting.name)
+        } else {
+            literal(setting.name, &setting.value)
+        }
     });
     let connection = [
         reference(variable::KUBECONFIG, key::KUBECONFIG),

@@ -9,6 +9,15 @@
 //! lane, and previews have lanes of their own.
 //!
 //! A Job receives only the keys of its own Workspace and of its state's files.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `launch` | Creates the Secret and the Job of a run |
+//! | `access` | Grants a Job access to states and plans |
+//! | `manifest`, `resources` | Build the Job, and select its container's requests and limits |
+//! | `progress` | Derives the state of a run from its Secret and its Pods |
+//! | `shared_outputs` | Answers a Job's query for the outputs of another Workspace |
+//! | [`objects`], [`diagnosis`] | Read a Job's Pods and explain their failures, also for the Jobs of checks |
 
 mod access;
 pub mod diagnosis;
@@ -126,7 +135,8 @@ impl JobExecutor {
         }
     }
 
-    /// Frees the quota that previews use, for a run whose Pod was rejected. They are repeated later.
+    /// Deletes the Jobs of all previews in a namespace, to free their quota for a run whose Pod was rejected. The
+    /// previews are repeated later.
     async fn remove_previews(&self, namespace: &str) -> kube::Result<()> {
         let params = ListParams::default()
             .labels(PULL_REQUEST_LABEL)
@@ -152,14 +162,15 @@ impl JobExecutor {
             if uid.is_some() && uid == current_uid {
                 return Ok(());
             }
-            // The caller's view may be outdated, or limited to its shard.
+            // Read the Workspace again: `current_uid` may be outdated, or the caller may watch only its own shard.
             let workspace = self.api::<Workspace>(namespace).get_metadata_opt(name).await?;
             if workspace.is_some_and(|workspace| workspace.metadata.uid.as_deref() == uid) {
                 return Ok(());
             }
         }
 
-        // Deleting the Secret would prevent a running Job from saving the state.
+        // Deleting the Secret would prevent a running Job from saving the state. Such a Job is told to delete the
+        // Secret itself when it ends.
         let selector = format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default());
         let pods = self.pods(namespace, &selector).await?;
         if progress::may_be_running(&secret, &pods, ashlar_clock::now()) {

@@ -33,7 +33,7 @@ pub async fn job_pods(
     let api = Api::<Event>::namespaced(client.clone(), namespace);
     let events = api.list(&ListParams::default().fields(&fields)).await;
 
-    // Without the Events, the failure is still reported after a timeout.
+    // An error is ignored: without the Events, the missing Pod is still reported after a timeout.
     match events.map_or(PodCreation::Unknown, |events| PodCreation::of(&events.items)) {
         // The Pod may have been created after the first list.
         PodCreation::Succeeded => {

@@ -34,10 +34,10 @@ fn can_report(outcome: &Outcome, run: &RunInfo) -> bool {
     }
 }
 
-/// Replaces a result that this kind of run cannot have with an error.
+/// Returns `state`, unless it has a result that this kind of run cannot have. That result is replaced with an error.
 ///
-/// A Job has the keys that sign `status.source`, and a false fetch result could make the operator read another tenant's
-/// package from its cache.
+/// A Job is not trusted, but it has the keys that sign `status.source`. If it could report the result of a fetch, it could
+/// make the operator read another tenant's package from the source cache.
 pub(super) fn checked(state: RunState, run: &RunInfo) -> RunState {
     let RunState::Finished(result) = &state else {
         return state;
@@ -74,7 +74,7 @@ pub(super) fn reported_state(reported: Option<RunState>, secret: &Secret) -> Run
     }
 }
 
-/// A run is stopping once its Pod is being deleted, even if its process cannot report that.
+/// Marks a running run as stopping once its Pod is being deleted, even if its process cannot report that.
 pub(super) fn with_termination(mut state: RunState, pods: &[Pod]) -> RunState {
     if let RunState::Running { stopping, .. } = &mut state
         && pods.iter().all(|pod| pod.metadata.deletion_timestamp.is_some())
@@ -123,6 +123,7 @@ pub(super) fn failure(
         .collect::<Option<_>>()?;
     let problem = match problems.pop() {
         Some(problem) => problem,
+        // The Job has reported progress, so it once had a Pod.
         None if has_started => PodCreation::Succeeded.problem(age)?,
         None => creation.problem(age)?,
     };
@@ -138,7 +139,7 @@ pub(super) fn failure(
     Some(RunError::failed(Reason::RunLost, message))
 }
 
-/// Returns `None` while the Pod is running or can still start.
+/// Describes why the Pod cannot finish the run. Returns `None` while it is running or can still start.
 fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String> {
     let status = pod.status.clone().unwrap_or_default();
     let state = diagnosis::container_state(&status, super::manifest::CONTAINER);

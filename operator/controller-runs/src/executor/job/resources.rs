@@ -9,8 +9,10 @@ const STORAGE: &str = "ephemeral-storage";
 const MEMORY: &str = "memory";
 const KINDS: [&str; 2] = ["requests", "limits"];
 
-/// The Workspace's resources replace the template's, except for ephemeral storage that the Workspace does not mention.
-/// If a LimitRange would reject the template's storage, it is omitted, so that the LimitRange's defaults apply.
+/// The `resources` of a Job's container. Those of the Workspace (`own`) replace those of the Pod template.
+///
+/// Ephemeral storage is an exception: if the Workspace does not mention it, the template's values remain. If a LimitRange
+/// would reject those values, they are omitted, so that the LimitRange's defaults apply.
 pub(super) fn select(template: &Value, own: Option<&JobResources>, ranges: &[LimitRange]) -> Value {
     let mut resources = match own {
         Some(own) => json!(own),

@@ -42,7 +42,7 @@ impl Arguments {
             .values()
             .filter(|value| !value.marks_deep().is_empty());
         for secret in marked.flat_map(|value| withheld::strings("", value)) {
-            // An object's name omits the slashes around its prefix.
+            // Messages name the state's object, whose name has the prefix without the slashes around it.
             redactor.add_with_parts(secret.text.trim_matches('/'));
         }
         redactor
@@ -106,7 +106,8 @@ impl<'a> ModuleBackend<'a> {
         })
     }
 
-    /// The block with its partial configuration. `remedy` applies if its type is not one of `kinds`.
+    /// The module's `backend` block, with the files and arguments of `spec.state.backend` added. Fails if the block is
+    /// missing or its type is not one of `kinds`. The message then ends with `remedy`.
     fn block(&self, kinds: &[&str], remedy: &str, sources: &mut Sources) -> Result<BackendBlock, String> {
         let declared = self.settings.and_then(|settings| Some(settings.ty?.as_str()));
         let files = self.bundle.root_files(self.dialect);
@@ -175,7 +176,7 @@ impl<'a> ModuleBackend<'a> {
         })
     }
 
-    /// The variables that OpenTofu permits in a backend block, and the errors in their values.
+    /// The values of the variables that a backend block can use in OpenTofu, and the errors in those values.
     ///
     /// A value that may be missing is unknown, because its default could select the state of another environment.
     fn variables(&self, block: &BackendBlock) -> (ParsedValues, Diags) {

@@ -35,10 +35,12 @@ impl HcpTarget {
         Ok(Self { backend, state })
     }
 
-    /// Compares `workspace` with the value of `terraform.workspace` in the runs of the HCP workspace `name`.
+    /// Compares `workspace`, which is the value of `terraform.workspace` in Ashlar, with the value that it has in the
+    /// runs of the HCP workspace `name`. Resource names often contain that value, so a difference could rename them.
     ///
-    /// A difference is an error if it is certain and the source uses the value. Otherwise this returns a warning: a downloaded
-    /// module may use it, and with the `remote` backend it depends on the execution mode at the time of the last apply.
+    /// A difference is an error for a `cloud` block if a file uses the value. Otherwise this returns a warning: a
+    /// downloaded module may use the value, and with the `remote` backend the expected value is uncertain, because it
+    /// depends on the execution mode at the time of the last apply.
     pub(super) fn compare_name(
         &self,
         workspace: &str,

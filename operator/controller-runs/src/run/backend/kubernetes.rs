@@ -1,7 +1,7 @@
 //! Reads the module's `kubernetes` backend, in the Workspace's own cluster and namespace.
 //!
-//! Arguments such as `config_path`, `token` and `exec` describe how a workstation connects, so they are ignored. One that selects
-//! a cluster is an error, because this cluster may have another environment's state under the same name.
+//! Arguments such as `config_path`, `token` and `exec` describe how a workstation connects, so they are ignored. An argument
+//! that selects a cluster is an error, because this cluster may have another environment's state under the same name.
 
 use ashlar_controller_model::reporting::message::format_errors;
 use ashlar_diag::Diags;
@@ -82,7 +82,7 @@ impl SecretBackend {
     pub(super) async fn read(&self) -> Result<Option<Vec<u8>>, BackendError> {
         let pulled = pull(&self.secret_client, &self.slot).await.map_err(unavailable)?;
         match pulled.recovered.owner {
-            // With a copy, two Workspaces would manage the same resources.
+            // Copying the state of another Workspace would make both Workspaces manage the same resources.
             Some(owner) if !self.is_own && owner.name != self.workspace_name => {
                 Err(BackendError::Invalid(format!(
                     "The state belongs to Workspace {:?}. To use that state, replace spec.state.backend with \

@@ -1,6 +1,13 @@
-//! A state outside the Workspace's Secret: the one in the module's backend, or the replica.
+//! Reads and writes a state outside the Workspace's Secret: the state in the module's backend, or the *replica*, which is
+//! a copy that Ashlar maintains in such a backend.
 //!
 //! Only the Workspace's credentials are used, and no lock is ever taken. Every error is a redacted message for the status.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `arguments` | Evaluates the arguments of the backend or the replica |
+//! | `kubernetes`, `hcp` | Special rules for the `kubernetes` backend, and for HCP Terraform |
+//! | `error` | Distinguishes invalid settings from an unavailable backend |
 
 mod arguments;
 mod error;
@@ -56,7 +63,7 @@ enum Target {
 pub(super) struct ExternalObject {
     /// The content, which may be empty.
     pub(super) bytes: Vec<u8>,
-    /// `None` for a backend that is never written.
+    /// The version that a conditional write requires. `None` for a type of backend that Ashlar never writes.
     version: Option<ObjectVersion>,
 }
 
@@ -145,7 +152,8 @@ impl ExternalState {
         matches!(self.target, Target::Hcp(_))
     }
 
-    /// Checks that the Workspace selects this state as Terraform does, before it uses the state. A doubt is returned as a warning.
+    /// For a state in HCP Terraform, checks the tags of its workspace, and that `terraform.workspace` has the same value
+    /// there as in Ashlar. Returns a warning if a difference may be harmless. Other backends need no check.
     pub(super) async fn check_selection(&self, bundle: &Bundle) -> Result<Option<String>, BackendError> {
         let Target::Hcp(target) = &self.target else {
             return Ok(None);
@@ -190,7 +198,8 @@ impl ExternalState {
         read.await.map_err(|error| self.failure("read", error))
     }
 
-    /// Describes the holder of the backend's lock. The `http` protocol cannot observe a lock without taking it.
+    /// Describes the holder of the backend's lock, if it is locked. An `http` backend always counts as unlocked, because
+    /// its protocol cannot observe a lock without taking it.
     pub(super) async fn lock(&self) -> Result<Option<String>, BackendError> {
         let read = Box::pin(async {
             match &self.target {

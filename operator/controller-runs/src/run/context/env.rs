@@ -35,7 +35,7 @@ pub struct SharedResources {
     pub cached_client: Client,
     /// In a Job, acts as the Pod's ServiceAccount. The operator impersonates the account instead.
     pub account_client: Option<Client>,
-    /// A directory that survives a restart of the container.
+    /// The directory of the files that mark plans in progress (`RunMarker`). It survives a restart of the container.
     pub markers: PathBuf,
     /// Proves that the holder of a state lock is alive.
     pub presence: Presence,
@@ -99,7 +99,8 @@ impl SharedResources {
     }
 }
 
-/// A provider process is reused only for the same tenant. The memory gate reads the namespace from this name.
+/// The name of a Workspace in the pool of provider processes, which reuses a process only for the same name. The pool's
+/// memory limits read the namespace from this name.
 pub(in crate::run) fn pool_tenant(namespace: &str, workspace_uid: &str) -> String {
     format!("{namespace}/{workspace_uid}")
 }

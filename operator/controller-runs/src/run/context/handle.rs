@@ -103,7 +103,8 @@ impl RunHandle {
         change_set::bounded(&self.inner.lock().completed, change_set::MAX_BYTES)
     }
 
-    /// Records that the failure of this run cannot end while the configuration has its `prevent_destroy`.
+    /// Records that this run failed to plan a destroy, and that retries will fail too while the configuration has its
+    /// `prevent_destroy`.
     pub(in crate::run) fn note_prevented_destroy(&self) {
         self.inner.lock().is_destroy_prevented = true;
     }
@@ -147,7 +148,7 @@ impl RunHandle {
             self.stop.is_set().then_some(StopCause::Cancelled)
         };
 
-        // Only an apply has a Run object while it is in progress.
+        // Only an apply has a Run object while it is in progress, so new log lines of other runs need no update.
         let lines = inner.transcript.line_count();
         let has_new_lines = matches!(self.kind, RunKind::Apply(_)) && lines != inner.reported_lines;
         if latest != *progress || cause != *stopping || has_new_lines {
@@ -341,7 +342,8 @@ impl RunHandle {
     }
 }
 
-/// Only addresses reach the status. Resource IDs and provider output could be sensitive.
+/// Records the engine's events. Only addresses reach the status, because resource IDs and provider output could be
+/// sensitive.
 impl Progress for RunHandle {
     fn tell(&self, event: Event) {
         log_change(&event);

@@ -14,7 +14,8 @@ use ashlar_value::Value;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-/// The attributes that keep their current values. It is stored with the plan, because the apply plans each instance again.
+/// The attributes whose drift a plan must not revert, so that they keep their current values. This is stored with the
+/// plan, because the apply plans each instance again.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(in crate::run) struct Preserved {
     pub(in crate::run) rules: Vec<DriftIgnore>,
@@ -23,7 +24,7 @@ pub(in crate::run) struct Preserved {
 }
 
 impl Preserved {
-    /// What every plan preserves.
+    /// What every plan preserves: the attributes of the rules that have `preserve: true`.
     pub(in crate::run) fn always(rules: &[DriftIgnore]) -> Self {
         Self {
             rules: rules.iter().filter(|rule| rule.preserve).cloned().collect(),
@@ -34,10 +35,13 @@ impl Preserved {
 
 pub(in crate::run) struct RunHooks<'a> {
     preserved: &'a Preserved,
+    /// Set for the plan of an Operation, which only reads the object that it imports.
     pub(in crate::run) only_reads: bool,
+    /// Set for a destroy from an earlier configuration whose `prevent_destroy` arguments have since been removed.
     pub(in crate::run) ignores_prevent_destroy: bool,
     /// If set, the refresh is minimal, and its report is stored here.
     pub(in crate::run) minimal_refresh: Option<&'a OnceLock<RefreshReport>>,
+    /// Records where the arguments of providers and resources come from.
     pub(in crate::run) recorder: Option<&'a Recorder<'a>>,
     arguments: Mutex<BlockArguments>,
 }
@@ -65,7 +69,7 @@ impl<'a> RunHooks<'a> {
         providers.collect()
     }
 
-    /// The arguments of all providers and reads.
+    /// The arguments of all providers, and of the *reads*: the data sources and ephemeral resources that supply them.
     pub(in crate::run) fn block_arguments(&self) -> BlockArguments {
         self.arguments.lock().clone()
     }
@@ -119,7 +123,8 @@ impl Hooks for RunHooks<'_> {
         self.ignores_prevent_destroy
     }
 
-    /// An import ID can refer to an object that an earlier attempt destroyed. Evaluating it would fail every retry.
+    /// A destroy ignores `import` blocks. An import ID can refer to an object that an earlier attempt destroyed, and
+    /// evaluating it would then fail every retry.
     fn destroy_ignores_imports(&self) -> bool {
         true
     }

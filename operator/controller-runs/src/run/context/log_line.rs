@@ -2,8 +2,10 @@
 
 use ashlar_port::{Activity, Event};
 
-/// The engine has already redacted the output of provisioners and actions. That output is labeled in parentheses, so that it
-/// cannot pass for a line about the progress.
+/// The log line for an event, if it has one.
+///
+/// The engine has already redacted the output of provisioners and actions. That output is labeled in parentheses, so that
+/// it cannot pass for a line about the progress.
 pub(in crate::run) fn log_line(event: &Event) -> Option<String> {
     Some(match event {
         Event::Started { task, .. } => format!("{task}: {} started", noun(task.activity)),

@@ -10,7 +10,7 @@ use std::{
 pub(in crate::run) struct RunMarker(PathBuf);
 
 impl RunMarker {
-    /// Also returns whether an earlier process left a marker for this Workspace.
+    /// Creates the marker of a Workspace. Also returns whether it existed, which means that an earlier process left it.
     pub(in crate::run) fn create(directory: &Path, workspace_uid: &str) -> (Self, bool) {
         let path = directory.join(workspace_uid);
         let existed = File::create_new(&path).is_err_and(|error| error.kind() == ErrorKind::AlreadyExists);

@@ -51,9 +51,10 @@ use crate::run::{
 
 /// A run waits to start while the container uses this much of its memory limit.
 const BUSY_MEMORY_PERCENT: u64 = 75;
-/// Lower, so that memory which becomes free goes to other runs first.
+/// The same limit for drift checks. It is lower, so that memory which becomes free goes to other runs first.
 const BUSY_MEMORY_PERCENT_FOR_CHECKS: u64 = 70;
-/// Higher, so that the runs of one namespace cannot hold all memory that the others may use.
+/// The same limit for a namespace that has no run while another has several. It is higher, so that one namespace cannot
+/// hold all the memory that the others may use.
 const BUSY_MEMORY_PERCENT_BELOW_SHARE: u64 = 90;
 /// Limits the wait for memory, which a long apply can hold throughout.
 const MAX_MEMORY_WAIT: Duration = Duration::from_secs(60);
@@ -62,6 +63,7 @@ const MEMORY_POLL: Duration = Duration::from_millis(200);
 /// Counts a run as active until it is dropped.
 pub(in crate::run) type Admission = (Permit, ActiveRun);
 
+/// The parts of a run's request that every kind of run has, together with the executor's resources.
 pub(in crate::run) struct RunSession {
     pub(in crate::run) env: RunEnv,
     pub(in crate::run) handle: Arc<RunHandle>,
@@ -205,13 +207,15 @@ impl RunSession {
         written.map_err(|error| RunError::failed(on_error, error.to_string()))
     }
 
-    /// The name of the deleted Workspace that still owns the state, because it was removed without a handover.
+    /// The name of a deleted Workspace that the state still records as its owner, because it was removed without
+    /// releasing the state.
     pub(in crate::run) fn former_owner<'a>(&self, stored: &'a ashlar_store::Recovered) -> Option<&'a str> {
         let owner = stored.owner.as_ref()?;
         (owner.name != self.workspace.name).then_some(&owner.name)
     }
 
-    /// Where new plans are stored: with the state.
+    /// The store for new plans, which is in the namespace of the state. The Workspace does not own the plans if they are
+    /// in another namespace, or if they must outlast a foreground deletion because the destroy needs them.
     pub(in crate::run) fn plans(&self, client: &Client) -> PlanStore {
         match &self.workspace.relocation {
             Some(relocation) => self.plans_in(client, &relocation.namespace).without_owner(),
@@ -227,12 +231,13 @@ impl RunSession {
         PlanStore::with_keys(client, self.env.keys.clone(), namespace, owner)
     }
 
-    /// The name of the working directory, which is the same for every run of the Workspace.
+    /// The name of the working directory. It is normally `NAMESPACE/NAME`, so that `path.cwd` and `abspath` have the
+    /// same values in every run of the Workspace. There are two exceptions:
     ///
-    /// A state can contain the directory of a format 1 plan, through `path.cwd` or `abspath`. That name is used until the
-    /// bundle changes. An upgrade that selects other files changes it too, so the resulting deletions are held.
-    ///
-    /// A preview has a directory of its own, unless the path could appear in its plan.
+    /// - The releases that stored plans in format 1 named the directory after a hash of the bundle. If the state contains
+    ///   that path, the name is used until the bundle changes. An upgrade that selects other files changes the bundle
+    ///   without any edit, so the deletions that result from the new path need approval.
+    /// - A preview has a directory of its own, unless the path could appear in its plan.
     pub(in crate::run) fn workdir_name(&self, bundle: &Bundle, state: &State) -> PathBuf {
         let workspace = &self.workspace;
         let uid = &workspace.uid;
@@ -269,6 +274,7 @@ impl RunSession {
         let uid = &self.workspace.uid;
         let stop = &self.handle.stop;
 
+        // Claim the directory at its first use. A preview gives up if it is in use, and any other run stops the preview.
         let mut claims = self.claims.lock();
         if let Entry::Vacant(entry) = claims.entry(name.to_owned()) {
             entry.insert(match self.preview {
@@ -326,6 +332,8 @@ impl RunSession {
         self.pooled_settings(inputs, credentials, &group.name, group.clone())
     }
 
+    /// Runner settings that reuse the pooled provider processes of `tenant`. The pool holds `anchor`, which keeps their
+    /// directory in place, until the last of those processes exits.
     fn pooled_settings(
         &self,
         inputs: &RunInputs,
@@ -341,8 +349,11 @@ impl RunSession {
         settings.evaluation.stop = self.handle.stop.clone();
         settings.credentials = credentials.files();
 
-        // A process that has run unreviewed code is never reused.
-        let pool = self.env.shared.pool.clone().filter(|_| self.preview.is_none());
+        // A process that has run unreviewed code is never reused, so a preview gets no pool.
+        let pool = match self.preview {
+            Some(_) => None,
+            None => self.env.shared.pool.clone(),
+        };
         settings.warm = pool.map(|pool| ProviderReuse {
             pool,
             tenant: tenant.into(),

@@ -40,7 +40,7 @@ pub enum StateEvidence {
     Occupied,
 }
 
-/// What a Workspace has of its own.
+/// The condition of the Workspace's own state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OwnState {
     Absent,
@@ -92,6 +92,7 @@ pub(super) async fn check_plan(
     let dialect = engine_dialect(session.settings.dialect);
     let search = |bundle: &Bundle| with_evaluation_limits(|| in_source(bundle, dialect, slot));
     let backend = backend_type(&bundle.root_files(dialect), dialect);
+    // Before the first apply, use the first evidence in the cluster, in the source or in the spec.
     let evidence = match session.history.applied_plan() {
         None => {
             let uses_provider = is_vacuous || created().any(|change| !change.provider.provider.is_builtin());
@@ -105,6 +106,7 @@ pub(super) async fn check_plan(
                     _ => None,
                 })
         }
+        // After an apply, an absent state is expected, because the Workspace may have destroyed its resources.
         Some(_) if is_vacuous => None,
         // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
         Some(digest) => {

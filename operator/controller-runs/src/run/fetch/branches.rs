@@ -1,8 +1,9 @@
 //! Finds out whether a named branch is the repository's default branch, so that Workspaces which spell one branch
 //! differently are still applied in order.
 //!
-//! The server reports the name of the default branch. If it does not, two branches count as one for as long as they are at
-//! the same commit. Every fetch compares them again, because a repository can change its default branch.
+//! For example, one Workspace has `branch: main`, and its dependency has no `ref`. The server normally reports the name of
+//! the default branch. If it does not, two branches count as the same for as long as they are at the same commit. Every
+//! fetch compares them again, because a repository can change its default branch.
 
 use ashlar_controller_model::sources::{
     branch::{Branch, ComparedBranches},
@@ -71,7 +72,8 @@ async fn is_at_same_commit(
 ) -> Lookup<bool> {
     match look_up_other.await {
         Ok(other) if other == revision => Ok(true),
-        // A push between the lookups makes one branch look like two. If the own branch has moved, the next fetch decides.
+        // A push between the two lookups would make one branch look like two. So if the source's own branch has moved
+        // too, the branches still count as the same, and the next fetch decides.
         Ok(_) => Ok(look_up_own.await? != revision),
         Err(error) if matches!(error.kind, FetchErrorKind::Absent | FetchErrorKind::Asked) => Ok(false),
         Err(error) => Err(error),

@@ -1,7 +1,7 @@
 //! Collects the files of a bundle from the source cache.
 //!
-//! A *bundle* is the set of files that a run receives. Downloaded packages are mounted below the root module, so a bundle
-//! always holds them completely.
+//! A *bundle* is the set of files that a run receives. A *package* is one download: the source itself, or a remote module.
+//! The packages of modules are *mounted* at paths below the root module, so a bundle always holds them completely.
 
 use std::{
     collections::{BTreeSet, HashSet},
@@ -35,7 +35,9 @@ const ABSENT: [ErrorKind; 4] = [
 /// A package in the cache and its position in the bundle.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Mount {
+    /// The directory in the bundle at which the package appears.
     pub(super) path: String,
+    /// The directory of the package in the source cache.
     pub(super) content: PathBuf,
     /// Whether the package is known to have no omitted entries.
     pub(super) is_complete: bool,
@@ -44,7 +46,7 @@ pub(super) struct Mount {
 
 /// The innermost package that contains `path`, and the path inside it.
 ///
-/// This records a read of that path, so the caller must read no more of it than `depth`.
+/// This adds the path to the package's footprint (see `footprint`), so the caller must read no more of it than `depth`.
 pub(super) fn find_mount<'m, 'p>(
     mounts: &'m [Mount],
     path: &'p str,

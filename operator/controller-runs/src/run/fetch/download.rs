@@ -60,7 +60,7 @@ pub async fn latest_revision(
     Ok(Some(revision))
 }
 
-/// `location` is that of the request, pinned to a revision.
+/// Downloads the source, or finds it in the cache. `location` is that of the request, pinned to a revision.
 pub(super) async fn download(
     fetcher: &SharedFetcher,
     request: &FetchRequest,
@@ -112,7 +112,7 @@ pub(super) async fn download(
     })
 }
 
-/// If several fields of the reference are set, the most specific one counts.
+/// Converts a Git reference of the spec. If several of its fields are set, the most specific one counts.
 pub(super) fn git_location(url: &str, reference: &GitRef) -> GitSource {
     let reference = match reference.clone() {
         GitRef {
@@ -185,7 +185,8 @@ impl RootPackage {
         ashlar_sources::check_unpacked(&directory)?;
         let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
         let files = read_config_files(&directory, "", dialect).map_err(unreadable)?;
-        // Extra files do not count: after the module is moved, they alone would destroy its resources.
+        // Extra files do not count as a configuration. If the module has moved to another directory, planning only the
+        // extra files would destroy its resources.
         if files.is_empty() {
             return Err(FetchError::NoConfiguration {
                 message: no_configuration(dialect),

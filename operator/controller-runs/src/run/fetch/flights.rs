@@ -79,12 +79,12 @@ impl<T, E> Flight<T, E> {
     }
 }
 
-/// Which execution a caller can use.
+/// Which existing flight a caller can join.
 #[derive(Clone, Copy)]
 pub(super) enum Accept {
-    /// One that began after this time.
+    /// A flight that began after this time. It suits results that can change, such as the revision of a branch.
     BegunAfter(Instant),
-    /// A successful result never changes, so the time applies only to an execution that has failed.
+    /// Any flight, except one that has failed and did not begin after this time. It suits results that never change.
     Immutable(Instant),
     /// Like `Immutable`, but the time also applies to an execution in progress, which may hang.
     SucceededOrBegunAfter(Instant),
@@ -110,7 +110,7 @@ impl<K: Ord + Clone, T: Clone, E: Clone, const CAPACITY: usize> Flights<K, T, E,
 
         let is_immutable = !matches!(accept, Accept::BegunAfter(_));
         if result.is_ok() && is_immutable {
-            // A later execution may have replaced this one, and cannot have a better result.
+            // A later flight may have replaced this one in the table. It cannot have a better result, so restore this one.
             self.update(key, |_| flight);
         }
         result

@@ -1,4 +1,5 @@
-//! Records the *footprint* of a load: the paths of a source that it reads or looks for.
+//! Records the *footprint* of a load: the paths of a source that it reads or looks for. A *load* parses the modules of a
+//! downloaded revision and collects the Workspace's files.
 //!
 //! Another revision that is equal at those paths loads with the same result, so a load is repeated only if they change.
 

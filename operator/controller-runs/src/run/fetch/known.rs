@@ -31,7 +31,8 @@ pub(super) struct Summary {
     pub(super) destroy_settings: Vec<String>,
 }
 
-/// A preview does not displace the load of the Workspace's own revision.
+/// Why a source was loaded. Each Workspace has one entry for each purpose, so that the load of a preview does not
+/// displace that of the Workspace's own revision.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Purpose {
     Fetch,
@@ -117,7 +118,8 @@ impl KnownLoads {
         })
     }
 
-    /// An unreadable tree has no listing. A load then reports the error, if it concerns the Workspace.
+    /// The hashes of a package's files, or `None` if it cannot be read. The caller then loads the package, which reports
+    /// the error if it concerns the Workspace's own files.
     async fn listing(&self, content: &Content) -> Option<Arc<Listing>> {
         let read = async {
             let top = content.folder.clone();

@@ -97,10 +97,11 @@ impl Loaded {
     }
 }
 
-/// Loads the bundle for the current variables, if its revision has the digest `expected`.
+/// Loads the bundle of an earlier fetch, whose [`Loaded::config_digest`] was `expected`. Returns `None` if the files differ.
 ///
-/// The variables can select other paths than they did during the fetch, so only the first part of the digest is compared.
-/// The next revision then has another digest in any case, because the paths are part of it.
+/// The current variables can select other paths outside the module directories than they did during the fetch, so only the
+/// first part of the digest is compared. A change at those paths is still noticed: the paths are part of the digest, so
+/// the fetch of the next revision yields another digest in any case.
 pub(super) async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>>(
     load: impl Fn(Scope) -> F,
     hash: impl Fn(&[u8]) -> String,
@@ -117,9 +118,10 @@ pub(super) async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>
         return Ok(Some(loaded.bundle));
     }
 
-    // Earlier releases selected the whole source for any `..`. Their digests remain valid until the next revision.
+    // Earlier releases selected the whole source if any path had `..`. Their digests remain valid until the next revision.
     match load(Scope::WholeSource).await {
-        // They also selected it after an error, and then left the modules with errors out of the first part.
+        // Those releases also selected the whole source after an error. The first part of their digest then lacks the
+        // modules with errors, so compare the second part.
         Ok(loaded) if hash(&canonical(loaded.bundle.parts())) == of_all_files => Ok(Some(loaded.bundle)),
         Ok(loaded) if is_expected(&loaded.bundle) => Ok(Some(loaded.bundle)),
         Ok(_) => Ok(None),
@@ -186,7 +188,9 @@ pub(super) fn load_blocking(
         let files = EarlyFiles::new(root, Some(in_memory.clone()), mounts.to_vec());
         paths::find(&tree, &outcome.provider_expressions, inputs, root, &files)
     });
-    // If the paths could not be analyzed, the whole source is preferable, but a run can also detect a missing file.
+    // Try the selections from the widest to the narrowest, and take the first that fits the size limit. If the paths
+    // could not be analyzed, the widest is the whole source. A narrower one is still safe, because a run detects an
+    // access to a file that was left out.
     let (selection, mut bundle) = match scope {
         Scope::WholeSource => gather(Selection::whole_source(), mounts)?,
         Scope::Readable if root == "." || diags.has_errors() => {
@@ -202,6 +206,8 @@ pub(super) fn load_blocking(
         }
     };
 
+    // Add the files that are in memory. Extra files replace those of a downloaded source, but downloaded modules replace
+    // the files of an inline source.
     match package {
         RootPackage::Inline(_) => {
             bundle.files = in_memory.files.clone().into_iter().chain(bundle.files).collect()

@@ -4,7 +4,21 @@
 //! cache, or downloads that same revision again. The digests cover `extraFiles`, the downloaded modules, and only those files of the
 //! source that the configuration can use.
 //!
-//! Workspaces share lookups and downloads (`shared`), and skip the load of a revision that leaves their files alone (`known`).
+//! | Step | Module | Purpose |
+//! |---|---|---|
+//! | Download | [`download`](mod@download) | Looks up the latest revision, and downloads it into the source cache |
+//! | | `branches` | Compares the source's branch with those of its dependencies |
+//! | | [`shared`], `flights` | Share lookups and downloads among Workspaces |
+//! | Load | `load` | Loads the module tree, collects the files of a run, and computes their digest |
+//! | | `modules` | Finds and downloads child modules |
+//! | | `extra_files`, [`variable_files`] | Read `spec.source.extraFiles` and `spec.variableFiles` |
+//! | | `files` | Lets functions read files before a working directory exists |
+//! | | [`proposed`] | Loads the files of a pull request instead of the fetched revision |
+//! | Select | `paths` | Finds the paths that the configuration's expressions can use |
+//! | | `selection` | Decides from those paths which files a run receives |
+//! | | [`collect`] | Reads the selected files |
+//! | Skip a load | `known` | Remembers each Workspace's last load, to skip a revision that leaves its files alone |
+//! | | `footprint`, `listing` | Record the paths that a load has read, and hash a revision at those paths |
 
 mod branches;
 pub mod collect;
@@ -132,7 +146,8 @@ fn commit(request: &FetchRequest, package: &RootPackage) -> Option<Commit> {
     if let Some(metadata) = content.commit() {
         commit.subject = metadata.subject.as_deref().map(escape_line);
         commit.author = metadata.author.as_deref().map(escape_line);
-        // A download has no history, so the change is attributable only if the last fetch had the parent.
+        // A download has no history. This commit is known to be the one that changed the files only if it is the first
+        // commit, or if the last fetch was at its parent.
         let previous = request.fetched.as_ref().map(|fetched| &fetched.revision);
         commit.changed_files = metadata.parent.is_none() || metadata.parent.as_ref() == previous;
     }

@@ -159,7 +159,7 @@ impl<'a> ModuleLoader<'a> {
             self.error = Some(FetchError::TooManyPackages);
         }
 
-        // The plan has no directory for this module, so it could not report the cause.
+        // An unreadable module fails the fetch. The plan would have no directory for it, and could not report the cause.
         self.remote
             .add(call, content, pin, self.dialect)
             .map_err(|diags| {
@@ -237,6 +237,7 @@ impl ModuleResolver for ModuleLoader<'_> {
     }
 
     fn find(&mut self, call: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
+        // After a download error, skip the remaining modules without a diagnostic. The fetch fails with that error.
         if self.error.is_some() {
             return Err(Diags::new());
         }

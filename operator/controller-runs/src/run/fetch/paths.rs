@@ -56,7 +56,8 @@ pub(super) fn find(
         analysis.expr(expr, &Scope::new(address, tree.root().dialect));
     }
 
-    // A local value that nothing refers to declares paths that this analysis cannot find.
+    // Treat each local value that nothing refers to as if a provider received it. That is how a user declares the paths
+    // that this analysis cannot find.
     for member @ (address, loaded) in &tree.members {
         for name in loaded.module.locals.keys() {
             if !names.used_locals.borrow().contains(&(address, name.to_string())) {
@@ -308,9 +309,12 @@ impl<'a> Names<'a> {
             }
         };
 
+        // If the variable is not nullable, its default also replaces a supplied null.
         let may_use_default = supplied.is_none() || !variable.nullable;
-        let default = variable.default.as_ref().filter(|_| may_use_default);
-        let default = default.map(|value| Values::of_value(value, false));
+        let default = match &variable.default {
+            Some(value) if may_use_default => Some(Values::of_value(value, false)),
+            _ => None,
+        };
         let optional = variable.defaults.iter().flat_map(|defaults| defaults.values());
         let optional = optional.map(|(steps, value)| {
             steps

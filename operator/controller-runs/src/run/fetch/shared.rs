@@ -82,7 +82,7 @@ impl SharedFetcher {
         self.tables.lookups.join(key, accept, lookup).await
     }
 
-    /// `comparison` finds out whether `other` is the branch of the request, which is at `revision`.
+    /// Runs or joins `comparison`, which finds out whether `other` is the request's own branch. That branch is at `revision`.
     pub(super) async fn share_comparison(
         &self,
         request: &FetchRequest,
@@ -95,7 +95,8 @@ impl SharedFetcher {
         self.tables.comparisons.join(key, accept, comparison).await
     }
 
-    /// `location` is pinned to a revision that the Workspace has looked up, which has checked its access.
+    /// Runs or joins `download`. Joining needs no access check: `location` is pinned to a revision that the Workspace has
+    /// looked up, and the lookup has checked its access.
     pub(super) async fn share_download(
         &self,
         request: &FetchRequest,
@@ -120,7 +121,8 @@ impl SharedFetcher {
         Ok(content.with_commit(commit))
     }
 
-    /// `pins` has the pins that the call can use.
+    /// Runs or joins the download of a module. `pins` has the pins that the call can use, and only calls with the same
+    /// pins and credentials share a download.
     pub(super) async fn share_module(
         &self,
         request: &FetchRequest,

@@ -1,4 +1,5 @@
-//! Reads states in the cluster for `terraform_remote_state`, and remembers the outputs that their Workspaces withhold.
+//! Reads states in the cluster for `terraform_remote_state`. It also collects the secrets in the outputs that their
+//! Workspaces *withhold*, which are those that contain a secret without being sensitive.
 //!
 //! A destroy must not depend on a state that was moved or destroyed first. It follows a state out of a terminating namespace,
 //! and uses the last known value of each output that is gone.
@@ -44,7 +45,8 @@ pub(in crate::run) struct RemoteStates {
     /// Empty unless the run destroys.
     last_known: LastKnown,
     withheld: Mutex<Vec<NamedSecret>>,
-    /// Set for an untrusted preview: the states that the Workspace reads already. Only its ServiceAccount can read others.
+    /// Set for an untrusted preview: the states that the Workspace's own state shows it to read already. The preview can
+    /// read any other state only if it has a ServiceAccount, with that account's permissions.
     already_read: Option<LastKnown>,
     has_account: bool,
 }
@@ -101,7 +103,8 @@ impl RemoteStates {
         }
     }
 
-    /// The status of the owner of a state in the reader's namespace. A destroy does not depend on that Workspace.
+    /// The status of the Workspace that owns a state in the reader's namespace. For a destroy, which must not depend on
+    /// that Workspace, and for a state in another namespace, this is an empty status that accepts any state.
     async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
         if self.destroys || name.namespace != self.reader.namespace {
             return Ok(ProducerStatus::default());
@@ -156,7 +159,8 @@ impl RemoteStates {
             );
             None
         });
-        // A ServiceAccount may lack access to the original key Secret.
+        // The operator's client has decrypted the state, but the Workspace's ServiceAccount may have lacked access to the
+        // original key Secret. For such a Workspace, an encrypted state therefore counts as missing.
         Ok(stored.filter(|stored| !self.has_account || stored.encryption_key.is_none()))
     }
 }
@@ -204,7 +208,8 @@ impl RemoteStateReader for RemoteStates {
                 .to_owned());
         }
 
-        // In the other order, an apply that ends between the two reads would make the state look outdated.
+        // Read the owner's status before the state. In the other order, an apply that ends between the two reads would
+        // make the state look outdated.
         let producer = self.producer(&name).await;
         let found = match self.read(place, workspace).await {
             Ok(Some(stored)) => {
@@ -218,7 +223,8 @@ impl RemoteStateReader for RemoteStates {
             }
             Ok(None) => return Ok(last_known),
             Err(error) if is_new || *access != ClusterAccess::default() => return Err(error),
-            // The owner's consent replaces the permission to read the state's Secrets.
+            // The reader may not read the state's Secrets. It still gets the outputs if the owner shares them with its
+            // namespace in `spec.outputs.shareWith`.
             Err(error) => match self.read_shared(&name).await? {
                 Some(shared) => shared,
                 None if name.namespace == *own => return Err(error),

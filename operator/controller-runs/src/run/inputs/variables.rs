@@ -77,7 +77,8 @@ pub(in crate::run) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) 
     let (of_spec, _) = parse(Files::new());
     let (mut parsed, _) = parse(tfvars);
 
-    // If a value is unavailable, do not substitute a value of lower precedence.
+    // Keep a value only if the spec itself sets it. If the spec's value is unavailable, one of lower precedence, such as
+    // that of a variable file, must not take its place.
     parsed.retain(|name, input| {
         // The variable's type may have changed since the earlier plan.
         let fits = match (&input.value, plan.variables.get(name)) {
@@ -176,7 +177,8 @@ fn input(mut value: Value, raw: &RawValue) -> Input {
     }
 }
 
-/// Completes a sentence about a value. The variants hold only summaries and positions, which never quote the value.
+/// What is wrong with a value, as the end of the sentence "The value in LOCATION ...". The variants hold only summaries
+/// and positions, which never quote the value.
 #[derive(Debug, thiserror::Error)]
 enum Problem {
     #[error(

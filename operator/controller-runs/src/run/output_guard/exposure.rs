@@ -21,8 +21,10 @@ use crate::run::expressions::{calls_of, outside};
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(in crate::run) struct Exposure {
+    /// The sources of each root output that is not sensitive. An output that is built only from literals has no entry.
     pub(super) outputs: BTreeMap<String, Sources>,
-    /// The secrets that the plan has read from other Workspaces or passed to providers, except ephemeral ones.
+    /// The secrets without a sensitive mark: those that the plan has read from other Workspaces or passed to providers,
+    /// except ephemeral ones.
     pub(in crate::run) unmarked: Vec<NamedSecret>,
 }
 

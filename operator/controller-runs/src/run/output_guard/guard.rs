@@ -28,6 +28,8 @@ const ALL_POSITIONS: Vec<usize> = Vec::new();
 enum Origin {
     Resource(String),
     Variable(String),
+    /// A secret without a sensitive mark, such as a provider's credential. No reference shows where it goes, so it can
+    /// reach any output.
     Unmarked,
 }
 
@@ -80,8 +82,11 @@ impl OutputGuard<'_> {
         withheld
     }
 
-    /// The positions that were withheld from this value before the run. A value stays secret even if this run no longer
-    /// knows the secret in it, unless the plan shows that it may be published.
+    /// The positions that were withheld from an output before the run, if its value is unchanged. The value stays
+    /// withheld even if this run no longer knows the secret in it.
+    ///
+    /// The exception is a planned value that the configuration publishes with `nonsensitive`, or that a restore withheld
+    /// only as a precaution. The search decides again for such a value.
     fn still_withheld(&self, name: &str, value: &Value, sources: Option<&Sources>) -> Option<&Vec<usize>> {
         let (before, baseline) = self.earlier;
         let is_unchanged = before.outputs.get(name).is_some_and(|old| old.value == *value);
@@ -127,6 +132,7 @@ pub(in crate::run) fn after_restore(restored: &State, current: &State, baseline:
     let contains = secrets.search();
     for (name, output) in restored.outputs.iter().filter(|(_, output)| !output.sensitive) {
         let now = current.outputs.get(name);
+        // An unchanged output keeps its current entry in the baseline.
         if now.is_some_and(|now| !now.sensitive && now.value == output.value) {
             continue;
         }
@@ -161,7 +167,7 @@ fn positions(value: &Value, contains: impl Fn(&Value) -> bool) -> Option<Vec<usi
     })
 }
 
-/// The sensitive values of the objects whose resource `is_reached`.
+/// The sensitive values of the objects whose resource `is_reached`, except objects that expose their value on purpose.
 fn of_objects(state: &State, is_reached: impl Fn(&String) -> bool) -> Secrets<Origin> {
     let mut secrets = Secrets::new();
     for (address, _, object) in state

@@ -39,8 +39,8 @@ impl<Origin: Clone> Secrets<Origin> {
         }
     }
 
-    /// Adds a secret with its credential fields, encodings and long lines. A setting is part of many identifiers, so it matches
-    /// only a whole value.
+    /// Adds a secret with its credential fields, encodings and long lines. If its name is that of an ordinary setting,
+    /// such as a region, it matches only a whole value, because many identifiers contain such a setting.
     pub(super) fn add(&mut self, origin: &Origin, NamedSecret { name, text }: &NamedSecret) {
         let scope = if is_setting(name) {
             Scope::WholeValue
@@ -62,8 +62,8 @@ impl<Origin: Clone> Secrets<Origin> {
         }
     }
 
-    /// Also adds the fields of a JSON document, because the configuration can select any of them from a copy. They match only a whole
-    /// value, because many are settings.
+    /// Like [`Self::add`], and also adds each field of a JSON document, because the configuration can select any of them
+    /// from a copy. The fields match only a whole value, because many are ordinary settings.
     pub(super) fn add_with_fields(&mut self, origin: &Origin, secret: &NamedSecret) {
         self.add(origin, secret);
         for field in json_fields(&secret.text) {
@@ -82,7 +82,7 @@ impl<Origin: Clone> Secrets<Origin> {
     pub(super) fn search(&self) -> impl Fn(&Value, &dyn Fn(&Origin) -> bool) -> bool {
         let automaton = AhoCorasick::new(&self.texts);
         move |value, is_relevant| {
-            // Building fails only for an enormous number of secrets.
+            // Building fails only for an enormous number of secrets. Every value then counts as secret.
             let Ok(automaton) = &automaton else { return true };
             texts(value)
                 .iter()

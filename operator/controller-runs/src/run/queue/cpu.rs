@@ -24,7 +24,7 @@ impl CpuSample {
 
     fn parse(host: &str, cgroup: &str) -> Self {
         let mut lines = host.lines().filter(|line| line.starts_with("cpu"));
-        // The fields after the eighth repeat parts of the first two.
+        // The first line has the totals. Its fields after the eighth repeat parts of the first two, so they are skipped.
         let fields = lines
             .next()
             .unwrap_or_default()

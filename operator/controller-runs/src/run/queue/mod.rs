@@ -3,8 +3,8 @@
 //! A *slot* is the permission to execute one run. Runs wait in *lanes*, one for each priority and namespace, and a free
 //! slot goes to the lane with the fewest active runs. A periodic check is a plan with low priority.
 //!
-//! Two rules admit runs beyond the limit. Checks get additional slots while CPU and memory are free (`slots`). A namespace
-//! that is below its share of a full queue borrows a slot from a bounded reserve (`reserve`).
+//! Two rules admit runs beyond the limit. Checks get additional slots (`slots`) while memory and CPU time (`cpu`) are free.
+//! A namespace that is below its share of a full queue borrows a slot from a bounded reserve (`reserve`).
 
 mod cpu;
 #[cfg(test)]
@@ -31,7 +31,8 @@ use self::{
 };
 
 const MEASUREMENT_INTERVAL: Duration = Duration::from_millis(200);
-/// If namespaces took turns after every check, a long queue would need the shared processes of all of them at once.
+/// How many checks of one namespace are admitted in a row if checks share provider processes. If namespaces took turns
+/// after every check, a long queue would need the shared processes of all of them at once.
 const SHARED_CHECKS_PER_TURN: usize = 32;
 /// Checks come first in one of this many admissions, so that a stream of other plans cannot stop drift detection.
 const CHECK_TURN_PERIOD: u64 = 8;
@@ -112,7 +113,8 @@ impl FairQueue {
         self.admit_as(Priority::Normal, namespace, Timestamp::MAX).await
     }
 
-    /// Within a lane, the run that is `due` first comes first. A check that gave way to another run thus regains its place.
+    /// Like [`Self::admit`], with a priority. Within a lane, the run with the earliest `due` comes first, so a check that
+    /// gave way to another run regains its place.
     pub(crate) async fn admit_as(
         self: &Arc<Self>,
         priority: Priority,
@@ -122,7 +124,8 @@ impl FairQueue {
         let _waiting = self.metrics.as_ref().map(QueueMetrics::enter);
         let (sender, receiver) = oneshot::channel();
         self.update(|state| {
-            // A new lane precedes only the latest admission. Otherwise, lanes that drain and return would starve the rest.
+            // Treat a new lane as if it had its turn just before the latest admission. With an older turn, lanes that
+            // drain and return would always come first, and starve the rest.
             let new = Share {
                 last_turn: state.turn.saturating_sub(1),
                 ..Share::default()
@@ -231,7 +234,8 @@ impl State {
         )
     }
 
-    /// An unfinished batch comes first, and then the lane with the fewest runs and the oldest turn.
+    /// The lane among `lanes` that is admitted first: that of an unfinished batch, or else the lane with the fewest
+    /// runs and the oldest turn.
     fn first_of<'a>(&self, lanes: impl Iterator<Item = (&'a Lane, &'a Share)>) -> Option<&'a Lane> {
         let (lane, _) = lanes.min_by_key(|(lane, share)| {
             let is_batch = self.open_batch(lane).is_some();

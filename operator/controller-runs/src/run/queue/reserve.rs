@@ -26,9 +26,11 @@ impl Reserve<'_> {
         let size = self.limit.saturating_sub(1).min(MAX_RESERVE);
         let free = size.saturating_sub(self.used.saturating_sub(self.limit));
 
-        // A slot would be free if no namespace had more runs than this one is about to have.
+        // The namespace is below its fair share if a slot would be free, had no namespace more runs than this one is
+        // about to have.
         let used_if_fair: usize = self.held.values().map(|held| (own + 1).min(*held)).sum();
-        // A borrower can hang too, so the last slots are left to namespaces without a run.
+        // A borrower can hang too, so each run that the namespace already has requires two more free slots of the
+        // reserve. That leaves the last slots to namespaces without a run.
         used_if_fair < self.limit && own * 2 < free
     }
 }

@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 
 use super::reserve::Reserve;
 
-/// Checks borrow only after this many measurements without a free slot. No user waits for them, and borrowing in a queue
-/// that is moving would take a busy CPU from other runs, and split the turns of checks that share providers.
+/// Checks borrow from the reserve only after this many measurements without a free slot. No user waits for checks. In a
+/// queue that is moving, borrowing would take a busy CPU from other runs, and split the batches of checks that share
+/// providers.
 pub(super) const STALL_MEASUREMENTS: usize = 25;
 /// The number of additional slots that one measurement can open. A new run needs time to show its cost.
 const GROWTH: usize = 2;
@@ -35,8 +36,8 @@ pub(super) struct Slots {
     is_cpu_busy: bool,
     normal_runs: usize,
     checks: usize,
-    /// The measurements during which checks have waited, since one last found a free slot. While checks are throttled,
-    /// every start and end of one also restarts the count. Otherwise, borrowers would replace each other indefinitely.
+    /// The number of measurements during which checks have waited, since a check last found a free slot. While checks are
+    /// throttled, the start or end of any check also resets it. Otherwise each borrower would be followed by another.
     stalled_for: usize,
 }
 
@@ -52,7 +53,7 @@ impl Slots {
     pub(super) fn has_room(&self, priority: Priority) -> bool {
         match priority {
             Priority::Normal => self.used_regular() < self.regular,
-            // Checks leave a busy CPU to other runs, but one continues, because such a run can be long.
+            // Checks leave a busy CPU to other runs. One check may still run, because the other runs can take long.
             Priority::Check if self.is_throttled() && self.checks > 0 => false,
             Priority::Check => self.normal_runs + self.checks < self.regular + self.extra,
         }
@@ -63,7 +64,8 @@ impl Slots {
         self.is_cpu_busy && self.normal_runs > 0
     }
 
-    /// Checks count against the additional slots first, so that an edit does not wait for them.
+    /// The number of regular slots in use. Checks count against the additional slots first, so that the plan of an edit
+    /// does not wait for them.
     fn used_regular(&self) -> usize {
         self.normal_runs + self.checks.saturating_sub(self.max_extra)
     }
@@ -78,6 +80,7 @@ impl Slots {
             return None;
         }
 
+        // When a normal run asks, checks count toward a namespace's share only if some of them occupy regular slots.
         let checks_compete = priority == Priority::Check || self.checks > self.max_extra;
         let mut held = BTreeMap::new();
         for (kind, namespace, count) in runs {

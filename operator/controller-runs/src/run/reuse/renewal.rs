@@ -1,7 +1,7 @@
 //! Decides which runs need new provider processes. Some providers cache what they read, which would hide later drift.
 //!
-//! A user's request, an infrequent periodic check and an apply that has waited all start new processes. A full refresh that
-//! takes the place of a check does so too, as the check would.
+//! A user's request, an infrequent drift check and an apply that has waited all start new processes. So does any other
+//! plan whose full refresh counts as such a drift check.
 
 use std::{sync::atomic::Ordering, time::Duration};
 
@@ -14,7 +14,8 @@ use crate::run::context::{env::pool_tenant, session::RunSession};
 /// An apply that starts later than this after its plan has waited, for example for a freeze or in the queue.
 const IMMEDIATELY: SignedDuration = SignedDuration::from_secs(5);
 
-/// Whether the run responds to a user's request. Its cause can be another one, such as an edit or a retry.
+/// Whether the run responds to a user's request. The annotation shows that even if the run has another cause, such as an
+/// edit or a retry.
 pub(in crate::run) fn is_requested(info: &RunInfo, history: &History) -> bool {
     info.annotations.is_new_request(history.handled_request.as_ref())
         || matches!(info.kind, RunKind::Plan(_, Cause::Requested | Cause::Operation))
@@ -22,7 +23,7 @@ pub(in crate::run) fn is_requested(info: &RunInfo, history: &History) -> bool {
 
 /// If the run needs new processes, makes the existing ones unavailable to it and to the Workspace's later runs.
 ///
-/// `check_interval` is set if the reads that follow serve as a periodic check.
+/// `check_interval` is the interval of the Workspace's drift checks, if the run's refresh counts as one.
 pub(in crate::run) fn retire_providers(
     session: &RunSession,
     is_requested: bool,
@@ -47,7 +48,8 @@ pub(in crate::run) fn retire_providers(
     }
 }
 
-/// Gives an apply that has waited new processes. A session may have ended meanwhile, and a failed write cannot be repeated.
+/// Gives an apply new processes if it has waited since its plan. The login session of an idle process may have expired
+/// meanwhile, and unlike a failed read, a failed change cannot simply be repeated.
 pub(in crate::run) fn retire_before_apply(session: &RunSession, params: &ApplyParams) {
     let is_old = |time| ashlar_clock::now().duration_since(time) > IMMEDIATELY;
     let has_waited = params.reviewed || params.planned_at.is_none_or(is_old);

@@ -28,7 +28,8 @@ fn of_run(session: &RunSession) -> PlanStore {
     let store = store(session.client(), session.env.keys.clone(), &scope);
     match &session.preview {
         Some(preview) => store.owned_by(preview.owner_reference()),
-        // The garbage collector would delete the export before its check. The reconciler deletes it instead.
+        // With the Workspace as its owner, the garbage collector would delete the export before its check has run. The
+        // reconciler deletes it instead.
         None if scope.workspace.is_deleted || scope.workspace.relocation.is_some() => store.without_owner(),
         None => store,
     }

@@ -23,7 +23,8 @@ pub(in crate::run) struct StoredEdit {
 }
 
 impl StoredEdit {
-    /// Covers the Operation, the state before and after it, and the last apply, so that an approval is valid only once.
+    /// The digest of the edit. It covers the Operation, the state before and after it, and the last apply, so that an
+    /// approval is valid only once.
     pub(in crate::run) fn digest(
         &self,
         session: &RunSession,

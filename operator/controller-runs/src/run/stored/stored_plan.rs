@@ -41,18 +41,23 @@ pub(in crate::run) struct StoredPlan {
     pub(in crate::run) notes: PlanNotes,
 }
 
-/// What a plan passes on to its apply. The digest covers only its [`Coverage`], but the apply fails unless it yields the
-/// planned values.
+/// What a plan passes on to its apply and to later plans.
+///
+/// Of these notes, the digest covers only the [`Coverage`]. The others cannot change what is applied, because the apply
+/// fails unless it yields the planned values.
 #[derive(Default, Serialize, Deserialize)]
 pub(in crate::run) struct PlanNotes {
+    /// The attributes whose drift the plan does not revert.
     pub(in crate::run) preserved: Preserved,
     /// What the apply stores with the state.
     pub(in crate::run) baseline: Option<Baseline>,
     /// A hash of the provider inputs. Plans of earlier releases have none.
     #[serde(default)]
     pub(in crate::run) binding: Option<String>,
+    /// The inputs as reviewers saw them, with which the review of a later plan is compared.
     #[serde(default)]
     pub(in crate::run) inputs: Option<AppliedInputs>,
+    /// How secrets can reach the outputs that are not sensitive.
     #[serde(default)]
     pub(in crate::run) exposure: Option<crate::run::output_guard::Exposure>,
     /// The written entries that come from earlier applies, and not from planning.
@@ -61,9 +66,11 @@ pub(in crate::run) struct PlanNotes {
     /// See [`Coverage::evaluated`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(in crate::run) evaluated: Option<String>,
-    /// Without these, as in the plans of earlier releases, the apply renews and compares nothing.
+    /// The provider settings that an approval binds. Without these, as in the plans of earlier releases, the apply renews
+    /// and compares nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(in crate::run) destinations: Option<BoundDestinations>,
+    /// The attributes that the plan's changes refer to. A later drift check compares their values.
     #[serde(default)]
     pub(in crate::run) reads: Reads,
 }
@@ -98,6 +105,7 @@ pub(in crate::run) async fn save(
         ..Envelope::new(&encoded, bundle, written)
     };
     let bytes = envelope.encode()?;
+    // A plan can be large, so free its other copies before the slow write.
     drop(envelope);
     drop(encoded);
     session.plans(session.client()).save(digest, &bytes).await
@@ -188,6 +196,7 @@ pub(in crate::run) fn digest(
         }
     };
 
+    // While the digest is a consumed one, derive another by adding a counter to the seed.
     let last_apply = state.begun.as_deref();
     let consumed = &session.history.consumed_approvals;
     let mut digest = seeded(last_apply);

@@ -25,7 +25,8 @@ use crate::run::{
 pub(super) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long an unresponsive backend can delay a run that only checks it.
 pub(in crate::run) const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
-/// Lets a stopped apply replicate its last save, and still release the state lock before its process is killed.
+/// How long a request may continue after the run is stopped. It lets a stopped apply replicate its last save, and still
+/// release the state lock before its process is killed.
 const STOP_GRACE: Duration = Duration::from_secs(3);
 
 /// The configuration and the credentials with which a run reaches its backend and its replica.

@@ -1,7 +1,9 @@
-//! Notices a state that another tool has written to the module's backend since the cut-over.
+//! Notices a state that another tool has written to the module's backend since the *cut-over*, which copied the state
+//! from that backend into the Workspace's Secret.
 //!
-//! The serials of the two states advance independently, so versions are compared by content. A plan reports another writer's
-//! version, which starts a hold, and its digest covers that version. An approval therefore accepts only a version that was known.
+//! The serials of the two states advance independently, so versions are compared by content, with the hashes in the
+//! [`Ledger`]. If a plan finds another writer's version, its changes need approval, and its digest covers that version.
+//! An approval therefore accepts only the version that the plan reported.
 
 use ashlar_addr::Mode;
 use ashlar_api::{HCP_CUTOVER_ADVICE, Reason};
@@ -37,9 +39,10 @@ enum Relation {
     Known,
     /// It has the content of the Workspace's state, as after `ashlar state push`.
     Equal,
-    /// It is an earlier version of that state, and no version of the backend is on record.
+    /// It has the lineage of the Workspace's state and a lower serial, and no version of the backend is on record. It is
+    /// presumed to be the version that was copied.
     Presumed,
-    /// Another tool wrote it. `is_later` is whether its serial shows that too.
+    /// Another tool wrote it. `is_later` is set if it has the lineage of the Workspace's state, and at least its serial.
     Changed {
         serial: u64,
         is_later: bool,
@@ -248,7 +251,8 @@ impl BackendCheck {
         }
     }
 
-    /// Whether the version must be recorded now. Once the Workspace's state changes, it would look like another writer's.
+    /// Whether the backend's version is harmless but not in the ledger. It must be recorded now, because it would look
+    /// like another writer's once the Workspace's state changes.
     pub(in crate::run) fn is_unrecorded(&self) -> bool {
         matches!(self.found, Some((_, Relation::Equal | Relation::Presumed)))
     }
@@ -271,7 +275,8 @@ impl BackendCheck {
         binding.unwrap_or_default().ends_with(&self.binding(session))
     }
 
-    /// Records the version, so that it causes no later hold. Another writer's version needs an approval.
+    /// Records the backend's version in the ledger, so that later plans no longer report it. Another writer's version is
+    /// recorded only if `is_approved`.
     pub(in crate::run) async fn accept(&self, store: &KubeStore, is_approved: bool) -> Result<(), Diags> {
         let (Some((version, _)), Some(is_changed)) = (&self.found, self.is_changed()) else {
             return Ok(());

@@ -84,7 +84,8 @@ pub(in crate::run) async fn read(
     if state.is_empty() && !is_expected {
         return Err(missing(location));
     }
-    // The history offers only versions of the current lineage, so this replacement could not be undone.
+    // Replacing a state with another lineage could not be undone, because the history offers only versions of the
+    // current lineage.
     if has_managed_resources(own) && state.lineage != own.state.lineage && !is_expected {
         let message = format!(
             "{location} has a state with another lineage, which probably belongs to another stack. Correct spec.state.replica. \
@@ -108,7 +109,7 @@ pub(in crate::run) async fn verify(
     let source = source(&access, params.operation.spec.ty)?;
     let location = source.location();
 
-    // In the other order, an apply that ends between the two requests would go unnoticed.
+    // Read the lock before the state. In the other order, an apply that ends between the two requests would go unnoticed.
     if let Some(holder) = access.wait(&source, source.lock()).await? {
         let remedy = if source.is_hcp() {
             "Finish or discard the run, or unlock the workspace until the cut-over is complete."

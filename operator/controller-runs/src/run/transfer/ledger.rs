@@ -1,12 +1,15 @@
 //! Recognizes the versions of external states that Ashlar knows, and decides whether a replica may be overwritten. Pure.
 //!
-//! Versions are identified by content, because Azure changes an ETag whenever Terraform takes the lock.
+//! The *ledger* lists the hashes of the states that Ashlar has copied from a backend or written to the replica. Any other
+//! content may be the work of another tool, and must not be overwritten. Versions are identified by content, because Azure
+//! changes an ETag whenever Terraform takes the lock.
 
 use ashlar_state::{State, encryption_error, portable_state, same_content};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-/// Leaves room for writes that were abandoned and can still arrive.
+/// The number of versions that are remembered for one location. One is not enough, because an abandoned write can still
+/// arrive later.
 const MAX_PER_LOCATION: usize = 4;
 const MAX_VERSIONS: usize = 16;
 
@@ -30,7 +33,8 @@ impl Version {
 #[derive(Default, Serialize, Deserialize)]
 pub(in crate::run) struct Ledger {
     versions: Vec<Version>,
-    /// The hash of the version in the module's backend that the Workspace has taken into account. This permits no write.
+    /// The hash of the version in the module's backend that the Workspace has taken into account. Unlike an entry of
+    /// `versions`, it does not permit overwriting that version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     backend: Option<String>,
     /// The location to which the replica was last written.
@@ -64,7 +68,7 @@ impl Ledger {
         self.versions.truncate(MAX_VERSIONS);
     }
 
-    /// Ignores the location, so that a replica can be moved.
+    /// Whether the ledger has a version with this content. The location is ignored, so that a replica can be moved.
     pub(super) fn contains(&self, version: &Version) -> bool {
         self.versions.iter().any(|known| known.hash == version.hash)
     }
@@ -91,8 +95,8 @@ impl Ledger {
 
     /// Returns the replica's previous location, if it differs from that of `current`. Call this before adding a version.
     ///
-    /// The ledger of an earlier release has only the versions. The newest is the replica's, unless it is the only one and
-    /// may be the source of a cut-over, which is an Operation.
+    /// The ledger of an earlier release has no `replica` field, so the location of its newest version is used. But if
+    /// that is the only version and the state `has_operations`, it may be the source of a cut-over, and is not used.
     pub(super) fn former_replica(&mut self, current: &Version, has_operations: bool) -> Option<String> {
         if self.replica.is_none() && (self.versions.len() > 1 || !has_operations) {
             self.replica = self.versions.first().map(|newest| newest.location.clone());
@@ -120,7 +124,8 @@ pub(super) fn loss(found: &[u8], own: &State) -> Option<String> {
 
     let is_same_lineage = state.lineage == own.lineage;
     let is_redundant = if is_same_lineage {
-        // An empty state of this lineage is the result of `terraform destroy`, and no placeholder.
+        // An empty state of this lineage is compared too. It results from `terraform destroy`, and is not the
+        // placeholder that Terraform writes to a new location.
         state.serial <= own.serial && same_content(&portable_state(&state), &portable_state(own))
     } else {
         state.is_empty()

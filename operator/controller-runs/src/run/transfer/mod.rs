@@ -1,5 +1,8 @@
 //! Moves states between the Secret and a backend. The Secret remains the state of record.
 //!
+//! A *cut-over* copies the state from the module's backend into the Secret. The *replica* is a copy in the other direction,
+//! which Ashlar keeps current, and from which a `Recover` Operation restores the Secret.
+//!
 //! | Module | Purpose |
 //! |---|---|
 //! | `trial` | Reads the module's backend for a Workspace that only plans |

@@ -1,7 +1,8 @@
 //! Checks and writes the replica of a state. Problems are reported, and never fail a run.
 //!
-//! The ledger records a version before it is written. No crash or lost response can therefore make Ashlar's own write look
-//! like another writer's, and a run that has lost the state lock cannot start a write.
+//! The [`Ledger`] records the hash of a version before that version is written. No crash or lost response can therefore make
+//! Ashlar's own write look like another writer's. A run that has lost the state lock cannot save the ledger, so it cannot
+//! start a write.
 
 use std::{sync::OnceLock, time::Duration};
 
@@ -53,7 +54,7 @@ pub(in crate::run) struct Replica<'a> {
 /// What the replica's location contains.
 pub(super) struct Contents {
     pub(super) object: Option<ExternalObject>,
-    /// The holder of the lock. A failure to read it must not hide a conflict.
+    /// The holder of the lock. An error is stored instead of returned, so that it does not hide a conflict in `object`.
     pub(super) lock: Result<Option<String>, BackendError>,
 }
 
@@ -91,7 +92,8 @@ impl<'a> Replica<'a> {
         self.wait(CHECK_TIMEOUT, requests).await
     }
 
-    /// Returns the object that `own` or a later state may replace, and a ledger that includes it.
+    /// Checks that the replica is unlocked, and that overwriting it with `own` or a later state would lose nothing.
+    /// Returns the object that is there now, and a ledger that includes it.
     pub(in crate::run) async fn check(
         &self,
         store: &KubeStore,
@@ -290,7 +292,8 @@ fn module_encrypts(bundle: &Bundle, inputs: &RunInputs) -> bool {
     with_evaluation_limits(|| Encryption::read(&files, text).state.is_encrypted())
 }
 
-/// Keeps an earlier configuration from checking or writing a location that the replica has left.
+/// Fails if a run with an earlier configuration finds the replica at another `location` than the status has. The replica
+/// has then been moved, and its former location must be neither checked nor written.
 fn require_known_location(session: &RunSession, location: &str) -> Result<(), ReplicaReport> {
     match &session.settings.replica_location {
         Some(known) if *known != truncate(location) => Err(ReplicaReport::problem(

@@ -51,6 +51,7 @@ async fn update(
             object: Some(object),
             lock: Ok(None),
         }) if is_current => {
+            // If the replica already has exactly the stored state, the run needs no lock.
             if let Ok(slot) = session.slot()
                 && let Ok(own) = pull(session.cached_client(), &slot).await
                 && let Some(bytes) = &own.bytes

@@ -1,4 +1,5 @@
-//! Reads the state in the module's backend for a `PlanOnly` Workspace that has no state of its own.
+//! Reads the state for a *trial*: the plan of a `PlanOnly` Workspace that has no state of its own, against the state in
+//! the module's backend.
 
 use ashlar_api::{BackendStatus, Reason, escape_line};
 use ashlar_controller_model::{

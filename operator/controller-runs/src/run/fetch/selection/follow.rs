@@ -84,10 +84,12 @@ impl Selector<'_> {
                 && !word.follows_variable
                 && (depth > 0 || !word.is_entered);
             // The next word can be the rest of the path, as in `join(directory, "..", "src")`.
-            let next = words
-                .get(index + 1)
-                .filter(|_| !word.is_entered && is_only_parents(&word.path));
-            let longer = next.map(|next| format!("{}/{}", word.path, next.path));
+            let longer = match words.get(index + 1) {
+                Some(next) if !word.is_entered && is_only_parents(&word.path) => {
+                    Some(format!("{}/{}", word.path, next.path))
+                }
+                _ => None,
+            };
 
             if has_parent {
                 for base in starts {
@@ -102,6 +104,7 @@ impl Selector<'_> {
                 }
             }
 
+            // The argument of `cd` is another directory in which the later paths can start.
             if !word.is_entered {
                 continue;
             }

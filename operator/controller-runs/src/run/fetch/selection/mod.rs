@@ -1,11 +1,14 @@
 //! Decides which files of a source a run receives.
 //!
 //! A run receives its module directories, the files that its functions can access, and the paths in the arguments of its
-//! providers and provisioners. A function reads only what it names, but a program can read more. A script therefore brings
-//! its directory, and the paths that a provider's files mention are selected too.
+//! providers and provisioners. A function reads only what it names, but a program can read more. Selecting a script
+//! therefore selects its whole directory, and the paths that a provider's files mention are selected too.
 //!
 //! The analysis takes both branches of each condition. A part of a path that comes from a resource or data source matches
 //! any text.
+//!
+//! `follow` searches files for further paths, `words` finds the paths in a text, and `unlisted` leaves out the variable
+//! files of other environments.
 
 mod follow;
 pub(super) mod unlisted;
@@ -83,7 +86,8 @@ impl Selection {
     }
 }
 
-/// Which guessed paths are selected. A guess is a word in a file, or in an argument that is not a command.
+/// Which guessed paths are selected. A *guess* is a word that may not be a path at all: one in a file, or in an argument
+/// that is not a command. The loader tries fewer guesses if the selection is too large.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Guesses {
     All,
@@ -259,6 +263,7 @@ impl Selector<'_> {
             }
         }
 
+        // The text of a file that a provider only receives as data is not searched for words.
         if argument.text.is_from_file && !is_command {
             return;
         }
@@ -298,6 +303,7 @@ impl Selector<'_> {
             .filter(|location| location.exists());
         let is_script = location.as_ref().is_some_and(|location| is_script(location));
         let directory = parent(path);
+        // A path in a module directory is selected already. Only a script that a command runs can mention further paths.
         if self.modules.contains(path) {
             if mention.is_command && is_script {
                 self.pending.push(Visit {
@@ -318,6 +324,8 @@ impl Selector<'_> {
         } else {
             path
         };
+        // A narrow guess must not select a directory that contains the root module. Of a script in such a directory,
+        // it selects only the script itself.
         if mention.is_guess && self.guesses == Guesses::Narrow && self.includes_root(selected) {
             if !is_script {
                 return;

@@ -1,6 +1,6 @@
 //! Leaves the variable and backend files of other environments out of a bundle, so that editing them changes no digest. Pure.
 //!
-//! A file stays if the configuration may read it. A function that reaches one of the others ends the run.
+//! A file stays if the configuration may read it. If a function reads an omitted file nevertheless, the run fails.
 
 use std::collections::BTreeSet;
 
@@ -32,7 +32,7 @@ pub(in crate::run::fetch) fn unused(bundle: &Bundle, listed: &ListedFiles, uses:
 fn used_paths(root: &str, uses: &Uses) -> SourceView {
     let mut view = SourceView::default();
     let arguments = uses.arguments.iter().map(|argument| &argument.text.text);
-    // Most arguments are not paths, so an unknown one counts only if it has the extension.
+    // Most arguments are not paths, so a partly unknown one counts only if it contains `.tfvars` or `.tfbackend`.
     let arguments = arguments
         .chain(&uses.local_arguments)
         .filter(|text| !text.contains(UNKNOWN) || has_extension(text));
@@ -51,7 +51,8 @@ fn used_paths(root: &str, uses: &Uses) -> SourceView {
     view
 }
 
-/// Whether a command, or a script that it names, mentions such files. A program can compute the rest of their paths.
+/// Whether a command, or a script that it names, mentions `.tfvars` or `.tfbackend`. A program can compute the rest of a
+/// path, so it may then read any of those files.
 fn has_reading_command(bundle: &Bundle, uses: &Uses) -> bool {
     let file_name = |path: &str| path.rsplit('/').next().unwrap_or_default().to_owned();
     let mut names = BTreeSet::new();

@@ -10,7 +10,8 @@ const MAX_SUBSTITUTION_WORDS: usize = 6;
 
 /// Resolves `path` from the directory `base`. Both results and bases are relative to the source.
 ///
-/// Returns `None` for a path outside the source. Unknown text is assumed to contain no `..`.
+/// Returns `None` for a path outside the source. `UNKNOWN` in a path stands for text that the analysis could not
+/// determine, which is assumed to contain no `..`.
 pub(super) fn resolve(base: &str, path: &str) -> Option<String> {
     if path.len() > MAX_PATH_BYTES || path.contains(['\0', '\n']) {
         return None;
@@ -38,7 +39,8 @@ pub(super) fn resolve(base: &str, path: &str) -> Option<String> {
     (!escapes(&resolved)).then_some(resolved)
 }
 
-/// The directories that a `..` in `path` leaves. The operating system resolves `path` only if they exist.
+/// The directories that a `..` in `path` leaves, such as `a/b` for `a/b/../c`. The operating system resolves `path` only
+/// if they exist.
 pub(super) fn cancelled_directories(base: &str, path: &str) -> impl Iterator<Item = String> {
     let known = if path.len() <= MAX_PATH_BYTES {
         path.split(UNKNOWN).next().unwrap_or_default()

@@ -1,6 +1,7 @@
 //! Writes the credential files of a run, renews its tokens, and removes the files when the run ends.
 //!
-//! Providers can only read the directory. It outlives the run, because the sandbox of an idle provider refers to its inode.
+//! Providers can read the directory, but not write to it. The empty directory remains after the run, because the sandbox
+//! of an idle provider process refers to its inode, and the next run may reuse that process.
 
 mod relocation;
 mod secret_parts;
@@ -58,7 +59,7 @@ pub struct CredentialStore {
 /// The files of one run. Dropping this removes them.
 #[derive(Default)]
 pub(in crate::run) struct Credentials {
-    /// The directory that all providers can read comes first.
+    /// The directories that hold the files. The first is the one that all providers can read.
     directories: Vec<PathBuf>,
     /// A directory that no later run uses.
     temporary: Option<PathBuf>,
@@ -264,7 +265,8 @@ impl CredentialStore {
     }
 }
 
-/// The name of the kubeconfig file, unless the Workspace requests it explicitly.
+/// The name of the kubeconfig file that the Workspace receives by default. `None` if it has no kubeconfig, or requests
+/// one explicitly with `spec.providers.kubeconfig`.
 pub(in crate::run) fn default_kubeconfig(inputs: &RunInputs) -> Option<&str> {
     let mut files = inputs.files.iter();
     let file = files.find(|file| matches!(file.content, FileContent::Kubeconfig { .. }))?;

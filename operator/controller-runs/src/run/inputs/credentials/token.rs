@@ -63,7 +63,7 @@ impl Token {
         })?;
         let status = issued.status.unwrap_or_default();
 
-        // The API server may grant less than was requested.
+        // Renew after half of the token's real lifetime, because the API server may grant less than was requested.
         #[expect(
             clippy::disallowed_methods,
             reason = "the API server verifies the token with its own clock"

@@ -28,7 +28,8 @@ pub(in crate::run) struct AppliedDirectory<'a> {
 }
 
 impl AppliedDirectory<'_> {
-    /// Returns up to `limit` bytes of the `named` files and directories, and describes the rest of them. Blocks.
+    /// Reads up to `limit` bytes of the `named` files and directories. The result also names those that could not be
+    /// kept, and warns about them. Blocks.
     ///
     /// Other files and Git clones are discarded, because commands such as `git clone` fail if they find their earlier output.
     pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> KeptFiles {
@@ -37,6 +38,7 @@ impl AppliedDirectory<'_> {
         let is_restored = |path: &String| self.restored.contains(path);
         let is_from_apply = |path: &String| is_restored(path) || !self.initial.contains(path);
 
+        // List the contents of the named directories, without Git clones.
         let directories = named.iter().filter(|path| source.is_kept_whole(path));
         let mut contents = list_below(top, directories, MAX_LISTED);
         let is_fully_listed = contents.len() < MAX_LISTED;

@@ -3,6 +3,9 @@
 //! They are stored as one encrypted entry, which belongs to the state and whose keys are derived from the state's name. A
 //! plan restores them, and stores them with the files that it writes itself. Its digest therefore covers them, and its
 //! apply receives exactly those files. Configuration and variables come only from the bundle.
+//!
+//! `capture` selects the files after an apply, `paths` finds the paths that resources refer to, and `storage` loads and
+//! saves the entry.
 
 mod capture;
 mod paths;
@@ -34,7 +37,8 @@ use crate::run::context::session::RunSession;
 const NOT_KEPT: &str = "Some files that an apply wrote were not kept";
 /// The value of `Baseline::files` until an apply has stored its files.
 pub(in crate::run) const UNFINISHED: &str = "unfinished";
-/// Divides the limit for the files of a plan. Kept files are also stored with the pending plan and the last applied ones.
+/// The kept files may total the limit for the files of a plan, divided by this. Their limit is lower because they are also
+/// stored with the pending plan and the last applied ones.
 const LIMIT_DIVISOR: u64 = 4;
 
 /// How the files of a plan compare with those that earlier applies wrote.
@@ -44,7 +48,7 @@ pub(in crate::run) enum Completeness {
     Complete,
     /// Some files could not be kept, or the last apply was killed.
     Partial,
-    /// The stored files are not those that the last apply was to keep.
+    /// The stored files are missing, or are not those whose hash the last apply recorded.
     Lost,
 }
 
@@ -65,7 +69,7 @@ fn warnings(kept: &KeptFiles) -> Vec<Diag> {
         .collect()
 }
 
-/// The value of `Baseline::files`.
+/// A keyed hash of the kept files, for `Baseline::files`. `None` if there are no files.
 fn fingerprint(session: &RunSession, files: &Changes) -> Option<String> {
     let keys = session.settings.file_keys.as_ref()?;
     if files.is_empty() {
@@ -109,7 +113,9 @@ pub(in crate::run) async fn restore(
             .push("Their stored copy is missing or outdated. The next apply replaces it.".to_owned());
     }
 
-    // A resource that was removed from the configuration no longer selects its path, but still has to delete its file.
+    // Restore a file only if the source is known to have none at its path, or if the state still names it. The second
+    // case covers a resource that was removed from the configuration: the bundle no longer includes its path, but the
+    // resource still has to delete its file.
     let paths = SourcePaths::of(bundle);
     let named = OnceCell::new();
     let is_named = |name: &str| {
@@ -120,7 +126,7 @@ pub(in crate::run) async fn restore(
     kept.files
         .retain(|path| !paths.is_lock_file(path) && (paths.is_free(path) || paths.names(path).any(is_named)));
 
-    // A commit can add a file after an apply has kept it.
+    // A commit can add a file at a path where an apply has kept one. The source's file wins, so the other counts as unkept.
     let shadowed = kept
         .files
         .new_contents(source)

@@ -25,7 +25,8 @@ use tokio::time::{sleep, timeout};
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(300);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Reads with the operator's client, for a Workspace in `reader_namespace`.
+/// Reads the outputs of a state with the operator's client, for a Workspace in `reader_namespace`. Returns `None` if the
+/// state is missing, or is not shared with that namespace.
 pub(crate) async fn read(
     operator: &Client,
     reader_namespace: &str,
@@ -81,7 +82,7 @@ async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> 
     Ok(workspace.filter(|workspace| WorkspaceRef::of(workspace).slot().is_ok_and(|used| used == *slot)))
 }
 
-/// The status of the Workspace that owns a state. Without one, any state is accepted.
+/// The status of the Workspace that owns a state. If no Workspace owns it, the result accepts any state.
 pub(crate) async fn producer(operator: &Client, name: &StateName) -> Result<ProducerStatus, String> {
     let found = match name.slot() {
         Some(slot) => owner(operator, &slot).await,

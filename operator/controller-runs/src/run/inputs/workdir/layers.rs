@@ -71,9 +71,10 @@ impl Changes {
         changed.map(|(path, _)| path.as_str())
     }
 
-    /// Whether a plan has the files of the `approved` one, except for what the interrupted apply wrote or deleted.
+    /// Whether these files of a new plan equal those of the `approved` plan, whose apply was interrupted. What that
+    /// apply wrote or deleted may differ.
     ///
-    /// Each set lists the entries that its plan restored from earlier applies.
+    /// `restored` and `approved_restored` list the entries that each plan restored from earlier applies.
     pub fn continues(
         &self,
         restored: &BTreeSet<String>,

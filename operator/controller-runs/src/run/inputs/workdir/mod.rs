@@ -3,6 +3,8 @@
 //! Its path depends only on the Workspace's namespace and name, so `path.cwd` and `abspath` are the same in every run. A run
 //! starts with exactly the requested files. An unchanged directory is reused, and with it the provider processes that were
 //! started in it. A changed one is replaced as a whole: the operator never writes where a provider can.
+//!
+//! `snapshot` describes the contents of a directory, `layers` combines such descriptions, and `disk` does the I/O.
 
 mod disk;
 mod layers;
@@ -73,7 +75,8 @@ impl Workdirs {
         self.prepare_unless(name, workspace_uid, files, &StopFlag::new())
     }
 
-    /// Like [`Self::prepare`], but never replaces the directory of a run that has set `stop` to take it over.
+    /// Like [`Self::prepare`], but fails instead of replacing the directory once `stop` is set. A preview uses this,
+    /// because another run sets the preview's `stop` when it takes the directory over.
     pub(crate) fn prepare_unless(
         self: &Arc<Self>,
         name: &Path,

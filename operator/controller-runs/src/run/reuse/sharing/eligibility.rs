@@ -13,7 +13,7 @@ use crate::run::reuse::retention::is_frequent;
 
 /// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
 const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
-/// A private plan also replaces a daily private check that is due within this time.
+/// If the daily private check is due within this time of another private plan, it is skipped for that day.
 const MIN_SHARED_PERIOD: SignedDuration = SignedDuration::from_hours(1);
 /// At most 2^6 - 1 checks are skipped between two attempts.
 const MAX_DOUBLINGS: u32 = 6;
@@ -25,7 +25,7 @@ pub(in crate::run) struct Eligibility(Mutex<HashMap<String, Record>>);
 struct Record {
     /// When the next private check is due.
     shares_until: Timestamp,
-    /// Consecutive attempts that had to be repeated, which doubles the cost of a check.
+    /// The number of consecutive misses. Each had to be repeated as a private plan, which doubles the cost of a check.
     misses: u32,
     checks_to_skip: u32,
     /// When a user last requested a run. Processes from before that time are not used.
@@ -71,7 +71,8 @@ impl Eligibility {
             .is_some_and(|record| record.checks_to_skip > 0 || now >= record.shares_until)
     }
 
-    /// One miss skips nothing, because the failure of a process affects all of its checks.
+    /// Records the result of a shared attempt. Consecutive misses skip 0, 1, 3, 7 and more attempts. The first skips none,
+    /// because the failure of one shared process causes a miss for every Workspace that uses it.
     pub(in crate::run) fn record_attempt(&self, uid: &str, is_unchanged: bool) {
         let mut all = self.0.lock();
         let Some(record) = all.get_mut(uid) else { return };
@@ -85,7 +86,8 @@ impl Eligibility {
         }
     }
 
-    /// While a condition fails, every check is private, so that the status shows when it passes again.
+    /// Records a private plan, which permits sharing until the next daily private check. While a condition of the
+    /// configuration fails, every check is private instead, so that the status shows when it passes again.
     pub(in crate::run) fn record_private_plan(&self, uid: &str, conditions_pass: bool, now: Timestamp) {
         let next = next_private_check(uid, now + MIN_SHARED_PERIOD);
         let mut all = self.0.lock();
@@ -111,7 +113,8 @@ impl Eligibility {
     }
 }
 
-/// Each Workspace has a fixed time of day. That spreads the private checks, and restarts do not postpone them.
+/// The time of the first daily private check from `after` on. The UID gives each Workspace a fixed time of day, which
+/// spreads the private checks, and which restarts do not postpone.
 fn next_private_check(uid: &str, after: Timestamp) -> Timestamp {
     let [a, b, c, d, ..] = *blake3::hash(uid.as_bytes()).as_bytes();
     let offset = i64::from(u32::from_le_bytes([a, b, c, d]));

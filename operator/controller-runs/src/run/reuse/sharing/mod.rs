@@ -45,7 +45,8 @@ pub struct Sharing {
 
 /// The Workspaces with one identity. It exists while it has a check or a provider process.
 pub(in crate::run) struct Group {
-    /// The group's tenant in the pool, as `NAMESPACE/DIRECTORY`. The memory gate reads the namespace from it.
+    /// The group's name in the pool of provider processes, as `NAMESPACE/DIRECTORY`. The pool's memory limits read the
+    /// namespace from it.
     pub(in crate::run) name: String,
     created_at: Timestamp,
     directory: Arc<Workdir>,
@@ -86,7 +87,7 @@ impl Identity<'_> {
             providers,
             ..
         } = self.inputs;
-        // That variable is a hash of the other parts, under a key of the Workspace.
+        // `CREDENTIALS_VERSION` is a hash of the other parts under each Workspace's own key, so no two would be equal.
         let env = env.iter().filter(|variable| variable.name != CREDENTIALS_VERSION);
         let env: Vec<_> = env.map(|variable| (&variable.name, &variable.value)).collect();
 

@@ -1,4 +1,8 @@
 //! Chooses the rule for each argument of a plan's providers, and of the reads that supply them. Pure.
+//!
+//! Some settings, such as a value from a data source, differ at every read and cannot be bound. One evaluation does not
+//! show that, so [`Binder::draft`] records a [`Doubt`] for each such candidate. The caller then evaluates the arguments up
+//! to twice more, and [`Draft::add_read`] resolves the doubts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,7 +45,8 @@ struct Doubt {
     if_varying: Rule,
     /// The rule if all further reads agree with each other, but not with the plan.
     if_stable: Rule,
-    /// Set once the second read has differed from the plan. The inner value is the setting's hash, if that read had one.
+    /// Set once the second read has differed from the plan, which was the first. The inner value is the setting's hash in
+    /// the second read, or `None` if the setting was absent.
     second: Option<Option<String>>,
 }
 
@@ -71,7 +76,8 @@ impl Binder<'_> {
 
     /// Binds the settings of one block, and adds those that need further reads to `doubts`.
     ///
-    /// Only a provider that `has_step` in the plan can be given its planned arguments.
+    /// `has_step` is set for a provider that a step of the plan configures. Only such a provider can be given its planned
+    /// arguments during the apply.
     fn bind(&self, block: &Block, has_step: bool, facts: &Facts, doubts: &mut Vec<Doubt>) -> BoundArguments {
         let unknown = facts
             .unknown
@@ -139,8 +145,9 @@ impl Binder<'_> {
     }
 
     fn doubt(&self, block: &Block, has_step: bool, id: &str, fact: &Fact, origin: &Origin) -> Doubt {
-        // No plan stores an ephemeral value. In a destroy, a comparison could fail forever, because its refresh uses the
-        // planned values of resources.
+        // The apply can use the planned value, unless that is ephemeral and therefore not stored. In a destroy, it must
+        // do so for a value from a managed resource: the refresh and the apply evaluate that differently (see
+        // `may_differ`), so a comparison could fail forever.
         let uses_planned = self.plan.options.mode == Mode::Destroy
             && origin
                 .resources
@@ -197,7 +204,7 @@ fn first_rule(fact: &Fact, origin: &Origin, issuers: &BTreeSet<&ConfigResource>)
 impl Doubt {
     /// Returns the final rule, or `None` if that takes another read.
     ///
-    /// One difference could be a real change just after the plan, which must not lift the comparison.
+    /// One difference could be a real change just after the plan, so it does not prove that the setting always varies.
     fn decide(&mut self, setting: &Setting, facts: &Facts) -> Option<Rule> {
         let hash = facts.hash(&self.id);
         if hash == Some(&setting.hash) || facts.is_unknown(&setting.path) {

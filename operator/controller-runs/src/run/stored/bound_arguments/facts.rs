@@ -13,7 +13,7 @@ pub(super) struct Fact {
     pub(super) path: Path,
     pub(super) kind: Kind,
     pub(super) is_ephemeral: bool,
-    /// There are several if the setting occurs in several elements of a set. They must not be stored.
+    /// The values of the setting, which must not be stored. There are several if it occurs in several elements of a set.
     pub(super) texts: Vec<String>,
     pub(super) hash: String,
 }
@@ -21,7 +21,8 @@ pub(super) struct Fact {
 /// The evaluated arguments of one block, divided into settings.
 #[derive(Default)]
 pub(super) struct Facts {
-    /// By a keyed hash of the setting's place, which can be secret too.
+    /// The settings with known values, by a keyed hash of their position in the arguments. The position is hashed
+    /// because it can be secret too.
     pub(super) known: BTreeMap<String, Fact>,
     pub(super) unknown: Vec<Path>,
     /// The arguments that are or contain credentials.

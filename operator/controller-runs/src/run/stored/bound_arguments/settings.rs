@@ -17,7 +17,7 @@ use super::facts::{Facts, has_prefix};
 
 const MAX_LIST_BYTES: usize = 300;
 
-/// The destinations of a plan.
+/// What an approval of a plan binds: the hashes of its provider settings, each with the rule that its apply follows.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(in crate::run) struct BoundDestinations {
     /// The destinations that come from Secrets, as `Destinations::secrets` describes them.
@@ -44,7 +44,8 @@ pub(super) struct Setting {
     pub(super) rule: Rule,
     pub(super) hash: String,
     pub(super) is_location: bool,
-    /// The ephemeral variable that supplies this role. A preview may have another value, so the digest covers the Workspace's.
+    /// If the setting is a role that an ephemeral variable supplies, the name of that variable. A preview may use another
+    /// role, so the digest covers the Workspace's value of the variable instead of `hash`.
     pub(super) variable: Option<String>,
 }
 
@@ -53,15 +54,15 @@ pub(super) struct Setting {
 pub(super) enum Rule {
     /// It follows from the configuration and the variables, which the digest covers.
     Configured,
-    /// The apply stops if it differs.
+    /// The apply evaluates it again, and stops if it differs from the plan's value.
     Compared,
     /// The apply would read another value than the plan did, so it uses the plan's.
     Planned,
     /// A tag that differs at every read. The apply uses the plan's, because the planned objects contain it.
     PlannedTag,
-    /// A user name that is issued with its password.
+    /// A user name that a data source issues together with its password. The apply accepts any value.
     Issued,
-    /// It differs at every read.
+    /// It differs at every read, so the apply accepts any value.
     Varying,
 }
 
@@ -77,6 +78,7 @@ pub(in crate::run) enum Unbound {
 }
 
 impl Rule {
+    /// Whether the approval fixes the setting's value through its hash.
     pub(super) fn is_bound(self) -> bool {
         matches!(self, Self::Compared | Self::Planned)
     }
@@ -149,7 +151,8 @@ impl BoundDestinations {
         names
     }
 
-    /// The names of the arguments that both plans bind to different values.
+    /// The names of the arguments that both plans bind, but to different values. With `only_locations`, other settings
+    /// than hosts, accounts and the like are left out.
     pub(in crate::run) fn changed_arguments(&self, earlier: &Self, only_locations: bool) -> BTreeSet<String> {
         self.differences(earlier)
             .filter(|difference| difference.own.is_location || !only_locations)
@@ -157,7 +160,8 @@ impl BoundDestinations {
             .collect()
     }
 
-    /// Whether the apply of this plan would have accepted the destinations of its `remainder`.
+    /// Whether the apply of this plan would have accepted the destinations of `remainder`, which is the plan that was
+    /// created after that apply was interrupted.
     pub(in crate::run) fn accepts(&self, remainder: &Self) -> bool {
         let is_accepted = |(block, theirs): (&String, &BoundArguments)| {
             self.blocks.get(block).is_some_and(|own| own.accepts(theirs))
@@ -234,7 +238,8 @@ impl BoundDestinations {
 
     /// The `renewed` arguments of a provider, except those for which the apply uses the `planned` ones.
     ///
-    /// One argument can contain both such a setting and a password, so it is replaced only if that setting differs.
+    /// One argument, such as a URL, can contain both a planned setting and a renewed password. It is therefore replaced
+    /// with the planned argument only if that setting differs.
     pub(in crate::run) fn combine(
         &self,
         block: &Block,

@@ -20,7 +20,8 @@ use sha2::{Digest, Sha256};
 
 use self::text::{PREVENTS_DESTROY, SETTINGS, SKIPS_DESTROY};
 
-/// Invalid `moved` blocks can produce addresses without end.
+/// Limits the search for the addresses that a resource had before its moves. Invalid `moved` blocks can produce
+/// addresses without end.
 const MAX_FORMER_ADDRESSES: usize = 2000;
 /// Stands for the former addresses beyond that limit.
 const ANY_ADDRESS: &str = "*";
@@ -29,7 +30,7 @@ const MAX_SETTINGS: usize = 4000;
 
 pub(in crate::run) type DestroySettings = BTreeSet<String>;
 
-/// The settings of a planned configuration. The baseline has another field for its `prevent_destroy`.
+/// The settings of a planned configuration, without `prevent_destroy`, which `Baseline::protected` records instead.
 pub(in crate::run) fn of_planned(tree: &Tree) -> DestroySettings {
     let mut settings = declared(tree);
     settings.retain(|(_, setting)| *setting != PREVENTS_DESTROY);
@@ -168,7 +169,7 @@ fn moves(tree: &Tree) -> BTreeSet<[String; 2]> {
 
 /// The address from which a move takes objects to `address`.
 fn before_move(address: &str, from: &str, to: &str) -> Option<String> {
-    // A move from a module to its parent would match its own result.
+    // A move from a module to its parent would match its own result, and yield ever longer addresses.
     if below(from, to).is_some() && below(address, from).is_some() {
         return None;
     }

@@ -14,7 +14,7 @@ pub(super) const SETTINGS: [&str; 4] = [PREVENTS_DESTROY, SKIPS_DESTROY, "before
 /// Identifies each mention of a setting in `files`, and in the local modules that they seem to call.
 ///
 /// An identifier depends only on the directory and the block's address, so an unrelated edit does not change it.
-/// The lines of a JSON file do not show that address, so its whole text takes that place.
+/// The lines of a JSON file do not show that address, so a hash of the whole file is used instead.
 pub(in crate::run) fn mentions(bundle: &Bundle, mut files: Files, dialect: Dialect) -> BTreeSet<String> {
     let directory_of = |name: &str| clean(name.rsplit_once('/').map_or(".", |(directory, _)| directory));
     let mut directories: BTreeSet<_> = files.iter().map(|(name, _)| directory_of(name)).collect();
@@ -61,7 +61,8 @@ pub(in crate::run) fn mentions(bundle: &Bundle, mut files: Files, dialect: Diale
     ids
 }
 
-/// The setting that `id` stands for, if it is one of the [`mentions`].
+/// The setting that `id` stands for, if it is one of the [`mentions`]. Those have the form `SETTING:HASH`, whereas the
+/// identifiers from a configuration that loads are only a hash.
 pub(in crate::run) fn setting(id: &str) -> Option<&'static str> {
     SETTINGS.into_iter().find(|setting| id.starts_with(setting))
 }
