@@ -7,7 +7,7 @@
 //! | [`bundle`] | The files that a run can read, with their serialized `module_locations` |
 //! | [`listed_files`] | The variable and backend files that the spec lists |
 //! | [`branch`] | The branch that a Git source follows |
-//! | [`path`] | Paths inside a source |
+//! | [`path`](mod@path) | Paths inside a source |
 
 pub mod branch;
 pub mod bundle;

@@ -12,8 +12,10 @@
 //! | `known_digests` | Any plan that a user's decision may name | Reuses the digest if its older formula matches |
 //! | `unbound_digest` | A pending plan with the oldest formula | Reuses the digest if that formula matches |
 //!
-//! The last two let approvals survive an upgrade of the operator that changes how digests are computed. The run loads
-//! no plan for them. It hashes the new plan with the older formula, and keeps the result if that is the given digest.
+//! The last two let approvals survive an upgrade of the operator that changes how digests are computed. The oldest
+//! formula covers no provider settings, *version 1* covers those in the spec, and the current *version 2* also covers the
+//! evaluated ones that select a host or an account. The run loads no plan for these two fields. It hashes the new plan
+//! with the older formula, and keeps the result if that is one of the given digests.
 //!
 //! `inputs_digest` is not a plan digest. It is a hash of what goes into a plan, which the reconciler computes.
 
@@ -91,7 +93,7 @@ pub struct LatestSource {
 /// Allows a plan to try a *minimal refresh*, which reads only the objects that the plan changes or refers to.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct MinimalRefresh {
-    /// When a plan last read every object. The new plan reports this time as the age of the objects that it skips.
+    /// When a plan last read every object. The new plan reports this time, because it relies on that refresh.
     pub last_full_refresh_at: Timestamp,
     /// The basis of the latest plan. If the stored state does not match it, a state edit or an unfinished apply has
     /// changed the state since then, and the run uses a full refresh.

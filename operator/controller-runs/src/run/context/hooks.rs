@@ -69,7 +69,7 @@ impl<'a> RunHooks<'a> {
         providers.collect()
     }
 
-    /// The arguments of all providers, and of the *reads*: the data sources and ephemeral resources that supply them.
+    /// The arguments of all providers, and of the *reads*, which are data sources and ephemeral resources.
     pub(in crate::run) fn block_arguments(&self) -> BlockArguments {
         self.arguments.lock().clone()
     }

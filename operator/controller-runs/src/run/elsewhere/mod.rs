@@ -106,7 +106,7 @@ pub(super) async fn check_plan(
                     _ => None,
                 })
         }
-        // After an apply, an absent state is expected, because the Workspace may have destroyed its resources.
+        // After the first apply, only creations are checked.
         Some(_) if is_vacuous => None,
         // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
         Some(digest) => {

@@ -75,11 +75,12 @@ use super::{
 
 /// Plans a Workspace, once the queue admits the run.
 pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
-    let admitted = match params.check.filter(|_| session.is_low_priority) {
-        Some(check) => session.admit_as(Priority::Check, check.due).await,
-        None => session.admit().await,
+    let admitted = match params.check {
+        Some(check) if session.is_low_priority => session.admit_as(Priority::Check, check.due).await,
+        _ => session.admit().await,
     };
-    // A queued check gives way to another run of its Workspace, and remains due.
+    // The reconciler cancels a queued drift check if its Workspace needs another run. The check then counts as abandoned,
+    // and remains due.
     let _permit = admitted.map_err(|error| params.check.map_or(error, |_| RunError::Abandoned))?;
 
     if let Some(check) = params.check {
@@ -104,6 +105,8 @@ async fn run_admitted(session: &RunSession, mut params: PlanParams) -> Result<Ru
     })
 }
 
+/// Takes a plan through all of its stages.
+///
 /// Sets `trial_backend` if the plan is a *trial*, which uses the state in the Workspace's backend instead of its
 /// own. The result reports that backend even if the plan fails.
 async fn plan(
@@ -179,7 +182,8 @@ async fn plan(
     run_until(session, deadline, work)
 }
 
-/// Stores the destroy settings of a configuration whose plan has failed with `error`, if the state is locked.
+/// After a plan has failed with `error`, records the configuration's destroy settings, such as `prevent_destroy`, with the
+/// state. A later destroy from an earlier configuration must follow them. Does nothing unless the state is locked.
 fn keep_protection(
     session: &RunSession,
     deadline: Instant,
@@ -191,7 +195,7 @@ fn keep_protection(
         && matches!(reason, Reason::PlanFailed | Reason::InvalidConfiguration)
         && let PlanState::Locked(locked) = state
     {
-        // This fails if the source is unavailable, which the plan's own error reports.
+        // The result is ignored: this fails if the source is unavailable, which the plan's own error reports.
         let work = Box::pin(findings::after_failure(session, locked, params));
         let _ = run_until(session, deadline, work);
     }

@@ -1,6 +1,8 @@
 //! Evaluates the rules for a new plan, and exports the plan if they require a check.
 //!
-//! A MAC binds the results to the plan's digest and to the rules. A mismatch causes a new plan.
+//! A rule's *check* is a container that examines the plan, and the *export* is the masked JSON plan that it receives.
+//!
+//! A MAC binds the results to the plan's digest and to the rules. If it does not match later, the reconciler plans again.
 
 use std::collections::BTreeMap;
 

@@ -98,8 +98,9 @@ fn conditions_pass(plan: &Plan) -> bool {
     checks.all(|check| !matches!(check.status, CheckStatus::Fail | CheckStatus::Error))
 }
 
-/// Data sources may differ if nothing else does. Every plan reads them again, and many name the current
-/// session or time.
+/// Whether a plan shows that nothing has changed: it has no changes, drift or failing conditions, and nothing to save.
+///
+/// Data sources may differ if nothing else does. Every plan reads them again, and many name the current session or time.
 fn is_unchanged(mut plan: Plan) -> bool {
     if plan.wants_approval() || !plan.is_complete() || !plan.drift.is_empty() || !conditions_pass(&plan) {
         return false;

@@ -18,16 +18,18 @@ use crate::run::{
 /// The operation that a plan names in the state's lock, as Terraform spells it.
 pub(super) const OPERATION: &str = "OperationTypePlan";
 
+/// The state that a plan uses.
 pub(super) enum PlanState {
+    /// The run holds the lock and has opened the store, so it can write.
     Locked(Box<LockedState>),
-    /// The store is not opened, because that writes the state Secret.
+    /// The state was only read. The store is not opened, because that writes the state Secret.
     Unopened(Box<UnopenedState>),
 }
 
 pub(super) struct UnopenedState {
     slot: Slot,
     stored: Recovered,
-    /// If held, keeps other tools from changing the state.
+    /// The lock, if the run holds it without writing. It keeps other tools from changing the state.
     lock: Option<Lock>,
     _marker: RunMarker,
 }
@@ -62,6 +64,7 @@ impl PlanState {
             let (slot, lock, stored) = read_under_lock(session, Confirmation::Await).await?;
             (slot, Some(lock), stored)
         } else {
+            // The lock itself reveals an interrupted run, so this plan needs no marker.
             drop(marker);
             let locked = LockedState::acquire_confirmed(session, OPERATION).await?;
             return Ok(Self::Locked(Box::new(locked)));

@@ -43,8 +43,8 @@ pub(in crate::run) struct StoredPlan {
 
 /// What a plan passes on to its apply and to later plans.
 ///
-/// Of these notes, the digest covers only the [`Coverage`]. The others cannot change what is applied, because the apply
-/// fails unless it yields the planned values.
+/// Of these notes, the digest covers only the [`Coverage`]. Some of the others affect how the apply plans each
+/// instance again, but the apply fails unless that yields the planned values.
 #[derive(Default, Serialize, Deserialize)]
 pub(in crate::run) struct PlanNotes {
     /// The attributes whose drift the plan does not revert.

@@ -1,4 +1,5 @@
-//! Warns about the settings that an approval cannot bind, and about changed destinations.
+//! Warns about the provider settings that an approval cannot bind, and about changed *destinations*: the settings that
+//! select a host, an account or a role.
 
 use std::collections::BTreeSet;
 
@@ -30,10 +31,15 @@ pub(crate) fn unbound(bound: &BoundDestinations) -> impl Iterator<Item = Diag> +
     })
 }
 
-/// Warns if the providers may reach another destination than in an unapplied plan, or else in the last apply.
+/// Warns if the providers may reach another destination than in an earlier plan that was not applied. Otherwise, warns
+/// if a location differs from that of the last apply.
 pub(crate) fn changed(bound: &BoundDestinations, earlier: &EarlierDestinations) -> Option<Diag> {
+    let only_locations = true;
     let (names, since) = if bound.moved.is_empty() {
-        (bound.changes(earlier.applied.as_ref()?, true), "the last apply")
+        (
+            bound.changes(earlier.applied.as_ref()?, only_locations),
+            "the last apply",
+        )
     } else {
         (bound.moved.clone(), "an earlier plan, which was not applied")
     };
@@ -50,14 +56,16 @@ pub(crate) fn changed(bound: &BoundDestinations, earlier: &EarlierDestinations) 
 
 /// Warns if a preview may have reached another destination than the Workspace will.
 ///
-/// `elsewhere` names the settings that prove it.
+/// `elsewhere` names the environment variables and files in which the preview's location differs from the Workspace's.
+/// If there are none, the arguments of the providers are compared with those of the last apply.
 pub(crate) fn of_preview(
     elsewhere: &[&str],
     bound: &BoundDestinations,
     earlier: &EarlierDestinations,
 ) -> Option<Diag> {
     let detail = if elsewhere.is_empty() {
-        let changed = bound.changed_arguments(earlier.applied.as_ref()?, true);
+        let only_locations = true;
+        let changed = bound.changed_arguments(earlier.applied.as_ref()?, only_locations);
         if changed.is_empty() {
             return None;
         }
@@ -88,7 +96,8 @@ pub(crate) async fn varying_data(
         return None;
     }
 
-    // A change can refer to a whole document and use only its stable parts, so compare the results.
+    // A change can refer to a whole document and use only its stable parts. So plan once more, and warn only if the
+    // arguments of a resource differ between the two plans.
     let variant = Variant {
         preserved: created.preserved.clone(),
         is_hypothetical: true,

@@ -67,7 +67,8 @@ pub(crate) struct FurtherReads<'a> {
 }
 
 impl<'a> FurtherReads<'a> {
-    /// `pending` has the refreshed state and the reads of the plan that `created` checks.
+    /// Prepares the reads for the new plan `created`. If this run checks a pending plan again, `pending` has the
+    /// refreshed state of that plan, and the attributes that its changes refer to.
     pub(crate) fn new(
         session: &'a RunSession,
         params: &'a PlanParams,
@@ -81,8 +82,8 @@ impl<'a> FurtherReads<'a> {
         }
         let planned = reads.observe(&created.plan.prior_state);
 
-        // A value that an earlier plan has seen too does not differ at every read. Nor does another
-        // Workspace's output.
+        // Suspect only the values of data sources that differ from the earlier state. A value that an earlier plan has
+        // seen too does not differ at every read, and neither does another Workspace's output.
         let earlier_state = pending.map_or(state, |(pending, _)| pending);
         let earlier = reads.observe(earlier_state);
         let suspects = planned.iter().filter(|(attribute, value)| {

@@ -24,7 +24,9 @@ use crate::run::{
 /// The destinations of the plans that came before a new one, if they are stored and recorded any.
 #[derive(Default)]
 pub(crate) struct EarlierDestinations {
+    /// Those of the latest plan that had changes and was not applied.
     pub(crate) unapplied: Option<BoundDestinations>,
+    /// Those of the last applied plan.
     pub(crate) applied: Option<BoundDestinations>,
 }
 
@@ -38,7 +40,8 @@ impl EarlierDestinations {
         }
     }
 
-    /// The earlier plan whose settings need no further reads.
+    /// The earlier plan that can show a setting to be stable. A setting that still has its value from that plan does not
+    /// differ at every read, and needs no further reads.
     ///
     /// An unapplied plan counts only while this run checks it again. Otherwise its own settings may be the reason
     /// that it was not applied.
@@ -51,7 +54,8 @@ impl EarlierDestinations {
     }
 }
 
-/// Classifies the arguments of the plan's providers. `own` has the destinations of the Workspace's own inputs.
+/// Decides for each setting of the plan's providers whether an approval binds it, with further reads if necessary. `own`
+/// has the destinations of the Workspace's own inputs.
 pub(crate) async fn bind(
     session: &RunSession,
     params: &PlanParams,
@@ -83,13 +87,15 @@ pub(crate) async fn bind(
         ..BoundDestinations::default()
     };
     if let Some(unapplied) = &earlier.unapplied {
-        bound.moved = bound.changes(unapplied, false);
+        let only_locations = false;
+        bound.moved = bound.changes(unapplied, only_locations);
         bound.moved.extend(unapplied.moved.iter().cloned());
     }
     Ok(bound)
 }
 
-/// The hash that version 2 of the digest covers.
+/// The hash that version 2 of the digest covers: that of the values which the apply evaluates again, and of the bound
+/// settings.
 ///
 /// `elsewhere` names the settings with which a preview reached another destination.
 pub(crate) fn evaluated(
@@ -132,7 +138,8 @@ impl Identity {
         }
     }
 
-    /// The identity with version 1 of the digest, if that digest is already known.
+    /// The identity with version 1 of the digest, as earlier releases computed it, if that digest is among the request's
+    /// `known_digests`.
     ///
     /// A plan keeps the digest that an earlier release gave it, so that its approvals survive the upgrade.
     pub(crate) fn released(

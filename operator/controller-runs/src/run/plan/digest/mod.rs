@@ -56,6 +56,7 @@ pub(super) struct Identified {
     pub(super) warnings: Vec<Diag>,
 }
 
+/// Computes the digest of the new plan `created`, and decides whether that plan replaces the pending one.
 pub(super) async fn assess(
     session: &RunSession,
     state: &PlanState,
@@ -89,7 +90,8 @@ pub(super) async fn assess(
     let mut further = FurtherReads::new(session, params, &stored.state, created, rechecked_reads);
     let bound = identity::bind(session, params, created, &own, &earlier, &mut further).await?;
 
-    // An approval may name the digest that an earlier release gave this plan, with or without a binding.
+    // An approval may name the digest that an earlier release gave this plan. The oldest releases hashed no provider
+    // settings (`unbound_digest`), and later ones used version 1 with the binding (`known_digests`).
     let mut released = None;
     if let Some(digest) = &params.unbound_digest
         && backend.is_changed() != Some(true)
@@ -101,7 +103,8 @@ pub(super) async fn assess(
     }
     let released = released.or_else(|| Identity::released(session, stored, params, created, &binding));
 
-    // Those digests do not cover every destination, so they cannot be kept once one has moved.
+    // The digests of earlier releases do not cover every destination. If one has changed since the unapplied plan, the new
+    // plan gets version 2, so that the earlier approval does not count for it.
     let has_moved = !bound.moved.is_empty();
     let identity = match released {
         Some(released) if !has_moved => released,
@@ -111,6 +114,7 @@ pub(super) async fn assess(
         }
     };
 
+    // Keep the pending plan if the new one has its digest, or differs only in values that change at every read.
     if let Some(rechecked) = rechecked
         && pending::has_same_settings(session, &rechecked, created, backend)
         && !pending::has_outdated_provider_inputs(&rechecked.plan, created)

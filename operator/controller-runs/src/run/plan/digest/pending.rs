@@ -1,4 +1,4 @@
-//! Decides whether a check retains the plan that awaits approval, although the new plan has another digest.
+//! Decides whether a drift check retains the plan that awaits approval, although the new plan has another digest.
 //!
 //! `plantimestamp()` and data sources that differ at every read change the digest each time, which would void
 //! every approval.
@@ -21,7 +21,8 @@ use crate::run::{
     transfer::backend_check::BackendCheck,
 };
 
-/// Whether both plans have the same providers and preserved drift, and `pending` covers the backend's version.
+/// Whether both plans have the same provider versions and preserve the same drift, and `pending` was created with
+/// knowledge of the state that the module's backend has now.
 pub(super) fn has_same_settings(
     session: &RunSession,
     pending: &StoredPlan,
@@ -33,8 +34,10 @@ pub(super) fn has_same_settings(
         && backend.is_covered_by(session, pending.notes.binding.as_deref())
 }
 
-/// An apply does not read managed resources again, so a credential from one of them is renewed only by
-/// storing the new plan.
+/// Whether a value that the providers' arguments take from a managed resource has changed since `pending` was created.
+///
+/// An apply does not read managed resources again, so a credential from one of them is renewed only by storing the
+/// new plan.
 pub(super) fn has_outdated_provider_inputs(pending: &Plan, created: &Created) -> bool {
     let reads = &created.provenance.provider_reads;
     reads.observe(&pending.prior_state) != reads.observe(&created.plan.prior_state)
@@ -109,7 +112,8 @@ fn has_same_changed_objects(one: &Plan, other: &Plan) -> bool {
         })
 }
 
-/// The rule for a plan with version 1 of the digest, which does not record the attributes that it uses.
+/// Like [`is_equivalent`], for a pending plan with version 1 of the digest. Such a plan does not record the attributes
+/// that it uses, so whole objects are compared.
 pub(super) async fn is_equivalent_as_released(
     session: &RunSession,
     state: &PlanState,
@@ -125,7 +129,8 @@ pub(super) async fn is_equivalent_as_released(
         return Ok(true);
     }
 
-    // A second plan shows whether the data has changed, or is different every time.
+    // A data source differs. A second plan shows whether it has really changed, or is different every time. Only in the
+    // second case does the pending plan remain valid.
     let variant = Variant {
         preserved: created.preserved.clone(),
         ..Variant::default()

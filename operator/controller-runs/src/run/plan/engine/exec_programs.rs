@@ -1,7 +1,7 @@
 //! Warns of `exec` credential plugins that a provider cannot start.
 //!
-//! A provider starts its plugin at its first request. If a plan only creates objects, that request comes
-//! after the approval.
+//! A provider, such as that for Kubernetes, starts its plugin at its first request. If a plan only creates objects, that
+//! request comes after the approval, so the plan itself would not fail.
 
 use std::{
     collections::BTreeMap,
@@ -81,7 +81,8 @@ impl Programs<'_> {
         warnings
     }
 
-    /// `own_path` is the provider's own `PATH`, which takes precedence over that of the Workspace.
+    /// Why a provider could not start `command`, if there is a reason. `own_path` is the provider's own `PATH`, which takes
+    /// precedence over that of the Workspace.
     fn check(&self, command: &str, own_path: Option<&OsStr>) -> Option<Problem> {
         let Some(program) = self.find(command, own_path) else {
             return Some(Problem::Missing);

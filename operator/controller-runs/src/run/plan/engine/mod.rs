@@ -85,10 +85,11 @@ pub(super) struct Variant {
     pub(super) undeclared_import_message: Option<String>,
     /// The drifted attributes that the plan must not revert.
     pub(super) preserved: Preserved,
-    /// Plans against the stored objects, without a refresh. Such a plan is only compared, so its progress is
-    /// not reported.
+    /// Plans against the stored objects, without a refresh. Such a plan is only compared with the real one, so its
+    /// progress and diagnostics are not reported.
     pub(super) is_hypothetical: bool,
-    /// Uses the provider processes and credential files of a group. Such a plan is not reported either.
+    /// Uses the provider processes and credential files that a group of Workspaces shares for drift checks. Such a plan
+    /// is not reported either.
     pub(super) shared: Option<Arc<Membership>>,
     /// Starts its own provider processes, and leaves none for later runs.
     pub(super) uses_new_processes: bool,
@@ -118,12 +119,17 @@ pub(super) struct Created {
     pub(super) provider_inputs: BTreeMap<String, String>,
     /// Like `provider_inputs`, without the identity and the environment.
     pub(super) argument_hashes: BTreeMap<String, String>,
+    /// The evaluated arguments of each provider configuration.
     pub(super) provider_arguments: BTreeMap<ProviderConfig, Value>,
+    /// Like `provider_arguments`, together with those of data sources and ephemeral resources.
     pub(super) block_arguments: BlockArguments,
+    /// Where the arguments of providers and resources come from.
     pub(super) provenance: Provenance,
+    /// How secrets can reach the outputs that are not sensitive. `None` if the plan is not reported, or has no `tree`.
     pub(super) exposure: Option<Exposure>,
     /// The loaded configuration. `None` if a stored one does not load.
     pub(super) tree: Option<Tree>,
+    /// The files that `tree` refers to.
     pub(super) tree_sources: Sources,
     pub(super) schemas: Schemas,
     /// The files that `diags` refer to.
@@ -293,7 +299,7 @@ pub(super) async fn create(
         written = changes.map_err(|error| storage_failure(&error, &redactor, &sources))?;
     }
 
-    let reported_tree = prepared.tree.as_ref().filter(|_| is_reported);
+    let reported_tree = if is_reported { prepared.tree.as_ref() } else { None };
     let keys = &session.env.keys;
     let account = session.settings.service_account.as_deref();
     let path = workdir.path();

@@ -25,7 +25,7 @@ pub fn plan_options(
 ) -> Result<Options, InvalidAddress> {
     const TARGET: &str = "a module or resource, such as module.network or aws_instance.web";
 
-    // The status records the replacements and invocations that were applied, so that they are not repeated.
+    // The status records the replacements and invocations that were applied. Skip them, so that they are not repeated.
     let mut replace = settings.replace.clone();
     replace.retain(|entry| !scope.replaced.contains(entry));
     let replace = parse(

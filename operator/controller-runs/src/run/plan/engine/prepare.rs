@@ -57,6 +57,7 @@ struct Invalid {
     /// Whether the configuration may set `prevent_destroy`. If so, a destroy must not use an earlier
     /// configuration.
     may_protect: bool,
+    /// The destroy settings that could be found in the configuration despite its errors.
     settings: DestroySettings,
 }
 
@@ -87,6 +88,8 @@ pub(crate) async fn prepare(
         Ok(prepared) => return Ok(prepared),
         Err(invalid) => invalid,
     };
+    // A Workspace that is being deleted falls back to the last applied configuration. If that fails too, the error of the
+    // current configuration is reported.
     if params.scope.deleting
         && !invalid.may_protect
         && let Some(digest) = &session.history.last_applied
@@ -189,8 +192,8 @@ fn from_bundle(
     })
 }
 
-/// Loads the configuration of the plan with this digest. `latest` has the settings of the newest source, if
-/// known.
+/// Loads the configuration of the stored plan with this digest. `latest` has the destroy settings of the newest source,
+/// if they are known.
 async fn from_stored_plan(
     session: &RunSession,
     digest: &str,
@@ -245,6 +248,7 @@ async fn from_stored_plan(
     check_protection(session, &baseline, &tree, state)?;
     let mut later = baseline.destroy_settings;
     if let Some(latest) = latest {
+        // The mentions in text that did not load describe an earlier source, so those of the newest one replace them.
         later.retain(|id| text::setting(id).is_none());
         later.extend(latest);
     }
@@ -265,7 +269,8 @@ async fn from_stored_plan(
         return Err(RunError::failed(Reason::PlanFailed, message));
     }
 
-    // Earlier releases recorded no baseline.
+    // The destroy may ignore this configuration's `prevent_destroy` if the baseline shows that a later one removed it.
+    // Earlier releases recorded no baseline, so an empty one shows nothing.
     let has_baseline = !baseline.providers.is_empty();
     let is_unprotected = has_baseline
         && baseline.protected.is_none()

@@ -1,12 +1,13 @@
 //! Finds `prevent_destroy` for a destroy that is planned from an earlier configuration. Pure.
 //!
-//! Adding or removing it changes no object, so the last applied plan can be outdated in either direction.
+//! Adding or removing `prevent_destroy` changes no object and needs no apply. The last applied plan can therefore lack the
+//! argument although it is set now, or have it although it was removed.
 
 use ashlar_addr::ConfigResource;
 use ashlar_config::{Files, Tree};
 use ashlar_diag::{Diags, Sources};
 
-/// One of the resources that the configuration protects.
+/// The address of the first of `resources` that the configuration protects with `prevent_destroy`.
 pub(crate) fn protected_resource(
     tree: &Tree,
     mut resources: impl Iterator<Item = ConfigResource>,

@@ -1,10 +1,14 @@
 //! Hashes everything that can select a provider's account, and compares it with the stored hashes. Pure.
 //!
+//! A provider that uses the wrong account reports every object as missing, and the plan would create them all again. So
+//! the baseline stores a hash of each provider configuration's inputs, and missing objects are suspect if it has changed.
+//!
 //! A stored hash has the form `ALL[.STABLE][@LIMITS]`:
 //!
 //! - `ALL` covers every input.
 //! - `STABLE` leaves out the sensitive arguments, which a data source may renew in every run.
-//! - `LIMITS` means that only plans with these limits, such as targets, have used the inputs.
+//! - `LIMITS` is a hash of the targets, exclusions and refresh setting. It means that only *limited* plans, which do not
+//!   read every object, have used the inputs.
 //!
 //! These hashes must stay comparable with those of earlier releases.
 
@@ -97,7 +101,7 @@ fn shared_inputs(service_account: Option<&str>, inputs: &RunInputs) -> serde_jso
         .filter(|var| var.name != CREDENTIALS_VERSION && !var.name.starts_with("TF_VAR_"))
         .map(|var| (&var.name, &var.value))
         .collect();
-    // The operator's own files follow from the ServiceAccount.
+    // The files that the operator adds itself have names that start with a dot. They follow from the ServiceAccount.
     let files: Vec<_> = inputs
         .files
         .iter()
@@ -172,11 +176,13 @@ pub(crate) struct Comparison<'a> {
     /// The configurations whose hash differed between two plans of this run, as with a token that is not
     /// sensitive.
     pub(crate) renewed: BTreeSet<String>,
-    /// Set unless the plan reads every object.
+    /// The hash of the plan's limits. `None` if the plan reads every object.
     pub(crate) limits: Option<String>,
 }
 
 impl Comparison<'_> {
+    /// How the inputs of one provider configuration differ from the stored ones. Inputs that only a plan with other
+    /// limits has used count as different.
     pub(crate) fn difference(&self, config: &str) -> Difference {
         let (Some(earlier), Some(current)) = (self.earlier.get(config), self.current.get(config)) else {
             return Difference::Inputs;
@@ -192,8 +198,9 @@ impl Comparison<'_> {
         compare(earlier, current)
     }
 
-    /// The hashes to store with the state. `successful` has the configurations with which the plan found an
-    /// object.
+    /// The hashes to store with the state. `successful` has the configurations with which the plan found an object.
+    ///
+    /// A plan that reads every object replaces all hashes. A limited plan adds its limits to new ones.
     pub(crate) fn verified(&self, successful: &BTreeSet<ProviderConfig>) -> BTreeMap<String, String> {
         let Some(limits) = &self.limits else {
             return self.current.clone();

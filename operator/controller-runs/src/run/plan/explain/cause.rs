@@ -20,9 +20,10 @@ use crate::run::plan::summary::changes::add_change;
 
 /// What separates the changes of the configuration from those that follow from drift.
 pub(super) enum CauseEvidence<'a> {
-    /// The plan against the stored objects.
+    /// The plan against the stored objects. A change comes from the configuration if that plan has it too.
     Hypothetical(&'a Plan),
-    /// Every change to a drifted object, or to one that depends on it, follows from the drift.
+    /// There is no such plan. Every change to a drifted object, or to one that depends on it, counts as following from
+    /// the drift.
     Dependencies,
     /// The configuration is known to have no changes.
     Correction,
@@ -107,8 +108,8 @@ impl<'a> DriftScope<'a> {
             && (!self.reverted.is_empty() || changes.any(|change| self.is_affected(change)))
     }
 
-    /// Whether the plan only returns drifted attributes to their stored values, and leaves the consequences
-    /// unknown.
+    /// Whether the plan only returns drifted attributes to their stored values. It may also update other values that are
+    /// unknown as a result.
     pub(super) fn only_restores_values(&self) -> bool {
         let planned = current_changes(self.plan);
         let mut updates = self
@@ -130,7 +131,7 @@ impl<'a> DriftScope<'a> {
 
         let mut paths = self.reverted_at(&drift.address).into_iter().flatten();
         paths.all(|path| {
-            // A swapped block has no values, so its presence is compared too.
+            // The drift of a swapped block is not in any attribute's value, so where the block is present is compared too.
             let content = |object| {
                 let layout = swapped.contains(path).then(|| block_layout(object, path));
                 (values_at(object, path), layout)
@@ -267,8 +268,8 @@ impl<'a> DriftScope<'a> {
         paths
     }
 
-    /// Whether a user's edit causes the change, rather than a data source or the time, which is unknown in
-    /// `other`.
+    /// Whether a user's edit causes the change, rather than a changed data source or the time. `other` is the hypothetical
+    /// change of the same object, in which the time is unknown.
     fn is_edit(&self, change: &Change, other: &Change, changed_data: &BTreeSet<ConfigResource>) -> bool {
         let is_update = change.action == Action::Update || change.action.is_replace();
         let is_changed_data = |resource| changed_data.contains(resource);

@@ -140,7 +140,8 @@ impl Candidate<'_> {
     }
 }
 
-/// Whether the path continues below a primitive value. Paths skip keys and indexes, so `tags.Name` does.
+/// Whether the path continues below a primitive value. A path has only attribute names, and no keys or indexes. For a map
+/// of strings, `tags.Name` therefore asks for an attribute of a string.
 fn descends_into_primitive(ty: &Type, path: &str) -> bool {
     match ty {
         Type::Bool | Type::Number | Type::String => true,
@@ -181,7 +182,8 @@ pub(crate) fn unmatched_rules(plan: &Plan, rules: &[DriftIgnore]) -> Vec<Diag> {
         .collect()
 }
 
-/// `objects` are listed with their addresses. `scope` tells the user where they were looked for.
+/// The warning for one rule, if it selects nothing. `objects` are listed with their addresses. `scope` is the part of the
+/// message that says where they were looked for.
 fn unmatched_rule(rule: &DriftIgnore, objects: &[(String, Candidate<'_>)], scope: &str) -> Option<Diag> {
     let address = &rule.address;
     let selected: Vec<_> = objects.iter().filter(|(own, _)| selects(address, own)).collect();

@@ -88,8 +88,8 @@ impl DriftMemory<'_> {
         }
     }
 
-    /// The drift to recognize once the plan's refreshed state is saved. The plan reverts `reverted`, and
-    /// never what `preserved` selects.
+    /// The known drift to store once the plan's refreshed state is saved. `reverted` is the drift that the plan reverts,
+    /// and `preserved` has the rules for the attributes that no plan reverts.
     pub(super) fn after<'d>(
         &self,
         plan: &Plan,

@@ -25,8 +25,9 @@ pub(super) struct Files<'a> {
     pub(super) users: &'a BTreeSet<ResourceInstance>,
 }
 
-/// The addresses of the deletions and replacements to hold. `drift` is what the plan reverts, and
-/// `with_files` is the plan that the Workspace would have if no file were missing.
+/// The addresses of the deletions and replacements that may result from a missing file, and therefore need approval.
+///
+/// `drift` is what the plan reverts, and `with_files` is the plan that the Workspace would have if no file were missing.
 pub(super) fn deletions(
     plan: &Plan,
     drift: &[Drifted],
@@ -37,8 +38,8 @@ pub(super) fn deletions(
         return BTreeSet::new();
     }
 
-    // The objects that have drifted because their file is missing. Another provider than those for files may
-    // report that as changed attributes.
+    // The objects that have drifted because their file is missing. The `FILE_PROVIDERS` report such an object as missing.
+    // Other providers may report changed attributes instead.
     let users = file_users(plan, files);
     let affected: BTreeSet<_> = drift
         .iter()
@@ -82,7 +83,8 @@ pub(super) fn deletions(
 
     let may_result = |change: &Change| {
         let follows_file = affected.contains(&change.address) || uses(change, &missing);
-        // A function such as `fileexists` reads a file without a dependency.
+        // If the stored files are lost, any deletion is suspect, because a function such as `fileexists` reads a file
+        // without a dependency.
         files.completeness == Completeness::Lost
             || uses(change, &reread)
             || (follows_file && (uses(change, &noticed) || !intended.contains(&change.address)))
@@ -159,7 +161,8 @@ fn may_notice_absence(bundle: &Bundle) -> bool {
     })
 }
 
-/// The word before each opening parenthesis. That of a script's method includes its receiver.
+/// The word before each opening parenthesis. For a method in a script, it includes the receiver, so that `os.file(` does
+/// not count as the function `file`.
 fn called_functions(text: &str) -> impl Iterator<Item = &str> {
     let is_separator = |character: char| !character.is_alphanumeric() && !matches!(character, '_' | '.');
     text.match_indices('(')

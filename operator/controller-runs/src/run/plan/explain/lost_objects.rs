@@ -10,7 +10,7 @@ use crate::run::plan::engine::provider_inputs::{Comparison, Difference};
 
 /// The addresses of the missing objects whose provider has changed inputs, or has found none of several objects.
 ///
-/// `uncertain` has the interrupted changes, of which a deletion explains a missing object.
+/// `uncertain` has the interrupted changes. An interrupted deletion explains why its object is missing.
 pub(super) fn find(plan: &Plan, inputs: &Comparison<'_>, uncertain: &[Intent]) -> BTreeSet<String> {
     let missing = missing_objects(plan);
     if missing.is_empty() {
@@ -29,7 +29,8 @@ pub(super) fn find(plan: &Plan, inputs: &Comparison<'_>, uncertain: &[Intent]) -
         Difference::Inputs => true,
         Difference::Token if !successful.contains(config) => true,
         Difference::Token | Difference::None => {
-            // One configuration, all those of its provider, or all providers may use another account.
+            // The inputs look the same, but something else can select another account: for this configuration, for all
+            // configurations of its provider, or for all providers.
             is_all_missing(&|other| other == config)
                 || is_all_missing(&|other| other.provider == config.provider)
                 || is_all_missing(&|_| true)
@@ -69,7 +70,8 @@ fn count_unexplained<'a>(
     counts
 }
 
-/// A local provider reports an object as missing when it expires.
+/// Whether the provider's objects belong to an account. Those of a local provider do not, and it also reports an object
+/// as missing when that merely expires.
 fn has_account(config: &ProviderConfig) -> bool {
     !config.provider.is_builtin() && !config.provider.is_local()
 }

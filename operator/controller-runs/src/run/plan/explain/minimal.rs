@@ -51,7 +51,8 @@ pub(super) fn count_argument_changes(created: &Created, earlier: &Baseline) -> O
 
     let previous = &earlier.provider_arguments;
     let has_changed = !previous.is_empty() && !is_unchanged(&created.argument_hashes, previous);
-    // Without a data source, only an edit can have changed them.
+    // Count only the changes that can recur by themselves. If no data source supplies an argument, only an edit can have
+    // changed it.
     if !has_changed || !created.provenance.origins.has_suppliers() {
         return None;
     }
@@ -59,7 +60,8 @@ pub(super) fn count_argument_changes(created: &Created, earlier: &Baseline) -> O
     Some(count.min(LASTING_CHANGES))
 }
 
-/// Returns `None` if the caller must plan with a full refresh.
+/// Plans with a minimal refresh. Returns `None` if that is not permitted or its plan is discarded, so that the caller
+/// must plan with a full refresh.
 pub(super) async fn attempt(
     session: &RunSession,
     slot: &Slot,
@@ -134,7 +136,8 @@ fn reason_to_discard(
     }
 }
 
-/// Names an object if the discarded plan has one. The plan lacks the reads that followed its last walk.
+/// Says why the engine found the state outdated. The discarded plan lacks the reads that followed the engine's last walk,
+/// so it does not always show the object.
 fn describe_outdated(Created { plan, schemas, .. }: &Created) -> String {
     match plan.relevant_drift(schemas).first() {
         Some(drifted) if drifted.attributes.is_empty() => format!("{} is missing", drifted.address),
@@ -172,7 +175,8 @@ fn has_same_providers(
         && versions.iter().all(|version| pinned.contains(version))
 }
 
-/// A new token counts as a change, because it can belong to another account.
+/// Whether each provider configuration has exactly its `earlier` hash. Even a new token counts as a change, because it can
+/// belong to another account.
 fn is_unchanged(current: &BTreeMap<String, String>, earlier: &BTreeMap<String, String>) -> bool {
     let comparison = Comparison {
         current,
@@ -185,7 +189,8 @@ fn is_unchanged(current: &BTreeMap<String, String>, earlier: &BTreeMap<String, S
         .all(|config| comparison.difference(config) == Difference::None)
 }
 
-/// The hashes cover ephemeral variables, but neither unknown values nor the results of ephemeral resources.
+/// Whether a provider has an argument whose change the hashes would miss. They cover ephemeral variables, but neither
+/// unknown values nor the results of ephemeral resources.
 fn has_unhashed_arguments(created: &Created) -> bool {
     !created.provider_arguments.values().all(Value::is_wholly_known) || has_ephemeral_results(created)
 }

@@ -5,8 +5,8 @@
 //! from drift. A correction that would revert ignored attributes is planned once more without them.
 //!
 //! This stage also computes the next *baseline*, which is stored with the state and which later plans use to
-//! explain their changes. A plan begins a hold if objects or files are missing for a reason that no user
-//! intended.
+//! explain their changes. It also reports the *losses*: missing objects and files that no user may have intended. The
+//! reconciler then holds the resulting changes, which means that they need approval.
 //!
 //! | Module | Purpose |
 //! |---|---|
@@ -96,7 +96,9 @@ pub(super) async fn explain(
     let mut created = match Box::pin(minimal::attempt(session, slot, stored, params, &earlier)).await? {
         Some(created) => created,
         None => {
-            renewal::retire_providers(session, false, params.replaced_check_interval);
+            // This full refresh may count as a drift check. `execute` has already handled a user's request.
+            let is_requested = false;
+            renewal::retire_providers(session, is_requested, params.replaced_check_interval);
             plan_variant(preserving(&always, &[])).await?
         }
     };
@@ -112,9 +114,11 @@ pub(super) async fn explain(
     };
     let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
 
-    // A drift check (`defer_lock`) has the inputs of a completed plan, so the configuration has not changed.
+    // A drift check (`defer_lock`) has the inputs of a completed plan, so the configuration has not changed. If it only
+    // restores stored values, it is a correction, and no hypothetical plan has to prove that.
     let is_known_correction = params.defer_lock && scope.only_restores_values();
-    // A second plan also shows which provider inputs differ in every run, which matters if an object is missing.
+    // The second plan is the hypothetical one. It also shows which provider inputs differ in every run, which matters if
+    // an object is missing. If it fails, the causes are derived from the dependencies instead.
     let needs_second_plan = scope.affects_plan() && (!is_known_correction || !plan.vanished().is_empty());
     let mut renewed = BTreeSet::new();
     let mut hypothetical = None;
@@ -161,8 +165,8 @@ pub(super) async fn explain(
         deletions: lost_deletions(&created, &scope, hypothetical.as_ref(), has_moved),
     };
 
-    // A correction must not revert ignored drift. But forgotten drift may be a user's edit, which must not be
-    // dropped.
+    // A correction must not revert ignored drift, so discard it or plan it again. The exception is a baseline that has
+    // forgotten some drift: a change that looks like drift may then be a user's edit, which must not be dropped.
     let is_correction = causes.is_correction && plan.options.mode == Mode::Normal;
     if is_correction && !drift.ignored.is_empty() && earlier.forgotten_drift.is_none() {
         let only_reverts_ignored =
@@ -190,7 +194,7 @@ pub(super) async fn explain(
         }
     }
 
-    // An apply updates the withheld outputs as it saves them.
+    // An apply updates the withheld outputs as it saves them. A plan without changes has no apply, and does so here.
     if !created.plan.wants_approval() {
         withhold_outputs(&mut baseline, &created, params, stored, &earlier)?;
     }
@@ -235,8 +239,8 @@ fn has_moved_directory(
     has_other_directory && created.bundle.may_use_absolute_paths()
 }
 
-/// The name of a format 1 directory is a hash of the selected files, so an upgrade can end its use without an
-/// edit.
+/// Whether the plan moves objects out of a working directory that was named as in the releases with format 1. That name is
+/// a hash of the selected files, so an upgrade that selects other files can end its use without an edit.
 fn leaves_format_1_directory(session: &RunSession, created: &Created, stored: &Recovered) -> bool {
     let uid = &session.workspace.uid;
     if !lost_files::removes_format_1_path(&created.plan, uid) {
@@ -318,6 +322,7 @@ fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) ->
         baseline.argument_changes = minimal::count_argument_changes(created, earlier);
     }
 
+    // Record whether the source is a Flux artifact. A plan from Flux that defers changes has not seen them all yet.
     let is_from_flux = session.history.is_from_flux;
     if plan.options.mode == Mode::Normal && (!is_from_flux || plan.deferred.is_empty()) {
         let is_limited = !plan.options.selection.is_whole();

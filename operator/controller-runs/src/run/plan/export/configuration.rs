@@ -26,7 +26,8 @@ use crate::run::plan::masking::json::{elements, hide};
 /// The endings of variable names that denote a credential, even if the variable is not declared sensitive.
 const CREDENTIAL_NAMES: [&str; 6] = ["apikey", "password", "privatekey", "secret", "secretkey", "token"];
 
-/// Masks the document, and returns the names of the masked sources of modules with changes.
+/// Masks the document. Returns a name such as `module.a.source` for each module with changes whose source is masked,
+/// because a check cannot examine that source.
 ///
 /// Masked constants are not returned: any function call hides a constant too, and the changes have the evaluated
 /// value.
@@ -92,7 +93,7 @@ impl Masker<'_> {
         self.settings(&path.cloned().unwrap_or_default(), json, block);
     }
 
-    /// The variables come last, because their uses show which are secret.
+    /// Masks one module of the configuration. Its variables come last, because their uses show which are secret.
     fn module(&mut self, path: &Module, json: &mut Json) {
         let tree = self.tree;
         let module = tree.members.get(path).map(|member| &member.module);
@@ -207,8 +208,8 @@ impl Masker<'_> {
         }
     }
 
-    /// If a secret expression has only one input, that input is secret too. Local values are followed in the
-    /// same way.
+    /// Adds the only input of a secret expression to `secret_names`, if it has exactly one. If that input is a local
+    /// value with one input of its own, the search continues there.
     fn add_origin(&mut self, path: &Module, expression: &Json) {
         let listed = children(&expression["references"]).filter_map(|(_, reference)| reference.as_str());
         // The subject of `var.a.b[0]` is `var.a`.
@@ -251,7 +252,7 @@ impl Masker<'_> {
     }
 }
 
-/// Ignores case, word separators and a plural ending.
+/// Whether a variable is named like a credential. Case, word separators and a plural ending are ignored.
 fn is_credential_name(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     let name = name.trim_end_matches('s').replace(['_', '-'], "");
@@ -318,7 +319,8 @@ fn arguments<'a>(json: Option<&'a mut Json>, block: Option<&'a Block>) -> Vec<Ar
     found
 }
 
-/// Selects every string that its `names` do not identify as a setting, such as a region.
+/// Selects the parts of a provider's or provisioner's argument that may be credentials: every string that its `names` do
+/// not identify as an ordinary setting, such as a region.
 fn possible_credentials(value: &Json, names: &[&str]) -> Mask {
     let is_named_secret = || names.iter().any(|name| is_secret_name(name));
     let is_public =

@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 use super::shape::{Shape, schema};
 use crate::run::plan::masking::json::{hide, retain};
 
-/// Identities are omitted, because they copy attributes without their marks.
+/// The members of an entry that are exported. Identities are omitted, because they copy attributes without their marks.
 const MEMBERS: [&str; 23] = [
     "address",
     "previous_address",
@@ -45,7 +45,8 @@ const CHANGE_MEMBERS: [&str; 8] = [
     "importing",
 ];
 
-/// One value of an entry, such as that before a change, together with its trees of flags.
+/// One value of an entry, such as that before a change, together with its *trees of flags*: the parallel values in which
+/// `true` marks a part as sensitive or unknown.
 ///
 /// Each field is the name of a member of the entry's body.
 #[derive(Clone, Copy)]
@@ -98,7 +99,7 @@ impl<'a> Entry<'a> {
         retain(json, &MEMBERS);
         if let Some(change) = json.get_mut("change") {
             retain(change, &CHANGE_MEMBERS);
-            // The ID of a password is the password itself.
+            // An import ID can be a secret. For example, the ID of a generated password is the password itself.
             for member in ["/importing/id", "/importing/identity"] {
                 if let Some(value) = change.pointer_mut(member) {
                     hide(value);
@@ -138,7 +139,7 @@ impl<'a> Entry<'a> {
         matches!(self.kind, Kind::Output | Kind::OutputChange)
     }
 
-    /// The planned side is the last.
+    /// The values that this kind of entry has. The planned value is the last.
     pub(super) fn sides(&self) -> &'static [Side] {
         match self.kind {
             Kind::Change | Kind::UnappliedChange | Kind::OutputChange => &[Side::BEFORE, Side::AFTER],

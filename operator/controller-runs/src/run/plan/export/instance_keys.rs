@@ -1,4 +1,5 @@
-//! Masks the keys in addresses and references that contain a secret. Numbers keep the masked addresses distinct.
+//! Masks the instance keys that contain a secret, in addresses and references. Each masked key gets a number, which keeps
+//! the addresses distinct: `a.b["KEY"]` becomes `a.b["(sensitive value) 1"]`.
 
 use std::collections::BTreeMap;
 
@@ -74,7 +75,8 @@ impl InstanceKeys {
     }
 }
 
-/// Leaves the rare escapes that JSON lacks. The search for secrets also knows their escaped form.
+/// Decodes the escapes of a quoted key. A key with one of the rare escapes that JSON lacks is returned unchanged. The
+/// search for secrets also knows that escaped form.
 fn unescape(quoted: &str) -> String {
     match serde_json::from_str::<String>(&format!("\"{quoted}\"")) {
         Ok(key) => key.replace("$${", "${").replace("%%{", "%{"),

@@ -230,7 +230,8 @@ fn mask_relevant_attributes(document: &mut Json, secrets: &Secrets, keys: &mut I
     }
 }
 
-/// A partial plan does not upgrade the objects that it skips, so they may not match the provider's schema.
+/// A copy of the plan without the stored objects that do not match their provider's schema. A partial plan can have such
+/// objects, because it does not upgrade those that it skips.
 fn without_undecodable_objects(plan: &Plan, schemas: &Schemas) -> Plan {
     let mut reduced = plan.clone();
     for (address, deposed, object) in plan.prior_state.objects() {

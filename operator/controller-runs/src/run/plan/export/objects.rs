@@ -30,7 +30,7 @@ struct Object {
 }
 
 impl Objects {
-    /// Also adds the marked values to `collector`.
+    /// Finds the marked parts of each object in all of its entries. Also adds their values to `collector`.
     pub(super) fn collect(entries: &[Entry<'_>], collector: &mut Collector) -> Self {
         let mut objects = BTreeMap::<String, Object>::new();
         for entry in entries {
@@ -38,7 +38,7 @@ impl Objects {
                 let value = &entry.body()[side.value];
                 let flags = &entry.body()[side.sensitive];
                 let mut marked = Mask::of_flags(flags);
-                // The write-only input has the mark, and the output has the value.
+                // In the `store` block of `terraform_data`, the write-only input has the mark, but the output has the value.
                 if entry.json["type"] == "terraform_data" && flags["store"]["input"] == true {
                     marked.add(Mask::of_flags(&json!({"store": {"output": true}})));
                 }
@@ -135,7 +135,7 @@ fn add_compressed(object: &Json, shape: Shape<'_>, collector: &mut Collector) {
     }
 }
 
-/// Ends a path at the first masked value.
+/// Ends an entry of `replace_paths` at the first masked value, because its further steps could reveal keys or elements.
 fn shorten(path: &mut Json, mut mask: &Mask) {
     let Json::Array(steps) = path else { return };
     for index in 0..steps.len() {

@@ -1,6 +1,7 @@
 //! Recognizes the unmarked copies of a plan's secrets.
 //!
-//! The run's redactor lacks the secrets that providers have only returned, and the keys of sensitive maps.
+//! The run's redactor does not suffice: it lacks the secrets that providers have only returned, and the keys of sensitive
+//! maps.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 

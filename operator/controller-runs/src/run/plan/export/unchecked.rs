@@ -1,8 +1,8 @@
 //! Lists the attributes that masking hides from a check, other than those that the schema declares secret.
 //!
-//! An unchanged attribute of an update counts too, unless an earlier plan listed it. Otherwise, an author could
-//! hide an open address range in the plan that changes its port, by marking the range or by making an equal value
-//! a secret.
+//! A changed attribute counts if it is hidden. An unchanged attribute of an update counts too, unless it was already
+//! hidden before, so that an earlier plan listed it. Without that rule, an author could change the port of a firewall rule,
+//! and hide its open address range from the check: by marking the range as sensitive, or by making an equal value a secret.
 
 use std::collections::BTreeSet;
 
@@ -135,7 +135,7 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Ignores the attributes that the schema declares secret.
+/// Whether a value changes, apart from the attributes that the schema declares secret.
 fn differs(shape: Shape<'_>, before: &Json, after: &Json) -> bool {
     match shape {
         Shape::Secret => false,

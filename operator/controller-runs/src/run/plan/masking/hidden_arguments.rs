@@ -17,8 +17,8 @@ const MIN_TOKEN_BYTES: usize = 12;
 pub(crate) struct HiddenArguments(BTreeMap<String, Option<String>>);
 
 impl HiddenArguments {
-    /// Hides what is named like a credential. A string from a resource or data source is hidden unless its
-    /// name explains it.
+    /// Finds the parts to hide in the arguments of a provider: those that are named like credentials. A string that
+    /// comes from a resource or data source is hidden too, unless its name shows it to be an ordinary setting.
     pub(crate) fn of(config: &ProviderConfig, arguments: &Value, origins: &Origins) -> Self {
         let mut hidden = BTreeMap::new();
         for argument in of_arguments(arguments) {

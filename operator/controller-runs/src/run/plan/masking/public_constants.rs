@@ -1,8 +1,8 @@
-//! Finds the sensitive values that the configuration itself publishes, such as the user name in a Kubernetes
-//! Secret. Pure.
+//! Finds the sensitive values that the configuration itself publishes as constants. Pure.
 //!
-//! A search for copies of such a value would only mask unrelated ones. The value itself stays masked wherever
-//! it has a mark.
+//! For example, a provider marks all data of a Kubernetes Secret as sensitive, including a user name such as `admin` that
+//! the configuration spells out. Searching the plan for copies of that text would only mask unrelated values. The value
+//! itself stays masked wherever it has a mark.
 
 use std::collections::BTreeSet;
 
@@ -93,7 +93,8 @@ fn sensitive_values(plan: &Plan, inputs: &RunInputs) -> Vec<NamedSecret> {
     found
 }
 
-/// `flags` is a parallel tree, in which `true` marks a value with all of its parts.
+/// Adds the sensitive strings of a stored value to `found`. `flags` is a parallel tree, in which `true` marks a value with
+/// all of its parts.
 fn add_stored(name: &str, json: &Json, flags: &Json, found: &mut Vec<NamedSecret>) {
     let is_marked = *flags == true;
     match json {

@@ -10,7 +10,7 @@ use ashlar_plan::{Importing, Plan, show::is_visible, text::display_mask};
 use ashlar_value::{Data, Mark, Marks, Value, ops::OpError};
 use serde_json::Value as Json;
 
-/// Prepares a plan for display. It must not be stored or applied afterwards.
+/// Marks the copies of secrets in a plan, to prepare it for display. The plan must not be stored or applied afterwards.
 pub fn mark_secret_copies(plan: &mut Plan, redactor: &Redactor) {
     let known = &RunSecrets {
         redactor: redactor.clone(),
@@ -68,7 +68,8 @@ fn sensitive_key_sets(plan: &Plan) -> BTreeSet<Vec<Arc<str>>> {
     key_sets
 }
 
-/// In the `store` block of `terraform_data`, the write-only input has the mark and the output has the value.
+/// The secret in the `store` block of a `terraform_data` object, if it has one. There, the write-only input has the mark,
+/// but the output has the value.
 fn stored_secret(object: &Value) -> Option<Value> {
     let store = object.attr("store")?;
     let is_secret = store.attr("input")?.marks().contains(Mark::Sensitive);

@@ -145,7 +145,8 @@ fn only_in<'a>(state: &'a State, other: &'a State) -> impl Iterator<Item = Resou
     instances(state).filter(|address| other.instance(address).is_none())
 }
 
-/// An address whose objects change identity counts as both forgotten and imported, so that policies see it.
+/// The changes from replacing the state `before` with `after`. An address whose objects get other IDs counts as both
+/// forgotten and imported, so that policies see it.
 fn differences(before: &State, after: &State) -> Vec<(ResourceInstance, Effect)> {
     let addresses = instances(before).chain(instances(after));
     let addresses: BTreeSet<_> = addresses

@@ -45,7 +45,8 @@ pub(in crate::run) async fn run(
 ) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
 
-    // Locking writes to the Secret, which another tool may be managing in `PlanOnly` mode.
+    // Reject an impossible copy before taking the lock. Locking writes to the Secret, which another tool may be managing
+    // in `PlanOnly` mode. `plan` repeats this check under the lock.
     if params.backend.is_some()
         && let Ok(slot) = session.slot()
         && let Ok(stored) = peek(session.client(), &slot).await

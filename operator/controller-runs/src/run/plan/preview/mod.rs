@@ -76,7 +76,8 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     let planned = trial.as_ref().map_or(&stored, |(state, _)| state);
 
     let explained = Box::pin(explain(session, &slot, planned, request)).await;
-    // An apply may have changed the objects while they were read, which also explains a failure.
+    // Check the state before the plan's result. An apply may have changed the objects while they were read, which would
+    // also explain a failure.
     if !is_same(&stored, &read_state(session, &slot).await?) {
         return Err(RunError::Abandoned);
     }
@@ -117,7 +118,7 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     })
 }
 
-/// Fails while the state is locked for anything but a plan.
+/// Reads the state without locking it. Fails while it is locked for anything but a plan.
 async fn read_state(session: &RunSession, slot: &Slot) -> Result<Recovered, RunError> {
     let failed = RunError::with_reason(Reason::Unreadable);
     let holder = lock_holder(session.client(), slot).await.map_err(failed)?;
@@ -216,6 +217,7 @@ async fn report(
     };
     let applied_inputs = input_changes::collect_applied_inputs(session, &shown, &created);
     let mut review = review::of_plan(session, &status.digest, &created, &applied_inputs).await;
+    // The contents of the preview's own Secrets say nothing about the Workspace's, so their changes are not shown.
     if inputs.settings != bound.settings {
         review
             .inputs

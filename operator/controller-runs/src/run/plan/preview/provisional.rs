@@ -34,13 +34,14 @@ use crate::run::{
 /// Two lists of this size fit into the message that a PullRequest stores for a rule.
 const MAX_LIST_BYTES: usize = 120;
 
-/// Takes the place of a digest. No plan has it, and no approval can name it.
+/// The identifier that a provisional preview has instead of a digest. No plan has it, and no approval can name it.
 pub(super) fn identifier(digest: &str, keys: &WorkspaceKeys) -> String {
     let hash = keys.keyed_hash(format!("{PROVISIONAL_PREFIX}{digest}").as_bytes());
     format!("{PROVISIONAL_PREFIX}{hash}")
 }
 
-/// Names the unknown variables. Some arguments, such as a module's source, cannot be deferred.
+/// Adds the names of the unknown variables to the error of a failed plan. They may be its cause, because some arguments,
+/// such as a module's source, cannot be deferred.
 pub(super) fn explain_failure(mut error: RunError, params: &PreviewParams) -> RunError {
     let names: Vec<_> = params.unknown_variables().into_iter().collect();
     let names = names.join(", ");
@@ -95,7 +96,7 @@ pub(super) async fn revise_rules(
 
     let current = results_with_current_values(session, params, stored, causes).await;
     let (current, required_checks) = current.unzip();
-    // The rules that have not seen the deferred changes, if not all of them, and why.
+    // Find the rules that have not seen the deferred changes (`None` means all of them), and why.
     let (unchecked, cause) = if current.is_none() {
         (None, "a plan with the current outputs failed")
     } else if params.current_values.is_empty() {
@@ -109,7 +110,7 @@ pub(super) async fn revise_rules(
 
     revise(&mut rules.results, current, defers);
     if let Some(warning) = warn_unchecked(&params.plan.rules, unchecked, deferred, cause) {
-        // A comment lists only the first results.
+        // The comment on a pull request lists only the first results, so the warning goes first.
         rules.results.insert(0, warning);
     }
     status.rules = Some(rules_mac::sign(
@@ -160,9 +161,10 @@ fn is_undecided(result: &RuleResult) -> bool {
     result.effect == RuleEffect::Deny && needs_unknown_value(result)
 }
 
-/// Returns the results and the required checks, or `None` if the plan fails.
+/// Plans with the current values of the unknown variables, and evaluates the rules. Returns their results and the names
+/// of the required checks, or `None` if the plan fails.
 ///
-/// There are no results if a variable has no value yet.
+/// Both lists are empty if a variable has no value yet, or if that plan has no changes.
 async fn results_with_current_values(
     session: &RunSession,
     params: &PreviewParams,

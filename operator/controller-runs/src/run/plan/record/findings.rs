@@ -23,8 +23,8 @@ use crate::run::{
     stored::destroy_settings::text,
 };
 
-/// Adds the findings of a plan to the stored baseline. Only an apply or an empty plan removes a loaded
-/// setting from it.
+/// Adds the findings of a plan to the stored baseline. A setting from a configuration that loaded is never removed here;
+/// only an apply or an empty plan removes it.
 pub(crate) fn add(stored: &mut Baseline, explained: &Explained) {
     let Explained {
         created,
@@ -37,19 +37,21 @@ pub(crate) fn add(stored: &mut Baseline, explained: &Explained) {
         stored.protected.clone_from(&baseline.protected);
     }
 
+    // This configuration loads, so the mentions that were found in the text of an invalid one are obsolete.
     stored.destroy_settings.retain(|id| text::setting(id).is_none());
     stored
         .destroy_settings
         .extend(baseline.destroy_settings.iter().cloned());
 
-    // A baseline without any hashes comes from a release that did not record `prevent_destroy`, and must stay
-    // recognizable as such.
+    // Store the hashes of the provider inputs if the plan found every object with them. But a baseline without any hashes
+    // comes from a release that did not record `prevent_destroy`, and must stay recognizable as such.
     if created.refreshes_all && losses.objects.is_empty() && !stored.providers.is_empty() {
         stored.providers.extend(baseline.providers.clone());
     }
 }
 
-/// Stores the protection of a configuration whose plan has failed, possibly because of that protection.
+/// Stores the destroy settings of a configuration whose plan has failed. A setting such as `prevent_destroy` may be the
+/// very reason for the failure.
 pub(crate) async fn after_failure(
     session: &RunSession,
     locked: &LockedState,

@@ -186,7 +186,7 @@ pub(super) async fn record(
     })
 }
 
-/// Whether the plan is stored in place of an applied plan.
+/// Whether the plan becomes the fallback, which a destroy uses in place of an applied plan.
 fn is_fallback(
     session: &RunSession,
     params: &PlanParams,
@@ -197,11 +197,12 @@ fn is_fallback(
     let plan = &created.plan;
     let history = &session.history;
 
-    // After a handover, a restore or an adoption, no applied plan is stored.
+    // After a handover, a restore or an adoption, no applied plan is stored. An existing fallback is replaced too, except
+    // by a plan that defers the lock, such as a drift check, which has the same inputs.
     let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
 
-    // A fallback plan must find the objects, or a destroy would orphan them. A replacement fallback must find
-    // all.
+    // The inputs of a fallback must find the objects, or a destroy with them would orphan those objects. To replace an
+    // existing fallback, the plan must find every one.
     let finds_objects = !plan.wants_approval()
         || !has_managed_resources(stored)
         || (created.has_tested_inputs()
@@ -218,7 +219,8 @@ fn is_fallback(
         && entry_count(stored) > 0
 }
 
-/// The digest of the interrupted plan, if it includes everything that this plan does.
+/// The digest of the plan whose apply was interrupted, if it includes everything that this plan does. Its approval can
+/// then cover this plan.
 async fn interrupted_plan(
     session: &RunSession,
     created: &Created,
@@ -249,7 +251,8 @@ async fn interrupted_plan(
     is_remainder.then(|| digest.clone())
 }
 
-/// Deletes superseded plans. The last applied ones are needed to destroy a Workspace whose inputs are gone.
+/// Deletes the stored plans other than `pending`, the interrupted one and the last applied ones. The last applied ones are
+/// needed to destroy a Workspace whose inputs are gone.
 pub(super) async fn prune_plans(session: &RunSession, state: &Recovered, pending: Option<&String>) {
     let history = &session.history;
     let plans = [&history.last_applied, &state.begun, &history.interrupted];

@@ -51,7 +51,8 @@ pub(crate) async fn update_state(
         0
     };
     if backend.is_unrecorded() {
-        backend.accept(&locked.store, false).await?;
+        let is_approved = false;
+        backend.accept(&locked.store, is_approved).await?;
     }
 
     let amended = amended_record(session, &locked.stored, explained);
@@ -62,7 +63,8 @@ pub(crate) async fn update_state(
         };
     }
 
-    // The pins of a pending plan are recorded when its apply begins. A state of format 1 has no record yet.
+    // An empty plan replaces the record. A pending plan only adds its findings, because its provider pins are recorded
+    // when its apply begins. The exception is a state without any record, such as one of format 1.
     if !plan.wants_approval() {
         let record = new_record(session, plan, &explained.baseline);
         locked.store.set_record(record);
@@ -96,7 +98,8 @@ fn new_record(session: &RunSession, plan: &Plan, baseline: &Baseline) -> String 
     record.encode()
 }
 
-/// The stored record with the findings of a plan that does not replace it, if they change it.
+/// The stored record with the plan's findings added, for a plan that does not replace the whole record. `None` if there
+/// is no record, or if it would not change.
 fn amended_record(session: &RunSession, stored: &Recovered, explained: &Explained) -> Option<String> {
     let earlier = StateRecord::parse(Some(stored.record.as_deref()?));
 
@@ -125,7 +128,7 @@ async fn resolve_refreshed(locked: &mut LockedState, plan: &Plan) -> Result<usiz
             Subject::Object(address, _) => deferred.contains(&address.resource.config()),
             _ => false,
         };
-        // After an uncertain create, the object in the state may be the one that was being replaced.
+        // A refresh does not resolve an uncertain create: the object in the state may be the one that was being replaced.
         if intent.action == "create" || is_deferred {
             continue;
         }

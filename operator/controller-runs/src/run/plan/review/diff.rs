@@ -85,8 +85,8 @@ fn document(
     json
 }
 
-/// Terraform's JSON omits the missing objects of a destroy, and missing deposed objects. The apply still
-/// drops them.
+/// Adds a `resource_drift` entry for each missing object that Terraform's JSON omits: those of a destroy, and deposed ones.
+/// Reviewers and rules must see them, because the apply still drops them from the state.
 fn add_dropped_objects(json: &mut Json, plan: &Plan, audience: Audience) {
     let listed = listed_missing_objects(json);
     let moves = moves::of_plan(plan);
@@ -151,7 +151,7 @@ fn add_causes(plan: &mut Json, causes: &BTreeMap<String, ChangeCause>) {
     }
 }
 
-/// The section that follows Terraform's text. It lists addresses only if the causes differ.
+/// The section about the causes of the changes, which follows Terraform's text. It lists addresses only if the causes differ.
 fn describe_causes(causes: &BTreeMap<String, ChangeCause>, mode: Mode) -> String {
     let mut by_cause = BTreeMap::<_, Vec<_>>::new();
     for (address, cause) in causes {

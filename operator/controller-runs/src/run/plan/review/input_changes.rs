@@ -93,7 +93,8 @@ fn add_variables(general: &mut Group, masker: &Masker<'_>, created: &Created) ->
     collections
 }
 
-/// The plan has no values for these variables, so each hash covers the texts that may set one.
+/// Adds each ephemeral variable as a hidden input. The plan has no values for them, so each hash covers the texts that
+/// may set the variable.
 fn add_ephemeral_variables(general: &mut Group, masker: &Masker<'_>, inputs: &RunInputs, created: &Created) {
     let listed = listed_ephemeral(&created.plan, &created.bundle);
     for name in &created.plan.given_again {

@@ -29,7 +29,8 @@ pub(super) fn attribution(review: &PlanReview) -> Option<Attribution> {
     attribution.non_empty()
 }
 
-/// Removes the path into a variable or provider argument, because map keys are part of its value.
+/// Removes the path into a variable or provider argument, because map keys are part of its value. For example,
+/// `var.tags.team` becomes `var.tags`.
 fn without_path(name: &str) -> &str {
     // The argument of a provider follows its address and a space.
     let start = if name.starts_with("var.") {

@@ -40,7 +40,7 @@ pub(super) async fn of_operation(session: &RunSession, digest: &str) -> PlanRevi
     context(session, digest, last_applied(session).await.as_ref())
 }
 
-/// Returns `None` if the last applied plan cannot be read, or recorded no inputs.
+/// The inputs of the last applied plan. `None` if that plan cannot be read, or recorded no inputs.
 async fn last_applied(session: &RunSession) -> Option<AppliedInputs> {
     let digest = session.history.applied_plan()?;
     stored_plan::load_notes(session, digest).await?.inputs
@@ -56,7 +56,7 @@ fn context(session: &RunSession, digest: &str, earlier: Option<&AppliedInputs>) 
         .and_then(|preview| preview.kind.pull_request());
     review.revision.clone_from(&context.revision);
     review.last_applied_revision = earlier.and_then(|earlier| earlier.revision.clone());
-    // A plan that was created before keeps its original cause.
+    // A plan with the digest of the latest one is the same plan, and keeps its original cause.
     review.cause = match &context.latest {
         Some((latest, cause)) if latest == digest => Some(cause.clone()),
         _ => context.cause.clone(),

@@ -19,7 +19,8 @@ use kube::{
 use super::{diff::Rendered, input_names};
 use crate::run::context::session::RunSession;
 
-/// Groups the parts of a diff, and orders diffs more precisely than `creationTimestamp`.
+/// An annotation with the time at which a diff was published. It groups the parts of a diff, and orders diffs more
+/// precisely than `creationTimestamp`.
 const PUBLISHED_AT: &str = "ashlar.dev/published-at";
 
 const FORBIDDEN: u16 = 403;
@@ -52,6 +53,7 @@ pub(crate) async fn submit(
 /// Publishes the diff and refers to it in `plan`. A failure is only a warning, so that an installation
 /// without the Plan CRD keeps working.
 async fn attach_diff(session: &RunSession, plan: &mut PlanStatus, diff: &PlanDiff) {
+    // The Workspace's namespace is terminating, so no object can be created in it.
     if session.workspace.relocation.is_some() {
         return;
     }
@@ -97,10 +99,11 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
     Ok(reference)
 }
 
-/// A Plan is immutable, so an object with other content is replaced. So is one whose owner must be removed.
+/// Creates a Plan object, unless an equal one exists. A Plan is immutable, so an existing object with other content is
+/// deleted first. So is one that has an owner while `object` has none.
 async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
     match api.create(&post_params(), object).await {
-        // A full quota is reported even if the object exists.
+        // A full quota is reported as `FORBIDDEN` even if the object exists, so look for the object in both cases.
         Err(kube::Error::Api(status)) if matches!(status.code, FORBIDDEN | CONFLICT) => {}
         result => return result.map(drop),
     }

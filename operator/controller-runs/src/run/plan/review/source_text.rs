@@ -45,12 +45,12 @@ pub(super) struct Configuration<'a> {
 }
 
 impl<'a> Configuration<'a> {
-    /// Masks known secrets, and the calls of `sensitive`.
+    /// The source text of an expression, with known secrets and the calls of `sensitive` masked.
     pub(super) fn text(&self, expr: &Expr) -> String {
         let source = |expr: &Expr| self.sources.text(expr.span).unwrap_or_default();
         let mut text = source(expr).to_owned();
         for call in calls_of("sensitive", expr) {
-            // The span of a call inside a JSON string may not select its text.
+            // The span of a call inside a JSON string may not select its text. The whole expression is then masked.
             text = match source(call) {
                 call if call.contains("sensitive(") => text.replace(call, REDACTED),
                 _ => REDACTED.to_owned(),

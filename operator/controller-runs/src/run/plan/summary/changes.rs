@@ -123,9 +123,9 @@ fn of_plan(plan: &Plan, stored: &State) -> ChangeSet {
     changes
 }
 
-/// Lists the deletion of each moved object under its stored address.
+/// Lists the deletion of each moved object under its stored address too, so that a `moved` block does not evade a hold.
 ///
-/// The changes of a destroy have no previous addresses, although it follows `moved` blocks.
+/// A destroy follows `moved` blocks, but its changes have no previous addresses, so [`add_change`] cannot do this.
 fn add_destroyed_sources(changes: &mut ChangeSet, plan: &Plan, stored: &State) {
     let vanished: BTreeSet<_> = plan
         .vanished()
@@ -142,7 +142,8 @@ fn add_destroyed_sources(changes: &mut ChangeSet, plan: &Plan, stored: &State) {
     }
 }
 
-/// A change is listed under its previous address too, so that a `moved` block does not evade a hold.
+/// Adds the actions of one planned change. They are listed under its previous address too, so that a `moved` block does
+/// not evade a hold.
 pub(crate) fn add_change(changes: &mut ChangeSet, change: &Change) {
     let words = match change.action {
         Action::NoOp | Action::Read => &[],

@@ -3,7 +3,7 @@
 //! | Module | Purpose |
 //! |---|---|
 //! | `changes` | Lists all changes as actions and addresses, for the gate |
-//! | `moves` | Lists the moves, which holds and hashes follow |
+//! | `moves` | Lists the moves, so that holds and known drift can follow an object to its new address |
 //! | `unmatched` | Warns about names that match nothing |
 
 pub(super) mod changes;

@@ -15,7 +15,7 @@ pub(crate) fn of_plan(plan: &Plan) -> Vec<Move> {
     let listed = changes.filter_map(|change| Some(new(change.previous_address.as_ref()?, &change.address)));
     let mut moves: BTreeSet<_> = listed.collect();
 
-    // The changes of a destroy have no previous addresses.
+    // The changes of a destroy have no previous addresses, so infer its moves from the states before and after the refresh.
     if plan.options.mode == Mode::Destroy {
         let sources = only_in(&plan.previous_state, &plan.prior_state);
         let destinations = only_in(&plan.prior_state, &plan.previous_state);
@@ -24,7 +24,7 @@ pub(crate) fn of_plan(plan: &Plan) -> Vec<Move> {
     moves.into_iter().collect()
 }
 
-/// Instances that keep their keys share one move.
+/// The move of one instance. If it keeps its key, the move names the whole resource, so that its instances share one move.
 fn new(from: &ResourceInstance, to: &ResourceInstance) -> Move {
     if from.key == to.key {
         Move {

@@ -15,7 +15,8 @@ use ashlar_policy::{NameKind, RuleName, Rules};
 use ashlar_runner::BackendAccess;
 use ashlar_value::schema::Block;
 
-/// `tree` must be the current configuration, because the spec no longer describes the last applied one.
+/// The warnings for a plan. `tree` must be the current configuration, because the spec no longer describes the last
+/// applied one.
 pub(crate) fn warnings(
     plan: &Plan,
     tree: &Tree,
@@ -47,7 +48,7 @@ fn providers(tree: &Tree, schemas: &Schemas, inputs: &RunInputs, has_backend: bo
         .filter(|(_, config)| !reads_states || !BackendAccess::uses_provider(&config.provider))
         .map(|(index, config)| (format!("configRefs[{index}]"), &config.provider));
 
-    // Without the field, the Workspace gets every sidecar that is on offer.
+    // Without `spec.providers.sidecars`, the Workspace gets every sidecar that is on offer, so an unused one is no mistake.
     let mut settings: Vec<_> = configured.collect();
     if inputs.settings.contains_key("providers.sidecars") {
         settings.extend(
@@ -95,9 +96,9 @@ fn addresses(plan: &Plan, tree: &Tree) -> Vec<Diag> {
     let stored = plan.previous_state.objects().chain(plan.prior_state.objects());
     let planned = plan.changes.iter().map(|change| change.address.clone());
     let instances: Vec<_> = stored.map(|(address, ..)| address).chain(planned).collect();
-    // Other plans do not show which instances the configuration has.
+    // Only a normal plan without deferred changes shows which instance keys the configuration has.
     let checks_keys = options.mode == Mode::Normal && plan.deferred.is_empty();
-    // `summary` checks these addresses if the plan is complete.
+    // For a complete plan, `plan_warnings` checks the addresses in `spec.plan.replace`.
     let replaced: Vec<_> = options.replace.iter().cloned().map(Target::Instance).collect();
 
     let mut warnings = Vec::new();
@@ -184,7 +185,11 @@ fn unknown_type(name: RuleName<'_>, types: &[&str]) -> Option<String> {
     is_unknown.then(|| format!("unknown type {text}"))
 }
 
-/// A rule can also select types that are not in the plan, so an attribute is suspect only with further evidence.
+/// Describes an attribute name in a rule that is probably a typo.
+///
+/// A rule can also select types that are not in the plan, and those may have the attribute. So a name is reported only if
+/// two of these hold: it resembles a known attribute, the plan has every type that the rule selects, and no type of the
+/// plan's providers has the attribute.
 fn unknown_attribute(name: RuleName<'_>, planned: &[(&str, &Block)], schemas: &Schemas) -> Option<String> {
     let text = name.text;
     let selected = planned.iter().filter(|(ty, _)| name.may_select(ty));
