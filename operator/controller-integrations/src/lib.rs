@@ -3,6 +3,15 @@
 //! Each Repository and Notifier has one task, on the replica that owns it. A task reads Workspaces and writes only its own
 //! objects and a Workspace's request to fetch, so a slow or unavailable service never delays a reconcile.
 //!
+//! | Module | Purpose |
+//! |---|---|
+//! | [`supervisor`] | Starts and stops the task of each Repository and Notifier |
+//! | [`task`] | The clients and settings that a task receives |
+//! | [`repository`] | The task of a Repository, the webhook endpoint, and the reconciler's access to Git hosts |
+//! | `preview` | Plans a proposed change for each Workspace, without knowing about Git hosts |
+//! | [`notifier`] | The task of a Notifier |
+//! | `workspaces`, `condition` | Used by both kinds of task: a view of the namespace's Workspaces, and the `Ready` condition |
+//!
 //! This crate is internal to the operator. Its API can change in any release.
 
 #![expect(

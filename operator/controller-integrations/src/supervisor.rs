@@ -14,6 +14,7 @@ use crate::task::{Services, Task};
 
 const RESTART_DELAY: Duration = Duration::from_secs(5);
 
+/// The version of an object that one task serves. It changes when the spec is edited, or the object is created again.
 #[derive(Clone, PartialEq)]
 struct Version {
     uid: String,
@@ -25,7 +26,10 @@ struct Running {
     stop: watch::Sender<bool>,
 }
 
-/// Returns after `shutdown`, once all tasks have ended. A task starts only after its predecessor has ended.
+/// Runs `serve` in one task for each object in `events` that this replica owns.
+///
+/// The task for a new version of an object starts only after the task for the previous version has ended. This function
+/// returns after `shutdown`, once all tasks have ended.
 pub async fn supervise<K: Resource<DynamicType = ()>>(
     services: Arc<Services>,
     events: impl Stream<Item = watcher::Result<watcher::Event<K>>>,
@@ -107,7 +111,7 @@ async fn run(key: ObjectKey, task: Task, serve: fn(Task) -> BoxFuture<'static, (
 #[derive(Default)]
 struct Objects {
     current: BTreeMap<ObjectKey, Version>,
-    /// The objects of a list in progress.
+    /// The objects received so far while the watch lists everything again. They replace `current` when the list ends.
     listed: BTreeMap<ObjectKey, Version>,
 }
 
@@ -138,7 +142,8 @@ impl Objects {
                 let (key, _) = identify(&object);
                 self.current.remove(&key);
             }
-            // An older installation lacks the CRD or the permission.
+            // An older installation lacks the CRD or the permission to list the kind. That is expected,
+            // so it is not logged.
             Err(watcher::Error::InitialListFailed(kube::Error::Api(status)))
                 if matches!(status.code, 403 | 404) => {}
             Err(error) => tracing::warn!(%error, kind = &*K::kind(&()), "a watch failed; retrying"),

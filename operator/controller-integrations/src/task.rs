@@ -20,15 +20,17 @@ use tokio::sync::watch;
 /// What all tasks of this process share.
 pub struct Services {
     pub context: Arc<Context>,
-    /// Applies the address checks of downloads.
+    /// The client for Git hosts and notification receivers. It restricts addresses in the same way as source downloads.
     pub http: ApiClient,
     pub previews: PreviewExecutor,
     pub console: Option<ashlar_api::ConsoleUrl>,
     pub serves_webhooks: bool,
-    /// Selects the objects of this shard.
+    /// The operator's label selector, if it serves only a part of the objects, which is called its *shard*.
     pub label_selector: Option<String>,
 }
 
+/// Identifies the object that a task serves, and signals when the task must stop.
+///
 /// A task serves one generation of one object. If it returns without being stopped, it is started again after a delay.
 pub struct Task {
     pub services: Arc<Services>,
@@ -48,7 +50,7 @@ impl Task {
         Api::namespaced(self.context().client.clone(), &self.namespace)
     }
 
-    /// Reads a Secret in the task's namespace. `field` is the reference in the spec.
+    /// Reads a Secret in the task's namespace. `field` is the path of the spec field that names it, for the error message.
     pub(crate) async fn secret(&self, name: &str, field: &str) -> Result<ObjectData, Problem> {
         self.services.secret(&self.namespace, name, field).await
     }
@@ -70,7 +72,8 @@ impl Task {
 }
 
 impl Services {
-    /// Reads a Secret with the operator's permissions. `field` is the reference in the spec.
+    /// Reads a Secret with the operator's permissions. `field` is the path of the spec field that names the Secret, such as
+    /// `spec.secretRef`, for the error message.
     pub async fn secret(&self, namespace: &str, name: &str, field: &str) -> Result<ObjectData, Problem> {
         match objects::read(&self.context.cached_client, InputKind::Secret, namespace, name).await {
             Ok(Some(data)) => Ok(data),

@@ -17,16 +17,16 @@ use kube::{ResourceExt, api::ListParams};
 
 use crate::task::Task;
 
-/// A watch that has to list again reports no deletions, so the view is rebuilt after this time.
+/// How often the view lists all Workspaces again. A watch that restarts does not report the deletions that it has missed.
 const REBUILD_INTERVAL: Duration = Duration::from_secs(600);
-/// No watch reports the changes in other shards.
+/// Replaces [`REBUILD_INTERVAL`] if the view includes other shards, because no watch reports their changes.
 const SHARD_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Whether this operator can act on a Workspace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Access {
     Full,
-    /// It has only the fields that could be decoded.
+    /// The Workspace could not be decoded completely, and has only the fields that could be.
     Undecodable,
     OtherShard,
 }
@@ -57,7 +57,7 @@ pub(crate) struct WorkspaceView<T> {
     pub(crate) by_name: BTreeMap<String, T>,
     /// The names of the Workspaces that must be read again.
     outdated: BTreeSet<String>,
-    /// Sets of labels that are known to match the shard's selector.
+    /// Sets of labels that are known to match the shard's selector. A Workspace with one of them needs no further request.
     shard_labels: BTreeSet<BTreeMap<String, String>>,
     rebuild_at: Instant,
 }
@@ -74,6 +74,7 @@ impl<T> WorkspaceView<T> {
         }
     }
 
+    /// Makes the view also list the Workspaces of other shards, which `select` receives with [`Access::OtherShard`].
     pub(crate) fn with_other_shards(mut self) -> Self {
         self.lists_other_shards = true;
         self
@@ -128,7 +129,9 @@ impl<T> WorkspaceView<T> {
         Ok(())
     }
 
-    /// A read by name ignores the selector, so the API server is asked whether it matches.
+    /// Determines whether a Workspace is in this operator's shard.
+    ///
+    /// A read by name ignores the label selector, so this lists the Workspace by name with the selector.
     async fn shard_of(&mut self, task: &Task, workspace: &Workspace) -> kube::Result<Shard> {
         let Some(selector) = &task.services.label_selector else {
             return Ok(Shard::Own);

@@ -10,8 +10,10 @@ use super::record::hash;
 #[derive(Clone, Debug)]
 pub(super) struct Activity {
     pub(super) phase: Phase,
-    /// The hash of the branch, tag or artifact that it follows. `None` if it is not expected to fetch a new revision.
+    /// The hash of the branch, tag or artifact that the Workspace follows. `None` if the Workspace is not expected to fetch
+    /// a new revision.
     pub(super) source: Option<u32>,
+    /// When the latest plan was created.
     pub(super) planned_at: Option<Timestamp>,
     /// The names of its dependencies in the same namespace.
     pub(super) dependencies: Vec<String>,
@@ -23,7 +25,7 @@ pub(super) enum Phase {
     /// A run is queued or in progress, other than a periodic check or a retry.
     Working,
     AwaitingDependency,
-    /// It has failed, or waits for a user or an apply window.
+    /// The Workspace has failed, or waits for a user or an apply window.
     Blocked,
 }
 
@@ -41,7 +43,11 @@ impl Activity {
         let is_fetching = is_source_healthy && !workspace.is_suspended() && !view.is_deleted();
         Self {
             phase: phase(view),
-            source: followed(&workspace.spec.source, namespace).filter(|_| is_fetching),
+            source: if is_fetching {
+                followed(&workspace.spec.source, namespace)
+            } else {
+                None
+            },
             planned_at: status.plan.as_ref().map(|plan| plan.created_at.0),
             dependencies: dependencies
                 .filter(|key| key.namespace == namespace)

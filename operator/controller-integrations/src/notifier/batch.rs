@@ -1,7 +1,13 @@
 //! Decides which queued messages a chat service gets next, as one request. Pure.
 //!
-//! The first Workspace of a wave to have an event is reported immediately. The others stay in the outbox until the wave ends or
-//! stalls. This state is not stored, so a restart can change how messages are combined, but cannot lose or repeat one.
+//! One commit can affect hundreds of Workspaces, and a message for each would flood the channel. Messages with the same
+//! event in one *wave* (the Workspaces that work on one change, see `waves`) therefore form a *group*.
+//!
+//! The message of a group's first Workspace is sent immediately. The other messages are *held* in the outbox, and sent
+//! as one summary when the wave ends or *stalls*, which means that no further Workspace has joined the group for some
+//! time.
+//!
+//! The groups are not stored, so a restart can change how messages are combined, but cannot lose or repeat a message.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -17,10 +23,11 @@ use super::{
     waves::{Remainder, Wave, Waves},
 };
 
-/// Longer than the default time between two polls of a source.
+/// The shortest time that a group waits for another Workspace. It exceeds the default time between two polls of a source.
 const MIN_STALL: Duration = Duration::from_secs(6 * 60);
-/// The default `timeout` of a run.
+/// The longest time that a group waits for another Workspace. It equals the default `timeout` of a run.
 const MAX_STALL: Duration = Duration::from_secs(3600);
+/// The waiting time that a group gets for each Workspace of its wave that is still working.
 const STALL_PER_WORKSPACE: Duration = Duration::from_secs(60);
 
 /// The messages that are held together.
@@ -33,9 +40,9 @@ struct Group {
 #[derive(Default)]
 pub(super) struct Batcher {
     waves: Waves,
-    /// By message ID. A reminder has no group.
+    /// The group of each queued message, by message ID. A reminder has no group.
     groups: BTreeMap<String, Group>,
-    /// The first Workspace of each group. `None` if an earlier task reported it.
+    /// The name of the first Workspace of each group. `None` if an earlier task has already reported that Workspace.
     first: BTreeMap<Group, Option<String>>,
     /// When each Workspace first had the event of a group. A repetition does not extend the wait.
     joined: BTreeMap<(Group, String), Timestamp>,
@@ -46,8 +53,8 @@ pub(super) struct Batcher {
 impl Batcher {
     /// Decides which groups are held. Returns when to observe again.
     ///
-    /// The first `stored` messages were queued before this observation. `expected` names the Workspaces with a message in its
-    /// grace period.
+    /// The first `stored` messages of `outbox` were queued before this observation. `expected` names the Workspaces
+    /// that will have a message when the grace period of their failure ends.
     pub(super) fn observe(
         &mut self,
         outbox: &[Notification],
@@ -117,10 +124,12 @@ impl Batcher {
         members
     }
 
-    /// Whether the group has a message of its first Workspace, or one that is being retried.
+    /// Whether the group must be sent without waiting, because it has a message of its first Workspace or a message that is
+    /// being retried. The first call for a group records which Workspace is its first.
     fn is_urgent(&mut self, group: Group, messages: &[&Notification], stored: &[Notification]) -> bool {
         let first = self.first.entry(group).or_insert_with(|| match messages {
-            // An earlier task held these messages, so it has reported the first Workspace.
+            // Several messages of a group that is new to this task were already queued. An earlier task held them, so
+            // it has already reported the first Workspace.
             [_, second, ..] if stored.contains(second) => None,
             _ => messages.first().map(|message| message.workspace.clone()),
         });
@@ -147,7 +156,8 @@ impl Batcher {
             return BTreeSet::new();
         };
 
-        // A message releases the earlier ones that it overrides, and the earliest of those is sent first.
+        // A held message must not arrive after a later one that overrides it, as `Failed` after `Recovered` would. If
+        // the due message overrides held messages of its Workspace, the earliest of them is therefore sent first.
         let mut first = &outbox[due];
         for earlier in outbox[..due].iter().rev() {
             if earlier.workspace == first.workspace && overridden(first.event).contains(&earlier.event) {
@@ -155,6 +165,7 @@ impl Batcher {
             }
         }
 
+        // The request has every released message with the event of `first`, unless that would change such an order.
         let mut batch = BTreeSet::new();
         let mut skipped = BTreeSet::new();
         for message in outbox {

@@ -1,6 +1,7 @@
 //! What a Workspace's status shows, as far as messages depend on it. Pure.
 //!
-//! A status says little while a run is in progress. Each kind of fact can therefore be unknown, which is not a transition.
+//! A status says little while a run is in progress. Each kind of fact can therefore be unknown. An unknown fact causes no
+//! message, and leaves the record of the last report unchanged.
 
 use ashlar_api::{NotifiedChanges, PlanKind, PlanStatus, Reason, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::reporting::message::truncate_to;
@@ -62,7 +63,7 @@ pub(super) struct Apply {
     pub(super) hash: u32,
     pub(super) reason: Reason,
     pub(super) details: Details,
-    /// The drift that it corrected, if the status still has its plan.
+    /// The drift that the apply corrected. It is known only while the status still has the applied plan.
     pub(super) drift: Option<Resources>,
 }
 
@@ -97,16 +98,22 @@ impl WorkspaceFacts {
     }
 
     /// Whether these facts may be more recent than `known`, which are about a Workspace with the same name.
+    ///
+    /// They are assumed to be if the Workspace was created again, or a resource version is not a number.
     pub(super) fn supersedes(&self, known: &Self) -> bool {
-        self.uid != known.uid || self.version.zip(known.version).is_none_or(|(new, old)| new > old)
+        match (self.version, known.version) {
+            (Some(new), Some(old)) if self.uid == known.uid => new > old,
+            _ => true,
+        }
     }
 }
 
 fn details(status: &WorkspaceStatus, plan: &PlanStatus) -> Details {
-    // The status has only the latest revision, which may be newer than the plan.
+    // The status has only the latest revision, which may be newer than the plan. A message names that revision only if the
+    // plan was created for the current inputs.
     let inputs = status.inputs.as_ref();
     let is_current = inputs.is_some_and(|inputs| inputs.digest == plan.basis.inputs);
-    let source = status.source.as_ref().filter(|_| is_current);
+    let source = if is_current { status.source.as_ref() } else { None };
     let revision = source.and_then(|source| source.revision.as_deref());
 
     let summary = &plan.summary;
@@ -148,7 +155,7 @@ fn uncertain(view: StatusView<'_>) -> Finding {
     let Some(run) = view.fields().run.as_ref().filter(|run| !run.uncertain.is_empty()) else {
         return Finding::Absent;
     };
-    // The run has not ended, or the plan in progress may resolve them.
+    // The changes may still be resolved: the run that lists them has not ended, or another plan is in progress.
     if !view.has_uncertain_changes() || view.is_progressing() {
         return Finding::Unknown;
     }

@@ -8,11 +8,12 @@ use serde_json::json;
 
 use super::record::{Record, hash};
 
+/// Whether the gate stops the Workspace's latest plan.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Gate {
     Closed(StoppedPlan),
     Open,
-    /// The record stays as it is.
+    /// The status does not show it, for example while checks are running. The Workspace's record stays unchanged.
     Unknown,
 }
 
@@ -22,11 +23,12 @@ pub(super) struct StoppedPlan {
     /// `AwaitingApproval` or `Denied`.
     pub(super) event: NotifierEvent,
     pub(super) reason: Reason,
-    /// Covers the digest, which can differ at each interval.
+    /// A hash of the plan's digest and, for a denial, of whether a user rejected the plan. Each periodic plan can have
+    /// a new digest, even if its changes are the same.
     pub(super) hash: u32,
-    /// Covers the inputs and the changes, without their values.
+    /// A hash of the plan's inputs and changes, without their values. It recognizes the same plan under a new digest.
     changes: u32,
-    /// Covers the rules that deny the plan. Zero if it awaits approval.
+    /// A hash of the rules that deny the plan, or of the fact that a user rejected it. Zero if the plan awaits approval.
     denial: u32,
     has_denying_rule: bool,
     /// Whether a periodic check created the plan.
@@ -41,7 +43,8 @@ impl Gate {
                 Self::Closed(StoppedPlan::awaiting(view, plan, reason))
             }
             (GateState::Vetoed(reason), Some(plan)) => Self::Closed(StoppedPlan::denied(view, plan, reason)),
-            // This includes checks in progress: neither each result nor a failure that a retry fixes causes a message.
+            // This includes a plan whose checks are in progress. Their results cause no message until the last one is
+            // known, and neither does a failure of a check that a retry fixes.
             _ => Self::Unknown,
         }
     }
@@ -89,11 +92,14 @@ impl StoppedPlan {
             return !(self.has_denying_rule && has_other_rules);
         }
 
-        // A program that approves plans needs each new digest.
-        let can_outlast_digest = self.event == NotifierEvent::Denied || (is_chat && self.is_periodic);
-        can_outlast_digest && record.gate_changes == self.changes && record.gate_denial == self.denial
+        // The digest is new. A denial of the same changes is not reported again, and neither is a periodic plan with
+        // the same changes in a chat. A Webhook gets each request for approval, because a program that approves plans
+        // needs the digest.
+        let ignores_new_digest = self.event == NotifierEvent::Denied || (is_chat && self.is_periodic);
+        ignores_new_digest && record.gate_changes == self.changes && record.gate_denial == self.denial
     }
 
+    /// Marks this request or denial as reported in `record`.
     pub(super) fn record(&self, record: &mut Record) {
         record.gate = self.hash;
         record.gate_changes = self.changes;

@@ -5,9 +5,10 @@ use std::time::Duration;
 use ashlar_api::{PlanKind, Reason};
 use ashlar_status::{Failure, Persistence, ReasonClass, StatusView, Wait};
 
-/// Longer than the default `retryInterval`, so that a problem that one retry fixes is not reported.
+/// The grace period of a transient failure. It exceeds the default `retryInterval`, so that a problem that one retry fixes
+/// is not reported.
 const RETRY_GRACE: Duration = Duration::from_secs(90);
-/// A user's command can hold a lock for a whole apply.
+/// The grace period of a locked state. It is long, because a user's command can hold the lock for a whole apply.
 const LOCK_GRACE: Duration = Duration::from_secs(15 * 60);
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -29,12 +30,13 @@ impl Health {
         if let Some(failure) = view.failure() {
             return Self::Failing(failure);
         }
-        // A failure that no longer counts during its retry has not ended either.
+        // While a failed run is retried, `view.failure()` can be empty although `lastFailure` is still set. That is not a
+        // recovery yet.
         if view.fields().last_failure.is_some() {
             return Self::Unknown;
         }
 
-        // A deleted Workspace never becomes ready.
+        // A Workspace that is being deleted never becomes ready, so a finished destroy plan counts as its success.
         let is_pending = view.pending_plan().is_some();
         let plan_kind = view.fields().plan.as_ref().map(|plan| plan.kind);
         if view.is_deleted() && !is_pending && plan_kind == Some(PlanKind::Destroy) {

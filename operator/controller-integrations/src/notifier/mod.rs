@@ -10,14 +10,23 @@
 //! 4. For Slack and Teams, Workspaces that work on one change form a *wave*, and `batch` combines their messages.
 //! 5. `sender` claims a message in the status before `worker` sends it.
 //!
-//! Records, outbox and claim are all in the Notifier's status. Waves are not stored. Only this file, `worker` and `selection`
-//! perform I/O.
+//! The Notifier's status stores the records, the outbox and the claim. Waves are not stored.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `worker` | Reads the Notifier, writes its status, and sends the requests |
+//! | `selection` | Reads the Workspaces that `spec.selector` matches |
+//! | `gate`, `health`, `activity` | Parts of the facts: a plan that is stopped, a failure, and work in progress |
+//! | `waves` | Divides the busy Workspaces into waves |
+//!
+//! Only this file, `worker` and `selection` perform I/O.
 //!
 //! # Invariants
 //!
 //! - One conditional write records a transition and queues its message.
-//! - A message leaves the outbox only as delivered, as failed, or as a chat request whose plan is gone.
-//! - A message repeats only after a send without a recorded acknowledgement.
+//! - A message leaves the outbox only when it is delivered or has failed. The exception is a request for approval to a chat
+//!   service, which is withdrawn when its plan no longer awaits approval.
+//! - A message is sent twice only if the receiver's acknowledgement of the first request was not recorded.
 //! - A message contains no values, errors or resource addresses.
 
 mod activity;

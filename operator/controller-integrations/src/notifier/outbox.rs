@@ -1,6 +1,7 @@
 //! The queue in a Notifier's status. Pure.
 //!
-//! The messages of the current request are at the front, and have a `sender`. The first one's `nextAttemptAt` pauses the whole queue.
+//! The messages of the current request are at the front, and are *claimed*: their `sender` names the task that sends them.
+//! No further request starts before the `nextAttemptAt` of the first message, so that field pauses the whole queue.
 
 use std::time::Duration;
 
@@ -30,9 +31,9 @@ pub(super) fn is_full(outbox: &[Notification]) -> bool {
     outbox.len() > MAX_QUEUED - MAX_EVENTS_PER_WORKSPACE
 }
 
-/// Gives the message its ID, and queues it. It fails if the outbox is full.
+/// Gives the message its ID, and queues it. If the outbox is full, the message is recorded as failed instead.
 pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message: Notification) {
-    // Reminders would otherwise fill the queue during an outage.
+    // A reminder is dropped if the same request is still queued. Reminders would otherwise fill the queue during an outage.
     let is_same = |queued: &Notification| {
         queued.workspace == message.workspace
             && queued.event == message.event
@@ -63,7 +64,7 @@ pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message:
     }
 }
 
-/// Removes messages as delivered.
+/// Removes the messages that `selects` matches, and counts them as delivered.
 pub(super) fn deliver(status: &mut NotifierStatus, selects: impl Fn(&Notification) -> bool) {
     for _ in remove(status, selects) {
         status.delivered = status.delivered.saturating_add(1);
@@ -71,7 +72,7 @@ pub(super) fn deliver(status: &mut NotifierStatus, selects: impl Fn(&Notificatio
     }
 }
 
-/// Removes messages as failed.
+/// Removes the messages that `selects` matches, and records them in `status.failures`.
 pub(super) fn fail(
     status: &mut NotifierStatus,
     selects: impl Fn(&Notification) -> bool,
@@ -84,7 +85,7 @@ pub(super) fn fail(
     }
 }
 
-/// Schedules another attempt for the claimed messages, and removes those as failed that have had all their attempts.
+/// Schedules another attempt for the claimed messages. A message that has had all its attempts fails instead.
 pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Option<Duration>, now: Timestamp) {
     let claimed = status.outbox.iter().filter(|message| message.sender.is_some());
     let attempts = claimed.map(|message| message.attempts).max().unwrap_or(0);
@@ -102,7 +103,8 @@ pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Optio
     }
 
     clear_claim(status);
-    // A `Retry-After` also applies to the next message.
+    // The first message pauses the queue. If the claimed messages have failed, a `Retry-After` thus
+    // delays the next message.
     if let Some(message) = status.outbox.first_mut() {
         message.next_attempt_at = (!delay.is_zero()).then(|| status_time_after(now, delay));
     }

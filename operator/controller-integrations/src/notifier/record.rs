@@ -1,6 +1,7 @@
 //! What was last reported about a Workspace, and its stored form in `status.workspaces`.
 //!
-//! A line is `NAME UID KEY=HEX…`, because objects with named fields would not fit thousands of Workspaces in one status.
+//! Each Workspace has one line of the form `NAME UID KEY=HEX…`, such as `network 5f0c… a=9be31c07 f=4`. Objects with named
+//! fields would not fit thousands of Workspaces in one status.
 
 use ashlar_status::FailureClass;
 use serde_json::Value;
@@ -9,7 +10,7 @@ use sha2::{Digest, Sha256};
 /// The UID identifies the Workspace. The name only helps a reader.
 const MAX_NAME_CHARACTERS: usize = 40;
 
-/// Zero means that nothing was reported.
+/// What was last reported about one Workspace. In each field, zero means that nothing was reported.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Record {
     /// The hash of the last applied plan.
@@ -33,7 +34,8 @@ pub(super) struct Record {
     pub(super) failures: u32,
 }
 
-/// Set while a successful plan is not a recovery, because it was an apply that failed.
+/// The bit of [`Record::failures`] that is set if an apply has failed. While it is set, a successful plan does not count as
+/// a recovery: the Workspace must apply a plan or become up to date.
 pub(super) const APPLY_FAILED: u32 = 1 << FailureClass::ID_LIMIT;
 
 impl Record {

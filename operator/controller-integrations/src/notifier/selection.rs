@@ -1,4 +1,7 @@
-//! The facts about the selected Workspaces. They never go back in time, which would look like a new transition.
+//! Reads the facts about the Workspaces that a Notifier selects.
+//!
+//! A read from the cache can return an older version of a Workspace than an earlier list did. Comparing that version with
+//! the record would look like a new transition, so facts are only ever replaced by newer ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +19,9 @@ use crate::{
 pub(super) struct Selection {
     selector: LabelSelector,
     view: WorkspaceView<WorkspaceFacts>,
+    /// The objects that have changed since the last refresh.
     changed: BTreeSet<ObjectKey>,
+    /// The newest facts that were read about each Workspace, by name.
     newest: BTreeMap<String, WorkspaceFacts>,
     /// The value of `status.workspaces` that this task last read or wrote.
     records: Vec<String>,
@@ -50,7 +55,8 @@ impl Selection {
 
     /// Makes the facts at least as recent as `records`, which were just read.
     pub(super) async fn refresh(&mut self, task: &Task, records: &[String]) -> kube::Result<()> {
-        // Another replica wrote these records, and its watch may be ahead of this one's.
+        // If the records are not those that this task knows, another replica wrote them. Its watch may be ahead of this
+        // replica's, so all Workspaces are listed again.
         if self.records != records {
             *self = Self::new(self.selector.clone());
             self.records = records.to_vec();
@@ -73,7 +79,7 @@ impl Selection {
 
 fn view(selector: LabelSelector) -> WorkspaceView<WorkspaceFacts> {
     WorkspaceView::new(move |workspace: Workspace, access: Access| {
-        // The schema rejects an invalid selector.
+        // An invalid selector matches nothing. It should not occur, because the CRD's schema rejects it.
         let is_selected = access != Access::OtherShard
             && ashlar_policy::selects(&selector, workspace.labels()).unwrap_or(false);
         is_selected.then(|| WorkspaceFacts::of(&workspace))

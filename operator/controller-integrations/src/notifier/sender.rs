@@ -15,6 +15,7 @@ use jiff::Timestamp;
 
 use super::outbox::{self, MAX_ATTEMPTS};
 
+/// How long other tasks leave claimed messages alone.
 const CLAIM_DURATION: Duration = Duration::from_secs(45);
 /// The timeout of a request, and the time to record its outcome.
 const ATTEMPT_DURATION: Duration = Duration::from_secs(30);
@@ -24,12 +25,13 @@ pub(super) struct Sender {
     id: String,
     /// The pause after each request.
     interval: Duration,
+    /// When the pause after the last request ends.
     resume_at: Timestamp,
     last: Option<Attempt>,
 }
 
 struct Attempt {
-    /// The number of this attempt, by message ID.
+    /// The value of `attempts` that each message had when it was sent, by message ID.
     numbers: BTreeMap<String, i32>,
     /// `None` while the request is in progress.
     outcome: Option<Outcome>,
@@ -55,9 +57,10 @@ impl Sender {
         }) = &self.last
         {
             let was_sent = |message: &Notification| numbers.contains_key(&message.id);
-            let first = status.outbox.first().filter(|_| self.has_claim(status));
             // A failure counts only while the status still has this attempt's claim. Otherwise it is already recorded.
-            let is_latest = first.is_some_and(|message| numbers.get(&message.id) == Some(&message.attempts));
+            let is_this_attempt =
+                |message: &Notification| numbers.get(&message.id) == Some(&message.attempts);
+            let is_latest = self.has_claim(status) && status.outbox.first().is_some_and(is_this_attempt);
             match outcome {
                 Outcome::Delivered => outbox::deliver(status, was_sent),
                 Outcome::Rejected(error) if is_latest => outbox::fail(status, was_sent, error, now),
@@ -82,6 +85,7 @@ impl Sender {
             return;
         }
 
+        // A queued message has used all its attempts only if the outcome of the last one was never recorded.
         let error = "The operator was stopped during the last attempt.";
         outbox::fail(status, |message| message.attempts >= MAX_ATTEMPTS, error, now);
         outbox::clear_claim(status);
@@ -111,7 +115,7 @@ impl Sender {
             .count();
         let batch = &stored.outbox[..claimed];
         let claim_expires_at = batch.first()?.next_attempt_at.as_ref()?.0;
-        // The claim must outlast the attempt.
+        // Do not start if the claim could expire during the attempt, because another task would then send the messages too.
         if self.is_sending() || claim_expires_at < now + ATTEMPT_DURATION {
             return None;
         }

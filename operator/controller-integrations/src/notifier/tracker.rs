@@ -19,9 +19,9 @@ pub(super) const MAX_WORKSPACES: usize = 5000;
 pub(super) struct Tracker {
     notifier_uid: String,
     rules: Rules,
-    /// By the UID of the Workspace.
+    /// The grace periods in progress, by the UID of the Workspace.
     timers: BTreeMap<String, Timers>,
-    /// Only for chat services.
+    /// Combines messages into summaries. `None` for a Webhook, which gets each message separately.
     batcher: Option<Batcher>,
 }
 
@@ -35,7 +35,10 @@ impl Tracker {
         }
     }
 
-    /// Returns when a message becomes due if no Workspace changes. If `status` is not stored, the next call queues the messages again.
+    /// Compares each Workspace with its record, and adds the new records and messages to `status`.
+    ///
+    /// Returns when a message becomes due if no Workspace changes. If the caller does not store `status`, the next call
+    /// queues the same messages again.
     pub(super) fn observe(
         &mut self,
         status: &mut NotifierStatus,
@@ -49,7 +52,8 @@ impl Tracker {
         }
         let joins_reminders = self.rules.is_chat && self.is_any_reminder_due(workspaces, &records, now);
 
-        // A Workspace keeps its record when there are too many, because a new record repeats its messages.
+        // If there are too many Workspaces, those that already have a record take precedence. A Workspace that lost its
+        // record would later repeat its messages.
         let recorded = workspaces
             .values()
             .filter(|facts| records.contains_key(facts.uid.as_str()));
@@ -77,8 +81,10 @@ impl Tracker {
             let mut record = record.unwrap_or_else(|| comparison.first_record());
             let next = comparison.compare(record, timers.remove(&facts.uid).unwrap_or_default());
 
-            // A transition that does not fit leaves the record unchanged, and is found again later. That would hide the events
-            // that end during a long outage, so a Webhook reports them as failed instead.
+            // If the messages do not fit into the outbox, the transition is deferred: the record stays unchanged, so a
+            // later call finds the transition again. During a long outage, that would hide the events that end in the
+            // meantime. A Webhook whose deliveries are failing therefore does not defer, and `push` records the
+            // messages as failed.
             let can_defer = self.rules.is_chat || status.last_error.is_none();
             if !can_defer || status.outbox.len() + next.messages.len() <= MAX_QUEUED {
                 record = next.record;
@@ -128,7 +134,9 @@ impl Tracker {
     }
 }
 
-/// Removes the requests for plans that do not await approval now. They count as unreported, in case such a plan returns.
+/// Removes the queued requests for approval whose plans no longer await it.
+///
+/// The record is changed so that a removed request counts as unreported, in case the same plan awaits approval again.
 fn withdraw_requests(
     status: &mut NotifierStatus,
     workspaces: &BTreeMap<String, WorkspaceFacts>,
@@ -171,9 +179,10 @@ fn withdraw_requests(
             && record.gate_denial == 0
             && !facts.gate.is(NotifierEvent::Denied)
         {
-            match is_reminder {
-                true => record.gate_reported_at = 0,
-                false => record.clear_gate(),
+            if is_reminder {
+                record.gate_reported_at = 0;
+            } else {
+                record.clear_gate();
             }
         }
     }

@@ -16,9 +16,11 @@ use super::{
     record::{APPLY_FAILED, Record},
 };
 
-/// The approval from a merged pull request can arrive just after the plan.
+/// How long a plan must await approval before that is reported. The approval from a merged pull request can arrive just
+/// after the plan.
 const APPROVAL_GRACE: Duration = Duration::from_secs(5);
-/// An older Workspace without a record was selected by a new label, so its last apply is in the past.
+/// The age up to which a Workspace without a record counts as new, so that its last apply is reported. An older Workspace
+/// lacks a record because it was only just selected, for example by a new label.
 const NEW_WORKSPACE_AGE: Duration = Duration::from_secs(3600);
 /// The reminder interval if `spec.remindAfter` cannot be parsed.
 const FALLBACK_REMINDER_SECONDS: u64 = 24 * 3600;
@@ -62,9 +64,9 @@ impl Rules {
 /// When the conditions with a grace period were first seen. They are not stored, so a restart only delays their messages.
 #[derive(Default)]
 pub(super) struct Timers {
-    /// The hash of the plan that awaits approval.
+    /// The hash of the plan that awaits approval, and when it was first seen.
     approval: Option<(u32, Timestamp)>,
-    /// By the bit of the reason.
+    /// When each class of failure was first seen, by its bit in [`Record::failures`].
     failures: BTreeMap<u32, Timestamp>,
 }
 
@@ -73,7 +75,7 @@ pub(super) struct Timers {
 pub(super) struct Transition {
     pub(super) record: Record,
     pub(super) timers: Timers,
-    /// They have no IDs yet.
+    /// The messages to queue. They get their IDs in the outbox.
     pub(super) messages: Vec<Notification>,
     /// When a message becomes due if the Workspace does not change.
     pub(super) due: Option<Timestamp>,
@@ -86,7 +88,8 @@ pub(super) struct Comparison<'a> {
     pub(super) name: &'a str,
     pub(super) facts: &'a WorkspaceFacts,
     pub(super) rules: &'a Rules,
-    /// Whether a summary of reminders is due. It includes those that are half due, so that they stay together afterwards.
+    /// Whether any Workspace's reminder is due in a chat. Reminders that have waited for half of their interval are
+    /// then sent early, so that they share one summary now and in the future.
     pub(super) joins_reminders: bool,
     pub(super) now: Timestamp,
 }
@@ -114,10 +117,17 @@ impl Comparison<'_> {
     }
 
     /// The record of a Workspace that is seen for the first time.
+    ///
+    /// Unless the Workspace is new, its last apply is marked as reported, because it happened before the
+    /// Notifier selected it.
     pub(super) fn first_record(&self) -> Record {
         let created_at = self.facts.created_at;
         let is_new = created_at >= self.rules.created_at && self.now < created_at + NEW_WORKSPACE_AGE;
-        let past_apply = self.facts.last_apply.as_ref().filter(|_| !is_new);
+        let past_apply = if is_new {
+            None
+        } else {
+            self.facts.last_apply.as_ref()
+        };
         Record {
             applied: past_apply.map_or(0, |apply| apply.hash),
             ..Record::default()
@@ -130,7 +140,8 @@ impl Comparison<'_> {
             return;
         };
 
-        // An automatic correction can end before the drift is observed.
+        // An automatic apply can correct drift before this task has seen it. The drift is then reported
+        // together with the apply.
         if let Some(drift) = apply.drift.filter(|drift| drift.hash != next.record.drift) {
             next.messages.push(self.drift_message(drift));
         }
@@ -167,12 +178,13 @@ impl Comparison<'_> {
         let since = *next.timers.failures.entry(bit).or_insert(self.now);
         if next.record.failures & bit == 0 && self.is_due(next, since + grace_period(failure)) {
             // Unless the apply failed, the latest plan is older than the failure, and unrelated to it.
-            let details = match failure.is_of_apply {
-                true => self.facts.plan.clone(),
-                false => Details {
+            let details = if failure.is_of_apply {
+                self.facts.plan.clone()
+            } else {
+                Details {
                     revision: self.facts.revision.clone(),
                     ..Details::default()
-                },
+                }
             };
             next.messages
                 .push(self.message(NotifierEvent::Failed, failure.reason, &details));
@@ -209,6 +221,7 @@ impl Comparison<'_> {
         // The list of one apply shrinks while a user resolves its changes, which needs no further message.
         let record = &mut next.record;
         let attempt = self.facts.last_attempt;
+        // In the record of an earlier release, `uncertain_attempt` is zero.
         let is_same_apply = self.facts.is_after_operation || [0, attempt].contains(&record.uncertain_attempt);
         let is_being_resolved = is_same_apply && count < record.uncertain_count;
         if hash != record.uncertain && !is_being_resolved {
@@ -235,10 +248,10 @@ impl Comparison<'_> {
             event, reason, hash, ..
         } = plan;
         let is_reported = plan.is_reported(&next.record, self.rules.is_chat);
-        let remind_after = self
-            .rules
-            .remind_after
-            .filter(|_| event == NotifierEvent::AwaitingApproval);
+        let remind_after = match event {
+            NotifierEvent::AwaitingApproval => self.rules.remind_after,
+            _ => None,
+        };
 
         // A reminder is due after its interval, a new request after its grace period, and a new denial immediately.
         let due = if is_reported {

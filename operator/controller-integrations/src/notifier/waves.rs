@@ -13,11 +13,12 @@ use jiff::Timestamp;
 
 use super::{activity::Phase, facts::WorkspaceFacts};
 
-/// Bridges the gaps that no status shows: between two edits of one sync, or before a dependent notices new outputs.
+/// How long an idle Workspace stays in its wave, and how long a wave waits for the next unrelated Workspace. This bridges
+/// pauses that no status shows, such as between two edits of one GitOps sync, or before a dependent notices new outputs.
 const GAP: Duration = Duration::from_secs(20);
 /// How long a wave accepts unrelated Workspaces. It covers one round of checks at the default `interval`.
 const MAX_GATHERING: Duration = Duration::from_secs(11 * 60);
-/// After this time, a dependency that is missing or not selected counts as blocked.
+/// How long a Workspace can wait for a dependency that is missing or not selected, before it counts as blocked.
 const MAX_UNEXPLAINED_WAIT: Duration = Duration::from_secs(30 * 60);
 
 /// A wave is identified by the time at which it began.
@@ -25,11 +26,11 @@ pub(super) type Wave = Timestamp;
 
 #[derive(Default)]
 pub(super) struct Waves {
-    /// By the name of the Workspace.
+    /// The Workspaces that are in a wave, by name.
     members: BTreeMap<String, Member>,
     /// The latest wave, and when it last accepted an unrelated Workspace.
     gathering: Option<(Wave, Timestamp)>,
-    /// By the hash of the source.
+    /// The revisions of each source that Workspaces follow, by the hash of the source.
     sources: BTreeMap<u32, Revisions>,
     /// When each Workspace began to wait for a dependency. A fetch or plan in between does not end the wait.
     waiting_since: BTreeMap<String, Timestamp>,
@@ -37,7 +38,7 @@ pub(super) struct Waves {
 
 struct Member {
     wave: Wave,
-    /// `None` while it is busy.
+    /// When the idle Workspace leaves its wave. `None` while it is busy.
     leaves_at: Option<Timestamp>,
     awaits_dependency: bool,
 }
@@ -49,7 +50,8 @@ struct Follower<'a> {
     planned_at: Option<Timestamp>,
 }
 
-/// How likely a revision is the latest of its source. The fields are compared in this order.
+/// Ranks a revision by how likely it is the latest of its source, because revisions have no order of their own. The fields
+/// are compared in this order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Recency<'a> {
     /// Whether a Workspace has fetched it since the last observation.
@@ -62,7 +64,7 @@ struct Recency<'a> {
 /// The revisions that the Workspaces of one source have.
 struct Revisions {
     latest: String,
-    /// By the name of the Workspace.
+    /// The revision of each Workspace, by name.
     fetched: BTreeMap<String, String>,
 }
 
@@ -76,7 +78,9 @@ pub(super) struct Remainder {
 }
 
 impl Waves {
-    /// `reporting` names the Workspaces with a new message, and `expected` those with a message in its grace period.
+    /// Updates which Workspaces are in which wave.
+    ///
+    /// `reporting` names the Workspaces with a new message, and `expected` those with a failure in its grace period.
     pub(super) fn observe(
         &mut self,
         workspaces: &BTreeMap<String, WorkspaceFacts>,
@@ -85,7 +89,8 @@ impl Waves {
         now: Timestamp,
     ) {
         let updated = self.update_sources(workspaces);
-        // A new revision is another change, even for a Workspace that is busy with the previous one.
+        // A new revision is another change. The followers of its source leave their wave, even if they are still busy
+        // with the previous revision, and join a wave again below.
         let is_updated = |facts: &WorkspaceFacts| {
             facts
                 .activity
@@ -100,7 +105,8 @@ impl Waves {
         let overdue = self.update_waits(workspaces, now);
         let blocked = blocked(workspaces, overdue);
         let mut joining = Vec::new();
-        // The latest wave of a dependency of any joining Workspace.
+        // All Workspaces that join now get the same wave. If any of them depends on a member of a wave,
+        // it is the latest such wave.
         let mut upstream = None;
         for (name, facts) in workspaces {
             let awaits_dependency = facts.activity.phase == Phase::AwaitingDependency;
@@ -186,7 +192,8 @@ impl Waves {
         overdue
     }
 
-    /// The wave for a Workspace that follows no other. It is the latest one while that accepts more, and otherwise a new one.
+    /// The wave for a Workspace that has no dependency in a wave: the latest wave if it still accepts unrelated
+    /// Workspaces, and otherwise a new one.
     fn gather(&mut self, now: Timestamp) -> Wave {
         let open = self
             .gathering
@@ -243,7 +250,8 @@ impl Follower<'_> {
     /// `known` is the last observation of the source.
     fn recency(&self, known: Option<&Revisions>) -> Recency<'_> {
         let was_latest = known.is_some_and(|known| known.latest == *self.revision);
-        // Only a fetch counts. A Workspace that was resumed, or moved to this source, brings an old revision.
+        // A revision is new only if this Workspace had another one of the same source before. A Workspace that was just
+        // resumed, or moved to this source, can have an old revision.
         let previous = known.and_then(|known| known.fetched.get(self.name));
         let has_fetched = previous.is_some_and(|previous| previous != self.revision);
 
@@ -256,7 +264,9 @@ impl Follower<'_> {
     }
 }
 
-/// The Workspaces that are blocked, or wait for one that is. Their messages may follow only after a user reads an earlier one.
+/// The Workspaces that are blocked or `overdue`, and those that wait for one of them, directly or indirectly.
+///
+/// A wave does not wait for these Workspaces, because they may continue only after a user has read a held message.
 fn blocked<'a>(workspaces: &'a BTreeMap<String, WorkspaceFacts>, overdue: Vec<&'a str>) -> BTreeSet<&'a str> {
     // The waiting dependents of each Workspace.
     let mut waiting = BTreeMap::<&str, Vec<&str>>::new();

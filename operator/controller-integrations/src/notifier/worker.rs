@@ -74,6 +74,8 @@ impl<'a> Worker<'a> {
         }
     }
 
+    /// Queues the new messages, writes the status, and starts a request if one is due.
+    ///
     /// Returns the time until the next update, or `None` if the Notifier was edited or deleted.
     pub(super) async fn update(&mut self, changed: BTreeSet<ObjectKey>) -> kube::Result<Option<Duration>> {
         self.selection.note_changes(changed);
@@ -102,7 +104,8 @@ impl<'a> Worker<'a> {
 
         let destination = self.destination(&secret);
         let refreshed = self.selection.refresh(self.task, &status.workspaces).await;
-        // Only the Workspaces show whether a chat message is outdated, or part of a summary.
+        // A chat message is not sent while the Workspaces are unreadable, because only they show whether the message is
+        // outdated or belongs in a summary.
         let can_send = destination.is_ok() && (refreshed.is_ok() || self.spec.ty == NotifierType::Webhook);
         let now = ashlar_clock::now();
         let (observe_at, selection_problem) = match refreshed {
@@ -140,9 +143,10 @@ impl<'a> Worker<'a> {
             None
         };
         let is_unreadable = |problem: &Problem| problem.reason == Reason::Unreadable;
-        let longest = match problems.into_iter().flatten().any(is_unreadable) {
-            true => READ_RETRY_DELAY,
-            false => IDLE_DELAY,
+        let longest = if problems.into_iter().flatten().any(is_unreadable) {
+            READ_RETRY_DELAY
+        } else {
+            IDLE_DELAY
         };
         let due = observe_at.into_iter().chain(send_at).min();
         let delay = due.map(|due| due.max(now).duration_since(now).unsigned_abs());
@@ -178,7 +182,8 @@ impl<'a> Worker<'a> {
         })
     }
 
-    /// Queues the transitions of the Workspaces. Returns when the next one is due, and why some may be missing.
+    /// Queues the messages of the Workspaces' transitions. Returns when the next message is due, and a problem if too many
+    /// Workspaces are selected to report them all.
     fn observe(
         &mut self,
         status: &mut NotifierStatus,
@@ -198,13 +203,13 @@ impl<'a> Worker<'a> {
 
     /// Sets the Notifier's conditions. `problem` takes precedence over a failed delivery.
     fn describe(&self, status: &mut NotifierStatus, problem: Option<&Problem>) {
-        let last_error = status
-            .last_error
-            .clone()
-            .map(|error| match outbox::is_full(&status.outbox) {
-                true => format!("{error} The outbox is full, so new events may not be reported."),
-                false => error,
-            });
+        let last_error = status.last_error.clone().map(|error| {
+            if outbox::is_full(&status.outbox) {
+                format!("{error} The outbox is full, so new events may not be reported.")
+            } else {
+                error
+            }
+        });
         let failure = last_error.map(|error| Problem::new(Reason::DeliveryFailed, error));
 
         let health = problem

@@ -1,4 +1,7 @@
-//! The *basis* of an entry: hashes of its preview's inputs, and the facts about its result that have no field. Pure.
+//! The *basis* of an entry, which records what its preview was computed from. Pure.
+//!
+//! An entry is outdated if the hashes in its basis differ from those of the current inputs. The basis also has a few facts
+//! about the result for which `WorkspacePreview` has no field.
 //!
 //! The status stores it as one string, because an older CRD would prune separate fields and so invalidate the status's MAC.
 //! Only this module reads or writes that string. The format is released:
@@ -6,6 +9,10 @@
 //! ```text
 //! CHANGE[UPSTREAMS]FILES{0|1}.PLAN.COMMIT[.all[.DRIFT]][;FACT]...
 //! ```
+//!
+//! `CHANGE`, `UPSTREAMS`, `FILES` and the digit are the fields of [`Selection`]. `.all` stands for
+//! [`PreviewBasis::is_complete`], and `DRIFT` has the three flags of [`DriftKind`]. A `FACT` is the name of a
+//! [`Caveat`], or `outputs=FLAGS:HASH` for [`ChangedOutputs`].
 
 use std::{collections::BTreeSet, fmt};
 
@@ -20,7 +27,7 @@ const FACT_SEPARATOR: char = ';';
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct PreviewBasis {
     pub(crate) selection: Selection,
-    /// Covers the Workspace's state and the policies, which determine the plan for given files.
+    /// A hash of the Workspace's state and of the policies, which determine the plan for given files.
     pub(crate) plan: ShortHash,
     /// The start of the commit that the Workspace has fetched.
     pub(crate) commit: String,
@@ -32,14 +39,14 @@ pub(crate) struct PreviewBasis {
     pub(crate) caveats: BTreeSet<Caveat>,
 }
 
-/// Determines whether the change affects the Workspace at all.
+/// The inputs that determine whether the change affects the Workspace at all.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Selection {
-    /// Covers the proposed change.
+    /// A hash of the proposed change.
     pub(crate) change: ShortHash,
-    /// Covers the planned outputs that the Workspace receives and supplies, if it does either.
+    /// A hash of the planned outputs that the Workspace receives and supplies. `None` if it does neither.
     pub(crate) upstreams: Option<ShortHash>,
-    /// Covers the Workspace's spec, inputs and files.
+    /// A hash of the Workspace's spec, inputs and files.
     pub(crate) files: ShortHash,
     /// Whether a user has allowed the preview of an untrusted change.
     pub(crate) is_allowed: bool,
@@ -53,9 +60,11 @@ pub(crate) struct DriftKind {
     reverts_ignored: bool,
 }
 
+/// How a previewed plan changes the outputs that dependents read.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ChangedOutputs {
-    /// For each output that dependents read, whether it changes. `Selection::upstreams` covers their names and order.
+    /// For each output that dependents read, in the order of the names, whether it changes. The names are not stored.
+    /// If they change, so does `Selection::upstreams`, and the entry is outdated.
     pub(crate) flags: Vec<bool>,
     /// Derived from a keyed hash of the planned values.
     pub(crate) values: ShortHash,
@@ -88,7 +97,7 @@ impl PreviewBasis {
         Self::parse(&entry.basis)
     }
 
-    /// Changes the entry's basis. An entry that had none remains outdated.
+    /// Changes the entry's basis. An entry without one gets a basis whose hashes are zero, so it remains outdated.
     pub(crate) fn edit(entry: &mut WorkspacePreview, change: impl FnOnce(&mut Self)) {
         let mut basis = Self::of(entry).unwrap_or_default();
         change(&mut basis);
@@ -106,6 +115,8 @@ impl PreviewBasis {
             return false;
         };
 
+        // A new commit matters only if the preview failed, or used files that the Workspace does not use yet. Changes
+        // to the Workspace's own files are already part of the selection.
         let depends_on_commit = entry.phase == PreviewPhase::Failed || entry.uses_other_files;
         match entry.phase {
             PreviewPhase::Skipped => false,
@@ -155,7 +166,7 @@ impl fmt::Display for PreviewBasis {
             }
         }
 
-        // The caveats that are known before the plan precede its outputs.
+        // The released format has `limit` and `unplanned` before the outputs, and the other caveats after them.
         for caveat in self.caveats.range(..Caveat::Conflict) {
             write!(f, "{FACT_SEPARATOR}{}", caveat.name())?;
         }

@@ -1,4 +1,5 @@
-//! Which Workspaces that a change reaches are previewed with the planned outputs of which others, and in what order. Pure.
+//! Orders the Workspaces that a change reaches by their `outputRef` links, so that each dependent can be previewed with the
+//! planned outputs of its upstream Workspaces. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +15,7 @@ type OutputNames = BTreeMap<String, BTreeSet<String>>;
 /// The `outputRef` links between the Workspaces that one change reaches. It has no cycle.
 #[derive(Default)]
 pub(crate) struct Chain {
-    /// The outputs that each dependent reads.
+    /// The outputs that each dependent reads, by the name of the dependent.
     reads: BTreeMap<String, OutputNames>,
     /// The outputs that any dependent reads.
     read_outputs: OutputNames,
@@ -23,8 +24,10 @@ pub(crate) struct Chain {
 }
 
 impl Chain {
-    /// Has the links of dependents with `upstreamOutputs: Planned`. A Workspace that would not apply the merge supplies its
-    /// current outputs, so the links to it are omitted.
+    /// The chain for previews. It has only the links of dependents with `upstreamOutputs: Planned`.
+    ///
+    /// A link to an upstream Workspace that would not apply the merge is omitted, so the dependent gets
+    /// its current outputs.
     pub(crate) fn for_previews(workspaces: &[&Workspace]) -> Self {
         Self::new(workspaces, |dependent, upstream| {
             let settings = dependent.spec.pull_requests.as_ref();
@@ -34,7 +37,8 @@ impl Chain {
         })
     }
 
-    /// Has all links, because the merge reaches a dependent whatever its preview settings are, and also after a suspension.
+    /// The chain for reporting what happens after a merge. It has all links, because the merge reaches a dependent whatever
+    /// its preview settings are, and a suspended Workspace applies the merge once it is resumed.
     pub(crate) fn for_outcomes(workspaces: &[&Workspace]) -> Self {
         Self::new(workspaces, |_, _| true)
     }
@@ -61,7 +65,8 @@ impl Chain {
         Self::ordered(unordered)
     }
 
-    /// Leaves out the members of a cycle and their dependents, which cannot apply a merge.
+    /// Sorts the dependents topologically. The members of a cycle and their dependents are left out, because they
+    /// cannot apply a merge.
     fn ordered(mut unordered: BTreeMap<String, OutputNames>) -> Self {
         let mut chain = Self::default();
         loop {

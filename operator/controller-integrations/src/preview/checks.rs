@@ -1,6 +1,7 @@
 //! The checks that previewed plans require: which are due, what their results mean, and which to stop. Pure.
 //!
-//! The checker deletes a preview's export when all its checks have passed or matched. A check that is edited later needs a new preview.
+//! An *export* is the stored copy of a plan that its checks read. The checker deletes a preview's export when all its
+//! checks have passed or matched, so a check that is edited later needs a new preview.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,8 @@ struct CheckedPlan {
     export: Export,
     /// The basis of its entry. It is empty if the plan was never recorded.
     basis: String,
-    /// The complete results. Those in an oversized status are shortened, and so no longer authentic.
+    /// The complete results of the checks. The entry has a copy, but an oversized status drops details from it, and the
+    /// checker then no longer accepts that copy as authentic.
     results: Vec<CheckResult>,
     /// The version of the rules for which the checker has nothing left to do.
     finished_version: Option<String>,
@@ -41,7 +43,8 @@ impl CheckedPlans {
         self.0.is_empty()
     }
 
-    /// Registers the plan of an entry, which another process may have recorded. `scope` is called only if that is needed.
+    /// Registers the plan of an entry that has checks, unless a plan of its Workspace is registered. Another process
+    /// may have recorded the entry. `scope` is called only for a new plan.
     pub(super) fn adopt(&mut self, entry: &WorkspacePreview, scope: impl FnOnce() -> Option<CheckScope>) {
         let Some(check) = entry.checks.first() else {
             return;
@@ -85,7 +88,7 @@ impl CheckedPlans {
         progress: Option<&CheckProgress>,
     ) -> bool {
         let Some(plan) = self.0.get_mut(&entry.name).filter(|plan| plan.belongs_to(entry)) else {
-            // Nothing shows that the results of an unregistered plan still hold.
+            // The plan is not registered, so its results cannot be verified. The preview is repeated instead.
             if !entry.checks.is_empty() {
                 PreviewBasis::invalidate(entry);
             }
@@ -94,14 +97,16 @@ impl CheckedPlans {
 
         let mut has_new_results = false;
         if !plan.is_finished(rules) {
-            // Without one of its rules or without its export, only a new plan can be checked.
+            // There is no answer if one of the plan's rules no longer exists. In that case, or if the export is gone, the
+            // preview is repeated to get a plan that can be checked.
             let Some(progress) = progress.filter(|progress| !progress.is_export_missing) else {
                 PreviewBasis::invalidate(entry);
                 return false;
             };
             has_new_results = progress.results != plan.results;
 
-            // The checker deletes the Jobs and the export only when it receives their results back.
+            // The checker deletes the Jobs and the export only when a request contains their results. New results therefore
+            // need one more request, even if they are final.
             let is_final =
                 |result: &CheckResult| matches!(result.phase, CheckPhase::Passed | CheckPhase::Matched);
             let is_finished = !has_new_results && progress.results.iter().all(is_final);

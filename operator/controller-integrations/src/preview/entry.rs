@@ -31,6 +31,7 @@ use super::{
 
 /// How many rule results a comment lists. An entry also records all others that can stop the plan.
 pub(crate) const MAX_RULES: usize = 5;
+/// How many earlier plans an entry retains because a user has approved or rejected them.
 const MAX_DECIDED_PLANS: usize = 4;
 const MAX_CHANGES_BYTES: usize = 2 << 10;
 const SHORT_RETRY: Duration = Duration::from_secs(2);
@@ -42,11 +43,12 @@ const MAX_RETRY: Duration = Duration::from_secs(3600);
 pub(crate) enum DecidedPlans<'a> {
     /// Each decision with the digest of its plan.
     Known(&'a [(String, ApprovalDecision)]),
-    /// The PlanApprovals were not read, so every plan is retained until a reset that knows them.
+    /// The PlanApprovals were not read. Every earlier plan is retained until a later reset has the decisions.
     Unknown,
 }
 
-/// Finds a Workspace's entry. The entries are sorted by name, except for dependents and those that a merge has added.
+/// Finds a Workspace's entry. Most entries are sorted by name, so a binary search usually succeeds. Dependents and entries
+/// that a merge has added are at the end, and need the linear search.
 pub(crate) fn position(entries: &[WorkspacePreview], name: &str) -> Option<usize> {
     let sorted = entries.binary_search_by(|entry| entry.name.as_str().cmp(name));
     sorted
@@ -103,7 +105,9 @@ pub(crate) fn recorded_drift(entry: &WorkspacePreview) -> Option<DriftStatus> {
     Some(PreviewBasis::of(entry)?.drift?.with_count(count))
 }
 
-/// Discards an outdated result. Its plan remains for comparison, as do earlier plans on which a user has decided.
+/// Discards an outdated result, and makes the entry pending with the new `basis`.
+///
+/// The latest plan stays in `earlier_plans` for comparison, as do older plans that a user has approved or rejected.
 pub(super) fn reset(entry: &mut WorkspacePreview, basis: &PreviewBasis, decided: DecidedPlans<'_>) {
     let mut older: Vec<&PreviewPlan> = entry.plans().skip(1).collect();
     if let DecidedPlans::Known(decisions) = decided {
@@ -196,7 +200,8 @@ pub(crate) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, now: 
         }
     }
 
-    // A failure is often temporary, and the same plan follows it.
+    // Any other result supersedes the earlier plans. A wait or a failure does not, because it is often temporary and
+    // followed by the same plan, whose reviews should remain valid.
     if !matches!(entry.phase, PreviewPhase::Waiting | PreviewPhase::Failed) {
         for plan in &mut entry.earlier_plans {
             plan.superseded_at.get_or_insert(status_time(now));
@@ -210,7 +215,10 @@ fn fail(entry: &mut WorkspacePreview, reason: Reason, message: String) {
     entry.message = Some(message);
 }
 
-/// A failure without a run is cheap to repeat. The host can also report a commit before it serves it.
+/// The delay before a failed preview is repeated.
+///
+/// A failure to read the source or an input is retried soon. It needs no run, so it is cheap to repeat, and it is often
+/// brief: a Git host can report a commit before it serves it.
 fn retry_delay(reason: Reason, failures: i32) -> Duration {
     let first = match reason {
         _ if is_permanent(reason) => MAX_RETRY,
@@ -254,7 +262,11 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     let has_changes = plan.standing == Standing::Pending;
     PreviewBasis::edit(entry, |basis| {
         basis.outputs = changed_outputs(&planned.outputs, &origin.read_outputs);
-        basis.drift = plan.drift.as_ref().filter(|_| has_changes).map(DriftKind::of);
+        basis.drift = if has_changes {
+            plan.drift.as_ref().map(DriftKind::of)
+        } else {
+            None
+        };
     });
     if !has_changes {
         entry.phase = PreviewPhase::NoChanges;
@@ -272,7 +284,8 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     entry.run = planned.run;
     record_checks(entry, pending_checks(&plan));
 
-    // Reviews remain valid if the same commit has had no other result in between.
+    // A review counts only if it is later than `published_at`. If the same commit produces the same plan again, and had no
+    // other result in between, the plan retains that time, so that its reviews remain valid.
     let earlier = &mut entry.earlier_plans;
     let published_at = earlier
         .iter()

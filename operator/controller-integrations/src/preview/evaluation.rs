@@ -10,19 +10,20 @@ use ashlar_controller_reconciler::policy::Problem;
 /// How a preview ended.
 pub(crate) enum Evaluation {
     Unaffected,
-    /// It starts again when the basis changes. Holds the cause.
+    /// The preview cannot run, and starts again when its basis changes. Holds the message that gives the cause.
     Waiting(String),
     /// The files seem unchanged, but the merge of this path could not be computed.
     Conflict(String),
-    /// The change removes the root module. The note explains what is at stake.
+    /// The change removes the root module. The note explains what would happen to the Workspace's resources.
     Removed {
         note: String,
         has_resources: bool,
     },
     /// The Workspace is affected, but too many other changes are being previewed. Holds the message.
     Queued(String),
+    /// Another run holds the state lock.
     Locked,
-    /// It gave way to another run, or the state changed meanwhile.
+    /// The preview gave way to another run, or the state changed while it ran.
     Interrupted,
     /// Holds the name of the Run, if there is one.
     Failed(Problem, Option<String>),
@@ -43,6 +44,7 @@ pub(crate) struct PlannedFiles {
     pub(crate) head_commit: String,
     pub(crate) base_commit: String,
     pub(crate) config_digest: String,
+    /// Whether the plan uses files of the target branch that the Workspace does not use yet.
     pub(crate) uses_other_files: bool,
     /// A path whose merge could not be computed.
     pub(crate) conflict: Option<String>,
@@ -68,7 +70,10 @@ impl Evaluation {
         has_checks.then_some(planned.plan.digest.as_str())
     }
 
-    /// `outcome` is `None` if the run did not finish, and `run` is the name of its Run object.
+    /// Interprets the outcome of a preview's run.
+    ///
+    /// `outcome` is `None` if the run did not finish, and `run` is the name of its Run object. `has_own_identity` is set if
+    /// `spec.pullRequests` gives previews other credentials than the Workspace has.
     pub(crate) fn of_run(
         outcome: Option<Result<Outcome, RunError>>,
         has_own_identity: bool,

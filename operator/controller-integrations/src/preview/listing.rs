@@ -1,4 +1,7 @@
-//! Resets the outdated entries of a change in dependency order, and holds those that wait for an upstream preview. Pure.
+//! Resets the outdated entries of a change, and makes dependents wait for their upstream previews. Pure.
+//!
+//! A [`Listing`] names the Workspaces that a change could affect, and has the inputs from which their
+//! entries must be computed.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +18,11 @@ use super::{
 /// What a Workspace contributes to the basis of each of its previews.
 #[derive(Clone)]
 pub(crate) struct WorkspaceBasis {
-    /// Determines which files it uses.
+    /// A hash of the inputs that determine which files the Workspace uses.
     pub(crate) files: ShortHash,
-    /// Determines their plan.
+    /// A hash of the inputs that determine the plan for those files.
     pub(crate) plan: ShortHash,
+    /// The start of the commit that the Workspace has fetched.
     pub(crate) commit: String,
 }
 
@@ -28,7 +32,7 @@ pub(crate) struct Listing<'a> {
     pub(crate) change: ShortHash,
     /// Why the change is not previewed for now, as a sentence.
     pub(crate) pause: Option<&'static str>,
-    /// By the name of each Workspace that the change could affect.
+    /// The basis of each Workspace that the change could affect, by name.
     pub(crate) bases: BTreeMap<&'a str, &'a WorkspaceBasis>,
     pub(crate) chain: Chain,
 }
@@ -57,7 +61,8 @@ impl Listing<'_> {
         outputs: &OutputCache,
         decided: DecidedPlans<'_>,
     ) {
-        // Each further round makes a finished preview pending, so the loop ends.
+        // The loop repeats only after it has invalidated a finished upstream preview, which the next round makes pending. A
+        // pending preview has no outputs to lose, so the loop ends.
         loop {
             for entry in entries.iter_mut() {
                 if !self.chain.is_dependent(&entry.name) {
@@ -79,6 +84,8 @@ impl Listing<'_> {
         self.chain.sort(entries, |entry| entry.name.as_str());
     }
 
+    /// Resets the outdated entries of the dependents.
+    ///
     /// Returns the upstream Workspaces whose planned outputs a dependent still needs, but which a restart has lost.
     fn update_dependents(
         &self,
@@ -114,7 +121,8 @@ impl Listing<'_> {
         if !expected.is_met_by(entry) {
             entry::reset(entry, &expected, decided);
         } else if matches!(supply, Supply::Pending | Supply::Missing(_)) {
-            // Both supplies have the same basis, so the entry may still describe the other one.
+            // `Pending` and `Missing` result in the same hash, so a current entry may still describe the other of the two.
+            // Clear its caveat and message, which the code below sets again if they apply.
             entry.basis = expected.to_string();
             entry::resume(entry);
         } else {

@@ -3,6 +3,10 @@
 //! Nothing here knows how a change was proposed. [`crate::repository`] uses it for pull requests. A change has one *entry*
 //! (a `WorkspacePreview` in its status) for each Workspace that it could affect.
 //!
+//! A *dependent* is a Workspace that reads the outputs of another one, its *upstream* Workspace. If the change alters
+//! those outputs, the dependent can be previewed with the *planned outputs*, which are the values in the upstream's
+//! previewed plan.
+//!
 //! | Module | Job |
 //! |---|---|
 //! | `basis` | What an entry was computed from, so that an outdated one is recognized |
@@ -17,8 +21,9 @@
 //!
 //! - A preview takes no lock, stores no plan that can be applied, and changes no state, hold or Workspace status.
 //! - Its digest is that of the Workspace's own plan for the same files. Its provider processes are never reused.
-//! - Planned outputs exist only in memory, encrypted for their Workspace. Only a proposal decrypts them, so they cannot reach a
-//!   plan that can be applied. An unknown output becomes an unknown variable, and makes the preview *provisional*: it has no digest.
+//! - Planned outputs exist only in memory, encrypted for their Workspace. Only a `Proposal`, which builds the request of a
+//!   preview, decrypts them, so they cannot reach a plan that can be applied.
+//! - An unknown output becomes an unknown variable, and makes the preview *provisional*: it has no digest that can be approved.
 
 pub(crate) mod basis;
 pub(crate) mod chain;

@@ -1,4 +1,5 @@
-//! Decides from the entries of a change which outputs each dependent is previewed with. Pure.
+//! Decides which outputs each dependent is previewed with: the current or the planned ones of its
+//! upstream Workspaces. Pure.
 
 use std::collections::BTreeMap;
 
@@ -15,11 +16,13 @@ use super::{
 /// What the previews of its upstream Workspaces give a dependent.
 #[derive(Debug)]
 pub(super) enum Supply {
-    /// No output that it reads changes.
+    /// No output that the dependent reads changes, so it gets the current outputs.
     Current,
-    /// The upstream Workspaces that change such an output, each with the basis of its entry.
+    /// The dependent gets the planned outputs of these upstream Workspaces, which change an output that it reads. Holds the
+    /// basis of each one's entry, by name.
     Planned(BTreeMap<String, String>),
-    /// Such an output changes, but `MAX_DEPENDENTS` others come first. It gets the current outputs.
+    /// An output that the dependent reads changes, but `MAX_DEPENDENTS` other dependents already get planned outputs.
+    /// This one gets the current outputs.
     OverLimit,
     /// An upstream preview, or one of its checks, has not finished.
     Pending,
@@ -28,7 +31,10 @@ pub(super) enum Supply {
 }
 
 impl Supply {
-    /// Call it for the dependents in the chain's order. `supplied_count` counts those that get planned outputs.
+    /// Determines the supply of the dependent `name`.
+    ///
+    /// Call it for each dependent in the chain's order, with the same `supplied_count`. That variable counts the dependents
+    /// that get planned outputs.
     pub(super) fn next(
         chain: &Chain,
         name: &str,
@@ -68,7 +74,8 @@ impl Supply {
         }
     }
 
-    /// What the chain adds to the basis of a Workspace's entry. It adds nothing if the Workspace neither gets nor supplies planned outputs.
+    /// The value of `Selection::upstreams` for the Workspace `name`. `None` if it neither gets nor
+    /// supplies planned outputs.
     pub(super) fn hash(&self, chain: &Chain, name: &str) -> Option<ShortHash> {
         let received = match self {
             Self::Current if !chain.is_upstream(name) => return None,
@@ -103,12 +110,13 @@ impl<'a> Supplies<'a> {
     }
 }
 
-/// Why the dependents of this entry's Workspace cannot be planned. The message quotes no error.
+/// Why the dependents of this entry's Workspace cannot be planned, or `None` if they can. The message quotes no error.
 fn explain_missing(entry: &WorkspacePreview) -> Option<String> {
     use PreviewPhase::{Denied, Failed, NoChanges, Pending, Planned, Skipped, Unaffected, Waiting};
 
     let state = match (entry.phase, &entry.message) {
-        // Its outputs lack the changes of the target branch, so a dependent would seem to revert them.
+        // After a conflict, the planned outputs lack the changes of the target branch, so a dependent
+        // would seem to revert them.
         _ if Caveat::Conflict.applies_to(entry) => "has a merge conflict",
         _ if CheckState::of(entry) == CheckState::Inconclusive => "has an inconclusive check",
         (Unaffected | NoChanges | Planned, _) => return None,

@@ -12,7 +12,10 @@ use super::evaluation::Evaluation;
 
 const CRASHED: &str = "The preview failed because of an internal error. See the operator's log.";
 
-/// `K` identifies a preview. The caller starts no second preview with the same key before it has the first one's result.
+/// The running previews, and the results that the caller has not taken yet.
+///
+/// `K` identifies a preview. The caller must not start a second preview with the same key before it has
+/// the first one's result.
 pub(crate) struct PreviewTasks<K> {
     tasks: JoinSet<(K, Evaluation)>,
     /// Dropping a sender cancels its preview.
@@ -56,7 +59,7 @@ impl<K: Clone + Ord + Send + 'static> PreviewTasks<K> {
         self.tasks.spawn(work.in_current_span());
     }
 
-    /// The preview still has a result, once it has cleaned up.
+    /// Asks a preview to stop. It still returns a result, once it has cleaned up.
     pub(crate) fn cancel(&mut self, key: &K) {
         self.cancellers.remove(key);
     }

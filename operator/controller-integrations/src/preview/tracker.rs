@@ -1,7 +1,8 @@
 //! Decides which previews of one change start and stop, and records their results. Pure.
 //!
 //! The entries are stored in the change's status. The tracker has what a restart may lose: which previews are running, their
-//! planned outputs, and the plans that are being checked. A change that has ended has no entries for these purposes.
+//! planned outputs, and the plans that are being checked. For a change that is merged or closed, the caller passes an empty
+//! list of entries, which makes all of its work outdated.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,7 +44,8 @@ pub(crate) struct DuePreview {
     pub(crate) earlier_digest: Option<String>,
     /// Whether a user has allowed the preview of an untrusted change.
     pub(crate) has_permission: bool,
-    /// By the name of each upstream Workspace that changes an output that this one reads. With any, the Workspace is affected.
+    /// The planned outputs of each upstream Workspace that changes an output that this Workspace reads. If there are
+    /// any, the Workspace is affected even if its files are unchanged.
     pub(crate) upstream_outputs: BTreeMap<String, PlannedOutputs>,
     /// The outputs whose planned values dependents read.
     pub(crate) read_outputs: Vec<String>,
@@ -62,7 +64,8 @@ pub(crate) struct CheckUpdate {
 pub(crate) struct OutdatedWork {
     /// The Workspaces whose previews are to be cancelled.
     pub(crate) previews: Vec<String>,
-    /// Release them before the next preview starts, whose export can have the same digest.
+    /// The exported plans to delete. Delete them before the next preview starts, because its export can
+    /// have the same digest.
     pub(crate) exports: Vec<Export>,
 }
 
@@ -76,7 +79,8 @@ impl PreviewTracker {
         self.running.is_empty() && self.checks.is_empty()
     }
 
-    /// Records how a preview ended, unless its entry has moved on. Returns the entry's phase if no check can still change it.
+    /// Records how a preview ended, unless it was cancelled or its entry has a new basis. Returns the entry's phase if
+    /// no check can still change it.
     pub(crate) fn record_result(
         &mut self,
         entries: &mut [WorkspacePreview],
@@ -93,6 +97,7 @@ impl PreviewTracker {
             .filter(|entry| running.is_some_and(|running| running.basis == entry.basis));
 
         let Some(entry) = awaiting else {
+            // The result is dropped. If the run has exported a plan, register the export so that it is deleted.
             let export = Export {
                 digest: evaluation.exported_digest()?.to_owned(),
                 scope: scope?,
@@ -134,7 +139,7 @@ impl PreviewTracker {
             .collect()
     }
 
-    /// Records the answers to [`Self::due_checks`], which are by Workspace.
+    /// Records the checker's answers to [`Self::due_checks`]. `answers` is keyed by the name of the Workspace.
     pub(crate) fn record_checks(
         &mut self,
         listing: &Listing<'_>,
@@ -152,7 +157,7 @@ impl PreviewTracker {
                 updates.push(CheckUpdate {
                     run: entry.run.clone(),
                     checks: entry.checks.iter().map(RunCheck::from).collect(),
-                    decided_phase: final_phase(entry).filter(|_| !was_decided),
+                    decided_phase: if was_decided { None } else { final_phase(entry) },
                 });
             }
         }

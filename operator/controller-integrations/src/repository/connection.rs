@@ -13,7 +13,7 @@ use jiff::Timestamp;
 use super::model::failure::host_problem;
 use crate::task::Task;
 
-/// Merges a burst of webhooks into few polls.
+/// The shortest time between two polls, so that a burst of webhooks causes only a few.
 const MIN_POLL_SPACING: Duration = Duration::from_millis(500);
 const MAX_BACKOFF: Duration = Duration::from_secs(300);
 /// After this many doublings of one second, the backoff exceeds [`MAX_BACKOFF`].
@@ -32,16 +32,20 @@ pub(super) struct Connection {
     next_poll: Instant,
     /// The end of a `Retry-After` period, which no event shortens.
     not_before: Instant,
+    /// The Repository's `status.lastEventAt` as it was last seen. Another value means that a webhook has arrived.
     last_event: Option<Timestamp>,
+    /// The number of failed requests since the last success, which determines the backoff.
     failures: u32,
     /// Why the Secret is unusable, or the last request failed. Only a poll is attempted meanwhile.
     pub(super) problem: Option<Problem>,
-    /// Whether an event caused the current poll.
+    /// Whether a webhook caused the current poll.
     pub(super) is_prompted: bool,
     pub(super) default_branch: Option<String>,
-    /// The commits of the branches that a stalled Workspace follows.
+    /// The latest commit of each branch that a stalled Workspace follows. A stalled Workspace has stopped fetching, so
+    /// its status does not have that commit.
     pub(super) branch_commits: BTreeMap<String, String>,
-    /// Another Repository of the namespace that posts the same commit status.
+    /// The name of another Repository of the namespace that posts the same commit status, and so would
+    /// overwrite this one's.
     pub(super) rival: Option<String>,
     /// Why the host rejected the last request for a merge queue.
     pub(super) queue_problem: Option<String>,

@@ -4,12 +4,21 @@
 //!
 //! | Step | I/O | Result |
 //! |---|---|---|
-//! | `observe` | reads | What the host, the cluster and the finished previews report. It is recorded in the `Memory`, or returned as an `RepositoryObservation` |
+//! | `observe` | reads | What the host, the cluster and the finished previews report. It is recorded in the `Memory`, or returned as a `RepositoryObservation` |
 //! | `decide` | none | The next status of each PullRequest, and a `RepositoryDecision`: the previews to start and stop, and the report to post |
 //! | `act` | writes | The previews, the PullRequests, the comment and the commit statuses |
 //!
-//! `model` has the types that the steps share, and does no I/O. `compare` is what one preview does before it plans, and
-//! `comment` renders the comment. `webhook` serves any replica's port, and only wakes this task. `gate` answers the reconciler's questions.
+//! The other modules are:
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `model` | The types that the steps share. It does no I/O, and its header defines the terms that all modules use |
+//! | `connection` | The client of the Git host, and the schedule of polls |
+//! | `store` | Reads and writes the PullRequest objects |
+//! | `compare` | The first part of a preview: merges the branches, and determines whether a Workspace's files change |
+//! | `comment` | Renders the comment and the text of the commit status |
+//! | [`webhook`] | Receives webhooks on any replica, and wakes the task |
+//! | `gate` | Answers the reconciler's questions about merged pull requests |
 //!
 //! # Invariants
 //!

@@ -64,23 +64,28 @@ pub(super) async fn refresh(
     Ok(())
 }
 
-/// Discards a status that the operator did not write.
+/// Wraps a PullRequest that was read from the cluster. Its status is discarded unless the MAC shows that
+/// the operator wrote it.
 fn track(task: &Task, mut object: PullRequest) -> TrackedRequest {
     object.status = verified(&object, &task.context().pull_request_keys()).cloned();
     object.metadata.managed_fields = None;
     TrackedRequest::of_verified(object)
 }
 
+/// Updates `request` with `current`, a version of its object that this task has not seen.
 fn take_other_version(request: &mut TrackedRequest, current: TrackedRequest) {
     let known_mac = request.object.status.as_ref().map(|status| &status.mac);
     match &current.object.status {
-        // Another replica has written the status. An older CRD changes only the obstacles, which the MAC omits.
+        // A new MAC means that another replica has written the status, which replaces everything that this task knows.
+        // With the same MAC, the status can differ only in its obstacles, which the MAC omits and an older CRD prunes.
         Some(status) if Some(&status.mac) != known_mac => *request = current,
         _ => request.object = current.object,
     }
 }
 
-/// Creates the object for a pull request. It replaces one of an earlier Repository, whose approvals must not count.
+/// Creates the object for a pull request, or returns it if this Repository already has it.
+///
+/// An object with the same name from an earlier Repository is replaced, because its approvals must not count.
 pub(super) async fn create(
     task: &Task,
     repository: &Repository,
@@ -132,7 +137,8 @@ pub(super) async fn save(task: &Task, request: &mut TrackedRequest) -> kube::Res
 pub(super) async fn save_all(task: &Task, memory: &mut Memory) -> kube::Result<()> {
     for request in memory.requests.values_mut() {
         let saved = save(task, request).await;
-        // A watch that has to list again reports no deletion.
+        // The object was deleted without an event, as happens while a watch restarts. The next step lists
+        // the objects again.
         if matches!(&saved, Err(kube::Error::Api(status)) if status.code == 404) {
             memory.is_loaded = false;
         }
@@ -141,7 +147,8 @@ pub(super) async fn save_all(task: &Task, memory: &mut Memory) -> kube::Result<(
     Ok(())
 }
 
-/// Deletes a PullRequest with its Plans, Runs and approvals. A rejection remains until its hold ends.
+/// Deletes a PullRequest with its Plans, Runs and approvals. A PlanApproval that rejects a plan is not deleted here: it
+/// remains until the Workspace's hold on the rejected changes ends.
 pub(super) async fn remove(task: &Task, memory: &mut Memory, number: i64) -> kube::Result<()> {
     if let Some(request) = memory.requests.get(&number) {
         withdraw_approvals(task, request, Timestamp::MAX).await?;
@@ -152,7 +159,10 @@ pub(super) async fn remove(task: &Task, memory: &mut Memory, number: i64) -> kub
     Ok(())
 }
 
-/// Deletes the obsolete Plans and Runs of each pull request. A running preview can have a Plan that no status names yet.
+/// Deletes the obsolete Plans and Runs of each pull request.
+///
+/// A pull request with a running preview is skipped, because that preview can have a Plan that the status
+/// does not name yet.
 pub(super) async fn prune(task: &Task, memory: &mut Memory) -> kube::Result<()> {
     for (number, request) in &mut memory.requests {
         let is_running = memory
@@ -167,7 +177,7 @@ pub(super) async fn prune(task: &Task, memory: &mut Memory) -> kube::Result<()> 
     Ok(())
 }
 
-/// The decisions on the pull request's previews.
+/// The PlanApprovals that approve or reject the pull request's previews.
 pub(super) async fn approvals(task: &Task, request: &TrackedRequest) -> kube::Result<Vec<StoredApproval>> {
     let mut approvals = custom::list::<StoredApproval>(&task.context().client, Some(&task.namespace)).await?;
     approvals.retain(|approval| approval.spec.pull_request == request.object.metadata.name);

@@ -34,11 +34,13 @@ use tokio::{sync::Semaphore, time::timeout};
 
 use crate::task::Services;
 
-/// If an event is larger, the next poll detects the change.
+/// The size limit of a webhook's body. A larger event is rejected, and the next poll detects its change.
 pub const MAX_BODY_BYTES: usize = 2 << 20;
-/// Limits the API requests that unauthenticated clients cause. Only a complete request counts.
+/// How many webhooks are processed concurrently. This limits the API requests that unauthenticated clients can cause. A
+/// request counts only once its body has arrived.
 const MAX_REQUESTS: usize = 32;
-/// A waiting request holds one of the listener's connections, so it must not wait for an API server that hangs.
+/// How long a request waits for one of the [`MAX_REQUESTS`] permits. It holds one of the listener's connections
+/// meanwhile, so it must give up if the other requests are stuck on the API server.
 const MAX_WAIT: Duration = Duration::from_secs(2);
 /// The events of a burst are merged into one update per interval.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
@@ -51,7 +53,8 @@ struct Receiver {
     scopes: Vec<Scope>,
     /// The namespace for checks, whose Repositories are ignored.
     checks_namespace: Option<String>,
-    /// By the UID of the Repository. An entry exists while a task delivers its hints.
+    /// The pending events of each Repository, by its UID. An entry exists for as long as a task is
+    /// running [`Self::deliver`].
     hints: Mutex<BTreeMap<String, Hint>>,
 }
 
@@ -60,13 +63,14 @@ struct Receiver {
 struct Hint {
     needs_poll: bool,
     pushes: BTreeSet<Push>,
-    /// Identifies the last push, so that its replay causes no fetch.
+    /// A hash of the last push event. It is part of the request to fetch, so that a replay of the event
+    /// causes no second fetch.
     token: String,
 }
 
 #[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Push {
-    /// The full name of the reference. `None` stands for any.
+    /// The full name of the pushed reference, such as `refs/heads/main`. `None` if any reference may have been pushed.
     reference: Option<String>,
     default_branch: Option<String>,
 }
@@ -184,7 +188,7 @@ impl Receiver {
         hint.needs_poll |= event.needs_poll || is_first_event;
         if event.is_push {
             if event.pushed_refs.is_empty() || hint.pushes.len() > MAX_PUSHES {
-                // This push stands for any reference.
+                // The event names no reference, or too many are pending, so assume that any reference was pushed.
                 hint.pushes.insert(Push::default());
             } else {
                 hint.pushes.extend(event.pushed_refs.iter().map(|reference| Push {
@@ -265,7 +269,8 @@ fn is_name(text: &str) -> bool {
     text.len() <= MAX_NAME_BYTES && !text.starts_with('.') && text.bytes().all(is_valid)
 }
 
-/// Whether a push can have changed a Workspace's source. Flux's own Receiver serves Flux sources.
+/// Whether a push can have changed a Workspace's source. Always false for a Flux source, whose webhooks
+/// go to Flux's Receiver.
 fn is_pushed(workspace: &Workspace, repository: &Repository, pushes: &BTreeSet<Push>) -> bool {
     let Some(git) = &workspace.spec.source.git else {
         return false;

@@ -21,10 +21,12 @@ use super::{
 use crate::task::Task;
 
 const API_RETRY: Duration = Duration::from_secs(2);
-/// Covers changes that no watch reports.
+/// The longest time between two steps, so that a change that no watch reports is found.
 const MAX_SLEEP: Duration = Duration::from_secs(60);
-/// A step visits every Workspace, and a push causes an event for each. A pause that grows with their number collects these
-/// events, so that the work does not grow with its square.
+/// The pause after a step, for each Workspace of the namespace.
+///
+/// A step visits every Workspace, and a push causes an event for each Workspace, so one step for each event would take
+/// quadratic time. The pause lets these events accumulate.
 const PAUSE_PER_WORKSPACE: Duration = Duration::from_millis(1);
 const MAX_PAUSE: Duration = Duration::from_secs(2);
 
@@ -83,7 +85,7 @@ fn wake_filter(task: &Task, repository: &Repository) -> impl Fn(&ObjectKey) -> b
 }
 
 impl Worker<'_> {
-    /// Never returns.
+    /// Runs steps until the future is dropped.
     async fn work(&mut self) {
         let changes = self
             .task
@@ -121,7 +123,7 @@ impl Worker<'_> {
     /// Does whatever is due, and returns when to continue. After an error, it is repeated with the same changes.
     async fn step(&mut self, changed: &BTreeSet<ObjectKey>) -> kube::Result<Instant> {
         if let Some(current) = self.task.object::<Repository>().await? {
-            // The spec is that of this task's generation.
+            // Only the status is updated. If the spec changes, the supervisor replaces this task.
             self.repository.status = current.status;
         }
         if self.connection.update(self.task, &self.repository).await {
@@ -171,7 +173,9 @@ impl Worker<'_> {
         Ok(connection.poll_at().min(wake_at.unwrap_or(connection.poll_at())))
     }
 
-    /// Without a client, the task follows no changes, so it reads everything again later.
+    /// Cancels the previews and discards what was read, while there is no client for the host.
+    ///
+    /// The task does not follow changes in this state, so it must read everything again once it has a client.
     fn stand_by(&mut self) {
         self.observer = Observer::new(self.task, &self.repository);
         self.memory.forget_requests();
@@ -179,7 +183,8 @@ impl Worker<'_> {
     }
 }
 
-/// A conflict is no problem: the watch reports the other writer's version, and the step is repeated.
+/// The problem to report for a failed API request. `None` for a conflict, because the watch reports the other writer's
+/// version and the step is repeated.
 fn api_problem(error: &kube::Error) -> Option<Problem> {
     let is_conflict = matches!(error, kube::Error::Api(status) if status.code == 409);
     let message = format!("Failed to update the PullRequests: {}.", api_error(error));

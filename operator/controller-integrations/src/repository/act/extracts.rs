@@ -1,4 +1,7 @@
-//! Reads the diffs and the output of checks for a comment. It caches the diffs' extracts, so that an update reads only new diffs.
+//! Reads the diffs and the output of checks for a comment.
+//!
+//! Each diff is reduced to an [`Extract`], the part that a comment can use. The extracts are cached, so that an update
+//! of the comment reads only new diffs.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -18,7 +21,8 @@ const MAX_EXTRACT_BYTES: usize = 16 << 20;
 const MAX_OUTPUTS: usize = 20;
 const MAX_OUTPUT_BYTES: usize = 1 << 20;
 
-/// By the diff's checksum, and whether the extract has values. `None` for a diff that is too large or invalid.
+/// The extracts of one comment. The key is the diff's checksum, and whether the extract is for a detailed comment. The
+/// value is `None` for a diff that is too large or invalid.
 type Cached = BTreeMap<(String, bool), Option<Arc<Extract>>>;
 
 #[derive(Default)]
@@ -68,7 +72,7 @@ impl ExtractCache {
             current.insert(key, extract);
         }
 
-        // The extracts of other pull requests remain while there is room.
+        // The extracts of other pull requests stay cached as long as the total is within the limit.
         self.requests.retain(|_, cached| {
             bytes += cached
                 .values()

@@ -1,4 +1,7 @@
 //! Carries out a decision: starts and stops previews, stores the PullRequests, and reports on the Git host.
+//!
+//! `report` posts the comment and the commit statuses, `extracts` reads the diffs for the comment, and `status` writes the
+//! Repository's own status.
 
 mod extracts;
 mod report;
@@ -41,7 +44,7 @@ use crate::{
 };
 
 const REJECTION_RETRY: Duration = Duration::from_secs(60);
-/// After a failure, a pull request is reported this long after the next poll, so that the others go first.
+/// After a failed report, how long after the next poll it is retried. The delay lets other pull requests be reported first.
 const RETRY_AFTER_POLL: Duration = Duration::from_secs(1);
 
 pub(super) struct Actor<'a> {
@@ -70,7 +73,7 @@ impl<'a> Actor<'a> {
     ) -> kube::Result<()> {
         let context = self.task.context();
 
-        // The decision already counts this part as done, so none of it can fail.
+        // `decide` has already recorded these actions as done, so no error may skip them. They precede the first `?`.
         for key in &decision.cancelled {
             self.previews.cancel(key);
         }
@@ -151,7 +154,7 @@ impl<'a> Actor<'a> {
         }
     }
 
-    /// A Run is only a record, so a failure to update it stops nothing.
+    /// Copies new check results to the preview's Run. The Run is only a record, so a failure to update it is only logged.
     async fn record_checks(&self, update: CheckUpdate) {
         if let Some(phase) = update.decided_phase {
             self.task.context().metrics().integrations.record_preview(phase);
@@ -225,6 +228,8 @@ fn proposed_change(request: &TrackedRequest) -> ProposedChange {
     }
 }
 
+/// Posts the commit statuses for the entries of GitHub's merge queue. A rejection is recorded in its
+/// entry, and is no error.
 async fn post_queue_statuses(
     host: &Host,
     statuses: Vec<QueueStatus>,
@@ -233,9 +238,11 @@ async fn post_queue_statuses(
 ) -> Result<(), HostError> {
     let mut rejected_commit = None;
     for QueueStatus { commit, status } in statuses {
-        // The statuses of one commit must be posted in order.
-        let entry = memory.merge_queue.get_mut(&commit);
-        let Some(entry) = entry.filter(|_| rejected_commit.as_ref() != Some(&commit)) else {
+        // The statuses of one commit must be posted in order, so those after a rejected one are skipped.
+        if rejected_commit.as_ref() == Some(&commit) {
+            continue;
+        }
+        let Some(entry) = memory.merge_queue.get_mut(&commit) else {
             continue;
         };
 

@@ -22,7 +22,10 @@ use crate::{
     task::Task,
 };
 
-/// Longer than a request can take, so that a comment whose response was lost exists before it is searched for.
+/// How long an attempt to create the comment blocks other attempts; see [`Reporter::claim`].
+///
+/// It is longer than a request can take. If a response is lost, the next attempt therefore finds the comment instead of
+/// creating a second one.
 const CLAIM_DURATION: SignedDuration = SignedDuration::from_secs(25);
 
 pub(super) enum ReportError {
@@ -51,7 +54,10 @@ pub(super) struct Reporter<'a> {
 }
 
 impl Reporter<'_> {
-    /// Attempts both writes, so that a comment that cannot be written neither blocks the merge nor leaves an earlier success.
+    /// Writes the comment, and then the commit statuses.
+    ///
+    /// The statuses are written even if the comment fails. A missing status would block the merge, and an outdated success
+    /// would allow it.
     pub(super) async fn post(
         &self,
         report: Report,
@@ -73,7 +79,8 @@ impl Reporter<'_> {
         update: StatusUpdate,
         request: &mut TrackedRequest,
     ) -> Result<(), ReportError> {
-        // The host may store a status whose response is lost.
+        // Clear the stored hash first. If a response is lost, the host may show the new status, and the
+        // old hash would be wrong.
         if request.status.report.status_hash.take().is_some() {
             store::save(self.task, request).await?;
         }
@@ -84,6 +91,7 @@ impl Reporter<'_> {
             .await?;
         let mut posted_at: Option<Timestamp> = None;
         for wanted in &update.statuses {
+            // A replacement is posted only if the host shows an earlier status with the same name that it should replace.
             if wanted.is_replacement {
                 let shown = self.host.statuses(&target, &update.context).await?;
                 if !shown
@@ -115,7 +123,7 @@ impl Reporter<'_> {
 
         let mut edited = None;
         if let Some(id) = request.status.report.comment_id {
-            // The host may store an edit whose response is lost.
+            // If the response is lost, the host may still have stored the edit, so the old hash is no longer reliable.
             request.status.report.comment_hash = None;
             edited = self.host.edit_comment(number, id, &text).await?;
         }
@@ -158,7 +166,9 @@ impl Reporter<'_> {
         Ok(render_draft(draft, request, &extracts, &check_outputs))
     }
 
-    /// Records the intent with a conditional write, so that no two replicas or attempts create a comment at the same time.
+    /// Claims the right to create the comment, by storing the current time in the status.
+    ///
+    /// The write is conditional, so no two replicas or attempts create a comment at the same time.
     async fn claim(&self, request: &mut TrackedRequest) -> Result<(), ReportError> {
         let now = ashlar_clock::now();
         let report = &mut request.status.report;
@@ -176,7 +186,7 @@ impl Reporter<'_> {
         Ok(store::save(self.task, request).await?)
     }
 
-    /// Reuses a comment whose ID was lost.
+    /// Creates the comment. If a comment with the `marker` exists, because its ID was lost, edits that one instead.
     async fn create_comment(&self, number: i64, marker: &str, text: &str) -> Result<Comment, HostError> {
         if let Some(found) = self.host.find_comment(number, marker).await?
             && let Some(edited) = self.host.edit_comment(number, found.id, text).await?

@@ -16,6 +16,7 @@ use crate::{
     task::Task,
 };
 
+/// The facts from which the Repository's `Ready` condition and warnings are derived.
 pub(crate) struct Health<'a> {
     pub(crate) connection: &'a Connection,
     pub(crate) targets: &'a Targets,
@@ -65,6 +66,7 @@ pub(crate) async fn update(task: &Task, repository: &Repository, health: &Health
     Ok(())
 }
 
+/// The most important reason why the Repository is not ready, if there is one.
 async fn problem(task: &Task, repository: &Repository, health: &Health<'_>) -> Option<Problem> {
     if repository.spec.suspend {
         let message = "The Repository is suspended. Set spec.suspend to false to resume.";

@@ -9,8 +9,9 @@ use super::markdown::{fenced_line, list};
 
 const MAX_REPEATS: usize = 5;
 const MAX_CAPTION_BYTES: usize = 500;
-/// The width of one level of indentation. A sign is in its third column.
+/// The width of one level of indentation in a diff.
 const INDENT: usize = 4;
+/// The position of a sign (`+`, `-` or `~`) within a level of indentation, counted from zero.
 const SIGN_COLUMN: usize = 2;
 
 /// The content of a block. If space is short, earlier kinds are preferred.
@@ -179,7 +180,8 @@ fn render(block: &str) -> String {
 
 /// The text of each provisioner and action, as `kubectl ashlar plan` shows it.
 pub(super) fn side_effects(review: &PlanReview) -> Vec<String> {
-    // Even an empty review has lines about its context, which precede the side effects.
+    // A review is rendered only as a whole. Render one that has nothing but the side effects, and skip the leading
+    // lines that even an empty review has.
     let mut reduced = PlanReview::default();
     let context_lines = reduced.to_string().lines().count();
     reduced.provisioners.clone_from(&review.provisioners);

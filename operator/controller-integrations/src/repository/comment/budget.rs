@@ -1,6 +1,6 @@
 //! Divides the size limit among the parts of a comment.
 
-/// GitHub accepts 65,536 characters, and the other hosts more.
+/// The size limit of a comment. GitHub accepts 65,536 characters, and the other hosts more.
 pub(super) const MAX_BYTES: usize = 60_000;
 /// The space for a sentence that reports an omission, and for [`CLOSING`].
 pub(super) const NOTICE_BYTES: usize = 100;

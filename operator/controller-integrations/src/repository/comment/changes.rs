@@ -1,4 +1,4 @@
-//! The sections of a comment that list the changes. They show attributes only if the comment has diffs.
+//! The sections of a comment that list the changes. Only a detailed comment shows their attributes.
 
 use std::collections::BTreeSet;
 

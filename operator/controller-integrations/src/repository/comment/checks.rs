@@ -31,7 +31,8 @@ pub(in crate::repository) fn ranked_checks<'a>(
     pairs
 }
 
-/// The list items for the checks that did not match, and for masked attributes. A match is listed like that of any rule.
+/// The list items for the checks that did not match, and for masked attributes. `sections::rules` lists
+/// the checks that matched.
 pub(super) fn items(
     entries: &[&WorkspacePreview],
     state: PullRequestState,

@@ -4,9 +4,9 @@ use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
 
 use super::{budget::Section, forecast::is_approvable, markdown::plain_name, repeats};
 
-/// With longer names, a command selects all affected Workspaces instead of listing them.
+/// If the names of several Workspaces are longer than this, a command omits them, which selects all affected Workspaces.
 const MAX_NAMES_BYTES: usize = 60;
-/// If more Workspaces wait after the merge, the first one serves as an example.
+/// If more Workspaces than this await approval after the merge, commands are shown only for the first one.
 const MAX_WAITING: usize = 5;
 
 /// Formats the commands for one pull request.
@@ -53,7 +53,8 @@ impl Commands {
         Section::new("#### Review\n\n", [text])
     }
 
-    /// After the merge, users approve the Workspace's own plan.
+    /// The commands for the Workspaces that await approval after the merge. They refer to the Workspace's
+    /// own plan, not the preview.
     pub(super) fn after_merge(&self, entries: &[&WorkspacePreview]) -> Section {
         let waiting = entries.iter().filter(|entry| {
             entry.outcome.as_ref().map(|outcome| outcome.phase) == Some(MergePhase::AwaitingApproval)

@@ -14,7 +14,7 @@ use super::{
     rows::Row,
 };
 
-/// A smaller share would show hardly any resource, so fewer diffs are shown instead.
+/// The least space that a diff gets. Less would show hardly any resource, so fewer diffs are shown instead.
 const MIN_SHARE_BYTES: usize = 1500;
 /// Bytes reserved for the Markdown code fence and the note about omitted blocks, excluding the note's command.
 const OVERHEAD_BYTES: usize = 300;

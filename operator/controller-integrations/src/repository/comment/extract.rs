@@ -23,15 +23,16 @@ const MAX_GROUPS: usize = 200;
 const MAX_LINES: usize = 50;
 const MAX_LINE_BYTES: usize = 160;
 
-/// By Workspace name. An entry can be missing.
+/// The extract of each Workspace's diff, by name. A Workspace has none if its diff is missing, invalid or
+/// beyond the limits.
 pub(in crate::repository) type Extracts = BTreeMap<String, Arc<Extract>>;
 
 pub(in crate::repository) struct Extract {
-    /// The first groups, except drift.
+    /// The first [`MAX_GROUPS`] groups, with outliers first and without drift.
     pub(super) changes: Vec<Change>,
     /// Whether the plan has no further groups.
     pub(super) is_complete: bool,
-    /// Empty unless the comment shows diffs.
+    /// The text of the diff. Empty unless the comment is detailed.
     pub(super) diff: Selection,
     /// Equal for diffs that differ only in unchanged attributes.
     pub(super) fingerprint: String,
@@ -42,23 +43,26 @@ pub(super) struct Change {
     pub(super) action: Action,
     /// The action, and whether the objects are also imported or moved.
     pub(super) label: String,
-    /// The block and the first addresses are code spans.
+    /// The address of the resource block, as a Markdown code span.
     pub(super) block: String,
+    /// The first [`MAX_ADDRESSES`] addresses of the group's objects, as code spans.
     pub(super) addresses: Vec<String>,
+    /// The number of objects in the group.
     pub(super) count: usize,
     pub(super) is_masked: bool,
     pub(super) is_varying: bool,
     pub(super) is_outlier: bool,
-    /// The hashes of the [`Group`]: of its visible changes, and of those without the old values that become unknown.
+    /// The group's hash of its visible changes.
     pub(super) fingerprint: [u8; 32],
+    /// Like `fingerprint`, but without the old values of attributes that become unknown.
     pub(super) outcome: [u8; 32],
     /// Equal for groups that change the same attributes of the same block.
     pub(super) shape: String,
-    /// Names the attributes. Like the lines below, it is shown only with the diffs.
+    /// Names the changed attributes. Like `lines` and `unusual`, it is shown only in a detailed comment.
     pub(super) detail: String,
     /// The first changed lines of the first member.
     pub(super) lines: Vec<String>,
-    /// For all changed lines of the first member, of which `lines` is the start.
+    /// The hashes of all changed lines of the first member. `lines` has the text of only the first [`MAX_LINES`].
     pub(super) hashes: Vec<LineHashes>,
     /// The changed lines that set an outlier apart.
     pub(super) unusual: Vec<String>,
@@ -66,6 +70,7 @@ pub(super) struct Change {
 
 /// Hashes of one changed line. They serve only to find outliers, and never prove that changes are identical.
 pub(super) struct LineHashes {
+    /// The name with the old and the new value.
     pub(super) whole: u64,
     /// The sign and the attribute's name.
     pub(super) name: u64,
@@ -183,7 +188,8 @@ fn hash(value: &Value) -> String {
     hex::encode(Sha256::digest(value.to_string()))
 }
 
-/// The lines that have a sign, without their alignment: the sign with any name, and the rest.
+/// The lines that have a sign, each split into the sign with the name, and the rest. Alignment is removed, so
+/// `  ~ size   = 1 -> 2` becomes `("~ size", " = 1 -> 2")`.
 fn changed_lines(text: &str) -> impl Iterator<Item = (&str, &str)> {
     let lines = text.lines().map(str::trim_start);
     let lines = lines.filter(|line| matches!(line.get(..2), Some("+ " | "- " | "~ ")));

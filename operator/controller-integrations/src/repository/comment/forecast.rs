@@ -11,7 +11,8 @@ use super::markdown::{self, code, count};
 
 const MAX_CHANGES: usize = 10;
 
-/// Names the changes that do not come from the pull request alone, and another way to approve the plan.
+/// The notes on a forecast: the changes that are held or already pending on the target branch, and whether a review on
+/// the Git host can approve the plan.
 pub(super) fn notes(forecast: &Forecast) -> impl Iterator<Item = String> {
     let held = "These changes are **held**, and need approval under every policy";
     let pending = "These changes are already pending on the target branch";
@@ -74,7 +75,9 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
     }
 }
 
-/// Whether approving is the remedy. The rules give no command if something else must happen first.
+/// Whether the comment should suggest approving the entry's plan.
+///
+/// An obstacle that needs approvals has no command if something else must happen first.
 pub(super) fn is_approvable(entry: &WorkspacePreview) -> bool {
     let suggests_approval =
         |obstacle: &Obstacle| obstacle.approvals.is_some() && !obstacle.commands.is_empty();

@@ -104,6 +104,8 @@ fn word(text: &str) -> String {
     format!("{before}{span}{after}")
 }
 
+/// Whether a word is safe outside a code span, because no host turns it into a link.
+///
 /// A mixture of letters and digits is not plain, because it can be a reference such as `GH-1`. GitHub also links `www.`.
 fn is_plain(word: &str) -> bool {
     let is_letters = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_alphabetic());
@@ -113,7 +115,7 @@ fn is_plain(word: &str) -> bool {
     (is_number || word.split(['-', '\'']).all(is_letters)) && !is_commit && !is_link
 }
 
-/// A table row. A pipe ends a cell even in a code span.
+/// A table row. Pipes are escaped, because a pipe ends a cell even in a code span.
 pub(super) fn row(cells: &[String]) -> String {
     let cells: Vec<_> = cells.iter().map(|cell| cell.replace('|', r"\u007c")).collect();
     format!("| {} |\n", cells.join(" | "))
@@ -135,7 +137,8 @@ pub(super) fn fenced_line(line: &str) -> String {
     format!("{}{line}\n", if is_markup { " " } else { "" })
 }
 
-/// The operator recognizes its comment by a marker, which is an HTML comment.
+/// Escapes the start of HTML comments. The operator recognizes its own comment by an HTML comment, the marker, which
+/// untrusted text must not be able to imitate.
 fn escape_comments(text: &str) -> String {
     text.replace("<!--", r"\u003c!--")
 }

@@ -61,7 +61,10 @@ pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> [Section; 2] {
     )
 }
 
-/// A Workspace has no outcome until it has fetched the merge. Only a preview without changes rules out a plan.
+/// The phase to show for an entry, or `None` if the Workspace is not expected to plan anything.
+///
+/// An entry has no outcome until its Workspace has fetched the merge. Until then it counts as in progress, unless its
+/// preview had no changes.
 fn phase(entry: &WorkspacePreview) -> Option<MergePhase> {
     match &entry.outcome {
         Some(outcome) => Some(outcome.phase),

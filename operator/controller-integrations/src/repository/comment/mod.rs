@@ -10,6 +10,18 @@
 //! - An *outlier* is a change that is unlike the others of its resource block.
 //! - A *detailed* comment also shows attributes, diffs, error messages and the output of checks.
 //! - A *budget* is the number of bytes that a part of the comment may use.
+//! - An *extract* is the part of a Workspace's diff that a comment can use.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `extract`, `blocks` | Reduce a diff to an extract, and split its text into blocks that can be omitted separately |
+//! | `rows` | Combines groups into rows, and finds the outliers across Workspaces |
+//! | `tally` | Orders and counts the entries, for the headline and the commit status |
+//! | `changes`, `diffs` | The lists of changes, and the collapsed diffs |
+//! | `sections`, `checks`, `forecast` | Policy rules, checks, errors, notes, and what a merge would do |
+//! | `merge` | The outcomes after the merge |
+//! | `commands` | The suggested `kubectl ashlar` commands |
+//! | `markdown`, `table`, `repeats`, `budget` | Escaping, tables, combining equal items, and the size limit |
 
 mod blocks;
 mod budget;
@@ -44,7 +56,8 @@ pub(super) use self::{
 };
 use super::model::{decision::CommentDraft, omissions::Omissions, request::TrackedRequest};
 
-/// A longer list of destructions or outcomes follows the outliers and the commands, so that those stay on the first screen.
+/// The longest list of destructions or outcomes that is placed first. A longer list follows the outliers and the
+/// commands, so that those stay on the first screen.
 const MAX_LEADING_LINES: usize = 12;
 
 /// The facts in a comment.
@@ -58,7 +71,7 @@ pub(super) struct Report<'a> {
     pub(super) is_detailed: bool,
     pub(super) extracts: &'a Extracts,
     pub(super) check_outputs: &'a CheckOutputs,
-    /// By Workspace name. An entry can be missing.
+    /// What the merge would do in each Workspace, by name. Not every Workspace has a forecast.
     pub(super) forecasts: &'a BTreeMap<String, Forecast>,
     pub(super) omissions: &'a Omissions,
     /// The pull request's page in the console.

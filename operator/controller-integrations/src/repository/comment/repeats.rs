@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::markdown::{list, name};
 
-/// More Workspaces than this are counted.
+/// The most Workspaces that are listed by name. More are counted, and only the first [`EXAMPLES`] are named.
 pub(super) const MAX_NAMES: usize = 10;
 const EXAMPLES: usize = 3;
 

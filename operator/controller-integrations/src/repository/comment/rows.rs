@@ -27,9 +27,10 @@ type DestroyedObjects<'a> = (usize, &'a [String]);
 /// The hash `Change::outcome` of a group, with the objects that it destroys.
 type GroupOutcome<'a> = ([u8; 32], Option<DestroyedObjects<'a>>);
 
-/// Groups that change the same attributes of one block. Destructions also have the same count and first addresses.
+/// One list item of the comment: groups, of one or more Workspaces, that change the same attributes of one block. Groups of
+/// destructions share a row only if they also have the same count and first addresses.
 pub(super) struct Row<'a> {
-    /// There is at least one.
+    /// The groups in the row. There is at least one.
     parts: Vec<Part<'a>>,
     pub(super) workspaces: Vec<&'a str>,
     pub(super) is_outlier: bool,
@@ -78,7 +79,7 @@ impl<'a> Row<'a> {
     }
 }
 
-/// Each group is in one row. Destructions come first, then outliers, and then smaller rows.
+/// Puts each group of the `extracts` into exactly one row. Destructions come first, then outliers, and then smaller rows.
 pub(super) fn rows<'a>(entries: &[&'a WorkspacePreview], extracts: &'a Extracts) -> Vec<Row<'a>> {
     let mut parts = Vec::new();
     for &entry in entries {
@@ -119,9 +120,10 @@ fn destroyed_objects(change: &Change) -> Option<DestroyedObjects<'_>> {
 
 /// Divides a *family*, the parts that change the same attributes of one block, into rows.
 ///
-/// Equal changes share a row. So do many unique ones that differ only where most of them do, as in an ID.
+/// Parts with equal changes share a row. The remaining parts share one if at least [`MIN_SIMILAR`] Workspaces agree in all
+/// usual values, and so differ only in values that are individual anyway, such as an ID.
 fn split(family: Vec<Part<'_>>) -> Vec<Row<'_>> {
-    // The row of a destroyed object says nothing about its values.
+    // A row of destroyed objects shows no values, so their differences need no separate rows.
     if family[0].change.action == Action::Destroy {
         return vec![Row::new(family)];
     }
@@ -156,7 +158,7 @@ fn values(change: &Change) -> impl Iterator<Item = u64> {
     change.hashes.iter().flat_map(|line| [line.whole, line.result])
 }
 
-/// The hashes of the lines and of the new values that many of the parts have.
+/// The *usual* values: the hashes of lines and of new values that at least two parts, and more than a quarter of all, have.
 fn usual_values(parts: &[Part<'_>]) -> BTreeSet<u64> {
     let mut counts = BTreeMap::<u64, usize>::new();
     for part in parts {
@@ -170,14 +172,18 @@ fn usual_values(parts: &[Part<'_>]) -> BTreeSet<u64> {
     counts.into_keys().collect()
 }
 
-/// Marks the few small rows whose outcome no large row has. All `rows` have the same block and action.
+/// Marks the small rows whose changes appear in no large row as outliers, provided that there are few of them.
+///
+/// All `rows` have the same block and action. For example, if 30 Workspaces set `size` to 2 and one sets it to 20, the
+/// row of that one Workspace is an outlier.
 fn mark_outliers(rows: &mut [Row<'_>]) {
     let Some(largest) = rows.iter().max_by_key(|row| row.workspaces.len()) else {
         return;
     };
     let largest_size = largest.workspaces.len();
     let usual = usual_values(&largest.parts);
-    // Each Workspace has its own value for these attributes, so another one is not unusual.
+    // In the largest row, each Workspace has its own value for these attributes. Yet another value is
+    // therefore not unusual.
     let individual_attributes: BTreeSet<_> = largest
         .first()
         .hashes

@@ -72,7 +72,7 @@ fn effect_label(effect: RuleEffect, workspace_count: usize) -> &'static str {
     }
 }
 
-/// The table of Workspaces, and its collapsed full form. After the merge, the outcomes replace the last column.
+/// The table of Workspaces, and its collapsed full form. The forecast in the last column is omitted after the merge.
 pub(super) fn workspaces(entries: &[&WorkspacePreview], state: PullRequestState) -> [Section; 2] {
     const DIGEST_CELL: usize = 2;
 
@@ -175,7 +175,11 @@ fn failure(entries: &[&WorkspacePreview]) -> String {
 pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, Forecast>) -> Section {
     let mut items = Vec::new();
     for entry in entries {
-        let message = entry.message.as_ref().filter(|_| !is_failed(entry));
+        let message = if is_failed(entry) {
+            None
+        } else {
+            entry.message.as_ref()
+        };
         let notes = message.into_iter().chain(&entry.notes).map(|note| prose(note));
         let predicted = forecasts.get(&entry.name).into_iter().flat_map(forecast::notes);
         items.extend(predicted.chain(notes).map(|note| (note, entry.name.as_str())));

@@ -12,7 +12,7 @@ type Loaded = Result<LoadedFiles, FetchError>;
 
 /// The effect of the merge on a Workspace's files.
 pub(super) enum FileChange {
-    /// Holds a conflict that makes this uncertain.
+    /// The files are the same. Holds the path of a merge conflict, if there is one that could still change them.
     Same(Option<String>),
     RootRemoved,
     Different(Box<DifferentFiles>),
@@ -30,6 +30,8 @@ pub(super) struct DifferentFiles {
     pub(super) conflict: Option<String>,
 }
 
+/// Compares the files that the Workspace uses on the target branch with those that it would use after the merge.
+///
 /// `fetched_commit` is the commit whose digest the Workspace's status has.
 pub(super) async fn compare(
     planner: &Planner,
@@ -52,6 +54,7 @@ pub(super) async fn compare(
     }
 
     let merged = planner.load(proposal, &trees.merged).await;
+    // If the Workspace has fetched the target branch's commit, its digest saves loading that branch.
     if let (Ok(merged), Some(fetched)) = (&merged, &proposal.fetch.fetched)
         && may_skip_loads
         && fetched_commit == Some(&trees.base.revision)
@@ -60,7 +63,8 @@ pub(super) async fn compare(
         return FileChange::Same(None);
     }
 
-    // The fetched digest can differ for other reasons, so the target branch is loaded in the same way.
+    // The digest in the status can differ for reasons other than the pull request, so a difference proves nothing. Load the
+    // target branch in the same way as the merge, and compare those two.
     let base = planner.load(proposal, &trees.base).await;
     let conflict = find_conflict(trees, &base, &merged);
     let uses_other_files = paths(&merged).any(|path| !uses(&base, path) && has(&trees.base, path));
@@ -91,12 +95,14 @@ async fn is_untouched(planner: &Planner, proposal: &Proposal<'_>, trees: &Trees)
     merged.is_some() && merged == known_digest(&trees.base).await
 }
 
+/// The path of a merge conflict that may change the Workspace's files.
 fn find_conflict(trees: &Trees, base: &Loaded, merged: &Loaded) -> Option<String> {
     if trees.conflicts.is_empty() {
         return None;
     }
 
-    // The files of remote modules are in none of the trees, and do not count as new.
+    // A file is new if a branch has it and the merge base does not, so it may be the new name of a file with a
+    // conflict. The files of remote modules are in none of the trees, and do not count as new.
     let is_new = |path: &String| {
         let is_in_branch = has(&trees.base, path) || has(&trees.merged, path);
         is_in_branch

@@ -1,7 +1,15 @@
 //! Previews one pull request for one Workspace: merges the branches, compares the Workspace's files before and after, and plans
 //! them if they or their inputs differ.
 //!
-//! A Workspace that cannot be read or loaded is not thereby affected. `reach` then compares everything that it could use.
+//! A Workspace whose inputs or files cannot be read would otherwise fail the preview of every pull request. It counts as
+//! unaffected if the pull request is *out of its reach*, which means that no file that it could possibly use changes.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `trees` | Downloads both branches, and merges them |
+//! | `files` | Loads the Workspace's files from the target branch and from the merge, and compares them |
+//! | `reach` | Compares every file that the Workspace could use, if its files cannot be loaded |
+//! | `removal` | The result for a pull request that removes the root module |
 
 mod files;
 mod reach;
@@ -31,6 +39,7 @@ use crate::preview::{
     tasks::Cancellation,
 };
 
+/// The preview of one pull request for one Workspace.
 pub(super) struct MergePreview {
     pub(super) planner: Planner,
     pub(super) target: Target,
@@ -62,7 +71,8 @@ impl MergePreview {
         }
     }
 
-    /// The error is the result of a preview that needs no run.
+    /// Downloads and compares the files, and waits for a slot to plan them. If no plan is needed or possible, the error
+    /// is the final result of the preview, which can also be a success such as `Unaffected`.
     async fn prepare(&self) -> Result<AdmittedPreview, Evaluation> {
         if let Some(cause) = self.target.unavailable {
             let waiting = Evaluation::Waiting(cause.message().to_owned());
@@ -104,7 +114,8 @@ impl MergePreview {
             return Err(self.not_allowed());
         }
 
-        // Files that could not be loaded before either are reported without waiting for a place.
+        // If the files were already broken and cannot be loaded after the merge, no plan will run. That failure is reported
+        // immediately, even if the pull request exceeds `maxOpen`.
         let is_hopeless = files.is_broken && files.merged.is_err();
         if !self.has_place && !is_hopeless {
             return Err(Evaluation::Queued(AT_LIMIT.to_owned()));
@@ -121,6 +132,7 @@ impl MergePreview {
         self.planner.admit(proposal, &trees.merged, merged, origin).await
     }
 
+    /// The result for a fork's commit that no user has allowed yet.
     fn not_allowed(&self) -> Evaluation {
         let workspace = &self.target.workspace;
         Evaluation::Waiting(format!(
@@ -158,7 +170,8 @@ impl MergePreview {
             _ => self.branch_of_repository()?,
         };
 
-        // The author of a fork chooses the URLs of its submodules.
+        // The author of a fork chooses the URLs of its submodules, so they are downloaded only after a
+        // user has allowed the commit.
         branch.submodules = self.wants_submodules(fetch) && self.planner.is_allowed();
         self.trees(branch).await
     }
@@ -203,7 +216,9 @@ impl MergePreview {
             .map_err(source_failed)
     }
 
-    /// Replaces the result for a Workspace that cannot read its source, if the pull request changes nothing that it could use.
+    /// Returns `Unaffected` if the pull request changes nothing that the Workspace could use, and otherwise `result`.
+    ///
+    /// This is for a Workspace that cannot read its source, so the files are downloaded with the Repository's credentials.
     async fn unless_out_of_reach(&self, result: Evaluation, fetch: Option<&FetchRequest>) -> Evaluation {
         let git = self.target.workspace.spec.source.git.as_ref();
         if git.is_some_and(|git| !same_repository(&git.url, &self.repository.url)) {
@@ -215,12 +230,14 @@ impl MergePreview {
 
         match self.trees(branch).await {
             Ok(trees) if self.is_out_of_reach(trees.clone(), fetch).await => Evaluation::Unaffected,
-            // Only a failure is retried.
+            // The download failed. Report that instead of the wait, because a failed preview is retried
+            // and a waiting one is not.
             Err(failure) if matches!(result, Evaluation::Waiting(_)) => failure,
             Ok(_) | Err(_) => result,
         }
     }
 
+    /// Whether it is certain that the pull request changes no file or planned output that the Workspace could use.
     async fn is_out_of_reach(&self, trees: Arc<Trees>, fetch: Option<&FetchRequest>) -> bool {
         if !self.planner.preview.upstream_outputs.is_empty() || trees.may_have_moved_conflict() {
             return false;

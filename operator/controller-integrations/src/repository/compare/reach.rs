@@ -1,4 +1,4 @@
-//! Compares two trees for a Workspace whose configuration has errors or cannot be loaded. This blocks.
+//! Compares two trees for a Workspace whose configuration has errors or cannot be loaded. It uses blocking file I/O.
 //!
 //! Such a Workspace can use only its directory, and what relative paths lead to from there. The paths are found in the
 //! text, without parsing it, and one that cannot be resolved stands for the whole source.
@@ -9,11 +9,12 @@ use ashlar_api::WorkspaceSpec;
 use ashlar_controller_model::sources::source::FetchRequest;
 use serde_json::json;
 
-/// Stands for the whole source.
+/// The path of the source's root directory, which contains every file.
 const EVERYTHING: &str = "";
 /// A larger file is not compared, and counts as changed.
 const MAX_FILE_BYTES: u64 = 64 << 20;
 
+/// What determines the files that a Workspace could use.
 pub(super) struct Reach {
     /// The directory of the root module.
     root: String,
@@ -23,7 +24,7 @@ pub(super) struct Reach {
     has_unknown_values: bool,
     /// Whether `spec.variableFiles` selects among the variable files, so that the others belong to other Workspaces.
     lists_variable_files: bool,
-    /// Directories whose content is missing from both trees.
+    /// The directories of submodules that were not downloaded, and so cannot be compared.
     missing: Vec<String>,
 }
 
@@ -110,7 +111,8 @@ impl Reach {
         referenced(text, &[directory, &self.root])
     }
 
-    /// Terraform loads `terraform.tfvars` and `*.auto.tfvars` automatically.
+    /// Whether `path` is a variable file that the Workspace does not use: its settings do not name the file, and
+    /// Terraform would not load it automatically, as it does `terraform.tfvars` and `*.auto.tfvars`.
     fn is_other_variable_file(&self, path: &str) -> bool {
         let name = path.rsplit('/').next().unwrap_or(path);
         let stem = name.trim_end_matches(".json").strip_suffix(".tfvars");
@@ -120,7 +122,10 @@ impl Reach {
     }
 }
 
-/// The text in which to look for paths. A wrong encoding can be the very error of a configuration file, so it hides nothing there.
+/// The text of a file in which to look for paths. `None` for a binary file or a Markdown file.
+///
+/// A configuration file is searched even if it is not valid UTF-8, because its encoding may be the error
+/// that prevents loading it.
 fn searchable_text(path: &str, content: Vec<u8>) -> Option<String> {
     let name = path.trim_end_matches(".json");
     if [".tf", ".tofu", ".tfvars"]
@@ -132,10 +137,13 @@ fn searchable_text(path: &str, content: Vec<u8>) -> Option<String> {
     }
 
     // Documentation has links, which no plan follows.
-    String::from_utf8(content).ok().filter(|_| !path.ends_with(".md"))
+    if path.ends_with(".md") {
+        return None;
+    }
+    String::from_utf8(content).ok()
 }
 
-/// The content, if both paths are equal files.
+/// The content, if both paths are files with the same content and the same executable bit.
 fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
     if !before.is_file() || !after.is_file() {
         return Ok(None);
@@ -152,7 +160,8 @@ fn same_content(before: &Path, after: &Path) -> io::Result<Option<Vec<u8>>> {
     Ok((content == fs::read(after)?).then_some(content))
 }
 
-/// What the paths with `..` in `text` lead to from each of the `directories`.
+/// Finds the paths with `..` in `text`, and resolves each from each of the `directories`. For example, `"../shared"` from
+/// `envs/prod` gives `envs/shared`.
 fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
     let everything = vec![EVERYTHING.to_owned()];
     // These can climb any number of directories, as `join("/", ["..", ".."])` does.
@@ -179,7 +188,8 @@ fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
             return everything;
         }
 
-        // An interpolation or a pattern can continue the last name.
+        // An interpolation or a glob can continue the last name, as in `"../env-${var.name}"`. Its whole
+        // directory then counts.
         let is_complete = piece.ends_with('"') || path.ends_with("..");
         let known = match path.rsplit_once('/') {
             Some((directory, _)) if !is_complete => directory,
@@ -194,7 +204,7 @@ fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
     found
 }
 
-/// Returns `None` for a path that leaves the source.
+/// Joins `path` to `directory`, and removes `.` and `..`. Returns `None` for a path that leaves the source.
 fn resolve(directory: &str, path: &str) -> Option<String> {
     let mut names = Vec::new();
     for name in directory.split('/').chain(path.split('/')) {

@@ -4,7 +4,7 @@ use ashlar_api::{DeletionPolicy, Workspace};
 
 use crate::preview::evaluation::Evaluation;
 
-/// Nothing can be planned, so the pull request is blocked unless the state is known to be empty.
+/// The result of the preview. Nothing can be planned, so the preview fails unless the state is known to be empty.
 pub(super) fn evaluate(workspace: &Workspace) -> Evaluation {
     let path = workspace.spec.source.path.as_deref().unwrap_or(".");
     let removal =

@@ -31,7 +31,7 @@ pub(super) struct Trees {
     /// The target branch.
     pub(super) base: Content,
     pub(super) merged: Content,
-    /// The merge base, unless it is the target branch's commit.
+    /// The merge base. `None` if there is none, or if it is the target branch's commit.
     pub(super) ancestor: Option<Content>,
     pub(super) conflicts: Vec<Conflict>,
     /// The submodules that were not downloaded. A change of their commits is invisible.
@@ -69,7 +69,10 @@ pub(super) fn relevant_conflict(
 
 type Branches = OnceMap<TargetBranch, Result<Content, FetchError>>;
 
-/// Only previews that start in the same step share a result, so each lookup is later than the event that caused the preview.
+/// Limits the concurrent downloads of one Repository, and lets previews share their results.
+///
+/// Only previews that start in the same step share a result. An earlier result could be older than the
+/// push that caused a preview.
 #[derive(Clone)]
 pub(crate) struct Downloads {
     slots: Arc<Semaphore>,
@@ -88,7 +91,7 @@ impl Default for Downloads {
 }
 
 impl Downloads {
-    /// Shares only the limit on downloads.
+    /// The downloads for one step of the task. They share the concurrency limit with `self`, but no results.
     pub(crate) fn for_step(&self) -> Self {
         Self {
             slots: self.slots.clone(),
@@ -96,7 +99,8 @@ impl Downloads {
         }
     }
 
-    /// Also shares the target branches. A pull request's own trees can leave the cache when its previews have ended.
+    /// The downloads for one pull request. They share the limit and the target branches with `self`. The merged trees are
+    /// separate, so that they can leave the cache when the previews of this pull request have ended.
     pub(crate) fn for_request(&self) -> Self {
         Self {
             trees: Arc::default(),
@@ -149,7 +153,7 @@ async fn fetch(fetcher: &Fetcher, branches: &Branches, request: &TreeRequest) ->
         }
     }));
 
-    // If the list is unreadable, a submodule can be anywhere.
+    // If the list of submodules is unreadable, one could be anywhere. The empty path stands for the whole tree.
     let missing =
         |content: &Content| missing_submodules(&content.folder).unwrap_or_else(|_| vec![String::new()]);
     let omitted = [missing(&base), missing(&merged)].concat();

@@ -47,7 +47,9 @@ struct Coverage<'a> {
 /// The Workspaces whose outputs a merge may change, and those that use such outputs without a preview of them.
 #[derive(Default)]
 struct OutputFlow {
+    /// The Workspaces whose outputs may change.
     producers: BTreeSet<WorkspaceKey>,
+    /// The Workspaces that read such outputs, directly or indirectly, and were not previewed with the new values.
     uncovered_readers: BTreeSet<WorkspaceKey>,
 }
 
@@ -61,7 +63,7 @@ impl Coverage<'_> {
         sources.extend(unpreviewed.iter().map(|name| self.key(name)));
         let flow = self.follow_outputs(sources);
 
-        // These get the merge once their reference moves.
+        // A Workspace that follows a tag or a commit has no preview, but gets the merge once that reference moves.
         let pinned = self
             .targets
             .by_name
@@ -89,6 +91,8 @@ impl Coverage<'_> {
         }
     }
 
+    /// Follows the outputs that may change to the Workspaces that read them.
+    ///
     /// `sources` are the Workspaces without a preview whose outputs may change. The result has only this namespace's Workspaces.
     fn follow_outputs(&self, mut sources: BTreeSet<WorkspaceKey>) -> OutputFlow {
         let entries = &self.status.workspaces;

@@ -1,4 +1,6 @@
-//! Gives each preview the obstacles that its plan would meet after a merge. An empty list means that the merge applies the plan.
+//! Gives each preview a *forecast*: the obstacles that its plan would meet at the gate after a merge.
+//!
+//! An empty list means that the merge applies the plan, so a forecast that cannot be computed has an obstacle that says so.
 
 use ashlar_api::{
     Obstacle, ObstacleEffect, PullRequest, PullRequestStatus, Reason, Remover, WorkspacePreview,
@@ -40,7 +42,8 @@ pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
     }
 }
 
-/// A plan that gets no forecast afterwards keeps an obstacle that says so.
+/// Clears the forecasts of a pull request. An entry that needs one gets a placeholder obstacle, which remains if `predict`
+/// does not replace it.
 fn reset(request: &mut TrackedRequest) {
     let is_open = request.is_open();
     request.forecasts.clear();
@@ -56,7 +59,7 @@ fn reset(request: &mut TrackedRequest) {
 }
 
 fn predict(memory: &mut Memory, observed: &RepositoryObservation<'_>, inputs: &ForecastInputs<'_>) {
-    // The forecast of a dependent uses those of its dependencies.
+    // The forecast of a dependent uses those of its dependencies, so dependencies are predicted first.
     let mut workspaces: Vec<_> = inputs.workspaces.iter().collect();
     workspaces.sort_by_key(|(_, own)| own.upstream.as_ref().map_or(0, Upstream::rank));
 
@@ -102,7 +105,8 @@ fn record(facts: &ForecastFacts<'_>, name: &str, request: &mut TrackedRequest) {
     request.forecasts.insert(name.to_owned(), forecast);
 }
 
-/// The plan of an earlier release can have obstacles that its entry does not show.
+/// Replaces the entry's obstacles. An entry that an earlier release wrote gets an additional one, because it lacks
+/// facts that could stop its plan.
 fn set_obstacles(entry: &mut WorkspacePreview, obstacles: Vec<Obstacle>) {
     entry.obstacles = obstacles;
 
@@ -131,7 +135,7 @@ fn unchecked() -> Obstacle {
     )
 }
 
-/// No merge applies a provisional plan, so this replaces its forecast.
+/// The obstacle that replaces the forecast of a provisional plan, which no merge applies.
 fn provisional() -> Obstacle {
     Obstacle {
         reason: Reason::DependencyNotReady.as_str().to_owned(),

@@ -19,7 +19,8 @@ pub(super) fn update(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
             update_outcomes(request, observed);
         }
 
-        // No further request to the host would end its failure.
+        // Nothing more is requested from the host for a finished merge, so no successful request would
+        // ever clear its failure.
         if !request.awaits_outcome() {
             request.host.failure = None;
         }
@@ -35,6 +36,7 @@ fn update_outcomes(request: &mut TrackedRequest, observed: &RepositoryObservatio
 
     for entry in status.workspaces.iter_mut().filter(|entry| is_followed(entry)) {
         let found = match targets.by_name.get(&entry.name) {
+            // The name of the default branch is not known yet, so the entry retains its outcome.
             Some(target) if target.branch == Branch::Default => None,
             Some(target) if target.follows(&status.target_branch) => {
                 let facts = fetched.get(&entry.name);

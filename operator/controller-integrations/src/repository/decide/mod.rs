@@ -2,6 +2,16 @@
 //!
 //! It advances the status of each PullRequest in the `Memory`, and returns the work that brings the previews and the host up to
 //! date. The previews that it starts count as running from then on, so the caller must start them.
+//!
+//! | Module | Decides |
+//! |---|---|
+//! | `previews` | Which entries are outdated, and which previews start and stop |
+//! | `coverage` | Which Workspaces a merge may change without a preview |
+//! | `verdict` | The result of an open pull request |
+//! | `forecasts` | What would stop each previewed plan after a merge |
+//! | `merges` | What each Workspace has done with a merge |
+//! | `report` | Which comment and commit statuses to post, and when |
+//! | `retention` | When a finished PullRequest is deleted |
 
 mod coverage;
 mod forecasts;
@@ -22,7 +32,7 @@ pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
     let max_open = usize::try_from(observed.expected.repository.spec.pull_requests.max_open).unwrap_or(0);
     let listings = previews::listings(memory, observed);
 
-    // The entries of the open pull requests.
+    // Reset the outdated entries of the open pull requests.
     memory.for_each_open(|request, tracker| {
         previews::update_entries(
             request,
@@ -35,7 +45,7 @@ pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
     places::assign(memory, max_open);
     coverage::update(memory, observed);
 
-    // Their results, and the previews that they need.
+    // Derive the result of each open pull request, and start the previews that it needs.
     previews::stop_outdated(memory, &mut decision);
     memory.for_each_open(|request, tracker| {
         let listing = &listings[&request.number()];
@@ -52,7 +62,8 @@ pub(super) fn decide(memory: &mut Memory, observed: &RepositoryObservation<'_>) 
         .values_mut()
         .filter(|request| request.has_unsaved_status())
     {
-        // The obstacles are recomputed in every step, so the shortened status may be the stored one.
+        // The obstacles are recomputed at full size in every step, so a large status always differs from the stored
+        // one. Shorten it first, and mark the report as outdated only if it still differs.
         size_limit::fit(&mut request.status);
         request.report.is_current &= !request.has_unsaved_status();
     }

@@ -63,6 +63,7 @@ pub(super) fn update_entries(
     }
 }
 
+/// One entry for each Workspace of the `listing`: a copy of its existing entry, or a new one.
 fn one_for_each_workspace(
     existing: &[WorkspacePreview],
     listing: &Listing<'_>,
@@ -100,7 +101,9 @@ pub(super) fn stop_outdated(memory: &mut Memory, decision: &mut RepositoryDecisi
     });
 }
 
-/// A preview merges the head into its target, so it needs the host's current answer about their merge base.
+/// Starts the previews of a pull request that are due.
+///
+/// A preview merges the head into its target, so none starts before the host has reported the current merge base.
 pub(super) fn start_due(
     request: &TrackedRequest,
     tracker: &mut PreviewTracker,
@@ -124,7 +127,8 @@ pub(super) fn start_due(
             return false;
         }
 
-        // The end of the lock changes the Workspace's status, which wakes the task.
+        // A preview that waits for the state lock is not retried while the status shows the lock. No timer is needed,
+        // because the end of the lock changes the Workspace's status, which wakes the task.
         let is_locked = target
             .workspace
             .status

@@ -23,9 +23,10 @@ use crate::{
     },
 };
 
-/// Work that ends within this time is reported only by its result.
+/// How long work must be in progress before that is reported. Work that ends sooner is reported only by its result.
 const QUIET_PERIOD: Duration = Duration::from_secs(5);
 
+/// Adds the report that is due first to the decision, and the commit statuses that the merge queue lacks.
 pub(super) fn schedule(
     memory: &mut Memory,
     observed: &RepositoryObservation<'_>,
@@ -40,7 +41,8 @@ pub(super) fn schedule(
     };
     decision.queue_statuses = reporter.queue_statuses(memory);
 
-    // The statuses of a pull request also change with the others that have its head.
+    // Pull requests with the same head commit share their commit statuses, so a report can become outdated although its own
+    // pull request is unchanged.
     for request in memory.open_mut().filter(|request| request.report.is_current) {
         request.report.is_current = request.status.report.status_hash == Some(reporter.wanted(request).hash);
     }
@@ -84,7 +86,7 @@ fn schedule_one(request: &mut TrackedRequest, now: Instant) -> Instant {
 
 /// Whether the status is likely to change again soon.
 fn is_working(request: &TrackedRequest) -> bool {
-    // The first failure is often a commit that the host does not serve yet.
+    // A first failure without a run counts as in progress. Its cause is often a commit that the host does not serve yet.
     let is_previewing = |entry: &WorkspacePreview| {
         is_in_progress(entry) || (entry.failures == Some(1) && entry.run.is_none())
     };
@@ -126,6 +128,7 @@ impl Reporter<'_> {
             .for_request(request, self.observed.expected.targets, self.observed.console)
     }
 
+    /// The commit statuses to post, or `None` if the host already shows them.
     fn status_update(&self, request: &TrackedRequest) -> Option<StatusUpdate> {
         let wanted = self.wanted(request);
         let is_posted = request.status.report.status_hash.as_ref() == Some(&wanted.hash);
@@ -135,6 +138,7 @@ impl Reporter<'_> {
         (request.is_open() && (must_publish || !is_posted)).then_some(wanted)
     }
 
+    /// The comment to post, or `None` if it is current or not needed.
     fn comment(&self, request: &TrackedRequest) -> Option<CommentDraft> {
         let mode = self.comment_mode();
         if mode == CommentMode::None || !needs_comment(request) {
@@ -169,7 +173,10 @@ impl Reporter<'_> {
                 .requests
                 .get(&entry.number)
                 .filter(|request| request.is_open());
-            let Some(request) = request.filter(|_| !is_delayed) else {
+            if is_delayed {
+                continue;
+            }
+            let Some(request) = request else {
                 continue;
             };
 
@@ -217,7 +224,10 @@ fn content_ids(request: &TrackedRequest, mode: CommentMode) -> Vec<&String> {
     ids
 }
 
-/// A plan can return after another result that was never reported. Its report is unchanged, but reviews need a new time.
+/// Whether an open pull request has a plan without a time of publication.
+///
+/// A review counts only if it is later than that time. A plan that returns after another, unreported result must
+/// therefore be posted again to get a new time, although the text of its report is unchanged.
 fn has_unpublished_plan(request: &TrackedRequest) -> bool {
     let mut plans = request.status.workspaces.iter().flat_map(|entry| &entry.plan);
     request.is_open() && plans.any(|plan| plan.published_at.is_none())

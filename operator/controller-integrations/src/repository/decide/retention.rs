@@ -11,7 +11,8 @@ const RETENTION: SignedDuration = SignedDuration::from_hours(24);
 /// How long a merge and its approvals wait for a Workspace, for example during a freeze.
 const MAX_WAIT: SignedDuration = SignedDuration::from_hours(90 * 24);
 
-/// The numbers of the pull requests to delete. The latest `limit` finished ones remain visible for a while.
+/// The numbers of the pull requests to delete. Of those that have something to show, the latest `limit`
+/// remain for [`RETENTION`].
 pub(super) fn expired(memory: &Memory, limit: usize, now: Timestamp) -> Vec<i64> {
     let requests = memory.requests.values();
     let mut ended: Vec<_> = requests

@@ -79,15 +79,16 @@ fn gather<'a>(
     evidence
 }
 
-/// One fact about a pull request. It has no default, so that nothing missing can count as a proof.
+/// One fact that contributes to the result of a pull request. The type has no default, so that a missing
+/// fact can never count as a success.
 pub(super) enum PreviewEvidence<'a> {
     /// A Workspace's entry for the current commits, target and inputs.
     Current(&'a WorkspacePreview),
     /// The Workspaces follow only other branches.
     Unfollowed,
-    /// Holds the message for the commit status.
+    /// A fact is missing, so the result cannot be a success. Holds the message for the commit status.
     Unknown(&'static str),
-    /// Holds the message for the commit status.
+    /// An error prevents the previews, so the result is a failure. Holds the message for the commit status.
     Error(&'static str),
 }
 

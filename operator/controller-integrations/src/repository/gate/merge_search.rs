@@ -1,6 +1,9 @@
 //! Searches the merges that a Workspace has not applied for a *foreign merge*: one that the successful commit status of
 //! another target branch may have allowed.
 //!
+//! A commit status belongs to a commit. A pull request can therefore pass its preview for one branch, be retargeted to
+//! another, and be merged before it is previewed again.
+//!
 //! Hosts order pull requests by their last update, which is never before the merge, and which any comment moves. The search
 //! therefore ends only at an update that precedes a merge that the Workspace has applied.
 

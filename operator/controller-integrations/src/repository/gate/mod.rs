@@ -4,7 +4,7 @@
 //!
 //! - Which reviews does a pull request have?
 //! - Does a later commit revert its merge? The answer is a [`Restoration`].
-//! - Was a pull request merged without a preview of its deletions? See `merge_search`.
+//! - Was a pull request merged without a preview of its deletions? That is a *foreign merge*; see `merge_search`.
 
 mod background;
 mod merge_search;
@@ -34,16 +34,19 @@ use self::{
 };
 use super::connection::connect;
 
-/// A reconcile waits meanwhile, and the confirmation of an apply holds the state lock.
+/// The time limit of one question. It is short, because a reconcile waits meanwhile, and may be confirming an apply
+/// that holds the state lock.
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// A long search returns before the timeout, which would count as an outage.
+/// When a long search pauses, to be continued by a later call. Reaching [`TIMEOUT`] instead would count
+/// as an outage of the host.
 const PAUSE_AFTER: Duration = Duration::from_secs(5);
 const NO_ANSWER: &str = "The Git host did not answer in time.";
 /// How long a host that has failed is left alone, so that it cannot occupy every worker.
 const BACKOFF: Duration = Duration::from_secs(20);
 const MAX_ANSWERS: usize = 2000;
 
-/// Answers by question. A question names commits, whose history cannot change.
+/// A cache of answers, by the text of the question. Answers never expire, because a question names commits, whose history
+/// cannot change.
 struct Answers<T>(Mutex<BTreeMap<String, T>>);
 
 /// Asks the Git hosts for the reconciler, and caches the answers that cannot change.
@@ -51,12 +54,13 @@ pub struct GateReader {
     client: Client,
     http: ApiClient,
     restorations: Answers<Restoration>,
-    /// A large pull request needs more requests than fit into the timeout.
+    /// The questions about reverts that continue in the background. A large pull request needs more
+    /// requests than fit into the timeout.
     unfinished_restorations: Background<Result<Restoration, HostError>>,
     foreign_merges: Answers<bool>,
-    /// By the UID of the Workspace.
+    /// The unfinished searches for a foreign merge, by the UID of the Workspace.
     searches: Mutex<BTreeMap<String, PausedSearch>>,
-    /// By the UID of the Repository.
+    /// The hosts that have recently failed, by the UID of the Repository.
     outages: Mutex<BTreeMap<String, Outage>>,
 }
 
@@ -232,7 +236,7 @@ impl HostReader for GateReader {
         }
 
         let repository = self.repository(&namespace, &settings.repository_ref.name).await?;
-        // Without a token, no statuses are posted.
+        // A Repository without a token posts no commit statuses, so none of them can have allowed a merge.
         let Some(repository) = repository.filter(|found| found.spec.secret_ref.is_some()) else {
             return Ok(Some(false));
         };
@@ -338,14 +342,16 @@ impl HostListing<'_> {
             .await?;
         let mut states = self.host.statuses(&target, self.context).await?;
 
-        // A new pipeline on GitLab allows the merge without any status, so only an earlier one can have the proof.
+        // GitLab allows a merge if the latest pipeline has none of the Repository's statuses. The success for this
+        // branch can then only be in an earlier pipeline, so read the statuses of the whole commit.
         let is_ungated = states.is_empty() && target.pipeline.is_some();
         if is_ungated {
             let commit = StatusTarget::commit(&request.head_commit);
             states = self.host.statuses(&commit, self.context).await?;
         }
 
-        // Without an applied commit, the search includes merges from before the first status.
+        // Such a merge needs a success for this branch, unless the Workspace has never applied a commit. In that case,
+        // the search also finds merges from before the Repository posted its first status.
         let needs_proof = is_ungated && self.synced.is_some();
         Ok(is_foreign(&states, self.context, self.branch, needs_proof))
     }

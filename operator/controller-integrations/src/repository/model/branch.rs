@@ -5,9 +5,9 @@ pub(crate) enum Branch {
     Named(String),
     /// The repository's default branch, until its name is known.
     Default,
-    /// Why no pull request can change the source.
+    /// The source follows no branch, so no pull request can change it. Holds the cause, such as "its source is not in Git".
     None(String),
-    /// Why the source cannot be read. It may follow any branch.
+    /// The source cannot be read, and may follow any branch. Holds the error message.
     Unknown(String),
 }
 

@@ -11,13 +11,14 @@ use crate::preview::{
     tracker::{CheckUpdate, DuePreview},
 };
 
-/// The fields are carried out in this order. The statuses are stored after the previews have started, and before any is reported.
+/// The work that `act` carries out, in the order of the fields. The statuses of the PullRequests are stored after the
+/// previews have started, and before anything is posted to the host.
 #[derive(Default)]
 pub(crate) struct RepositoryDecision {
     pub(crate) cancelled: Vec<PreviewKey>,
     /// The plans whose checks are stopped, and whose exports are deleted.
     pub(crate) released: Vec<Export>,
-    /// By pull request, each with its number.
+    /// The previews to start, with the number of their pull request.
     pub(crate) started: Vec<(i64, Vec<DuePreview>)>,
     pub(crate) checked: Vec<CheckUpdate>,
     pub(crate) queue_statuses: Vec<QueueStatus>,
@@ -28,13 +29,15 @@ pub(crate) struct RepositoryDecision {
     pub(crate) wake_at: Option<Instant>,
 }
 
-/// A merge queue waits for the required status on a commit of its own, which gets that of the pull request.
+/// A commit status for an entry of GitHub's merge queue. The queue creates a commit of its own and waits for the required
+/// status on it, so that commit gets a copy of the pull request's status.
 pub(crate) struct QueueStatus {
     pub(crate) commit: String,
     pub(crate) status: CommitStatus,
 }
 
-/// At most one pull request is reported in each step, so that a long queue delays nothing else.
+/// Whether a report is to be posted. Each step reports at most one pull request, so that many due reports
+/// delay nothing else.
 #[derive(Default)]
 pub(crate) enum Reporting {
     /// The host is unavailable, or no report is due yet.
@@ -77,7 +80,8 @@ pub(crate) struct StatusUpdate {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct WantedStatus {
     pub(crate) status: CommitStatus,
-    /// Whether it is posted only in place of an earlier status.
+    /// Whether the status only serves to overwrite an earlier one with the same name, after the target branch has
+    /// changed. It is not posted if the host shows none.
     pub(crate) is_replacement: bool,
 }
 
@@ -90,7 +94,10 @@ impl WantedStatus {
         }
     }
 
-    /// In a pipeline, an earlier success remains, because any other status would block the merge into the new target.
+    /// Whether this status should be posted over one with the state `earlier`.
+    ///
+    /// The only exception is on GitLab, where the replacement is a failure. An earlier success remains there, because
+    /// any other status in the pipeline would block the merge into the new target.
     pub(crate) fn replaces(&self, earlier: StatusState) -> bool {
         !(self.is_replacement && self.status.state == StatusState::Failure && earlier == StatusState::Success)
     }

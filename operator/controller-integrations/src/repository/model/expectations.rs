@@ -17,7 +17,7 @@ const DRAFT: &str = "Drafts are not previewed.";
 pub(crate) struct Expectations<'a> {
     pub(crate) repository: &'a Repository,
     pub(crate) targets: &'a Targets,
-    /// By the name of each target.
+    /// What each previewed Workspace contributes to the basis of its entries, by name.
     bases: BTreeMap<&'a str, WorkspaceBasis>,
 }
 
@@ -34,7 +34,7 @@ impl<'a> Expectations<'a> {
         }
     }
 
-    /// Saves hashing every Workspace. Do not ask the result for a listing.
+    /// Cheaper than [`Self::new`], because it does not hash the Workspaces. Do not call [`Self::listing`] on the result.
     pub(crate) fn without_open_requests(repository: &'a Repository, targets: &'a Targets) -> Self {
         Self {
             repository,
@@ -60,7 +60,9 @@ impl<'a> Expectations<'a> {
 
     /// Whether the pull request's outdated entries are reset now.
     ///
-    /// Without the host, a Workspace may have fetched an unnoticed merge, so only a changed pull request loses its results.
+    /// While the host is unavailable, a Workspace may have fetched the merge of a pull request that still looks open. A
+    /// reset would discard the previewed plans, so it is limited to pull requests that have no entries for their
+    /// current commits.
     pub(crate) fn may_reset(&self, request: &TrackedRequest, is_host_available: bool) -> bool {
         is_host_available || (self.targets.are_resolved() && !self.has_entries_for_head(request))
     }

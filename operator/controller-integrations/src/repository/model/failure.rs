@@ -17,6 +17,8 @@ pub(crate) struct HostFailure {
 }
 
 impl HostFailure {
+    /// Stores the error in `slot`, with a backoff that grows if the slot already has a failure.
+    ///
     /// Returns the error instead if it concerns all requests, as a rate limit does.
     pub(crate) fn record(slot: &mut Option<Self>, error: HostError, now: Instant) -> Result<(), HostError> {
         if error.retry_after.is_some() || error.kind == HostErrorKind::Invalid {
@@ -41,11 +43,13 @@ impl HostFailure {
         self.retry_at <= now
     }
 
-    /// Whether the retry is worth a poll of its own. Later ones wait for the next poll.
+    /// Whether the backoff is still short enough to schedule an extra poll for the retry. Later retries
+    /// wait for a regular poll.
     pub(crate) fn is_recent(&self) -> bool {
         self.repetitions < MAX_DOUBLINGS / 2
     }
 
+    /// Whether the failure has repeated until the backoff reached its maximum.
     pub(crate) fn is_lasting(&self) -> bool {
         self.repetitions == MAX_DOUBLINGS
     }

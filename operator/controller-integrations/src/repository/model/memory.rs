@@ -13,11 +13,12 @@ use crate::preview::{evaluation::Evaluation, tracker::PreviewTracker};
 
 #[derive(Default)]
 pub(crate) struct Memory {
-    /// By number.
+    /// The tracked pull requests, by number.
     pub(crate) requests: BTreeMap<i64, TrackedRequest>,
     /// Whether `requests` has every stored PullRequest of the Repository.
     pub(crate) is_loaded: bool,
-    /// By the number of the pull request. A tracker outlasts its pull request until its work has ended.
+    /// The previews and checks in progress, by the number of their pull request. A tracker outlasts its pull request
+    /// until its work has ended.
     pub(crate) trackers: BTreeMap<i64, PreviewTracker>,
     /// The entries of GitHub's merge queue, by their commits.
     pub(crate) merge_queue: BTreeMap<String, QueueEntry>,
@@ -109,7 +110,10 @@ impl Memory {
             .for_each(PreviewTracker::record_cancellation);
     }
 
-    /// Posts the commit statuses of the open pull requests with this head again. They share them with one that has left it.
+    /// Makes the open pull requests with this head commit post their commit statuses again.
+    ///
+    /// Call it when another pull request that had this head is closed or gets a new head. The host may
+    /// still show its result.
     pub(crate) fn outdate_statuses_of(&mut self, head: &str) {
         for request in self
             .open_mut()

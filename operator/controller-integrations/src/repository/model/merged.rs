@@ -4,7 +4,8 @@ use ashlar_api::{PreviewPhase, PullRequestStatus, WorkspacePreview};
 
 /// Corrects the entries of a pull request that has just been merged.
 ///
-/// A preview that runs after the merge finds no difference, so `Unaffected` proves nothing once there has been a plan.
+/// A preview can run between the merge and the poll that reports it. It finds no difference, and replaces the entry's plan
+/// with `Unaffected`. If such an entry has an earlier plan for the merged head, that plan is restored.
 pub(crate) fn restore_after_merge(status: &mut PullRequestStatus, last_commit: LastCommit) {
     use PreviewPhase::{Pending, Planned, Unaffected, Waiting};
 

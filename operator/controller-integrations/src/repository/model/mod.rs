@@ -1,4 +1,28 @@
 //! The types that the steps of a Repository's task share. Nothing here does I/O or reads the clock.
+//!
+//! # Terms
+//!
+//! - A *target* is a Workspace that the Repository previews. It is unrelated to a pull request's *target branch*.
+//! - A *follower* of a branch is a target whose source is that branch.
+//! - An *entry* is the preview of one pull request for one Workspace; see [`crate::preview`].
+//! - A *report* is the comment and the commit statuses of a pull request. In `transition`, it is the host's description of one.
+//! - A *forecast* predicts what a Workspace would do after the merge, and an *outcome* describes what it has done.
+//! - A *place* is one of the `maxOpen` slots for pull requests that are planned.
+//! - A *rival* is another Repository of the namespace that posts the same commit status.
+//!
+//! # Modules
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `memory`, `request`, `failure` | What the task retains between steps: in total, for one pull request, and about a failed request |
+//! | `observation`, `decision` | The input and the output of `decide` |
+//! | `target`, `branch` | The Workspaces of the namespace, and the branches that they follow |
+//! | `expectations` | The inputs from which current entries must have been computed |
+//! | `transition`, `merged` | How a push, a close or the merge changes a PullRequest's status |
+//! | `outcome` | What a Workspace has done with a merge |
+//! | `omissions` | The Workspaces that a report does not cover |
+//! | `places`, `size_limit` | The limits on planned pull requests, and on the size of a status |
+//! | `statuses` | The commit statuses of each pull request |
 
 pub(super) mod branch;
 pub(super) mod decision;

@@ -45,7 +45,7 @@ pub(crate) struct RequestFacts {
     pub(crate) check_answers: BTreeMap<String, CheckProgress>,
     /// The dependencies in other namespaces whose outputs the merge may change.
     pub(crate) changed_upstreams: BTreeSet<WorkspaceKey>,
-    /// Has the Workspaces that have fetched the merge.
+    /// The facts about each Workspace that has fetched the merge. The other Workspaces are absent.
     pub(crate) merges: BTreeMap<String, MergeFacts>,
 }
 
@@ -73,9 +73,12 @@ pub(crate) struct ForecastInputs<'a> {
     pub(crate) workspaces: BTreeMap<String, WorkspaceForecastInputs>,
 }
 
+/// What the gate would read for one Workspace. Each error is the message of a failed read.
 pub(crate) struct WorkspaceForecastInputs {
     pub(crate) reviews: Result<Vec<Review>, String>,
     pub(crate) upstream: Result<Upstream, String>,
+    /// Whether the Workspace has a Flux source, but its state was last applied without one. It is determined only if a
+    /// preview destroys objects, and is false otherwise.
     pub(crate) is_new_to_flux: Result<bool, String>,
 }
 

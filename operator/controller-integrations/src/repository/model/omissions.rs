@@ -10,7 +10,7 @@ pub(crate) type Graph = BTreeMap<WorkspaceKey, BTreeSet<WorkspaceKey>>;
 /// The ways in which Workspaces depend on each other.
 #[derive(Default)]
 pub(crate) struct Links {
-    /// Includes `status.dependencies`, which also has indirect and former dependencies.
+    /// All links. They include `status.dependencies`, which also has indirect and former dependencies.
     pub(crate) all: Graph,
     /// The links in `dependsOn` and `outputRef`, within the namespace.
     pub(crate) declared: Graph,
@@ -36,7 +36,9 @@ impl Links {
             } else if uses(&self.declared, reader) {
                 !is_previewed(reader)
             } else {
-                // Only its status lists the dependency. Unless the link is indirect, it is a former one.
+                // Only the reader's status lists the dependency. If the reader depends on `upstream` through other
+                // Workspaces, it is not a direct reader. Otherwise, this is a former dependency that its resources
+                // still use.
                 !indirect.contains(reader)
             }
         };
@@ -65,7 +67,10 @@ impl Omissions {
         *self == Self::default()
     }
 
-    /// A deletion is usually brief, and must not leave a comment on every open pull request. The commit status names it.
+    /// Whether these omissions alone are a reason to create a comment.
+    ///
+    /// A Workspace that is being deleted is not, because a deletion is usually brief and must not leave a comment on
+    /// every open pull request. The commit status names it.
     pub(crate) fn justify_comment(&self) -> bool {
         !(self.unpreviewed.is_empty() && self.dependents.is_empty() && self.namespaces.is_empty())
     }

@@ -16,7 +16,7 @@ use super::{
 };
 use crate::preview::{basis::Caveat, chain::Chain};
 
-/// Each new message edits the comment, so the steps of a run share one.
+/// The message for every step of a run. One message covers all steps, because each new message would edit the comment.
 const RUNNING: &str = "Planning or applying.";
 
 /// A merged pull request whose Workspaces have not all finished.
@@ -44,7 +44,8 @@ impl Merge {
         }
     }
 
-    /// The outcome for a Workspace that has fetched the merge.
+    /// The outcome for a Workspace that has fetched the merge. If it depends on a fact that `facts` lacks, the error
+    /// names that fact, so that the caller can read it and ask again.
     pub(crate) fn outcome(
         &self,
         workspace: &Workspace,
@@ -56,9 +57,11 @@ impl Merge {
             entry,
             head: &self.head,
         };
+        // Assume at first that the last apply was after the merge. The end of this function verifies that, if it matters.
         let presumed = progress.describe(LastApply::AfterMerge);
 
-        // A dependent looks up to date until it reads the new outputs, and a final outcome would end its approval.
+        // A dependent looks up to date until it reads the new outputs of its dependencies. Its outcome must not become
+        // final before then, because the approval of its preview would no longer count.
         let looks_finished = matches!(presumed.phase, MergePhase::Applied | MergePhase::UpToDate);
         if looks_finished && self.chain.is_dependent(&entry.name) && !progress.has_applied_current_preview() {
             if self
@@ -125,7 +128,7 @@ impl Progress<'_> {
             .is_some_and(|preview| last_applied == Some(&preview.digest))
     }
 
-    /// Another round follows a plan that defers changes.
+    /// Whether the Workspace's plan defers changes, so that another round of planning follows it.
     fn is_deferring(&self) -> bool {
         self.view()
             .fields()
@@ -158,7 +161,10 @@ impl Progress<'_> {
         (is_current && plan.kind != PlanKind::Operation).then_some(plan)
     }
 
-    /// These outcomes are final, and settle a rejection. A Workspace that is not ready may still have the plan from before the merge.
+    /// The outcome for a plan that was applied or has no changes.
+    ///
+    /// These outcomes are final, and resolve a rejection of the preview. There is none while the Workspace is not
+    /// ready, because it may still have the plan from before the merge.
     fn of_finished_plan(&self, plan: &PlanStatus, last_apply: LastApply) -> Option<MergeOutcome> {
         let view = self.view();
         if !view.is_ready() || view.class() == Some(ReasonClass::Suspended) || self.is_deferring() {
@@ -213,7 +219,11 @@ impl Progress<'_> {
             .as_ref()
             .and_then(|approval| approval.ignored.first());
         let was_previewed = self.entry.plans().any(|preview| preview.digest == plan.digest);
-        let other_preview = self.entry.plans().next().filter(|_| !was_previewed);
+        let other_preview = if was_previewed {
+            None
+        } else {
+            self.entry.plans().next()
+        };
 
         let summary = &plan.summary.text;
         let mut message = match (ignored, other_preview) {

@@ -10,7 +10,8 @@ use crate::preview::{basis::Caveat, entry};
 pub(crate) const AT_LIMIT: &str =
     "Waiting for a preview, because other pull requests use the Repository's spec.pullRequests.maxOpen.";
 
-/// A pull request that affects no Workspace only needs its status. A fork always counts, because anyone can open one.
+/// Whether the pull request counts towards `maxOpen`. One that affects no Workspace does not, because it only needs its
+/// commit status. A fork always counts, because anyone can open one.
 pub(crate) fn needs_place(request: &TrackedRequest) -> bool {
     request.status.fork || request.followed().next().is_some()
 }

@@ -27,12 +27,12 @@ pub(crate) struct TrackedRequest {
     pub(crate) status: PullRequestStatus,
     pub(crate) host: HostKnowledge,
     pub(crate) report: ReportProgress,
-    /// By the name of the Workspace. Their obstacles are moved to the status.
+    /// The forecast for each Workspace, by name. The obstacles have been moved from each forecast to its entry in `status`.
     pub(crate) forecasts: BTreeMap<String, Forecast>,
     pub(crate) omissions: Omissions,
     /// Whether this process has computed `omissions` for the current target branch.
     pub(crate) has_omissions: bool,
-    /// Whether it is within `maxOpen`.
+    /// Whether the pull request is one of the `maxOpen` that may be planned.
     pub(crate) has_place: bool,
     /// Whether Plans or Runs may have become obsolete.
     pub(crate) needs_pruning: bool,
@@ -52,11 +52,12 @@ pub(crate) struct HostKnowledge {
     pub(crate) reopened_at: Option<Timestamp>,
     /// When the reviews were last read.
     pub(crate) reviews_read_at: Option<Timestamp>,
-    /// Whether each revision of a Workspace contains the merge.
+    /// Whether a commit contains the pull request's merge, for each commit of a Workspace that the host was asked about.
     pub(crate) contains_merge: BTreeMap<String, bool>,
 }
 
-/// How far the comment and the commit statuses are. Only the hashes in `status.report` survive a restart.
+/// The progress of posting the comment and the commit statuses. It is lost in a restart, unlike the
+/// hashes in `status.report`.
 #[derive(Default)]
 pub(crate) struct ReportProgress {
     /// Whether the host shows the stored status.
@@ -123,7 +124,8 @@ impl TrackedRequest {
         self.status.state == PullRequestState::Merged
     }
 
-    /// Whether `mergeBase` is the host's answer. Without one, it may be outdated, or absent although the histories are related.
+    /// Whether `mergeBase` is the host's current answer. If not, the field may be outdated, or absent although the
+    /// branches have a common commit.
     pub(crate) fn is_compared(&self) -> bool {
         self.host.failure.is_none() && (self.status.merge_base.is_some() || self.host.compared_with.is_some())
     }
@@ -184,6 +186,7 @@ impl ReportProgress {
     /// Notes that the host shows the stored status.
     pub(crate) fn complete(&mut self, now: Instant) {
         self.is_current = true;
+        // If this report showed work in progress, delay the next such report.
         self.progress_at = self.progress_at.map(|_| now + PROGRESS_INTERVAL);
         self.retry_at = None;
         self.problem = None;

@@ -20,7 +20,8 @@ pub(crate) fn fit(status: &mut PullRequestStatus) {
     }
 }
 
-/// What the merge does still follows from the rest of the results and obstacles.
+/// Removes the messages, notes and earlier plans of an entry. The results and obstacles themselves remain, so the entry
+/// still shows what the merge would do.
 fn drop_details(entry: &mut WorkspacePreview) {
     entry.destructions.clear();
     entry.notes.clear();

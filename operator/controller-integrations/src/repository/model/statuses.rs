@@ -1,7 +1,10 @@
 //! Decides which commit statuses a pull request gets.
 //!
-//! A status belongs to the commit, so a success would also count after a change of the target branch. The Repository's
-//! context therefore reports only targets that a Workspace follows, and each target has a context of its own.
+//! A commit status belongs to a commit, not to a pull request, so a success would still count after a change of the target
+//! branch. A pull request therefore gets up to two statuses, which differ in their name, or *context*:
+//!
+//! - The Repository's own context is posted only if a Workspace follows the target branch.
+//! - The context of the target branch, which extends the Repository's, records for which branch the commit was previewed.
 
 use std::collections::BTreeMap;
 
@@ -103,7 +106,10 @@ impl SharedStatuses {
         statuses
     }
 
-    /// In a pipeline, a followed target's context gets only a success, because it would still block after a change of the target.
+    /// The contexts under which a pull request's result is posted.
+    ///
+    /// On GitLab, the context of a followed target branch gets only a success. Any other status would stay in the
+    /// pipeline, and block the merge even after a change of the target.
     fn contexts(&self, status: &PullRequestStatus, following: Following) -> Vec<String> {
         let blocks_pipeline = self.has_pipelines && status.result != PreviewResult::Succeeded;
 
@@ -125,6 +131,8 @@ impl SharedStatuses {
         };
 
         let mut wanted = Vec::new();
+        // No pull request with this head posts the Repository's context, but a status from an earlier
+        // target may remain there.
         if result(&self.context).is_none() {
             let (state, message) = match self.has_pipelines {
                 true => (StatusState::Failure, RETARGETED),
@@ -151,7 +159,8 @@ impl SharedStatuses {
             });
         }
 
-        // The status that names the target exists before the one that allows the merge.
+        // Post a success for the target branch before the one for the Repository, which allows the merge. A merged
+        // commit then always shows for which branch it was previewed.
         if wanted
             .first()
             .is_some_and(|first| first.status.state == StatusState::Success)

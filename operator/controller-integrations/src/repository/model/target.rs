@@ -14,6 +14,7 @@ use crate::preview::{basis::ShortHash, listing::WorkspaceBasis};
 
 #[derive(Default)]
 pub(crate) struct Targets {
+    /// The Workspaces that name this Repository in `spec.pullRequests`, unless they are being deleted.
     pub(crate) by_name: BTreeMap<String, Target>,
     /// The other Workspaces whose source is or may be this repository.
     pub(crate) unpreviewed: BTreeMap<String, Branch>,
@@ -33,7 +34,7 @@ pub(crate) struct Target {
     pub(crate) branch: Branch,
     pub(crate) flux: Option<FluxFilter>,
     pub(crate) unavailable: Option<Unavailable>,
-    /// Whether it is not fetching its branch.
+    /// Whether the Workspace has stopped fetching its branch, for example because it is suspended or its fetch has failed.
     pub(crate) is_stalled: bool,
     /// The branch's commit, if the Workspace is stalled at another one.
     pub(crate) unfetched: Option<String>,
@@ -78,13 +79,14 @@ pub(crate) struct WorkspaceRelations {
 /// How a branch relates to those that the targets follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Following {
-    /// One follows this branch, or none is known to follow any.
+    /// A Workspace follows this branch, or the branch of no Workspace is known.
     Target,
-    /// They follow only other branches.
+    /// The Workspaces follow only other branches.
     Others,
 }
 
 impl Target {
+    /// Whether a merge into `branch` can reach the Workspace. False for the default branch until its name is resolved.
     pub(crate) fn follows(&self, branch: &str) -> bool {
         self.branch != Branch::Default && self.branch.may_be(branch, None)
     }
@@ -94,7 +96,10 @@ impl Target {
         self.source()?.revision.as_deref().map(commit_of)
     }
 
-    /// `policies` identifies the rules of the PlanPolicies. A drift check that finds nothing changes no part of the result.
+    /// Hashes everything about the Workspace that its previews depend on. `policies` identifies the rules
+    /// of the PlanPolicies.
+    ///
+    /// A drift check that finds nothing changes none of the hashed fields, so it does not cause new previews.
     pub(crate) fn basis(&self, policies: &str) -> WorkspaceBasis {
         let metadata = &self.workspace.metadata;
         let status = self.workspace.status.as_ref();
@@ -147,7 +152,10 @@ impl Target {
 }
 
 impl Targets {
-    /// Whether a Workspace has fetched a commit since `before` that changes its files, or that no other Workspace on its branch had.
+    /// Whether a pull request may have been merged since `before`, so that the host should be polled now.
+    ///
+    /// That is the case if a Workspace has fetched another commit, and that commit either changes its files or was not
+    /// known to any Workspace on its branch.
     pub(crate) fn may_reveal_merge(&self, before: &Self) -> bool {
         let known: BTreeSet<_> = before
             .by_name
@@ -168,7 +176,8 @@ impl Targets {
         })
     }
 
-    /// Adds the facts from the host. `commits` has the commit of each branch in `stalled_branches`.
+    /// Adds what the host has reported: the name of the default branch, and the `commits` of the
+    /// [`Self::stalled_branches`].
     pub(crate) fn resolve_branches(
         &mut self,
         default_branch: Option<&str>,
@@ -197,7 +206,7 @@ impl Targets {
             .all(|target| target.branch != Branch::Default)
     }
 
-    /// The branches whose commits no Workspace's status reveals.
+    /// The branches that stalled Workspaces follow. Their latest commits must be read from the host.
     pub(crate) fn stalled_branches(&self) -> BTreeSet<String> {
         let stalled = self.by_name.values().filter_map(|target| match &target.branch {
             Branch::Named(name) if target.is_stalled => Some(name.clone()),
@@ -221,7 +230,9 @@ impl Targets {
             .collect()
     }
 
-    /// A Workspace whose branch is unknown does not make every target a followed one, unless no branch is known.
+    /// Whether the Workspaces follow `branch`, or only other branches.
+    ///
+    /// A Workspace whose branch is unknown is ignored, because it would make every branch count as followed.
     pub(crate) fn following(&self, branch: &str) -> Following {
         let branches = || self.by_name.values().map(|target| &target.branch);
         let is_own = |own: &Branch| matches!(own, Branch::Named(name) if name == branch);

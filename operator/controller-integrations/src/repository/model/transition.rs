@@ -23,15 +23,18 @@ pub(crate) struct Transition {
     /// Whether the head or the target is new.
     has_moved: bool,
     pub(crate) is_merged: bool,
-    /// An approval can also be created while the pull request is closed.
+    /// Whether the pull request was closed or reopened. Reopening withdraws approvals too, because one can be created
+    /// while the pull request is closed.
     pub(crate) withdraws_approvals: bool,
-    /// Another pull request with the same head may have replaced the commit status meanwhile.
+    /// Whether the commit statuses must be posted again. After a change of the state or the target, the host may show
+    /// the status of another pull request with the same head.
     outdates_status: bool,
 }
 
-/// The search for the merge base of an open pull request. It also changes when the target branch gets some of its commits.
+/// The search for the merge base of an open pull request. The merge base changes with a push, and also when the target
+/// branch gets some of the pull request's commits.
 pub(crate) struct Comparison {
-    /// The best that is known.
+    /// The merge base to use if the host is not asked, or does not answer.
     pub(crate) merge_base: Option<String>,
     /// Set if the host must be asked. Holds the commits of the target branch that the Workspaces know.
     pub(crate) due_for: Option<BTreeSet<String>>,
@@ -68,7 +71,8 @@ impl TrackedRequest {
             self.forget_comparison();
         }
 
-        // No Workspace needs the comparison, and the target may be a deleted branch.
+        // If no Workspace follows the target branch, the comparison is not needed. It could also fail, as
+        // the branch may be deleted.
         let followers = targets.followers(&report.target_branch);
         if followers.is_empty() && targets.are_resolved() {
             self.forget_comparison();
@@ -169,7 +173,10 @@ impl TrackedRequest {
         }
     }
 
-    /// The host retains its reviews. They count only if they follow the report of a plan, so each plan must be reported again.
+    /// Prevents the existing reviews from counting as approvals.
+    ///
+    /// The reviews stay on the host. They count only if they are later than a plan's `published_at`, so
+    /// that time is cleared.
     pub(crate) fn withdraw_reviews(&mut self) {
         for plan in self.all_plans_mut() {
             plan.published_at = None;

@@ -27,7 +27,8 @@ pub(super) struct Auditor {
 }
 
 impl Auditor {
-    /// Spends one request after each poll, and on GitLab one more for each open pull request.
+    /// Checks one thing on the host after each poll. The merge queue, the default branch, and the comment and commit
+    /// statuses of each pull request take turns. On GitLab, it also checks the pipeline of each open pull request.
     pub(super) async fn audit(
         &mut self,
         task: &Task,
@@ -53,7 +54,9 @@ impl Auditor {
             return connection.record_failure(&error);
         }
 
-        // If an event caused the poll, a further request would delay the preview of a push. Events must not postpone the audits forever, though.
+        // If a webhook caused the poll, an audit would delay the preview of a push, so only the merge queue is read. To
+        // keep webhooks from postponing the audits forever, this applies only within one poll interval of the last
+        // audit.
         let is_hurried =
             is_prompted && self.audited_at.get_or_insert_with(Instant::now).elapsed() < connection.interval;
         if !is_hurried {
@@ -126,7 +129,8 @@ struct Verifier<'a> {
 }
 
 impl Verifier<'_> {
-    /// Each pull request has two turns: one for its comment, and one for its commit statuses.
+    /// Verifies the comment or the commit statuses of the pull request that `turn` selects. Each pull request has two
+    /// consecutive turns: one for its comment, and one for its commit statuses.
     async fn verify_one(&self, memory: &mut Memory, turn: usize) -> Result<(), HostError> {
         let mut reported: Vec<_> = memory
             .open_mut()
@@ -155,7 +159,8 @@ impl Verifier<'_> {
         Ok(())
     }
 
-    /// A pull request whose pipeline cannot be read gets its status again, which reports the error.
+    /// Verifies the GitLab pipeline of each open pull request. If a pipeline cannot be read, the commit status is
+    /// posted again, and that attempt reports the error.
     async fn verify_pipelines(&self, memory: &mut Memory) -> Result<(), HostError> {
         for request in memory.open_mut() {
             match self.verify_pipeline(request).await {
@@ -167,7 +172,8 @@ impl Verifier<'_> {
         Ok(())
     }
 
-    /// A new pipeline on GitLab lacks the status that blocks the merge or proves its preview.
+    /// Verifies the commit statuses if the pull request has a new pipeline. A new pipeline lacks the status that blocks
+    /// the merge or proves its preview.
     async fn verify_pipeline(&self, request: &mut TrackedRequest) -> Result<(), HostError> {
         if request.status.report.status_hash.is_none() {
             return Ok(());
@@ -189,7 +195,8 @@ impl Verifier<'_> {
         let states = self.host.statuses(&target, &wanted.context).await?;
         let are_shown = wanted.statuses.iter().all(|status| status.is_shown(&states));
 
-        // An older GitLab does not report to which pipeline a status belongs.
+        // An older GitLab does not report to which pipeline a status belongs, so `are_shown` can be true
+        // for a new pipeline.
         let earlier_pipeline = request
             .report
             .status_target

@@ -35,7 +35,8 @@ struct ForeignUpstream {
     repository: Option<String>,
 }
 
-/// Adds the changed upstreams of each pull request that needs its omissions to `facts`. `url` is the Repository's.
+/// Returns the links between Workspaces. For each pull request that needs its omissions, also adds to `facts` the
+/// dependencies in other namespaces whose outputs the merge may change. `url` is the Repository's.
 pub(super) async fn read(
     task: &Task,
     url: &str,
@@ -130,7 +131,8 @@ impl LinkSearch<'_> {
         }
     }
 
-    /// Returns whether `reader` may be able to use the Workspace.
+    /// Records the dependency `key`, which is in another namespace. Returns false if `reader` is
+    /// certainly unable to use it.
     async fn visit_foreign(&mut self, key: &WorkspaceKey, reader: &WorkspaceKey) -> bool {
         let sharing = if self.visited.len() < MAX_UPSTREAMS {
             read_shared(self.task, key, &reader.namespace).await
@@ -171,7 +173,7 @@ impl LinkSearch<'_> {
     }
 }
 
-/// `reader` is the namespace of the dependent.
+/// Reads a Workspace, if it shares its outputs with the namespace `reader`.
 async fn read_shared(task: &Task, key: &WorkspaceKey, reader: &str) -> Sharing {
     let text = custom::get_text::<Workspace>(&task.context().cached_client, &key.namespace, &key.name).await;
     match text.map(|text| outline::salvage(&text?).ok()) {

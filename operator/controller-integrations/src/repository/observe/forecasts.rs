@@ -45,7 +45,10 @@ struct CachedFacts {
 }
 
 impl ForecastReader {
-    /// Discards the facts that may be outdated. The next apply or empty plan ends a switch to Flux.
+    /// Discards the cached facts that are old, could not be read, or belong to a Workspace whose
+    /// PlanApprovals have changed.
+    ///
+    /// A true `is_new_to_flux` is never reused either, because the next apply or empty plan makes it false.
     pub(super) fn expire(&mut self, namespace: &str, changed: &BTreeSet<ObjectKey>) {
         self.cache.retain(|name, cached| {
             cached.reviews.is_ok()
@@ -125,7 +128,9 @@ impl ForecastReader {
     }
 }
 
-/// The switch to a Flux source matters only to a plan that deletes objects, so the state is read only for one.
+/// Whether the Workspace has a Flux source, but its state was last applied without one.
+///
+/// This matters only to a plan that deletes objects. For other plans, the result is false, and the state is not read.
 async fn is_new_to_flux(
     context: &Context,
     workspace: &Workspace,

@@ -46,7 +46,7 @@ impl Recorder<'_> {
     ) -> Result<(), PollError> {
         let transition = Transition::between(&request.status, &report);
 
-        // The approvals are gone before the status says so.
+        // Delete the approvals first. If that fails, the status is unchanged, so the next poll finds the same transition.
         if transition.withdraws_approvals {
             self.withdraw_all(request).await?;
         }
@@ -93,7 +93,10 @@ impl Recorder<'_> {
         request.end_comparison(comparison, answer, Instant::now())
     }
 
-    /// Keeps the forecast true. The merge reads the events again, so an error here can be ignored.
+    /// Withdraws the approvals from before a close and reopening that no poll has seen, so that the
+    /// forecast does not count them.
+    ///
+    /// An error from the host is ignored, because [`Self::prepare_merge`] reads the events again.
     async fn check_reopening(&self, request: &mut TrackedRequest, report: &Request) -> kube::Result<()> {
         if !request.has_any_plan() || request.host.events_read_for == report.updated_at {
             return Ok(());
@@ -107,6 +110,9 @@ impl Recorder<'_> {
         Ok(())
     }
 
+    /// Withdraws the approvals that must not count after the merge, and corrects the merge commit that GitLab reports.
+    ///
+    /// If the host does not reveal whether the pull request was ever reopened, all approvals are withdrawn.
     async fn prepare_merge(
         &self,
         request: &mut TrackedRequest,
@@ -125,7 +131,8 @@ impl Recorder<'_> {
             Err(error) => return Err(error.into()),
         }
 
-        // A fast-forward merge train merges a rebased copy, whose commit GitLab does not report.
+        // GitLab's fast-forward merge train merges a rebased copy of the pull request, but does not report that commit.
+        // If the branch lacks the reported commit, the branch's latest commit is used as the merge commit.
         if self.spec.provider == GitProvider::GitLab
             && let Some(reported) = report.merge_commit.clone()
             && let Some(latest) = self.host.branch_commit(&report.target_branch).await?
@@ -143,7 +150,8 @@ impl Recorder<'_> {
         Ok(())
     }
 
-    /// Withdraws the approvals and reviews from before a reopening. No listing shows one that happens between two polls.
+    /// Withdraws the approvals and reviews from before `reopened_at`. That time comes from the pull request's events,
+    /// because no listing shows a close and a reopening between two polls.
     async fn withdraw_until(
         &self,
         request: &mut TrackedRequest,

@@ -56,7 +56,8 @@ impl Origin {
         }
     }
 
-    /// The branch that it follows, if it is or may be the repository at `url`. `namespace` is the Workspace's.
+    /// The branch that the source follows. `None` if the source is certainly not the repository at `url`.
+    /// `namespace` is the Workspace's.
     pub(super) async fn branch_of(
         &self,
         task: &Task,

@@ -44,7 +44,8 @@ pub(super) async fn run(
         }
         Err(PollError::Host(error)) => connection.record_failure(&error),
         Err(PollError::Api(error)) => {
-            // A lasting error, such as a full quota, must not turn the retries into polls.
+            // Count this as a poll. The worker retries a failed step within seconds, and a lasting error such as a full
+            // quota would otherwise poll the host each time.
             connection.record_poll();
             return Err(error);
         }
@@ -73,6 +74,7 @@ async fn poll(
     let reports: Vec<&Request> = untracked.values().chain(known.values().flatten()).collect();
     read_branches(connection, targets, &reports).await?;
 
+    // `read_branches` needed the connection mutably, so the host is borrowed again.
     let Some(host) = connection.host() else {
         return Ok(());
     };
@@ -144,7 +146,8 @@ async fn add_new(
     Ok(excess)
 }
 
-/// Reads the reviews of each new merge, or else of one earlier merge. An apply reads its reviews again in any case.
+/// Reads the reviews of each merged pull request that has none yet. If there is no such pull request, refreshes those that
+/// were read longest ago. An apply reads its reviews again in any case.
 async fn read_due_reviews(host: &Host, targets: &Targets, memory: &mut Memory) -> Result<(), HostError> {
     let requests = memory.requests.values_mut();
     let mut waiting: Vec<_> = requests
@@ -160,7 +163,8 @@ async fn read_due_reviews(host: &Host, targets: &Targets, memory: &mut Memory) -
     Ok(())
 }
 
-/// Takes the tracked pull requests out of `open`, and reads those that it lacks. `None` means that one no longer exists.
+/// Returns the host's reports of the tracked pull requests. They are removed from the listing `open`, or requested
+/// individually if it lacks them. A report is `None` if the pull request no longer exists.
 async fn read_tracked(
     host: &Host,
     open: &mut BTreeMap<i64, Request>,
@@ -173,7 +177,8 @@ async fn read_tracked(
             continue;
         }
 
-        // A listing can skip an entry if it changes between two pages, so only this answer closes a pull request.
+        // The listing lacks this pull request. A listing can skip an entry that changes between two pages, so only the
+        // answer to an individual request closes it.
         let was_open = tracked.status.state == PullRequestState::Open;
         if !was_open && !may_be_merged(tracked) {
             continue;
@@ -231,7 +236,8 @@ async fn read_branches(
     Ok(())
 }
 
-/// A closed pull request can be reopened and merged between two polls, so that no listing contains it.
+/// Whether a closed pull request must be requested individually. It may have been reopened and merged between two
+/// polls, and then appears in no listing.
 fn may_be_merged(tracked: &TrackedRequest) -> bool {
     let status = &tracked.status;
     status.state == PullRequestState::Closed
@@ -284,7 +290,8 @@ async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut TrackedReque
         reviews => reviews?,
     };
 
-    // Anyone may review a public repository, so the limit drops those that no Workspace lists.
+    // Anyone may review a public repository. Sort the reviewers that a Workspace lists first, so that the
+    // limit drops the others.
     let targets = targets.by_name.values();
     let requirements = targets.flat_map(|target| &target.workspace.spec.approval.pull_request_reviews);
     let listed = requirements

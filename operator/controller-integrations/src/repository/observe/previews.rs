@@ -90,7 +90,9 @@ async fn advance_checks(
     answers
 }
 
-/// Listing the PlanApprovals bypasses the cache, so it is done only if resetting an entry could drop an earlier plan.
+/// The digest and the decision of each PlanApproval of the pull request.
+///
+/// Listing them bypasses the cache, so the result is `None` unless resetting an entry could drop an earlier plan.
 async fn decisions(
     task: &Task,
     request: &TrackedRequest,
@@ -143,7 +145,10 @@ async fn permissions(task: &Task, request: &TrackedRequest, targets: &Targets) -
     permissions
 }
 
-/// The Workspace's reconciler completes only Operations that it has verified.
+/// Whether the Operation allows a preview of the pull request's head commit in this Workspace.
+///
+/// The Operation must have succeeded. That shows that its requester was verified, because the Workspace's reconciler
+/// completes no other Operations.
 fn allows(operation: &Operation, request: &TrackedRequest, workspace: &WorkspaceRef) -> bool {
     let spec = &operation.spec;
     let is_for_head = spec.ty == OperationType::Preview

@@ -50,7 +50,7 @@ impl WorkspaceReader {
         }
     }
 
-    /// The default branch of the result is not resolved yet.
+    /// Reads the Workspaces that have `changed`, and returns all targets. The caller must still resolve the default branch.
     pub(super) async fn read(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<Targets> {
         self.view.refresh(task, changed).await?;
 
@@ -106,6 +106,7 @@ impl Summary {
             .as_ref()
             .is_some_and(|git| same_repository(&git.url, url));
 
+        // If the source could not be decoded, assume that it is this repository, with an unknown branch.
         let origin = if access == Access::Undecodable && spec.source == Source::default() {
             Origin::Git {
                 url: url.to_owned(),
@@ -125,7 +126,7 @@ impl Summary {
                 .iter()
                 .flat_map(|outputs| outputs.share_with.clone())
                 .collect(),
-            other_repository: named.filter(|_| has_url && !is_target),
+            other_repository: if has_url && !is_target { named } else { None },
         };
         Self {
             relations: Arc::new(relations),
