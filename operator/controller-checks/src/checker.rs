@@ -51,12 +51,13 @@ pub struct JobChecker {
 #[derive(Default)]
 struct RuleProgress {
     result: CheckResult,
-    /// The attempt whose result the caller has not recorded yet.
+    /// The name of the attempt's Job, if it must not be deleted yet because the caller has not recorded its result.
     job: Option<String>,
     /// When to advance the rule again without an event.
     poll_at: Option<Timestamp>,
     is_export_missing: bool,
-    /// If true, any Job or output of the scope may still be needed.
+    /// Whether the rule's files or variables could not be read for now. Nothing is cleaned up then, because it is
+    /// unknown which Jobs and outputs of the scope are current.
     is_version_unknown: bool,
 }
 
@@ -94,7 +95,8 @@ impl JobChecker {
         };
         let attempt_changed = |object: Option<&ObjectMeta>| match object {
             Some(object) => self.triggers.notify(manifest::workspace_of(object)),
-            // Every unfinished check has a timer.
+            // The watch may have missed changes. Every unfinished check has a timer, so firing all timers
+            // advances them all.
             None => self.triggers.fire_timers(Timestamp::MAX),
         };
 
@@ -110,7 +112,8 @@ impl JobChecker {
         loop {
             tokio::time::sleep(TICK).await;
             self.triggers.fire_timers(ashlar_clock::now());
-            // After an error, each waiting check reports it when its timer fires.
+            // An error is ignored here. Each waiting check runs into the same error when its timer fires,
+            // and reports it then.
             self.triggers
                 .notify(self.jobs.offer_slots().await.unwrap_or_default());
         }
@@ -127,7 +130,7 @@ impl JobChecker {
 
     async fn advance_rule(&self, request: &CheckRequest, scope_id: &str, rule: &CheckRule) -> RuleProgress {
         let check = rule.rule.check.clone().unwrap_or_default();
-        // Register before reading, so that no edit is missed.
+        // Register for changes of the files and variables before reading them, so that no edit is missed.
         for source in check.files_from.iter().chain(&check.env_from) {
             self.triggers
                 .add_reader(scope_id, sources::name_of(source), workspace_of(&request.scope));
@@ -225,7 +228,8 @@ impl JobChecker {
     ) {
         log_cleanup(self.jobs.retain(scope_id, jobs, Read::Cached).await);
 
-        // A pull request can stay open for months. If a rule changes, a new preview exports the plan again.
+        // A pull request can stay open for months, so its export is deleted as soon as the final results are recorded. If a
+        // rule changes later, a new preview exports the plan again.
         let is_preview = request.scope.pull_request.is_some();
         let is_conclusive = results
             .iter()
@@ -257,7 +261,8 @@ impl JobChecker {
     async fn advance_attempt(&self, attempt: &Attempt<'_>) -> AttemptReport {
         let exports = exports::store(&self.client, &self.key, attempt.scope);
         let mut report = self.jobs.advance(attempt, &self.sources.secrets, &exports).await;
-        // A container runtime or an admission webhook can quote a variable.
+        // The cause can include a message of the container runtime or an admission webhook, which can
+        // quote a secret variable.
         if let AttemptState::Ended(CheckVerdict::Inconclusive(cause)) = &mut report.state {
             *cause = redaction::redact(cause, &attempt.snapshot.secrets);
         }

@@ -1,6 +1,7 @@
 //! Keyed hashes that name a check's objects and authenticate its results. Pure.
 //!
-//! The *seal* of a result is a keyed hash of its fields and of the check's [`Identity`]. The inputs of all hashes are a stored format.
+//! The *seal* of a result is a keyed hash of its fields and of the check's [`Identity`]. Seals are stored in statuses,
+//! so the inputs of the hashes must not change between releases.
 
 use ashlar_api::CheckResult;
 use ashlar_controller_model::gate::check::{CheckRequest, CheckRule, CheckScope};
@@ -11,16 +12,19 @@ use subtle::ConstantTimeEq;
 
 use crate::snapshot::Snapshot;
 
-/// Holds a key that no run receives, because no Workspace has its UID.
+/// Computes the keyed hashes. Its key is derived like a Workspace's, but from a name that is not a valid UID, so no run
+/// receives it.
 pub(crate) struct Signer(WorkspaceKeys);
 
-/// One version of one rule, for one plan of one scope. A user's request to reconcile also gives the check a new identity.
+/// Identifies a check: one version of one rule, for one plan of one scope. A user's request to reconcile also gives the
+/// check a new identity.
 pub(crate) struct Identity<'a> {
     signer: &'a Signer,
     hash: String,
 }
 
-/// A result, with a fact for which [`CheckResult`] has no field. The seal stores that fact.
+/// A result together with `awaits_export`, for which [`CheckResult`] has no field. That flag is encoded in the seal; see
+/// [`Identity::seal`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct CheckState {
     pub(crate) result: CheckResult,
@@ -85,7 +89,10 @@ impl Identity<'_> {
         format!("ashlar-check-{:.32}-{}", self.hash, attempts.saturating_add(1))
     }
 
-    /// Authenticates a result. The purpose of the hash depends on [`CheckState::awaits_export`], so the seal also stores that.
+    /// Returns the result with its seal.
+    ///
+    /// The seal differs depending on [`CheckState::awaits_export`]. [`Self::verify`] recovers the flag by
+    /// trying both values.
     pub(crate) fn seal(&self, state: CheckState) -> CheckResult {
         let purpose = if state.awaits_export {
             "result without export"
@@ -120,7 +127,9 @@ impl Identity<'_> {
     }
 }
 
-/// Stores the rule's recorded result, which cannot be verified now, in the seal of a pending one. [`Identity::find`] recovers it.
+/// Preserves the rule's recorded result while it cannot be verified, because the rule's files are temporarily unreadable.
+///
+/// Returns `pending` with the recorded result as JSON in its `seal` field, from which [`Identity::find`] later recovers it.
 pub(crate) fn carry_over(pending: CheckResult, recorded: &[CheckResult]) -> CheckResult {
     let earlier = recorded.iter().find(|result| result.rule == pending.rule);
     CheckResult {

@@ -1,10 +1,14 @@
 //! Starts, observes and deletes the Jobs of attempts, within the limit on concurrent checks.
 //!
-//! Creating a Job only claims a slot, because its Pod cannot start without the Secret. A replica creates that Secret after a
-//! list has shown that the claim is within the limit. Of two concurrent claims, at least one sees the other.
+//! The limit applies to all replicas together, and they share no lock. A Job is therefore started in two steps:
 //!
-//! If the claims exceed the limit, the later ones withdraw, and the earlier ones look again in a later call. An earlier claim
-//! cannot start immediately, because its rival may have listed the Jobs before this claim existed.
+//! 1. The replica creates the Job, which *claims* a slot. Its Pod cannot start yet, because the attempt's Secret is missing.
+//! 2. The replica lists all Jobs, and creates the Secret only if they are within the limit. Of two concurrent claims, at least
+//!    one sees the other.
+//!
+//! If the claims exceed the limit, they are *contested*: the later ones withdraw by deleting their Jobs, and the
+//! earlier ones list again in a later call. An earlier claim cannot start immediately, because its rival may have
+//! listed the Jobs before this claim existed.
 
 use std::sync::Arc;
 
@@ -33,9 +37,9 @@ use crate::{
     verdict::{self, CheckVerdict},
 };
 
-/// For changes that no watch reports, such as the rejection of a Pod.
+/// The polling interval while a change is expected that no watch reports, such as the rejection of a Pod.
 const SHORT_POLL: SignedDuration = SignedDuration::from_secs(2);
-/// In case a watch fails.
+/// The polling interval while a watch would report the next change. It only matters if that watch fails.
 const LONG_POLL: SignedDuration = SignedDuration::from_secs(30);
 /// When a claim looks again whether its rivals have withdrawn.
 const CLAIM_POLL: SignedDuration = SignedDuration::from_millis(500);
@@ -152,7 +156,8 @@ impl Jobs {
         }
     }
 
-    /// The watches can only show that an attempt is still running. A verdict always comes from the API server.
+    /// Reports that the attempt is still running, if the watches show that. Otherwise, returns `None`, and the caller
+    /// must ask the API server: a verdict never comes from a watch.
     async fn cached_progress(
         &self,
         attempt: &Attempt<'_>,
@@ -204,7 +209,7 @@ impl Jobs {
         if secret.is_some_and(|secret| belongs_to(&secret.metadata, job)) {
             return Ok(self.running(attempt));
         }
-        // The claim was contested, or its replica has stopped.
+        // The Job exists without its Secret: its claim was contested, or the replica that created it has stopped.
         self.complete_claim(attempt, job).await
     }
 
@@ -277,14 +282,15 @@ impl Jobs {
 
         match api.get_metadata_opt(attempt.name).await? {
             Some(existing) if belongs_to(&existing.metadata, job) => return Ok(()),
-            // It has the used ticket of an earlier Job with this name.
+            // The Secret belongs to an earlier Job with this name, and its ticket may already be used.
             Some(existing) => objects::delete(&api, &existing.metadata).await?,
             None => {}
         }
         api.create(&post_params(), &secret).await.map(drop)
     }
 
-    /// Stops the attempts of a scope, except these. After a failure, their deadline and TTL remove them.
+    /// Stops the attempts of a scope, except those in `names`. If this fails, the deadline and the TTL of
+    /// the Jobs remove them later.
     pub(crate) async fn retain(&self, scope_id: &str, names: &[String], read: Read) -> kube::Result<()> {
         self.queue.lock().retain(scope_id, names);
 
@@ -305,7 +311,8 @@ impl Jobs {
 
     /// The Workspaces for which a slot has become free.
     pub(crate) async fn offer_slots(&self) -> kube::Result<Vec<(String, String)>> {
-        // Without the watches, each tick would send requests. Waiting checks then rely on their timers.
+        // While the watches are not synchronized, each tick would send requests to the API server. No slots are offered
+        // then, and waiting checks advance when their timers fire.
         if self.queue.lock().is_empty() || !self.jobs.is_synchronized() || !self.pods.is_synchronized() {
             return Ok(Vec::new());
         }
@@ -362,7 +369,7 @@ fn belongs_to(object: &ObjectMeta, job: &Job) -> bool {
     is_owned_by(object, job.metadata.uid.as_deref())
 }
 
-/// The first Pod of a Job. A replacement cannot use the ticket again.
+/// The first Pod of a Job. A replacement Pod is ignored, because it cannot use the ticket again.
 fn pod_of<'a>(job: &Job, pods: &'a [Arc<Pod>]) -> Option<&'a Pod> {
     let own = pods.iter().filter(|pod| belongs_to(&pod.metadata, job));
     own.min_by_key(|pod| pod.metadata.creation_timestamp.as_ref().map(|time| time.0))

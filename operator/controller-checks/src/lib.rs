@@ -2,6 +2,7 @@
 //!
 //! A check has one or more *attempts*, each of which is a Job. It belongs to a *scope*, which is a Workspace or one of its
 //! previews. The tool in the container reads the *export*: the plan in Terraform's JSON format, masked, and stored encrypted.
+//! Each result has a *seal*, a keyed hash that shows that the operator produced it for this rule and this plan.
 //!
 //! The reconciler or a Repository's task calls [`JobChecker`] with the results that it has recorded, and records the answer. Each
 //! result follows from the recorded one and from the cluster, so any replica can continue a check. No call waits for a container
@@ -33,10 +34,17 @@
 //!
 //! # Modules
 //!
-//! - Pure: `identity` (names and seals), `results`, `verdict` (what a Pod's status means), `queue`, `snapshot`, `manifest`
-//!   and `redaction`.
-//! - I/O: `sources` (files and variables), `jobs`, `outputs`, `exports`, `mirror` (watches), `triggers`, and [`transfer`],
-//!   which delivers the plan to the Pod.
+//! | Module | I/O | Purpose |
+//! |---|---|---|
+//! | `checker` | yes | Takes each rule through the steps above |
+//! | `sources`, `snapshot` | `sources` | Reads a rule's files and variables, and holds them |
+//! | `identity` | no | The names of Jobs, and the seals of results |
+//! | `queue`, `jobs` | `jobs` | Orders the waiting attempts; starts, observes and deletes their Jobs |
+//! | `manifest`, `settings` | no | The Job and the Secret of an attempt, and the administrator's settings for them |
+//! | `exports`, [`transfer`] | yes | Locates the export, and delivers it to the Pod |
+//! | `verdict`, `results` | no | What a Pod's status means, and how that changes the check's result |
+//! | `redaction`, `outputs` | `outputs` | Removes secrets from the tool's log, and publishes it |
+//! | `mirror`, `triggers` | yes | The watches, and the notifications that a check can advance |
 //!
 //! This crate is internal to the operator. Its API can change in any release.
 

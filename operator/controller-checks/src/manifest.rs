@@ -29,9 +29,11 @@ const DEFAULT_TIMEOUT_SECONDS: u64 = 300;
 const MIN_TIMEOUT_SECONDS: u64 = 1;
 /// The UID and GID of both containers.
 const USER: u32 = 65532;
-/// Lets the operator read the output after a timeout, before Kubernetes deletes the Pod.
+/// How much longer than the check's timeout a Job may run. The operator can then read the output of a check that has timed
+/// out, before Kubernetes deletes the Pod.
 const DEADLINE_MARGIN_SECONDS: u64 = 10;
-/// Kubernetes deletes a Job whose result no replica collects. A long plan of the Workspace can delay the collection.
+/// How long a finished Job remains if no replica collects its result. This is generous, because a long plan of the
+/// Workspace can delay the collection.
 const TTL_SECONDS: u32 = 6 * 3600;
 const RESOURCE_DEFAULTS: [ResourceDefault; 3] = [
     ResourceDefault {
@@ -147,10 +149,12 @@ fn pod(attempt: &Attempt<'_>, settings: &Settings) -> Value {
     let items: Vec<_> = files
         .map(|file| json!({"key": file.key, "path": format!("files/{}", file.name)}))
         .collect();
-    // A volume without items would contain every key, including the ticket.
+    // Add the volume only if there are files. With an empty list of items, it would contain every key,
+    // including the ticket.
     if !items.is_empty() {
         volumes.push(json!({"name": "files", "secret": {"secretName": attempt.name, "items": items}}));
-        // The root of the volume has links and a hidden copy, so a tool would load each file twice. A subdirectory has neither.
+        // The root of a Secret volume has symbolic links to a hidden copy of the files, so a tool would load each file
+        // twice. Mounting a subdirectory avoids that.
         mounts.push(
             json!({"name": "files", "mountPath": "/ashlar/files", "subPath": "files", "readOnly": true}),
         );
@@ -197,6 +201,8 @@ fn fetch_container(settings: &Settings) -> Value {
     })
 }
 
+/// The environment of the tool. Each value is a reference to the attempt's Secret.
+///
 /// As with `envFrom`, the kubelet expands `$(NAME)` in the command, but not in these values.
 fn variables(attempt: &Attempt<'_>) -> Vec<Value> {
     let mut variables = Vec::new();
@@ -220,7 +226,8 @@ fn restrict(mut container: Value, settings: &Settings) -> Value {
     container
 }
 
-/// Adds the missing requests and limits, so that no default puts a request above its limit.
+/// Adds the missing requests and limits. If a default would put a request above its limit, it takes the configured value of
+/// the other instead.
 fn with_defaults(mut resources: ResourceRequirements) -> ResourceRequirements {
     let requests = resources.requests.get_or_insert_default();
     let limits = resources.limits.get_or_insert_default();

@@ -11,7 +11,7 @@ use kube::{
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 
-/// Below the read timeout of the client.
+/// How long one watch request lasts. It must be shorter than the read timeout of the client.
 const WATCH_SECONDS: u32 = 45;
 const FIRST_RETRY: Duration = Duration::from_secs(1);
 const MAX_RETRY: Duration = Duration::from_secs(30);
@@ -20,6 +20,7 @@ const MAX_RETRY: Duration = Duration::from_secs(30);
 pub(crate) enum Read {
     /// Uses the copy, or the API server while the watch is not synchronized.
     Cached,
+    /// Always asks the API server.
     Live,
 }
 
@@ -71,7 +72,8 @@ impl<K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Debug + Send + S
         let mut delay = FIRST_RETRY;
         loop {
             let started = tokio::time::Instant::now();
-            // A watcher does not report that it has resumed, so each failure leads to a new list.
+            // A watcher does not report when it has recovered from a failure, so the copy could not be trusted again. Each
+            // failure therefore starts a new watcher, which lists the objects.
             self.follow(changed).await;
             *self.objects.lock() = None;
 

@@ -1,7 +1,8 @@
 //! Publishes the output of checks as Plan objects, which need the same permission as a diff.
 //!
-//! The Plan object with the diff owns each output. While the plan is pending, the diff's owner owns the output too, because a later
-//! plan with the same digest keeps the results but may delete the diff. *Releasing* an output removes that second owner.
+//! An output must be deleted together with its plan's diff, so the Plan object with the diff owns it. While the plan is
+//! pending, the diff's owner also owns the output: a later plan with the same digest reuses the results, but may delete
+//! that diff. *Releasing* an output removes this second owner.
 
 use std::time::Duration;
 
@@ -27,7 +28,7 @@ use crate::{
     redaction::{self, MAX_OUTPUT_BYTES},
 };
 
-/// Its value is the ID of the scope.
+/// The label of each output. Its value is the ID of the scope.
 const OUTPUT_LABEL: &str = "ashlar.dev/check-output";
 /// An unreachable kubelet must not delay the result for long.
 const LOG_TIMEOUT: Duration = Duration::from_secs(10);
@@ -46,7 +47,8 @@ impl<'a> Outputs<'a> {
         }
     }
 
-    /// Returns `None` if the tool printed nothing.
+    /// Reads the log of the attempt's Pod, redacts it, and stores it in Plan objects. Returns `None` if
+    /// the tool printed nothing.
     pub(crate) async fn publish(
         &self,
         attempt: &Attempt<'_>,
@@ -61,7 +63,8 @@ impl<'a> Outputs<'a> {
             return Ok(None);
         }
 
-        // The name depends on the content, and a preview must not share an object with the merged plan.
+        // The object's name is derived from its content and this summary. The summary names the pull request, so that a
+        // preview does not share an object with the Workspace's plan after the merge.
         let summary = match &attempt.scope.pull_request {
             Some(pull_request) => format!("check {} for {pull_request}", attempt.rule),
             None => format!("check {}", attempt.rule),
@@ -83,7 +86,7 @@ impl<'a> Outputs<'a> {
             object.metadata.owner_references = Some(owners.clone());
             match self.api.create(&post_params(), &object).await {
                 Ok(_) => {}
-                // Readers verify the checksum.
+                // The existing object is not compared, because readers verify the checksum.
                 Err(kube::Error::Api(status)) if status.is_already_exists() => {}
                 Err(error) => return Err(describe(error)),
             }
@@ -91,7 +94,8 @@ impl<'a> Outputs<'a> {
         Ok(Some(reference))
     }
 
-    /// Attaches the outputs of these results to the diff, and deletes the others, except those released to another diff.
+    /// Makes `diff` the owner of the outputs of these `results`, and deletes the scope's other outputs. An output that was
+    /// released to another diff remains.
     pub(crate) async fn retain(&self, results: &[CheckResult], diff: Option<&PlanRef>) -> kube::Result<()> {
         for object in self.list().await? {
             let name = object.name_any();
@@ -108,7 +112,7 @@ impl<'a> Outputs<'a> {
                     }
                 }
                 _ => {
-                    // The message of a failed Operation can refer to a released output.
+                    // A released output of another diff remains, because the message of a failed Operation can refer to it.
                     let is_released = matches!(owners, [owner] if owner.kind == Plan::kind(&()));
                     if is_attached || !is_released {
                         objects::delete(&self.api, &object.metadata).await?;
@@ -155,7 +159,7 @@ impl<'a> Outputs<'a> {
     }
 }
 
-/// Reads one byte more than fits, to detect a longer log.
+/// Reads the tool's log. It reads one byte more than [`MAX_OUTPUT_BYTES`], so that a longer log can be recognized.
 async fn read_log(pods: &Api<Pod>, pod: &str) -> anyhow::Result<Vec<u8>> {
     let limit = MAX_OUTPUT_BYTES + 1;
     let params = LogParams {

@@ -11,9 +11,11 @@ use std::collections::BTreeMap;
 use ashlar_controller_model::gate::check::CheckScope;
 use jiff::{SignedDuration, Timestamp};
 
-/// An attempt that does not take its turn leaves the queue. Its Workspace may be suspended, or belong to another replica.
+/// How long an attempt has to answer an offer before it is removed from the queue. Its Workspace may have been
+/// suspended, or moved to another replica.
 const TURN_TIMEOUT: SignedDuration = SignedDuration::from_secs(15);
-/// A waiting attempt is advanced several times in this period, unless it was abandoned.
+/// How long an attempt stays in the queue without entering it again. A waiting attempt does so several
+/// times in this period.
 const IDLE_TIMEOUT: SignedDuration = SignedDuration::from_secs(120);
 /// The minimum time between offers to an attempt that fails to use them.
 const OFFER_INTERVAL: SignedDuration = SignedDuration::from_secs(2);
@@ -29,7 +31,7 @@ pub(crate) struct Queue {
 struct Entry {
     job: String,
     scope_id: String,
-    /// The namespace and name.
+    /// The namespace and name of the Workspace.
     workspace: (String, String),
     is_preview: bool,
     /// When the attempt last entered the queue.
@@ -42,6 +44,7 @@ struct Entry {
 /// The lowest rank gets the next slot. The fields are compared in order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
+    /// How many checks of the same namespace are running, or are ahead in the queue.
     checks_ahead: usize,
     served_at: Option<Timestamp>,
     /// The position in the order of arrival.

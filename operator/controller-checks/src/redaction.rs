@@ -18,10 +18,12 @@ const MIN_EMBEDDED_BYTES: usize = 6;
 const ESCAPE: char = '\u{1b}';
 const BELL: char = '\u{7}';
 
-/// A log of more than [`MAX_OUTPUT_BYTES`] is taken to be incomplete.
+/// Converts a log to the text that is published. A log of more than [`MAX_OUTPUT_BYTES`] gets a notice
+/// that it is truncated.
 pub(crate) fn output(log: &[u8], secrets: &BTreeSet<Vec<u8>>) -> String {
     let text = plain_text(log);
-    // The log can end inside a character of a secret.
+    // A truncated log can end within a multibyte character of a secret. Remove that character, so that the start of the
+    // secret still matches.
     let text = text.trim_end_matches(char::REPLACEMENT_CHARACTER);
     let mut text = escape_controls(&redact(text, secrets));
 
@@ -39,7 +41,7 @@ pub(crate) fn redact(text: &str, secrets: &BTreeSet<Vec<u8>>) -> String {
         return REDACTED.to_owned();
     };
 
-    // Both positions refer to the text without its line breaks.
+    // `offset` and `hidden_until` are positions in the text without its line breaks, as are the indexes of `ends`.
     let mut offset = 0;
     let mut hidden_until = 0;
     let mut redacted = String::new();

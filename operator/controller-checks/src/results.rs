@@ -40,7 +40,7 @@ pub(crate) fn pending(request: &CheckRequest, rule: &CheckRule) -> CheckResult {
     }
 }
 
-/// The result while the rule's version is unknown.
+/// The pending result for a rule whose files or variables are temporarily unreadable. It preserves the recorded result.
 pub(crate) fn delayed(request: &CheckRequest, rule: &CheckRule, cause: &str) -> CheckResult {
     let message = format!("Rule {} is waiting for its check: {cause}.", rule.name);
     let result = CheckResult {
@@ -50,7 +50,8 @@ pub(crate) fn delayed(request: &CheckRequest, rule: &CheckRule, cause: &str) -> 
     carry_over(result, &request.recorded)
 }
 
-/// Whether the check needs an attempt now. The return of a missing export ends the backoff.
+/// Whether the check needs an attempt now. A check that waits for a missing export is always due, so that it starts without
+/// a backoff when the export returns.
 pub(crate) fn is_due(state: &CheckState, now: Timestamp) -> bool {
     match state.result.phase {
         CheckPhase::Pending => true,
@@ -86,7 +87,8 @@ fn record_progress(state: &mut CheckState, rule: &CheckRule, progress: &str) {
     let result = &mut state.result;
     result.retry_at = None;
 
-    // During a retry, the message still explains the last failure, unless that is known to be resolved.
+    // While an inconclusive check is retried, its phase and message still report the last failure. The exception is a
+    // missing export, which must have returned if there is progress.
     if result.phase == CheckPhase::Pending || state.awaits_export {
         result.phase = CheckPhase::Pending;
         result.message = format!("Rule {} {progress}.", rule.name);

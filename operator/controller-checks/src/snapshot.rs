@@ -11,7 +11,7 @@ pub(crate) type Entries = BTreeMap<String, Vec<u8>>;
 
 #[derive(Default)]
 pub(crate) struct Snapshot {
-    /// By `NAME/KEY`.
+    /// The content of each file, by `NAME/KEY`, where `NAME` is that of the ConfigMap or Secret.
     pub(crate) files: Entries,
     pub(crate) variables: Entries,
     /// The values that came from Secrets.
@@ -49,6 +49,7 @@ impl Snapshot {
             .sum()
     }
 
+    /// An unambiguous encoding of the files and variables, for hashing.
     pub(crate) fn encode(&self) -> Vec<u8> {
         let [files, variables] = [&self.files, &self.variables].map(|entries| {
             canonical(

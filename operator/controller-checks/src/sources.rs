@@ -10,7 +10,7 @@ use crate::{
     snapshot::{Entries, Snapshot},
 };
 
-/// A Secret holds 1 MiB, including the ticket.
+/// The size limit of a snapshot. It is stored with the ticket in one Secret, which holds 1 MiB.
 const MAX_BYTES: usize = 1_000_000;
 
 pub(crate) struct Sources {
@@ -22,7 +22,7 @@ pub(crate) struct Sources {
 /// Why a check has no snapshot.
 pub(crate) struct SourceError {
     pub(crate) cause: String,
-    /// Whether the sources may be intact and unchanged.
+    /// Whether only the read failed, so that the ConfigMaps and Secrets may be intact and unchanged.
     pub(crate) is_temporary: bool,
 }
 
@@ -73,7 +73,9 @@ impl Sources {
         }
     }
 
-    /// As in a Pod, the last source of a variable wins, and a ConfigMap's `binaryData` defines none.
+    /// Reads the files and variables of a check.
+    ///
+    /// As in a Pod, the last source of a variable wins, and a ConfigMap's `binaryData` defines no variables.
     pub(crate) async fn snapshot(&self, check: &Check, read: Read) -> Result<Snapshot, SourceError> {
         let mut snapshot = Snapshot::default();
         for source in &check.files_from {

@@ -8,7 +8,8 @@ use jiff::Timestamp;
 use parking_lot::Mutex;
 use tokio::sync::broadcast;
 
-/// The edit of a policy file notifies all Workspaces that wait with a checked plan.
+/// The capacity of the channel. It is large, because the edit of one policy file notifies every Workspace that waits with a
+/// checked plan.
 const CAPACITY: usize = 8192;
 
 /// A namespace and a name.
@@ -16,9 +17,9 @@ type Workspace = (String, String);
 
 pub(crate) struct Triggers {
     sender: broadcast::Sender<Workspace>,
-    /// By the ID of the scope.
+    /// When to notify which Workspace, by the ID of the scope.
     timers: Mutex<BTreeMap<String, (Timestamp, Workspace)>>,
-    /// By the ID of the scope and the name of a ConfigMap or Secret.
+    /// The Workspace to notify when a ConfigMap or Secret changes, by the ID of the scope and the name of that object.
     readers: Mutex<BTreeMap<(String, String), Workspace>>,
 }
 
@@ -61,7 +62,8 @@ impl Triggers {
             .insert((scope_id.to_owned(), source.to_owned()), workspace);
     }
 
-    /// Without a name, any source may have changed.
+    /// Notifies the Workspaces whose checks read the ConfigMap or Secret `name`. `None` means that any of
+    /// them may have changed.
     pub(crate) fn source_changed(&self, name: Option<&str>) {
         let readers = self.readers.lock();
         let affected = readers

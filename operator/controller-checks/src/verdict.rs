@@ -12,7 +12,8 @@ use k8s_openapi::api::{
 
 use crate::manifest::{self, FETCH_CONTAINER, TOOL_CONTAINER};
 
-/// Covers the Job controller's first retries, for example after a conflict in quota admission.
+/// How long the rejection of a Pod is tolerated. The Job controller retries meanwhile, for example after
+/// a conflict in quota admission.
 const REJECTION_TIMEOUT: SignedDuration = SignedDuration::from_secs(5);
 const SLOW_START: &str = "If Pods need longer to start, raise check.timeout";
 
@@ -64,7 +65,7 @@ pub(crate) fn has_started(pod: &Pod) -> bool {
     state.is_some_and(|state| state.running.is_some() || state.terminated.is_some())
 }
 
-/// Returns `None` while the Job can still create its Pod.
+/// The verdict for a Job that has no Pod. Returns `None` while the Job can still create one.
 pub(crate) fn without_pod(
     check: &Check,
     job: &Job,
@@ -87,14 +88,19 @@ pub(crate) fn without_pod(
     Some(CheckVerdict::Inconclusive(problem))
 }
 
-/// Returns `None` while the Pod can still produce a result.
+/// The verdict for a Job's Pod. Returns `None` while the Pod can still produce a result.
 pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Option<CheckVerdict> {
     let status = pod.status.clone().unwrap_or_default();
     let fetch = diagnosis::container_state(&status, FETCH_CONTAINER);
     let tool = diagnosis::container_state(&status, TOOL_CONTAINER);
 
-    // The kubelet reports an eviction only with the final phase, and a tool may exit with 0 when it is stopped.
-    let end = tool.terminated.as_ref().filter(|_| diagnosis::has_ended(&status));
+    // The tool's exit counts only once the Pod has reached its final phase. An evicted tool may exit with 0, and the
+    // kubelet reports the eviction only with that phase.
+    let end = if diagnosis::has_ended(&status) {
+        tool.terminated.as_ref()
+    } else {
+        None
+    };
     let ended_at = end.and_then(finished_at).unwrap_or(now);
     let overdue = (ended_at > deadline(job, check)).then(|| match status.phase.as_deref() {
         Some("Pending") => format!(
@@ -121,7 +127,7 @@ pub(crate) fn of_pod(check: &Check, job: &Job, pod: &Pod, now: Timestamp) -> Opt
 }
 
 fn of_exit(check: &Check, end: &ContainerStateTerminated) -> CheckVerdict {
-    // The runtime's message can contain the command with its variables expanded.
+    // The runtime's message is not quoted, because it can contain the command with its variables expanded.
     if matches!(end.reason.as_deref(), Some("StartError" | "ContainerCannotRun")) {
         let cause = "its container did not start. The image must contain the program in check.command, and no file named /ashlar. \
                      The command does not run in a shell, so each argument must be a separate list item";
@@ -156,7 +162,8 @@ fn container_problem(state: &ContainerState, remedy: &str) -> Option<String> {
         );
     }
 
-    // The next attempt pulls again, so waiting for the kubelet's backoff would only occupy a slot.
+    // A failed image pull ends the attempt immediately. The next attempt pulls again, so waiting for the kubelet's
+    // backoff would only occupy a slot.
     let cause = diagnosis::start_error(state).or_else(|| pull_error(state))?;
     Some(format!("its container did not start ({cause}). {remedy}"))
 }

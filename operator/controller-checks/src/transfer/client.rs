@@ -50,7 +50,7 @@ impl FetchError {
         match self {
             Self::Connection(_) => true,
             Self::Rejected(rejection) => *rejection == Rejection::Unavailable,
-            // A service mesh reports connection failures in this way.
+            // A service mesh reports a failed connection as a server error.
             Self::Status(status) => status.is_server_error(),
             Self::NotAuthentic => false,
         }
@@ -73,14 +73,15 @@ pub async fn fetch_plan(ticket: &Path, output: &Path) -> anyhow::Result<()> {
         .with_context(|| format!("failed to write the plan to {}", output.display()))
 }
 
-/// Ends before the attempt's timeout, which would hide the cause.
+/// How long to retry a failed download. The retries end before the attempt times out, because a timeout
+/// would hide their error.
 fn retry_period(expires_at: Timestamp, now: Timestamp) -> Duration {
     let remaining = Duration::try_from(expires_at.duration_since(now)).unwrap_or_default();
     (remaining * 3 / 4).min(MAX_RETRY_PERIOD)
 }
 
 async fn download(ticket: &Ticket, retry_period: Duration) -> anyhow::Result<Vec<u8>> {
-    // This fails only if a provider is already installed.
+    // This fails only if a cryptography provider is already installed.
     drop(rustls::crypto::ring::default_provider().install_default());
     let client = Client::builder()
         .no_proxy()

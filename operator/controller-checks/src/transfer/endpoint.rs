@@ -25,9 +25,10 @@ use crate::exports;
 
 /// The size limit of a request, which contains a few object names.
 pub const MAX_REQUEST_BYTES: usize = 16 << 10;
-/// Each transfer holds one compressed plan in memory. Only the Pod decompresses it.
+/// The limit on concurrent transfers, each of which holds one compressed plan in memory. Only the Pod
+/// decompresses the plan.
 pub(super) const MAX_TRANSFERS: usize = 2;
-/// A waiting request holds one of the listener's connections.
+/// How long a request waits for another transfer to end. It holds one of the listener's connections meanwhile.
 const MAX_WAIT: Duration = Duration::from_secs(10);
 /// On an attempt's Secret: the ID of the client that redeemed its ticket.
 const REDEEMED_BY: &str = "ashlar.dev/redeemed-by";
@@ -82,13 +83,15 @@ impl Endpoint {
         body.ok_or_else(|| unavailable(&claims, "the plan could not be encrypted"))
     }
 
+    /// Records on the attempt's Secret that this client has used the ticket. Fails if another client has.
+    ///
     /// The write is conditional, so at most one client succeeds, whichever replicas they reach.
     async fn redeem(&self, redemption: &Redemption) -> Result<(), Rejection> {
         let name = &redemption.claims.job;
         let failed = |error: kube::Error| unavailable(&redemption.claims, &api_error(&error));
         let secret = self.attempts.get_opt(name).await.map_err(failed)?;
 
-        // A later attempt can have the same name.
+        // The Secret must contain this very ticket, because a later attempt can have the same name.
         let secret = secret.filter(|secret| {
             let ticket = secret.data.as_ref().and_then(|data| data.get(TICKET_KEY));
             secret.metadata.deletion_timestamp.is_none()
@@ -118,7 +121,7 @@ impl Endpoint {
         let store = exports::store(&self.client, &self.key, &scope);
         let failed = |diags| unavailable(claims, &format_errors(&diags));
 
-        // A new plan with the same digest can replace the chunks during the first read.
+        // Read twice if necessary, because a new plan with the same digest can replace the chunks during the first read.
         for _ in 0..2 {
             if let Some(plan) = store
                 .load_compressed_if_intact(&claims.digest)
@@ -129,7 +132,7 @@ impl Endpoint {
             }
         }
 
-        // Only a missing export causes a new plan, so a corrupt one is deleted.
+        // The export is missing or corrupt. Delete a corrupt one, because only a missing export causes a new plan.
         if store.contains(&claims.digest).await.map_err(failed)? {
             store.remove(&claims.digest).await.map_err(failed)?;
         }

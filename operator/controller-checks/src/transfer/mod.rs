@@ -5,6 +5,9 @@
 //! responds with the plan, encrypted with the same key. The key is never sent, so the connection needs no TLS.
 //!
 //! Only the process that redeemed a ticket can use it again, which it does if a response is lost.
+//!
+//! `ticket` has the messages and keys, `client` is the Pod's side, `endpoint` is the operator's side, and `rejection`
+//! lists the errors that the endpoint returns.
 
 mod client;
 mod endpoint;
