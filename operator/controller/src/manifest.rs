@@ -131,7 +131,8 @@ impl Preview {
         variables::parse(&files, self.options.dialect, &self.inputs.variables, tfvars)
     }
 
-    /// Names the unused variable files in an error about a missing variable. `root` is as for [`Self::variables`].
+    /// Adds to each error about a missing variable the names of the variable files that the Workspace does not use.
+    /// `root` is as for [`Self::variables`].
     pub fn suggest_variable_files(&self, root: &Path, diags: &mut Diags) {
         let paths = || variable_files::find(self.source_directory(root), &self.root);
         variable_files::suggest(diags, &self.root, &self.variable_files, paths);

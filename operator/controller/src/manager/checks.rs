@@ -37,7 +37,7 @@ pub async fn fetch_plan(args: FetchPlanArgs) -> anyhow::Result<()> {
     transfer::fetch_plan(&args.ticket, &args.output).await
 }
 
-/// The validated flags.
+/// The validated `--checks-*` flags.
 pub(super) struct CheckSettings {
     address: SocketAddr,
     checker: Settings,
@@ -125,7 +125,7 @@ pub(super) fn forward_progress(
                         .changes
                         .publish(&ObjectKey::new("Workspace", &namespace, &name));
                 }
-                // Unfinished checks are also polled.
+                // Missed events only cause a delay, because unfinished checks are also polled.
                 Err(RecvError::Lagged(count)) => tracing::debug!(count, "missed events of checks"),
                 Err(RecvError::Closed) => return,
             }

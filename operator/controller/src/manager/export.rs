@@ -18,6 +18,7 @@ const BATCH_DELAY: Duration = Duration::from_millis(250);
 /// Limits each request, and the export of the remaining items at shutdown.
 const EXPORT_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// A background task that posts the items sent to its `queue`.
 pub(super) struct Exporter<T> {
     pub(super) queue: mpsc::Sender<T>,
     flag: &'static str,
@@ -63,7 +64,7 @@ impl Exporter<Value> {
 impl<T: Send + 'static> Exporter<T> {
     fn start(destination: Destination<T>) -> anyhow::Result<Self> {
         let flag = destination.flag;
-        // This fails only if a provider is already installed.
+        // This fails only if a cryptography provider is already installed.
         drop(rustls::crypto::ring::default_provider().install_default());
         let client = Client::builder()
             .timeout(EXPORT_TIMEOUT)
@@ -114,7 +115,8 @@ async fn export<T>(
     let mut is_failing = false;
     loop {
         let mut batch = Vec::new();
-        // Queued items take precedence over the signal to stop.
+        // Queued items take precedence over the signal to stop. The pattern `1..` disables the first branch if it
+        // receives no item, which means that the channel is closed.
         tokio::select! {
             biased;
             1.. = items.recv_many(&mut batch, destination.max_batch) => {}

@@ -17,7 +17,8 @@ use axum::{
 use parking_lot::Mutex;
 use tokio::{net::TcpListener, task::JoinSet};
 
-/// The namespaces whose Workspaces have not been listed yet; `None` stands for the whole cluster.
+/// The state of the readiness probe. It holds the namespaces whose Workspaces have not been listed yet; `None` stands
+/// for the whole cluster.
 ///
 /// A successful list proves that the settings, the CRD and the RBAC rules work. The operator then stays ready, because taking it out
 /// of service would not help during an API server outage.
@@ -102,7 +103,7 @@ pub(super) async fn serve(
 
 pub(super) async fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {
     match TcpListener::bind(address).await {
-        // The node may have IPv6 disabled.
+        // The node may have IPv6 disabled, so `[::]` falls back to `0.0.0.0`.
         Err(_) if address.ip() == Ipv6Addr::UNSPECIFIED => {
             TcpListener::bind((Ipv4Addr::UNSPECIFIED, address.port())).await
         }

@@ -114,7 +114,8 @@ pub(super) fn read_cli_config(directory: &Path) -> anyhow::Result<CliConfig> {
     Ok(CliConfig::default())
 }
 
-/// Tokens for registries and mirrors, `.dockerconfigjson` for OCI registries, and `ca.crt` for all of them.
+/// The credentials for provider downloads: tokens for registries and mirrors, `.dockerconfigjson` for OCI registries, and
+/// `ca.crt` for all of them. `directory` is where the provider Secret is mounted.
 fn keyring(config: CliConfig, directory: Option<PathBuf>) -> anyhow::Result<Keyring> {
     let mut data = BTreeMap::new();
     for name in [".dockerconfigjson", "ca.crt"] {
@@ -140,8 +141,10 @@ fn keyring(config: CliConfig, directory: Option<PathBuf>) -> anyhow::Result<Keyr
         .with_services(services))
 }
 
-/// The current token for a host. An `initial` token is the fallback, unless it came from the Secret and has been
-/// removed.
+/// The current token for a host, which is read from the Secret on each call so that it can be rotated.
+///
+/// If the Secret has none, the token from startup (`initial`) is used. The exception is a token that came `from_secret` and
+/// has since been removed from it.
 fn token(
     host: &str,
     initial: &BTreeMap<String, String>,

@@ -28,7 +28,7 @@ use super::{
     watches::Watches,
 };
 
-/// How often the result of a run is reported at shutdown, before it is left to the next replica.
+/// How many times the shutdown tries to record the result of a run, before it leaves that to the next replica.
 const MAX_REPORT_ATTEMPTS: usize = 3;
 
 pub(super) struct Operator {
@@ -39,6 +39,7 @@ pub(super) struct Operator {
     pub(super) watch_client: Client,
     pub(super) cache: ApiCache,
     pub(super) key: OperatorKey,
+    /// This replica's Lease, which shows other replicas that its state locks are still in use.
     pub(super) presence: Presence,
     pub(super) readiness: Arc<Readiness>,
     pub(super) executor: Arc<InProcessExecutor>,
@@ -106,7 +107,8 @@ impl Operator {
 
         let lifecycle = async {
             let serve = async {
-                // A replica that cannot list Workspaces must not take any from the others.
+                // Until it has listed the Workspaces, this replica only follows the membership and does not join it. A
+                // replica that cannot list Workspaces must not take any from the others.
                 tokio::select! {
                     () = self.readiness.wait() => {}
                     () = membership.follow(&context.ownership) => {}
@@ -170,6 +172,7 @@ fn group(args: &OperatorArgs, scopes: &[Scope]) -> String {
     serde_json::json!([args.key_secret, scopes, args.watch_label_selector]).to_string()
 }
 
+/// Reconciles a Workspace once more at shutdown, so that its status records the result of its last run.
 async fn report_last_run(context: &Context, WorkspaceRef { namespace, name, .. }: &WorkspaceRef) {
     for _ in 0..MAX_REPORT_ATTEMPTS {
         let Err(error) = reconcile(context, namespace, name).await else {

@@ -2,6 +2,21 @@
 //!
 //! Each Workspace has one owner among the live replicas. Ownership only divides the work: the state's Lease prevents concurrent
 //! runs while replicas disagree. Every replica maintains the annotations of namespaces and the status of other kinds.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `args`, `evaluation` | The flags |
+//! | `settings`, `installer` | Turn the flags into the settings of runs and of provider installation |
+//! | `lifecycle` | Runs the started operator, and stops its parts in order |
+//! | `watches` | Watches the cluster, and triggers reconciles |
+//! | `validation` | Writes the status of PlanPolicies, provider configurations, and objects without a Workspace |
+//! | `rescue`, `retained_states` | Move the states out of deleted namespaces, and count the states without a Workspace |
+//! | `http`, `export` | Serve the probes and metrics, and send traces and events |
+//! | `checks` | Starts the checker for the checks of PlanPolicies |
+//! | `job` | The process in a Job's Pod, and the settings that it inherits |
+//! | `provider_cache` | Sends the operator's providers and schemas to Jobs |
+//! | `process` | API clients, signals, the test clock and the heap |
+//! | `uninstall` | The chart's pre-delete hook |
 
 pub(crate) mod args;
 pub(crate) mod checks;
@@ -225,6 +240,7 @@ fn warm_pool(args: &OperatorArgs) -> anyhow::Result<Option<Arc<WarmPool>>> {
     Ok(limits.map(|limits| WarmPool::new(limits.within(container_memory_limit()))))
 }
 
+/// The executor for the reconciler. If Jobs are enabled, it passes each run either to a Job or to this process.
 fn dispatcher(local: Arc<InProcessExecutor>, jobs: Option<Arc<JobExecutor>>) -> Arc<dyn Executor> {
     match jobs {
         None => local,
@@ -280,6 +296,7 @@ async fn options(
     })
 }
 
+/// The queue of plans. "Checks" here are the periodic drift checks, not the checks of PlanPolicies.
 fn plan_queue(args: &OperatorArgs, metrics: &Metrics) -> Arc<FairQueue> {
     /// By default, periodic checks get this many additional slots for each slot of `--concurrency-plan`.
     const CHECK_SLOTS_PER_PLAN_SLOT: u16 = 4;
@@ -322,6 +339,7 @@ fn executor(
     ))
 }
 
+/// Annotates namespaces for the chart's admission policies. `None` without `--namespace-annotation-prefix`.
 fn namespace_protection(args: &OperatorArgs, client: &Client) -> Option<Arc<NamespaceProtection>> {
     let settings = ProtectionSettings {
         prefix: args.namespace_annotation_prefix.clone()?,

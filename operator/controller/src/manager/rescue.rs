@@ -1,8 +1,10 @@
 //! Moves the states out of namespaces that are being deleted.
 //!
-//! The chart's admission policies stop the namespace controller until that is done. A Workspace that must be destroyed
-//! continues with the moved state, because nothing can be created in its own namespace. The state therefore leaves the namespace
-//! before its Workspace is destroyed.
+//! Deleting a namespace would delete the Secrets with its states. The chart's admission policies make the namespace
+//! controller wait until this module has moved those states to the operator's namespace.
+//!
+//! A state is moved before its Workspace is destroyed. Nothing can be created in a terminating namespace, so the run that
+//! destroys the resources uses the moved state.
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
@@ -38,7 +40,7 @@ pub(super) struct StateRescue {
     /// The RoleBinding that permits the move in a terminating namespace. It is deleted after the move.
     pub(super) binding: Option<String>,
     pub(super) scopes: Vec<Scope>,
-    /// The UID of each terminating namespace that may still have states.
+    /// The UID of each terminating namespace that may still have states, by name.
     pub(super) pending: Mutex<BTreeMap<String, String>>,
 }
 
@@ -65,11 +67,13 @@ impl StateRescue {
         }
     }
 
-    /// Runs until it is dropped. Every replica tries, and the lock of the moved state admits one at a time.
+    /// Moves the states of the pending namespaces, until the future is dropped. Every replica does so, and the lock of
+    /// the moved state admits one at a time.
     pub(super) async fn run(self: Arc<Self>) {
         // The time of the next attempt and the delay before it, by namespace UID.
         let mut retries = BTreeMap::<String, (Instant, Duration)>::new();
-        // Clean up after each change to a terminating namespace, including its removal: a run may have left a Lease.
+        // When to delete the unused Leases of moved states, which a run may have left. That is due at the start, and
+        // after each namespace that is done. A namespace becomes pending again with each change, including its removal.
         let mut cleanup_at = Some(Instant::now());
         loop {
             tokio::time::sleep(INTERVAL).await;
@@ -132,7 +136,7 @@ impl StateRescue {
             return Ok(MoveProgress::Done);
         }
 
-        // A Workspace may not own its state yet, as after a migration.
+        // Also move the states that Workspaces use but do not own yet, as after a migration.
         let used = custom::list::<Workspace>(&self.client, Some(namespace))
             .await
             .map_err(failed)?
@@ -156,7 +160,8 @@ impl StateRescue {
         Ok(MoveProgress::Done)
     }
 
-    /// Moves or deletes every Secret that the admission policy holds.
+    /// Moves or deletes every Secret of the namespace whose deletion the admission policy blocks. `states` are moved in
+    /// addition to those that have an owner.
     async fn move_secrets(
         &self,
         namespace: &str,
@@ -196,7 +201,7 @@ impl StateRescue {
         Ok(MoveProgress::Done)
     }
 
-    /// Returns false if the state is locked.
+    /// Moves one state to the operator's namespace. Returns false if the state is locked.
     async fn move_state(&self, namespace_uid: &str, from: &Slot) -> Result<bool, Diags> {
         let to = self.target(namespace_uid, from)?;
         let spare = self.spare_keys(from).await?;

@@ -42,7 +42,8 @@ async fn count(
 ) -> kube::Result<BTreeMap<String, i64>> {
     let mut entries = without_owner(client, scopes, operator_namespace).await?;
 
-    // A tenant can annotate its own Secrets, but must not choose label values.
+    // `moved_from` comes from an annotation, and becomes a label of the metric. It is ignored outside the operator's
+    // namespace, where a tenant could set it to any value.
     for entry in &mut entries {
         if entry.slot.namespace() != operator_namespace {
             entry.moved_from = None;
@@ -91,8 +92,10 @@ async fn without_owner(
     Ok(entries)
 }
 
-/// The operator loses its permissions in a watched namespace that is deleted. It can list the Secrets of its own namespace only if
-/// it moves states there.
+/// Treats a forbidden list as empty.
+///
+/// That is expected in two cases. The operator loses its permissions in a watched namespace that is deleted, and it may
+/// list the Secrets of its own namespace only if it moves states there.
 fn permitted<T>(list: kube::Result<Vec<T>>) -> kube::Result<Vec<T>> {
     match list {
         Err(kube::Error::Api(status)) if status.code == 403 => Ok(Vec::new()),

@@ -60,6 +60,7 @@ impl WorkRoot {
             runs: recreate("run")?,
             credentials: recreate("credentials")?,
             markers: create_directory(&root.join("active"))?,
+            // The name is short, because the directory holds Unix sockets, whose paths have a length limit.
             providers: recreate("p")?,
             _lock: lock,
         })
@@ -96,7 +97,8 @@ impl LocalSettings {
         })
     }
 
-    /// The result has no sidecars and reuses no provider processes.
+    /// Completes the settings with the clients. The result has no sidecars and reuses no provider processes; the
+    /// operator adds those, and a Job does not.
     pub(super) fn into_resources(
         self,
         client: Client,
@@ -201,7 +203,8 @@ fn launcher_arguments(args: &OperatorArgs) -> anyhow::Result<Vec<OsString>> {
     Ok(arguments)
 }
 
-/// A provider that is asked to stop abandons its operation, so it first gets half of the period to finish.
+/// Divides `--provider-grace`. A provider is asked to stop only after half of the period, because it then abandons its
+/// operation. It is killed at the end of the period.
 fn grace_periods(args: &OperatorArgs) -> GracePeriods {
     let millis = u64::from(args.provider_grace) * 1000;
     GracePeriods {
@@ -210,7 +213,7 @@ fn grace_periods(args: &OperatorArgs) -> GracePeriods {
     }
 }
 
-/// Tenants choose source URLs, so the fetcher denies loopback and link-local addresses.
+/// The downloader for sources. Tenants choose source URLs, so it denies loopback and link-local addresses.
 fn fetcher(args: &OperatorArgs) -> anyhow::Result<Fetcher> {
     let sources = &args.sources;
     let cache = sources

@@ -16,7 +16,8 @@ use serde_json::json;
 use super::process::clients;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The hook's RoleBinding and NetworkPolicies can need a moment to take effect.
+/// How many failed attempts in a row are tolerated. The hook's RoleBinding and NetworkPolicies can need a
+/// moment to take effect.
 const MAX_CONSECUTIVE_ERRORS: u32 = 30;
 
 /// Identifies the operator to stop.
@@ -64,7 +65,8 @@ async fn stop(client: &Client, args: &StopOperatorArgs) -> anyhow::Result<()> {
     }
 }
 
-/// Returns the remaining Pods, which can outlive their Deployment.
+/// Scales the Deployment to zero, and returns the remaining Pods. Pods can remain even if the Deployment
+/// is already deleted.
 async fn scale_down(client: &Client, args: &StopOperatorArgs) -> kube::Result<Vec<Pod>> {
     let deployments = Api::<Deployment>::namespaced(client.clone(), &args.namespace);
     let patch = Patch::Merge(json!({"spec": {"replicas": 0}}));
@@ -78,7 +80,9 @@ async fn scale_down(client: &Client, args: &StopOperatorArgs) -> kube::Result<Ve
     Ok(pods.list(&params).await?.items)
 }
 
-/// The deletion time is the end of the grace period. A Pod on an unreachable node remains after it.
+/// Whether a Pod has neither ended nor exceeded its grace period.
+///
+/// The deletion timestamp is the end of the grace period. A Pod on an unreachable node remains in the API after that time.
 fn may_be_running(pod: &Pod, now: Timestamp) -> bool {
     let phase = pod.status.as_ref().and_then(|status| status.phase.as_deref());
     let deletion = pod.metadata.deletion_timestamp.as_ref();

@@ -50,7 +50,9 @@ impl Mailbox {
         Ok(Self { api, secret })
     }
 
-    /// Kubernetes can start two Pods for one Job. Only the first to report executes the run.
+    /// Writes the first report, unless the run is cancelled or has one already.
+    ///
+    /// Kubernetes can start two Pods for one Job. The write is conditional, so only one of them executes the run.
     pub(super) async fn claim(&self) -> anyhow::Result<()> {
         let is_taken = [key::REPORT, key::CANCELLED]
             .iter()
@@ -125,6 +127,7 @@ impl Mailbox {
         );
 
         while let Some(version) = versions.next().await {
+            // An error of the watch is ignored, because the watch retries by itself.
             let Ok(secret) = version else { continue };
             // A missing or replaced Secret also cancels the run.
             let Some(secret) = secret.filter(|secret| secret.uid() == self.secret.uid()) else {

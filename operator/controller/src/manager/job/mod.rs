@@ -1,4 +1,11 @@
 //! The process in a Job's Pod: executes one run, and exchanges its state and commands with the operator through a Secret.
+//!
+//! | Module | Runs in | Purpose |
+//! |---|---|---|
+//! | `mailbox` | the Job | Reads the commands from that Secret, and writes the reports to it |
+//! | `provider_cache` | the Job | Connects to the operator's provider cache |
+//! | `settings` | the operator | The settings that a Job inherits |
+//! | `orphans` | the operator | Cleans up the Jobs of deleted Workspaces |
 
 mod mailbox;
 pub(super) mod orphans;
@@ -98,7 +105,7 @@ async fn read_request(client: &Client, mailbox: &Mailbox) -> anyhow::Result<(Run
         .read(client, client.default_namespace())
         .await
         .map_err(store_error)?;
-    // The decoder's message could quote a secret.
+    // The decoder's error is dropped, because its message could quote a secret.
     let request: RunRequest = rmp_serde::from_slice(&bytes).ok().context(unreadable)?;
     Ok((request, keys))
 }
@@ -126,7 +133,7 @@ async fn resources(
     let cached_client = client.clone();
     let mut resources = settings.into_resources(client.clone(), cached_client, presence, credentials);
 
-    // The Pod provides the isolation for `local-exec`.
+    // In a Job, `local-exec` runs without the sandbox, because the Pod provides the isolation.
     if args.allow_local_exec {
         resources.runner.provisioners.programs = LocalExecPolicy::Allowed;
     }

@@ -1,4 +1,5 @@
-//! Finds the Job Secrets of deleted Workspaces, for which no reconcile follows.
+//! Cleans up the Jobs of deleted Workspaces, by listing their Secrets periodically. No reconcile would do so, because the
+//! Workspace is gone.
 
 use std::{sync::Arc, time::Duration};
 

@@ -8,7 +8,8 @@ use k8s_openapi::api::core::v1::Secret;
 
 use crate::manager::{args::ProviderArgs, installer::credential_files, provider_cache::CacheClient};
 
-/// Does nothing if the Job's Secret has no ticket.
+/// Makes the Job request schemas and providers from the operator's cache. Does nothing if the Job's
+/// Secret has no ticket for it.
 pub(super) fn connect(settings: &mut Settings, args: &ProviderArgs, secret: &Secret) {
     let Some(ticket) = job::decode(secret, key::PROVIDER_CACHE) else {
         return;

@@ -20,12 +20,12 @@ pub(super) const MAX_REQUEST_BYTES: u32 = 64 << 10;
 /// The limit for a manifest, a list of versions or a schema. The largest providers need about 1 MiB.
 pub(super) const MAX_MESSAGE_BYTES: u32 = 8 << 20;
 
-/// The schema requests name the SHA-256 of a provider's executable.
+/// What a Job asks for. `Schema` and `StoreSchema` hold the SHA-256 of the provider's executable.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Request {
     /// The result is a list of strings.
     Versions(ProviderQuery),
-    /// The result is a manifest, which the content follows.
+    /// The result is a manifest. The package's files follow it on the connection.
     Package(PackageQuery),
     /// The result is a packed schema.
     Schema(String),

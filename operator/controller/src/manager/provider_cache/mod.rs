@@ -6,6 +6,9 @@
 //!
 //! The protocol is not HTTP or TLS, so that the kernel can send a gigabyte from the page cache without the operator
 //! reading or encrypting it. The operator never starts a provider for a Job, and never decodes a Job's schema.
+//!
+//! `channel` has the messages and their authentication, `client` is the Job's side, `server` is the operator's side, and
+//! `transfer` sends the files.
 
 mod channel;
 mod client;

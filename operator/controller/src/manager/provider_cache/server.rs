@@ -33,12 +33,13 @@ use super::{
     transfer::send_files,
 };
 
-/// Connections that are not authenticated yet. A further one displaces the oldest, so that idle ones cannot block Jobs.
+/// The limit on connections that are not authenticated yet. A further one displaces the oldest, so that idle
+/// connections cannot block Jobs.
 pub(super) const MAX_HANDSHAKES: usize = 128;
 /// No connection is accepted while this many are authenticated, including those that wait for a slot.
 const MAX_CONNECTIONS: usize = 512;
 const MAX_CONNECTIONS_PER_NAMESPACE: usize = 128;
-/// Requests that are being served. Each can use a thread.
+/// The limit on requests that are being served. Each can use a thread.
 const MAX_ACTIVE: usize = 32;
 pub(super) const MAX_ACTIVE_PER_NAMESPACE: usize = 4;
 

@@ -47,7 +47,8 @@ pub(super) async fn send_files(stream: tokio::net::TcpStream, files: Vec<(PathBu
     within(TRANSFER_TIMEOUT, async { sending.await? }).await
 }
 
-/// Sends up to `limit` bytes. For a socket, `io::copy` would copy them through this process.
+/// Sends up to `limit` bytes with `sendfile`. `io::copy` would copy them through this process, because
+/// the target is a socket.
 #[cfg(target_os = "linux")]
 fn send_part(stream: &TcpStream, file: &File, limit: u64) -> io::Result<u64> {
     const MAX_BYTES_PER_CALL: u64 = 1 << 30;

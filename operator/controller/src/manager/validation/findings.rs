@@ -90,7 +90,8 @@ pub(super) enum Checks {
     Disabled,
 }
 
-/// Computes a policy's status. `new_matches` are added to its counts, so each replica reports only its own matches.
+/// Computes a policy's status. `new_matches` has this replica's matches of each rule since its last write, which are
+/// added to the counts in the status.
 pub(super) fn policy_status(
     policy: &PlanPolicy,
     namespaces: &[Labels],

@@ -43,9 +43,10 @@ const TICK: Duration = Duration::from_millis(500);
 const RETRY: Duration = Duration::from_secs(10);
 /// The retry delay if a permission or a CRD is missing.
 const SLOW_RETRY: Duration = Duration::from_secs(600);
-/// Stands for the namespace of ClusterProviderConfigs, in the index of the objects that configurations refer to.
+/// The index of references records which configurations to validate again when a Secret or ConfigMap changes. It is
+/// keyed by namespace and name, and this is the namespace under which it lists ClusterProviderConfigs.
 const CLUSTER_SCOPED: &str = "";
-/// That index has one entry for all configurations of a namespace.
+/// The name in that index. All configurations of a namespace share one entry.
 const ALL_CONFIGS: &str = "";
 
 pub(super) struct Validator {
@@ -111,7 +112,8 @@ impl Validator {
         }
     }
 
-    /// Validates all PlanPolicies, and removes the counts from `matches` once they are in a status.
+    /// Validates all PlanPolicies. `matches` has the new counts of rule matches, and loses those that
+    /// were added to a status.
     async fn policies(&self, matches: &mut Matches) -> kube::Result<()> {
         let policies: Vec<PlanPolicy> = custom::list(&self.context.cached_client, None).await?;
         if policies.is_empty() {
@@ -140,7 +142,8 @@ impl Validator {
         Ok(())
     }
 
-    /// A policy that covers only the namespaces of other installations does not need checks in this one.
+    /// Whether the policy's checks can run. Disabled checks are no error if the policy covers only namespaces that other
+    /// installations of the operator serve.
     fn checks(&self, policy: &PlanPolicy, namespaces: &[Labels]) -> Checks {
         let applies = |labels: &Labels| self.watches(labels) && covers(&policy.spec, labels) == Ok(true);
         let is_used_here = self.scopes.contains(&None) || namespaces.iter().any(applies);
@@ -200,7 +203,10 @@ impl Validator {
         Ok(())
     }
 
-    /// Reads the referenced objects in `namespace`. A change to one of them validates the configurations of the namespace `reader`.
+    /// Reads the objects that a configuration references in `namespace`, and returns why it cannot be used, if so.
+    ///
+    /// A later change to one of these objects causes another validation of the configurations that `reader` stands for: a
+    /// namespace, or [`CLUSTER_SCOPED`].
     async fn config_error(
         &self,
         spec: &ProviderConfigSpec,
@@ -227,7 +233,10 @@ impl Validator {
         }
     }
 
-    /// Lists before it looks for the Workspace. Otherwise, a Workspace created in between could accept an Operation that then fails.
+    /// Reports on the unfinished Operations of a Workspace that does not exist.
+    ///
+    /// The Operations are listed before the Workspace is looked up. In the other order, a Workspace created in between
+    /// could accept an Operation that this function then marks as failed.
     async fn operations(&self, namespace: &str, workspace: &str) -> kube::Result<()> {
         let listed = custom::list::<Operation>(&self.context.cached_client, Some(namespace)).await;
         let mut operations = match listed {
@@ -247,13 +256,17 @@ impl Validator {
             return Ok(());
         };
         for operation in operations {
-            // The garbage collector deletes the plugin's Operations with their Workspace.
+            // The Operation may be gone: the garbage collector deletes those that the plugin created
+            // together with their Workspace.
             ignore_not_found(report_orphaned_operation(&self.context, operation, &problem).await)?;
         }
         Ok(())
     }
 
-    /// The status is final, because a digest is valid only for the Workspace that created the plan.
+    /// Marks the PlanApprovals of a Workspace that does not exist as having no effect.
+    ///
+    /// That stays true if the Workspace is created later, because a digest is valid only for the
+    /// Workspace that created the plan.
     async fn approvals(&self, namespace: &str, workspace: &str) -> kube::Result<()> {
         let Some(problem) = self.not_found_message(namespace, workspace).await? else {
             return Ok(());
@@ -276,13 +289,14 @@ impl Validator {
 
     /// A message, if the Workspace does not exist in any shard.
     async fn not_found_message(&self, namespace: &str, name: &str) -> kube::Result<Option<String>> {
-        // Other characters could change the request path.
+        // A name with other characters is not requested, because they could change the path of the request.
         let is_name = !name.starts_with('.')
             && name
                 .chars()
                 .all(|letter| letter.is_ascii_alphanumeric() || "-.".contains(letter));
         if is_name {
-            // The cache can lag behind a Workspace that was created together with the object.
+            // If the cache lacks the Workspace, ask the API server. The Workspace may have been created just now, together
+            // with the Operation or PlanApproval.
             for client in [&self.context.cached_client, &self.context.client] {
                 let api = Api::<Identity<Workspace>>::namespaced(client.clone(), namespace);
                 if api.get_opt(name).await?.is_some() {
@@ -330,7 +344,7 @@ impl Validator {
         self.write(object, old.as_ref(), &new).await
     }
 
-    /// `object` already has its new status.
+    /// Stores `object`, which already has its `new` status, and publishes an event if the findings have changed.
     async fn write<K>(
         &self,
         object: K,

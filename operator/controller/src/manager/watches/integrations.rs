@@ -57,7 +57,8 @@ impl Watches {
             | watcher::Event::Apply(object)
             | watcher::Event::Delete(object) = event
             {
-                // Every webhook changes a Repository's status, which only its task reads.
+                // Every webhook changes a Repository's status. Only its task reads the status, so no
+                // Workspace is reconciled.
                 if is_spec_change(&mut generations, event) {
                     watches.reconcile_readers(&object_key(object));
                 } else {

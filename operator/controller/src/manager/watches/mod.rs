@@ -81,7 +81,10 @@ impl Watches {
         join_all(controllers).await;
     }
 
-    /// Watches the objects of this shard. Those in the namespace for checks could read its Secrets, so they only get an event.
+    /// Watches the objects of this shard.
+    ///
+    /// An object in the namespace for checks is filtered out, because it could refer to the Secrets of checks. It only
+    /// gets a warning event.
     fn watch_served<K: Watched<DynamicType = ()>>(
         &self,
         api: Api<K>,

@@ -100,6 +100,7 @@ impl Watches {
         }
     }
 
+    /// Schedules a validation if the PlanApproval needs one. Returns the key under which its Workspace watches approvals.
     fn on_approval(&self, approval: &StoredApproval) -> ObjectKey {
         let namespace = approval.namespace().unwrap_or_default();
         let workspace = approval.spec.workspace.clone();
@@ -112,6 +113,7 @@ impl Watches {
         key
     }
 
+    /// Schedules a validation if the Operation is unfinished. Returns the key under which its Workspace watches Operations.
     fn on_operation(&self, operation: &StoredOperation) -> ObjectKey {
         let namespace = operation.namespace().unwrap_or_default();
         let workspace = operation.spec.workspace.clone();
@@ -188,7 +190,9 @@ impl Watches {
     }
 }
 
-/// After a successful list, a watcher only resumes its watch, so the removal of an API version appears as a failed watch.
+/// Whether the error means that the API server does not serve the resource.
+///
+/// After a successful list, a watcher only resumes its watch. The removal of an API version then appears as a failed watch.
 fn is_not_served(error: &watcher::Error) -> bool {
     use watcher::Error::{InitialListFailed, WatchStartFailed};
     matches!(

@@ -22,9 +22,11 @@ use kube::{
 
 use super::{Watches, object_key};
 
-/// Reconciles are short, but each waits for the API server several times. Some also wait for a tenant's Git host.
+/// The limit on concurrent reconciles. They are short, but each waits for the API server several times, and some also
+/// wait for a tenant's Git host.
 const MAX_CONCURRENT_RECONCILES: usize = 32;
-/// The reconciles among which namespaces take turns. The controller polls all of them whenever one ends.
+/// How many reconciles the controller starts concurrently. Most of them wait in a [`FairQueue`], in which namespaces
+/// take turns. The number is limited, because the controller polls all of them whenever one ends.
 const MAX_QUEUED_RECONCILES: u16 = 1024;
 
 type WorkspaceEvent = watcher::Result<watcher::Event<Identity<Workspace>>>;
@@ -35,7 +37,8 @@ impl Watches {
         let mut signal = self.shutdown.clone();
         // A dropped sender also means shutdown.
         let shutdown = async move { drop(signal.wait_for(|requested| *requested).await) }.shared();
-        // A graceful shutdown waits for the first list, which may never succeed.
+        // The controller's graceful shutdown waits for the first list, which may never succeed. This future ends the
+        // controller at shutdown if there has been no list, and otherwise never completes.
         let never_listed = shutdown.clone().then(|()| async {
             if self.readiness.is_listed(&scope) {
                 std::future::pending::<()>().await;
@@ -51,7 +54,8 @@ impl Watches {
             .then(move |event| watches.clone().on_workspace_event(watched.clone(), event))
             .reflect(writer);
 
-        // A requested reconcile must not be skipped as the echo of a status write.
+        // A reconcile is skipped if the Workspace's only change is the operator's own write. A requested reconcile must run
+        // anyway, so the record of that write is dropped.
         let context = self.context.clone();
         let requests = requests.inspect(move |target| {
             let namespace = target.namespace.as_deref().unwrap_or_default();
@@ -63,7 +67,8 @@ impl Watches {
             .with_config(controller::Config::default().concurrency(MAX_QUEUED_RECONCILES))
             .reconcile_on(requests.map(|target| target.into_kind_unchecked(())))
             .reconcile_all_on(self.context.ownership.changes())
-            // The controller's own timers follow the system's clock.
+            // Reconcile everything when a test advances the clock, because the controller's own timers
+            // follow the system's clock.
             .reconcile_all_on(ashlar_clock::advances())
             .graceful_shutdown_on(shutdown)
             .run(
@@ -111,7 +116,8 @@ impl Watches {
                 self.reconcile_related(object)
             }
             Ok(watcher::Event::InitDone) => self.readiness.listed(&scope),
-            // No reconcile follows if a user or another replica removed the finalizer, or if the Workspace left the shard.
+            // Clean up here, because no reconcile follows if a user or another replica removed the finalizer, or if the
+            // Workspace left the shard.
             Ok(watcher::Event::Delete(object)) => self.on_workspace_gone(object).await,
             _ => {}
         }
