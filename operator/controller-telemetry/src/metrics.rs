@@ -133,6 +133,7 @@ impl Metrics {
         self.reconcile_duration.observe(elapsed.as_secs_f64());
     }
 
+    /// The metrics of one run queue. `lane` is the value of its label, such as `plan` or `apply`.
     pub fn queue(&self, lane: &'static str) -> QueueMetrics {
         QueueMetrics {
             depth: self.queue_depth.get_or_create_owned(&[("lane", lane)]),

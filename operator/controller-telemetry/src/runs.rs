@@ -43,6 +43,7 @@ pub struct RunMetrics {
     shared_checks: Family<[Label; 1], Counter>,
 }
 
+/// The metrics of one kind of run: plans or applies.
 struct KindMetrics {
     results: Family<[Label; 1], Counter>,
     duration: Histogram,
@@ -138,7 +139,8 @@ impl RunMetrics {
         self.lock_takeovers
             .inc_by(transcript.measurements.took_over_lock.into());
 
-        // An abandoned check is repeated, for example every few seconds while the state is locked.
+        // The delay of an abandoned drift check is not recorded, because that check is repeated, for example every few
+        // seconds while the state is locked.
         if let Some(delay_ms) = transcript.measurements.check_delay_ms
             && conclusion != RunConclusion::Abandoned
         {
@@ -163,7 +165,7 @@ impl RunMetrics {
             .get_or_create(&[("result", conclusion.label())])
             .inc();
 
-        let Some((start, end)) = transcript.started_at.zip(transcript.finished_at) else {
+        let (Some(start), Some(end)) = (transcript.started_at, transcript.finished_at) else {
             return;
         };
         kind.duration
@@ -245,7 +247,7 @@ impl RunConclusion {
 struct OperationDurations(Arc<Mutex<BTreeMap<&'static str, Durations>>>);
 
 impl OperationDurations {
-    /// Ignores unknown actions, so that a Job cannot add label values.
+    /// Adds the durations that a run has reported. Unknown actions are ignored, so that a Job cannot add label values.
     fn merge(&self, reported: &BTreeMap<String, Durations>) {
         for (action, total) in self.0.lock().iter_mut() {
             if let Some(durations) = reported.get(*action) {

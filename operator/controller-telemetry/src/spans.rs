@@ -9,7 +9,7 @@ pub fn reconcile(namespace: &str, name: &str) -> Span {
     error_span!(parent: None, "reconcile", namespace, workspace = name)
 }
 
-/// A run outlives the reconcile that started it, so its span has no parent.
+/// The span of a run. It has no parent, because a run outlives the reconcile that started it.
 pub fn run(info: &RunInfo, trace_id: Option<&str>) -> Span {
     let plan = match &info.precondition {
         Some(Precondition::Approved { digest, .. }) => Some(digest.as_str()),

@@ -18,6 +18,7 @@ const MAX_CONDITION_TYPE_BYTES: usize = 32;
 /// The labels other than `namespace` and `name`, and the value.
 type Sample<'a> = (Vec<(&'static str, &'a str)>, i64);
 
+/// One gauge: its name, its description, and how to compute its samples for a Workspace at a given time.
 struct Definition {
     name: &'static str,
     help: &'static str,
@@ -105,7 +106,7 @@ struct Summary {
 }
 
 impl Summary {
-    /// `wait_start` is used if the Workspace is waiting for the state lock.
+    /// `wait_start` is when the wait for the state lock began. It is used only if the status shows such a wait.
     fn new(suspended: bool, status: &WorkspaceStatus, wait_start: Timestamp) -> Self {
         let view = StatusView::of_status(status);
         let run = status.run.as_ref();
@@ -130,7 +131,8 @@ impl Summary {
     }
 }
 
-/// The status of each condition, by its type. A malformed condition is omitted, because both become label values.
+/// The status of each condition, by its type. A condition with a malformed type or status is omitted, because both become
+/// label values.
 fn condition_labels(status: &WorkspaceStatus) -> BTreeMap<String, &'static str> {
     let mut labels = BTreeMap::new();
     for condition in &status.conditions {
@@ -182,6 +184,7 @@ impl WorkspaceGauges {
     ) {
         let mut summaries = self.0.lock();
         let summary = summaries.entry(key(namespace, name)).or_default();
+        // The status does not say since when the lock is awaited, so the time of the first observation is carried over.
         let wait_start = summary.locked_out_since.unwrap_or(now);
         *summary = Summary::new(
             suspended,
