@@ -58,7 +58,7 @@ pub struct Tally {
     pub next_expiry: Option<Timestamp>,
 }
 
-/// Checks each requirement separately. Only a user's latest decision counts.
+/// Counts the `reviews` against each of the `requirements` separately. Only a user's latest decision counts.
 ///
 /// An unverified approval never counts. An unverified rejection does, because ignoring it could cause an apply.
 pub fn tally(
@@ -103,7 +103,7 @@ pub fn tally(
     }
 
     for (index, (requirement, present)) in requirements.iter().zip(counts).enumerate() {
-        // One of the approvers may be the unknown author.
+        // If not all authors are known, one of the approvers may be an author, so one more approval is needed.
         let extra = usize::from(requirement.exclude_author && !authors.complete);
         let needed = usize::try_from(requirement.count).unwrap_or(0).max(1) + extra;
         if present < needed {
@@ -121,7 +121,8 @@ fn is_rejection(review: &Review) -> bool {
     review.spec.decision == ApprovalDecision::Reject
 }
 
-/// Each user's latest decision. A rejection wins within the same second, and an unverified approval ranks lowest.
+/// Each user's latest decision. Within the same second, a rejection wins. An unverified approval is returned only if
+/// the user has no other decision.
 fn latest_by_user(reviews: &[Review]) -> impl Iterator<Item = &Review> {
     let mut ordered: Vec<_> = reviews.iter().collect();
     ordered.sort_by_key(|review| {
@@ -136,7 +137,7 @@ fn latest_by_user(reviews: &[Review]) -> impl Iterator<Item = &Review> {
     latest.into_values()
 }
 
-/// Returns when the approval expires, or why it does not count.
+/// Checks whether an approval counts towards a requirement. Returns when it expires, if ever, or why it does not count.
 fn check(
     review: &Review,
     requirement: &ApprovalRequirement,
@@ -168,7 +169,7 @@ fn check(
     }
 }
 
-/// Includes the comments that the user gave earlier with the same decision.
+/// The entry for a review in the status. Its comment also includes those that the user gave earlier with the same decision.
 fn approver(review: &Review, all: &[Review]) -> Approver {
     let mut own: Vec<_> = all
         .iter()

@@ -1,4 +1,5 @@
-//! Finds the mistakes in a rule's `check`, including those that the API server would reject. Running it is left to the operator.
+//! Finds the mistakes in a rule's `check`, including those that the API server would reject. Only the
+//! operator runs a check.
 
 use std::collections::BTreeSet;
 

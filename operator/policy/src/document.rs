@@ -108,6 +108,7 @@ impl Change {
         let mut actions: Vec<_> = items(&change["actions"])
             .filter_map(|action| ChangeAction::deserialize(action).ok())
             .collect();
+        // Terraform's format lists a replacement as two actions, such as `delete` and `create`.
         let is_replacement = actions.len() > 1;
         if is_replacement {
             actions.push(ChangeAction::Replace);
@@ -130,6 +131,7 @@ impl Change {
         Some(Self::new(resource, &resource["mode"], actions, before, after))
     }
 
+    /// The change for one of the [`dropped_objects`]. Rules see it as a `forget` with the cause `Missing`.
     fn from_dropped_object(drift: &Json) -> Self {
         let mut resource = drift.clone();
         resource["cause"] = json!("Missing");
@@ -226,7 +228,7 @@ fn counts(plan: &Json, changes: &[Change]) -> Vec<(&'static str, usize)> {
 
     let outputs = plan["output_changes"].as_object().into_iter().flatten();
     let changed_outputs = outputs.filter(|(_, output)| output["actions"] != json!(["no-op"]));
-    // A refresh-only plan also lists moved objects as drift.
+    // A refresh-only plan also lists moved objects as drift, with the action `no-op`. They are not counted.
     let drift = items(&plan["resource_drift"]).filter(|drift| !has_only_action(drift, "no-op"));
     let missing = items(&plan["resource_drift"]).filter(|drift| has_only_action(drift, "delete"));
     counts.extend([

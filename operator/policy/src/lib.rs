@@ -6,6 +6,17 @@
 //! - [`tally`] counts PlanApprovals against approval requirements.
 //! - [`closure`] checks apply windows.
 //!
+//! # Modules
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `rules` | Collects, evaluates and validates the rules |
+//! | `source`, `expression` | The CEL text of a rule with its variables; compiling, checking and evaluating it |
+//! | `document` | The variables `plan`, `change` and `workspace`, built from a plan |
+//! | `destroy` | Whether a rule can match a future destroy plan |
+//! | `names`, `check` | Misspelled names in a rule, and mistakes in its `check` |
+//! | `approvals`, `windows`, `selector` | Counting approvals, apply windows, and namespace selectors |
+//!
 //! # Invariants
 //!
 //! - This crate does no I/O and reads no clock.

@@ -40,7 +40,8 @@ impl RuleName<'_> {
         self.types().next().is_none() || self.types().any(|pattern| is_match(pattern, ty))
     }
 
-    /// The `known` name that this name probably misspells. A rule that has both names is assumed to be correct.
+    /// The `known` name that this name probably misspells. A name is not suggested if the same rule already has it,
+    /// because the rule then probably means both.
     pub fn intended<'k>(&self, known: &[&'k str]) -> Option<&'k str> {
         if self.is_among(known) {
             return None;

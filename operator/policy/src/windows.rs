@@ -9,7 +9,7 @@ use croner::{
 };
 use jiff::{Timestamp, Zoned, tz::TimeZone};
 
-/// Bounds the search for the next opening, which may not exist.
+/// How many consecutive closures are followed in the search for the next opening, which may not exist.
 const MAX_STEPS: usize = 64;
 
 /// A period in which the apply windows are closed, so that no apply may start.
@@ -17,7 +17,8 @@ const MAX_STEPS: usize = 64;
 pub struct Closure {
     /// The active `Deny` window. `None` if the cause is that no `Allow` window is active.
     deny_window: Option<String>,
-    /// In the time zone of the window that causes the opening.
+    /// When applies can start again, in the time zone of the window that causes the opening. `None` if no
+    /// opening was found.
     opens_at: Option<Zoned>,
     /// The earliest time at which the result can change.
     pub recheck_at: Timestamp,
@@ -94,7 +95,10 @@ pub fn closure(windows: &[ApplyWindow], now: Timestamp) -> Result<Option<Closure
     }))
 }
 
-/// Follows consecutive closures, starting with the one that `first` ends at `time`. The result has the zone of the last window.
+/// Finds when applies can start again, by skipping consecutive closures.
+///
+/// `time` is the end of the current closure, and `first` is the window that determines it. The result is in the time
+/// zone of the window that ends the last closure.
 fn next_opening(windows: &[Window<'_>], first: &Window<'_>, mut time: Timestamp) -> Option<Zoned> {
     let mut zone = &first.zone;
     for _ in 0..MAX_STEPS {
@@ -187,6 +191,7 @@ impl<'a> Window<'a> {
         }
 
         let time = self.whole_second(time)?;
+        // The second argument says whether an occurrence at `time` itself counts.
         let last = self.cron.find_previous_occurrence(&time, true).ok()?;
         let next = self.cron.find_next_occurrence(&time, false).ok()?;
         self.starts.set(Some((last.timestamp(), next.timestamp())));

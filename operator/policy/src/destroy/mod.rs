@@ -61,7 +61,7 @@ pub fn may_match_destroy(
     })
 }
 
-/// What is known about some of the changes of a destroy plan.
+/// One kind of change that a destroy plan can have, such as a requested deletion.
 struct ChangeKind {
     actions: Vec<ChangeAction>,
     cause: ChangeCause,
@@ -95,7 +95,8 @@ impl ChangeKind {
         self.actions.contains(&action)
     }
 
-    /// The variable `change`. A plan does not list the removal of a data source, so every removed object is managed.
+    /// The estimate of the variable `change`. A plan does not list the removal of a data source, so every
+    /// removed object is managed.
     fn estimate(&self) -> Estimate {
         let mut fields = vec![
             ("actions", Estimate::of_json(&json!(self.actions))),

@@ -19,7 +19,8 @@ use super::{
     types::{NameKind, Type, Values},
 };
 
-/// Compiling a pattern is slow, and this check has no cost limit.
+/// How many patterns of `matches` are checked in one expression. Compiling a pattern is slow, and this
+/// check has no cost limit.
 const MAX_PATTERNS: usize = 8;
 
 #[derive(Default)]
@@ -29,6 +30,8 @@ pub(crate) struct Report {
     pub(crate) names: BTreeSet<(NameKind, String)>,
 }
 
+/// Finds the probable mistakes and the names in an expression.
+///
 /// The expression must have passed `instrument`, which bounds its depth and rejects unknown variables.
 pub(super) fn check(tree: &IdedExpr, variables: &[Variable]) -> Report {
     let mut checker = Checker {
@@ -182,7 +185,8 @@ impl Checker<'_> {
             }
             (operators::CONDITIONAL, [condition, first, second]) => {
                 self.require(condition, &Type::Bool, "a condition");
-                // The last branch of a step of `filter` only keeps the accumulator.
+                // The parser expands `filter` to a loop whose step is `condition ? accumulator + [item] : accumulator`. The
+                // last branch adds nothing, so the first one has the type of the result.
                 if call.args.last().is_some_and(is_accumulator) {
                     first.ty.clone()
                 } else {
@@ -286,7 +290,7 @@ impl Checker<'_> {
     }
 
     fn compare(&mut self, left: &Operand, right: &Operand) {
-        if let Some((left, right)) = left.element().zip(right.element()) {
+        if let (Some(left), Some(right)) = (left.element(), right.element()) {
             return self.compare(&left, &right);
         }
 
@@ -318,7 +322,7 @@ impl Checker<'_> {
     }
 
     fn require_same_type(&mut self, left: &Operand, right: &Operand) {
-        if let Some((one, other)) = left.ty.noun().zip(right.ty.noun())
+        if let (Some(one), Some(other)) = (left.ty.noun(), right.ty.noun())
             && one != other
         {
             self.warn(format!("{} is {one}, but {} is {other}", left.name, right.name));
@@ -326,7 +330,7 @@ impl Checker<'_> {
     }
 
     fn require(&mut self, operand: &Operand, expected: &Type, role: &str) {
-        if let Some((actual, expected)) = operand.ty.noun().zip(expected.noun())
+        if let (Some(actual), Some(expected)) = (operand.ty.noun(), expected.noun())
             && actual != expected
         {
             self.warn(format!(
@@ -352,6 +356,7 @@ impl Checker<'_> {
                 "contains" => values.mismatch(function, text, |value| value.contains(text)),
                 "endsWith" => values.mismatch(function, text, |value| value.ends_with(text)),
                 "startsWith" => values.mismatch(function, text, |value| value.starts_with(text)),
+                // The remaining function is `matches`.
                 _ if self.patterns == MAX_PATTERNS => return,
                 _ => {
                     self.patterns += 1;

@@ -6,7 +6,8 @@ use cel::ExecutionError;
 
 use super::value::{Obstacle, Unavailable};
 
-/// The function name in an `ExecutionError` about an unknown value. `cel` passes on only a name and a message.
+/// The function name in an `ExecutionError` about an unknown value. An error passes through `cel` only as a function
+/// name and a message, so the name carries the [`ErrorKind`].
 const UNKNOWN_VALUE: &str = "@unknown";
 /// The function name in any other `ExecutionError` that this crate creates.
 const OTHER: &str = "@error";

@@ -15,7 +15,7 @@ use super::{
 /// The nesting limit. It is low because the evaluator is recursive, with large stack frames.
 const MAX_DEPTH: usize = 40;
 
-/// Functions whose time and result are linear in their arguments.
+/// The functions that an expression may call. Their time and the size of their result are linear in their arguments.
 const FUNCTIONS: &[&str] = &[
     "bool",
     "contains",
@@ -139,7 +139,7 @@ impl Visitor {
 
     fn call(&mut self, call: &mut CallExpr) -> Result<(), String> {
         let name = call.func_name.as_str();
-        // The name of an operator has other characters.
+        // Only named functions are checked. An operator has a name with other characters, such as `_+_`.
         let is_name_part = |letter: char| letter.is_ascii_alphanumeric() || "._".contains(letter);
         if name.chars().all(is_name_part) && !FUNCTIONS.contains(&name) {
             return Err(format!(
@@ -195,7 +195,8 @@ impl Visitor {
         self.visit(&mut comprehension.loop_step)?;
         self.variables.truncate(outer);
 
-        // `all` and `exists` continue after an error in their step, but not after one in their condition.
+        // `all` and `exists` continue after an error in their step, but not after one in their condition. The condition is
+        // therefore metered too, so that the loop ends when the cost limit is exceeded.
         if !matches!(comprehension.loop_cond.expr, Expr::Literal(_)) {
             wrap(&mut comprehension.loop_cond, Access::Read.function());
         }

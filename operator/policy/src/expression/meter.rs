@@ -89,7 +89,7 @@ impl Meter {
         add(IS_UNKNOWN, Box::new(is_unknown));
     }
 
-    /// Returns its argument, if that is available.
+    /// The function `@read`, `@copy` or `@use`. It charges for its argument, and returns it if it is available.
     fn access_function(self: Arc<Self>, access: Access) -> Function {
         Box::new(move |call| {
             let value = argument(call)?;
@@ -99,7 +99,8 @@ impl Meter {
         })
     }
 
-    /// Returns the string that is about to be split. Splitting can create one value per byte.
+    /// The function that wraps the string before a `split`, and returns it. It charges for each byte, because splitting can
+    /// create one value per byte.
     fn split_function(self: Arc<Self>) -> Function {
         Box::new(move |call| {
             let value = argument(call)?;
@@ -149,7 +150,7 @@ impl Meter {
             return Err(unavailable.into());
         }
 
-        // Counting the characters of a string takes linear time.
+        // Reading the top level of a value costs nothing more. A string is the exception, because `size` takes linear time.
         if access == Access::Read && value.downcast_ref::<CelString>().is_none() {
             return Ok(());
         }
@@ -178,7 +179,7 @@ impl Meter {
     }
 }
 
-/// Fails for a masked value, because a plan's JSON does not show whether that is known.
+/// The function `isUnknown`. It fails for a masked value, because a plan's JSON does not show whether that value is known.
 fn is_unknown<'c, 'v>(call: &mut FunctionContext<'c, 'v>) -> Result<CowVal<'c, 'v>, ExecutionError> {
     let value = argument(call)?;
     match as_unavailable(&*value) {
@@ -219,8 +220,8 @@ pub(super) fn compile(pattern: &str) -> Result<Regex, String> {
 /// Takes the only argument of a call.
 fn argument<'c, 'v>(call: &mut FunctionContext<'c, 'v>) -> Result<CowVal<'c, 'v>, ExecutionError> {
     let count = call.args.len();
-    call.args
-        .pop()
-        .filter(|_| count == 1)
-        .ok_or(ExecutionError::invalid_argument_count(1, count))
+    match call.args.pop() {
+        Some(value) if count == 1 => Ok(value),
+        _ => Err(ExecutionError::invalid_argument_count(1, count)),
+    }
 }

@@ -1,8 +1,18 @@
 //! Boolean CEL expressions with a cost limit and unavailable values.
 //!
-//! The `cel` crate has neither, so `instrument` wraps the nodes of an expression in calls to the functions of `meter`.
-//! It has no type checker either; `check` finds probable mistakes without affecting the evaluation.
-//! `predict` evaluates an expression for plans that do not exist yet.
+//! A value is *unavailable* if it is masked, unknown until the apply, or absent from the plan's JSON. An expression
+//! that needs one must fail instead of returning a result.
+//!
+//! The `cel` crate has neither cost limits nor unavailable values. Each operand of a parsed expression is therefore
+//! wrapped in a call that adds up the cost and rejects such values. For example, `plan.deletes > 0` becomes
+//! `@read(@use(@read(plan).deletes) > @use(0))`.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `instrument`, `meter` | Inserts these calls, and implements them |
+//! | `value`, `error` | The CEL values for the parts of a plan, and the errors of an evaluation |
+//! | `check`, `types` | Finds probable mistakes by inferring types, which `cel` does not do. It does not affect the evaluation |
+//! | `predict` | Evaluates an expression for plans that do not exist yet |
 
 mod check;
 mod error;

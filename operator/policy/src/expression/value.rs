@@ -17,7 +17,7 @@ use serde_json::Value as Json;
 
 /// The text that replaces a sensitive value in the JSON of a Plan object.
 const MASK: &str = "(sensitive value)";
-/// A string costs one unit for each this many bytes.
+/// How many bytes of a string cost one unit.
 const BYTES_PER_UNIT: usize = 32;
 
 pub(crate) type Value = Box<dyn Val>;
@@ -29,6 +29,7 @@ pub(super) struct Unavailable {
     pub(super) obstacle: Obstacle,
 }
 
+/// Why a value is unavailable.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Obstacle {
     Unknown,
@@ -38,8 +39,11 @@ pub(super) enum Obstacle {
 }
 
 impl Unavailable {
-    /// The released functions `needs_masked_value` and `needs_unknown_value` receive only a `RuleResult`, so they recognize
-    /// the end of this message. It must stay as `ashlar_status::released_text::rule_result` has it.
+    /// Why the value cannot be used, such as `change.after.id is known only after apply`.
+    ///
+    /// The wording must stay as `ashlar_status::released_text::rule_result` has it. The released functions
+    /// `needs_masked_value` and `needs_unknown_value` receive only a `RuleResult`, so they recognize the end of this
+    /// message.
     pub(super) fn message(&self) -> String {
         let cause = match self.obstacle {
             Obstacle::Unknown => "known only after apply",

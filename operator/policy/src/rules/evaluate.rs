@@ -127,7 +127,8 @@ fn evaluate_for_plan(rule: &PolicyRule, document: &Document, cost_limit: u64) ->
     }
 }
 
-/// A match on one change is conclusive, even if the expression fails for others.
+/// Evaluates a rule for each change that it selects. A match on one change is conclusive, even if the
+/// expression fails for others.
 fn evaluate_for_changes(
     rule: &PolicyRule,
     selector: &ChangeSelector,
@@ -174,7 +175,8 @@ fn evaluate_for_changes(
     }
 }
 
-/// An unknown value is reported only if there is no other error, because the other error remains when the value is known.
+/// Whether to report `error` instead of the `earlier` one. Any other error replaces one about an unknown value, because it
+/// would remain once the value is known.
 fn takes_precedence(error: &EvaluationError, earlier: &EvaluationError) -> bool {
     earlier.kind == ErrorKind::UnknownValue && error.kind != ErrorKind::UnknownValue
 }

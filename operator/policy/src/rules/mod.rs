@@ -44,7 +44,8 @@ impl Rules {
         self.policy_rules.is_empty() && self.auto_when.is_empty()
     }
 
-    /// Empties each `check`. The copy has the same results and fingerprint, and reveals no image, command or Secret name.
+    /// Returns a copy in which each `check` is empty. The copy has the same results and fingerprint, and reveals no image,
+    /// command or Secret name.
     #[must_use]
     pub fn without_containers(&self) -> Self {
         let mut rules = self.clone();

@@ -3,8 +3,8 @@
 //! Each node of the instrumented tree gets an [`Estimate`] of its results. An operation on exact operands is left to the real
 //! evaluator. Only the operations in this file have estimates for other operands, and all others are inconclusive.
 //!
-//! The cost limit grows linearly with the plan, so a loop over the changes that runs once for each change is inconclusive.
-//! Other expressions are assumed to stay within the limit for a plan of any size.
+//! The cost limit grows linearly with the plan. A loop over the changes that itself runs once for each change has quadratic
+//! cost and may exceed it, so such an expression is inconclusive. All others are assumed to stay within the limit.
 
 mod estimate;
 
@@ -77,7 +77,7 @@ struct Predictor {
     evaluator: Evaluator<'static>,
     /// The variables in scope, innermost last.
     variables: Vec<(String, Estimate)>,
-    /// Applies to the current node.
+    /// How often the real evaluator would evaluate the current node.
     frequency: Frequency,
     has_quadratic_cost: bool,
 }
