@@ -127,7 +127,7 @@ impl Section {
     }
 }
 
-/// The value in a URL, and the label.
+/// The names of a cause: its value in a URL, and the label that users see.
 pub fn cause_names(cause: ChangeCause) -> (&'static str, &'static str) {
     match cause {
         ChangeCause::Configuration => ("configuration", "Configuration"),

@@ -1,6 +1,7 @@
 //! Splits the addresses in a diff into their parts. Quoted instance keys can contain any character.
 
-/// Splits after the address, which includes the key of a deposed object.
+/// Splits a text that starts with an address into that address and the rest. The address includes the key of a deposed
+/// object, as in `aws_instance.a (deposed object 1a2b)`.
 pub(crate) fn split_address(text: &str) -> (&str, &str) {
     let end = unquoted(text, ' ').next().unwrap_or(text.len());
     let rest = &text[end..];
@@ -44,6 +45,7 @@ pub fn block_of(address: &str) -> String {
     without_keys(&address[..end])
 }
 
+/// Removes everything in brackets, so that `module.a["x"].b.c[0]` becomes `module.a.b.c`.
 pub(crate) fn without_keys(mut text: &str) -> String {
     let mut result = String::new();
     while let Some((before, key)) = text.split_once('[') {

@@ -38,11 +38,12 @@ const REDUNDANT: [&str; 10] = [
 /// The changes of a plan. No text is escaped.
 #[derive(Default)]
 pub struct ChangeList {
-    /// Absent from a status, and from a diff of an earlier release.
+    /// The part of a diff that precedes the changes, such as the provisioners and actions. Absent from a status, and
+    /// from a diff of an earlier release.
     pub review: Option<PlanReview>,
-    /// Destructions first, and then by module.
+    /// The changes, ordered by section, with destructions first, and then by module.
     pub entries: Vec<Entry>,
-    /// By section. Within a section, outliers come first, and then smaller groups.
+    /// The groups, ordered by section. Within a section, outliers come first, and then smaller groups.
     pub groups: Vec<Group>,
     /// The text outside the entries, such as outputs and deferred changes.
     pub notes: String,
@@ -207,7 +208,7 @@ fn entries_by_address(changes: &[Resource<'_>]) -> BTreeMap<String, Entry> {
             range: 0..0,
         };
 
-        // An Operation can both forget and import an address.
+        // An address can occur twice, because an Operation can both forget and import it. The two changes become one entry.
         entries
             .entry(address)
             .and_modify(|first| {

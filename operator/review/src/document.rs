@@ -24,7 +24,8 @@ pub(crate) struct Resource<'a> {
     pub(crate) change: Change<'a>,
 }
 
-/// Values are decoded one change at a time, because they take many times the size of their text.
+/// The change of one object. Its values stay undecoded until [`Change::sides`] is called, because decoded values take
+/// many times the size of their text.
 #[derive(Deserialize)]
 pub(crate) struct Change<'a> {
     pub(crate) actions: Vec<String>,
@@ -78,7 +79,8 @@ pub(crate) fn write_differences(old: &Json, new: &Json, out: &mut String) {
     out.push(')');
 }
 
-/// `old` without the parts that `new` lacks. The JSON has no value for an unknown part.
+/// `old` with null in place of the parts that `new` lacks. The JSON has no value for an unknown part, so this removes
+/// the old values that become unknown.
 pub(crate) fn remaining(old: &Json, new: &Json) -> Json {
     match (old, new) {
         (_, Json::Null) => Json::Null,

@@ -3,8 +3,9 @@
 //! The result is a list of *facts*: one for each heading, changed attribute and other piece of text. Text that is not
 //! recognized remains a fact, so it can split a group but is never ignored.
 //!
-//! The *outcome* of a fact omits the old values that become unknown. Two replacements that differ only in their old IDs
-//! have equal outcomes.
+//! The *outcome* of a fact omits the old values that become unknown. For example, the lines
+//! `~ id = "a" -> (known after apply)` and `~ id = "b" -> (known after apply)` are different facts with the same
+//! outcome.
 
 use std::{borrow::Cow, collections::BTreeSet};
 
@@ -17,11 +18,11 @@ use crate::{
     outline::{self, INDENT, Line, UNKNOWN},
 };
 
-/// A container at this depth is one fact.
+/// The depth limit for splitting containers into facts. A container at this depth is one fact.
 const MAX_DEPTH: usize = 16;
 /// The heading of an import by identity, or by a masked ID.
 const HIDDEN_IMPORT: &str = "# (imported)";
-/// The starts of the headings that have a value of one instance, and the names of those values.
+/// The headings that contain a value of one instance: the start of each heading, and a name for its value.
 const VARIABLE_HEADINGS: [(&str, &str); 5] = [
     ("(imported from ", "import ID"),
     ("(moved from ", "previous address"),
@@ -47,7 +48,8 @@ pub(crate) struct Fact {
     pub(crate) name: String,
     /// Lines of a diff, such as `~ tags["a"] = "b" -> "c"`.
     pub(crate) text: String,
-    /// Replaces `text` where old values that become unknown do not count. Empty if the fact is only such a value.
+    /// The text without the old values that become unknown. `None` if it has no such value, and empty if
+    /// it has nothing else.
     outcome: Option<String>,
     /// Whether the change forces a replacement.
     pub(crate) forces: bool,
@@ -170,7 +172,8 @@ fn heading_fact(line: &str, text: &str) -> Fact {
         return Fact::new(Kind::Detail, *name, format!("# {line}"), &[]);
     }
 
-    // A reason repeats the keys of the address, which differ between instances.
+    // A reason repeats the instance keys of the address. They are removed, so that instances with the
+    // same reason are equal.
     if text.starts_with("(because ") {
         let mut reason = without_keys(text).replace(" )", " its key)");
         if text.contains("] is ") {
@@ -206,7 +209,8 @@ impl<'l, 'a> Member<'l, 'a> {
             return None;
         };
 
-        // A container that is added or removed differs from one whose members are.
+        // A container that is added or removed as a whole stays one fact. Otherwise it would equal an existing container in
+        // which every member is added or removed.
         let has_own_change = first.sign != '~' && (first.sign != parent_sign || first.sign == ' ');
         let has_braces = matches!((self.value, last.content), ("{" | "= {", "}" | "} -> null"));
         if has_own_change || !has_braces {
@@ -234,7 +238,8 @@ impl<'a> Reader<'a> {
         let [opening, others @ ..] = lines else {
             return lines;
         };
-        // An invocation has no signs, although all of it counts.
+        // The lines of an invocation have no signs, although all of them count. They are returned unread,
+        // and become one fact.
         if opening.content.starts_with("action ") || opening.text.ends_with('}') {
             return lines;
         }
@@ -255,7 +260,8 @@ impl<'a> Reader<'a> {
 
         // Blocks of one type are adjacent, and have the same key.
         for siblings in members.chunk_by(|a, b| a.key == b.key) {
-            // The old blocks follow a block type that becomes unknown.
+            // If the blocks of a type become unknown, the diff has one line for the type, followed by the
+            // old blocks as removed.
             let has_unknown_blocks = siblings[0].value.starts_with(UNKNOWN);
             let can_descend = siblings.len() == 1 && self.path.len() < MAX_DEPTH;
 
@@ -293,7 +299,8 @@ impl<'a> Reader<'a> {
             return Some(Kind::Attribute);
         }
 
-        // Among several blocks of one type, the name says which one changes.
+        // If there are several blocks of one type, their unchanged `name` attribute counts, because it
+        // says which block changes.
         let identifies_block = || member.key == "name" && is_repeated(self.before, &self.path);
         (self.has_hidden_import || identifies_block()).then_some(Kind::Detail)
     }

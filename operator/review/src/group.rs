@@ -24,7 +24,8 @@ pub struct Group {
     pub reason: Option<&'static str>,
     /// Whether a changed value is not shown, so that the members may differ in it.
     pub is_masked: bool,
-    /// Whether the block has a much larger group with the same action, and more than old values that become unknown sets it apart.
+    /// Whether the block has a much larger group with the same action. A group is no outlier if it differs from the usual
+    /// changes only in old values that become unknown, such as an ID.
     pub is_outlier: bool,
     /// The parts of an outlier's diff that the larger group lacks.
     pub unusual: Vec<String>,

@@ -20,7 +20,8 @@ use crate::{
     variants::{Cluster, Families, Similar},
 };
 
-/// A list of at most this length is read in full.
+/// The length up to which a list is read in full. A plan with no more entries than this has no overview, and with no more
+/// variants than this, similar changes are not combined.
 pub(crate) const SHORT_LIST: usize = 10;
 /// Parts of headings, and the reasons that they give.
 const REASONS: [(&str, &str); 3] = [
@@ -209,7 +210,7 @@ fn split_shared(cluster: &Cluster<'_>, facts: Vec<Fact>) -> (Vec<Fact>, Vec<Fact
             continue;
         }
 
-        // The JSON facts are last, and count only if the text has no more exact name.
+        // The JSON facts come last. One is listed as varying only if no fact from the text has already named its attribute.
         let is_new_root = varying_roots.insert(fact.root().to_owned());
         if is_shown || is_new_root {
             varying.push(fact);

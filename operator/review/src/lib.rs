@@ -2,11 +2,16 @@
 //!
 //! [`ChangeList`] splits a published diff into one [`Entry`] for each object, and partitions the entries into [`Group`]s.
 //!
+//! A group has the equal or similar changes of one *block*, which is a resource block without its instance keys. An
+//! *outlier* is a small group whose block also has a much larger one. If 200 instances change a tag and one also
+//! changes its size, a reviewer thus reads two groups, and the outlier comes first.
+//!
 //! # Modules
 //!
+//! - `entry`, `group` and `action` have the public types.
 //! - `changes` splits the diff, with `document` for its JSON and `address` for its addresses.
 //! - `outline` and `facts` reduce the text of one entry to what changes.
-//! - `variants` compares those facts, `grouping` builds the groups, and `outliers` marks the unusual ones.
+//! - `variants` compares those facts by their `fingerprint`, `grouping` builds the groups, and `outliers` marks the unusual ones.
 //! - `overview` prints the groups.
 //!
 //! # Invariants

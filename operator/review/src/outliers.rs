@@ -90,7 +90,7 @@ impl<'a> Usual<'a> {
     }
 }
 
-/// Compares the groups of one block and action with the largest of them.
+/// Marks the outliers among the groups of one block and action, by comparing each with the largest group.
 pub(crate) fn mark(drafts: &mut [Draft]) {
     drafts.sort_by_key(|draft| (draft.group.members.len(), draft.group.members[0]));
     let [others @ .., largest] = drafts else { return };
@@ -108,7 +108,7 @@ pub(crate) fn mark(drafts: &mut [Draft]) {
     }
 }
 
-/// Clears the mark of the groups that only an old value that becomes unknown sets apart, such as an ID.
+/// Clears the mark of each outlier that differs from a usual group only in old values that become unknown, such as an ID.
 ///
 /// `alike` has the members of the groups that the block would have without those values.
 pub(crate) fn unmark_alike(drafts: &mut [Draft], alike: &[Vec<usize>]) {

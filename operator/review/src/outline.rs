@@ -107,7 +107,7 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Omits empty lines. An empty line of a heredoc is indented, so it remains.
+/// Splits a diff into lines, and omits the empty ones. An empty line of a heredoc is indented, so it remains.
 pub(crate) fn lines(body: &str) -> Vec<Line<'_>> {
     let mut lines = Vec::new();
     // The column of the line that opened the current heredoc. Its text is indented further.

@@ -111,7 +111,8 @@ impl ChangeList {
     }
 }
 
-/// No row starts after this many lines of a section, so that destructions leave space for the first of the other changes.
+/// The number of lines after which no further row of a section starts. The limits keep many destructions from pushing
+/// the other changes off the screen.
 fn max_lines(section: Section) -> usize {
     match section {
         Section::Destructions => 12,

@@ -1,7 +1,11 @@
 //! Compares the entries of one block and action by their [facts](crate::facts).
 //!
-//! Entries with equal facts are one *variant*. Variants that differ only in values are one *family*. Each variant becomes a
-//! group, except that a long list combines the single entries of a family in which no value stands out.
+//! Entries with equal facts are one *variant*. Variants that change the same attributes, and differ only in values, are one
+//! *family*. A *cluster* is a set of variants that becomes one group.
+//!
+//! Normally, each variant is a cluster of its own. In a long list, variants with a single entry are combined if they
+//! are in one family and none of their values stands out. For example, 50 instances that each get a tag with their own
+//! name are 50 variants, but one cluster.
 
 use std::{
     collections::{BTreeMap, HashMap},
@@ -147,14 +151,17 @@ impl Identity {
     }
 }
 
-/// A hash of each fact, and then the number of lines of each.
+/// The values by which the variants of a family are compared: a hash of each fact's text, followed by
+/// each fact's number of lines.
 fn value_hashes(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
     let hashes = facts.iter().map(|fact| hasher.hash_one(&fact.text));
     let lengths = facts.iter().map(|fact| fact.text.lines().count() as u64);
     hashes.chain(lengths).collect()
 }
 
-/// A hash of each line, or of its old and its new side. They find an unusual part of a value that differs in all instances.
+/// Hashes of the *parts* of the facts: of each line, or of its two sides if it has the form `old -> new`.
+///
+/// A value can differ in all instances, and still have a part that is unusual in one of them. Only these hashes show that.
 fn part_hashes(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
     let has_parts = |fact: &&Fact| fact.text.contains('\n') || fact.text.contains(" -> ");
     let mut parts = Vec::new();
@@ -217,7 +224,8 @@ fn combine_similar<'a>(family: &[&'a Variant], family_size: usize) -> Vec<Vec<&'
 
 /// For each variant, the positions and hashes of the values that set it apart.
 ///
-/// If many entries agree on a value, every value at that position is significant. Otherwise, only a much rarer one is.
+/// If more than a quarter of the entries agree on a value, every value at that position is significant. Otherwise, only
+/// a value that is much rarer than the most frequent one is.
 fn significant_values(family: &[&Variant], family_size: usize) -> Vec<Vec<(usize, u64)>> {
     let mut significant = vec![Vec::new(); family.len()];
     for (position, first) in family[0].values.iter().enumerate() {
