@@ -2,7 +2,8 @@
 
 use ashlar_api::{ConsoleUrl, Notification, NotifierEvent, escape_line};
 
-/// Maximum length of an object name. Even at six times this length after escaping, a text fits every receiver's limits.
+/// The length limit of each value in a message, which is the maximum length of an object name. Escaping can make a text six
+/// times as long, and it then still fits every receiver's limits.
 const MAX_CHARACTERS: usize = 253;
 const MAX_NAMESPACE_CHARACTERS: usize = 63;
 
@@ -11,7 +12,7 @@ pub(crate) struct Content {
     pub(crate) title: String,
     /// Labels and their values.
     pub(crate) details: Vec<(&'static str, String)>,
-    /// The Workspaces of a summary.
+    /// The lines that list the Workspaces of a summary. Empty in a message about one event.
     pub(crate) rows: Vec<String>,
     pub(crate) command: String,
 }

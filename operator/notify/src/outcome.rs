@@ -1,4 +1,4 @@
-//! What an attempt to send means for its message.
+//! Classifies the result of an attempt to send a message: delivered, to be retried, or failed.
 
 use std::time::Duration;
 

@@ -13,11 +13,11 @@ pub(crate) fn render(content: &Content, link: Option<String>) -> Value {
 
     let mut context = vec![plain_text(&content.command)];
     if let Some(link) = link {
-        // A button would need an interactive app.
+        // The link is text, because a button would need an interactive Slack app.
         context.push(json!({"type": "mrkdwn", "text": format!("<{link}|Open in the console>")}));
     }
 
-    // A header block is limited to 150 characters, which a name can exceed.
+    // The title is in a section, because a header block is limited to 150 characters, which a name can exceed.
     let mut blocks = vec![json!({"type": "section", "text": plain_text(&content.title), "fields": fields})];
     for row in &content.rows {
         blocks.push(json!({"type": "section", "text": plain_text(row)}));

@@ -5,10 +5,10 @@ use serde_json::{Value, json};
 
 use crate::content::command;
 
-/// Changes only if a field is removed or changes its meaning.
+/// The version of the body's format. It changes only if a field is removed or changes its meaning.
 const VERSION: u32 = 1;
 
-/// Every attempt has the same body. A field without a value is null.
+/// The body for a notification. It is the same in every attempt. A field without a value is null.
 pub(crate) fn render(namespace: &str, notification: &Notification, link: Option<String>) -> Value {
     let ty = match notification.event {
         NotifierEvent::AwaitingApproval => "workspace.awaiting_approval",
