@@ -71,7 +71,7 @@ impl Action {
         }
     }
 
-    /// `reason` consists of whole sentences.
+    /// The error for this operation. `reason` follows the sentence "Failed to …", and consists of whole sentences.
     pub(crate) fn error(&self, kind: HostErrorKind, reason: &str) -> HostError {
         HostError::new(kind, format!("Failed to {}. {reason}", self.description))
     }

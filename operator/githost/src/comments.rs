@@ -28,7 +28,7 @@ struct WireComment {
     #[serde(alias = "author")]
     user: Option<Author>,
     updated_at: Timestamp,
-    /// GitLab records events as notes by the user who caused them.
+    /// Whether GitLab generated this note for an event. Its author is then the user who caused the event.
     #[serde(default)]
     system: bool,
 }
@@ -135,7 +135,7 @@ fn item_path(session: &Session, number: i64, id: i64) -> String {
     }
 }
 
-/// Anyone can post the marker, so the author must match too.
+/// The oldest comment by `own` that starts with `marker`. Anyone can post the marker, so the author must match too.
 fn oldest_own(comments: Vec<WireComment>, own: &OwnUser, marker: &str) -> Option<Comment> {
     let is_own = |author: &Author| match own {
         OwnUser::Id(id) => author.id == *id,

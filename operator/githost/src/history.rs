@@ -13,9 +13,10 @@ use crate::{
     session::Session,
 };
 
-/// How many files are checked, and how many directories before them.
+/// The limit on the files that are checked. The same limit applies to the directories that are checked to rule out files.
 const MAX_PATHS: usize = 25;
-/// Stays below the sizes at which hosts truncate the files of a pull request: by default 1,000 on GitLab, and 3,000 on GitHub.
+/// How many pages of a pull request's files are read. This stays below the sizes at which hosts truncate the list: by
+/// default 1,000 files on GitLab, and 3,000 on GitHub.
 const MAX_FILE_PAGES: usize = 5;
 /// A change and its reversal need this many commits.
 const MIN_COMMITS: usize = 2;
@@ -45,8 +46,9 @@ pub(crate) async fn restoration(
         .flatten()
         .filter(|path| !path.is_empty())
         .collect();
-    // A URL would resolve such a segment.
+    // The paths become part of URLs, in which `.` and `..` would lead to another resource.
     let is_unsafe = |path: &String| path.split('/').any(|name| matches!(name, "." | ".."));
+    // `paths` is also empty if the pull request has more than `MAX_FILE_PAGES` pages of files.
     if paths.is_empty() || paths.iter().any(is_unsafe) {
         return Ok(Restoration::Unknown);
     }

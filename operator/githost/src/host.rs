@@ -243,8 +243,9 @@ impl Host {
         self.set_status_at(&StatusTarget::commit(commit), status).await
     }
 
-    /// Where a status gates the merge of a pull request whose head is `head`. Only GitLab is asked: there it is the
-    /// current pipeline.
+    /// Where to post a status so that it gates the merge of a pull request whose head is `head`.
+    ///
+    /// On GitLab, that is the current pipeline, which takes a request. On the other hosts, it is the commit itself.
     pub async fn status_target(&self, number: i64, head: &str) -> Result<StatusTarget> {
         let session = &self.session;
         if session.provider != GitProvider::GitLab {

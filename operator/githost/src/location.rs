@@ -120,7 +120,8 @@ fn encode_path(segments: &[String]) -> String {
     encoded.join("/")
 }
 
-/// The error omits the URL, which may contain a password.
+/// Parses an HTTP or HTTPS URL without credentials, a query or a fragment. The error omits the URL, which
+/// may contain a password.
 fn parse_http_url(field: &str, text: &str) -> Result<Url> {
     let is_plain = |url: &Url| {
         let has_credentials = !url.username().is_empty() || url.password().is_some();

@@ -42,7 +42,7 @@ pub struct Request {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct StatusTarget {
-    /// The commit. That of a merged results pipeline is not the head.
+    /// The commit that gets the statuses. For GitLab's merged results pipelines, it is not the pull request's head.
     pub commit: String,
     /// The ID of the pipeline, if one exists.
     pub pipeline: Option<i64>,
@@ -147,7 +147,8 @@ pub enum StatusState {
 }
 
 impl StatusState {
-    /// Reads any host's name for a state. Others, such as `skipped`, have no equivalent: they may not block a merge.
+    /// Reads any host's name for a state. Returns `None` for other states, such as `skipped`, which do
+    /// not necessarily block a merge.
     pub(crate) fn parse(name: &str) -> Option<Self> {
         match name {
             "pending" | "running" => Some(Self::Pending),
@@ -158,7 +159,7 @@ impl StatusState {
     }
 }
 
-/// Kubernetes stores times in seconds, and a stored time must compare equal to the one that it was copied from.
+/// Truncates a time to seconds. Kubernetes stores times in seconds, and a stored time must compare equal to its original.
 pub(crate) fn whole_seconds(time: Timestamp) -> Timestamp {
     Timestamp::from_second(time.as_second()).unwrap_or(time)
 }

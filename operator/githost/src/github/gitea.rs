@@ -18,7 +18,8 @@ pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> 
     let Some(mut request) = super::request(session, action, number).await? else {
         return Ok(None);
     };
-    // Gitea reports the current commit of the source branch, even if it was pushed after the merge.
+    // Gitea reports the current commit of the source branch as the head, even if it was pushed after the merge. The pull
+    // request's own reference has the head that was merged.
     if request.state == PullRequestState::Merged
         && let Some(head) = resolve(session, action, &format!("refs/pull/{number}/head")).await?
     {
@@ -41,14 +42,16 @@ pub(crate) async fn merge_base(session: &Session, action: &Action, request: &Req
         })
 }
 
-/// A revision contains a commit if the commit's history has nothing that the revision's lacks.
+/// Whether `commit` is `revision` or one of its ancestors. That is the case if the commit's history has nothing that the
+/// revision's lacks.
 pub(crate) async fn contains(
     session: &Session,
     action: &Action,
     revision: &str,
     commit: &str,
 ) -> Result<bool> {
-    // An unknown value of `not` causes status 500, which would look like an outage.
+    // Resolve the revision first. An unknown value of the parameter `not` causes status 500, which would
+    // look like an outage.
     let Some(revision) = resolve(session, action, revision).await? else {
         return Ok(false);
     };
@@ -74,8 +77,9 @@ pub(crate) async fn count_after(
 
 /// When a pull request was last reopened.
 ///
-/// The timeline has no total, and omits comments on code after paging, so a page in the middle can be empty. Without a
-/// page number, Gitea returns all of it, but does not document that. Both forms are therefore read.
+/// The timeline is read twice, because neither way is reliable on its own. Read in pages, it has no total, and a page
+/// in the middle can be empty, because Gitea removes comments on code after paging. Without a page number, Gitea
+/// returns all of it, but does not document that.
 pub(crate) async fn reopened_at(
     session: &Session,
     action: &Action,

@@ -18,9 +18,10 @@ use crate::{
     session::{Reply, Session},
 };
 
-/// GitHub's limit. Gitea has none.
+/// GitHub's limit on the description of a commit status. Gitea has none.
 const DESCRIPTION_CHARACTERS: usize = 140;
-/// Distinguishes unrelated histories from a missing commit or missing access, which also have status 404.
+/// The message with which GitHub reports unrelated histories. A missing commit and missing access have
+/// the same status, 404.
 const UNRELATED: &str = "No common ancestor";
 
 pub(crate) async fn open_requests(session: &Session, action: &Action) -> Result<Vec<Request>> {
@@ -148,7 +149,7 @@ pub(crate) async fn blob(
 ) -> Result<Option<String>> {
     let segments: Vec<String> = file.split('/').map(encode).collect();
     let path = format!("/contents/{}?ref={commit}", segments.join("/"));
-    // A directory is an array.
+    // For a directory, the response is an array, which has no `sha`.
     let entry: Option<Value> = session.get(action, &path).await?.optional()?;
     Ok(entry.and_then(|entry| entry["sha"].as_str().map(str::to_owned)))
 }

@@ -75,7 +75,8 @@ impl Pull {
             text.map(|text| action.commit(&text)).transpose()
         };
 
-        // An AGit request has its head in the target repository, and only its empty label shows that it has no branch.
+        // With Gitea's AGit flow, a user without push access opens a pull request whose head is in the target
+        // repository. Only its empty label distinguishes it from a branch, and it counts as a fork.
         let is_agit = provider == GitProvider::Gitea && self.head.label.as_deref().is_none_or(str::is_empty);
         let id = |branch: &Branch| branch.repo.as_ref().map(|repository| repository.id);
         let is_same_repository = id(&self.head).is_some() && id(&self.head) == id(&self.base);
@@ -92,10 +93,10 @@ impl Pull {
             target_branch: self.base.name,
             head_commit: action.head_commit(self.head.sha.as_deref())?,
             merge_base: optional_commit(self.merge_base)?,
-            merge_commit: optional_commit(
-                self.merge_commit_sha
-                    .filter(|_| state == PullRequestState::Merged),
-            )?,
+            merge_commit: match state {
+                PullRequestState::Merged => optional_commit(self.merge_commit_sha)?,
+                _ => None,
+            },
             draft: self.draft.unwrap_or_default(),
             updated_at: self.updated_at.map(whole_seconds),
             merged_at: self.merged_at.map(whole_seconds),
@@ -170,7 +171,8 @@ pub(super) fn latest_reviews(reviews: Vec<Review>) -> Vec<HostReview> {
             Some(approved) if !review.dismissed => Some(HostReview {
                 user: user.into(),
                 approved,
-                // Gitea stores any text that a reviewer sends, which must not make the other reviews unreadable.
+                // An invalid commit ID is dropped instead of causing an error. Gitea stores any text that a reviewer
+                // sends, which must not make the other reviews unreadable.
                 commit: review.commit_id.as_deref().and_then(commit_id),
                 submitted_at: review.submitted_at.map(whole_seconds).map(Time),
             }),

@@ -211,14 +211,15 @@ pub(crate) async fn set_status(
         reply = session.write(action, Method::POST, &path, &body).await?;
     }
 
-    // A pending status cannot be set to pending again, so it retains its earlier description.
+    // GitLab rejects setting a status to the state that it already has. That counts as success, although the status retains
+    // its earlier description.
     let is_same_state =
         status.state == StatusState::Pending || reply.is_error(400, &format!("from :{state}"));
     if reply.is_error(400, "Cannot transition status") && is_same_state {
         return Ok(reply.host_time());
     }
 
-    // `created_at` can be the time of the preceding pending state.
+    // `created_at` is not used, because it can be the time of the preceding pending state.
     let updated: wire::Status = reply.json()?;
     Ok(updated
         .finished_at

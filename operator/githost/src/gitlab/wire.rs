@@ -54,9 +54,11 @@ impl Gate {
     /// Where the statuses for `head` belong: in the current pipeline if there is one, and otherwise on the commit.
     pub(super) fn target(self, head: &str) -> StatusTarget {
         let project = self.target_project_id;
-        // A merged results pipeline does not name its head, and may be that of a later push.
+        // A merged results pipeline runs on a temporary merge commit, and does not say for which head. It counts only while
+        // `head` is still the head of the merge request, because it could otherwise be that of a later push.
         let is_current = self.sha.as_deref() == Some(head);
-        // After a push, the head pipeline remains that of the previous commit for a while. A fork's is not accessible.
+        // After a push, `head_pipeline` remains that of the previous commit for a while. A pipeline in a
+        // fork is not accessible.
         let pipeline = self.head_pipeline.filter(|pipeline| {
             let kind = pipeline.reference.strip_prefix("refs/merge-requests/");
             let is_of_merge = kind.is_some_and(|kind| kind.ends_with("/merge") || kind.ends_with("/train"));

@@ -1,4 +1,11 @@
 //! Sends the requests for one repository, and holds the state that they share.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `app_token` | Obtains and caches a GitHub App's installation token |
+//! | `paging` | Reads the pages of a listing |
+//! | `rate_limit` | Determines from a response how long to pause |
+//! | `reply` | Turns a response into a value or an error |
 
 mod app_token;
 mod paging;
@@ -26,11 +33,11 @@ use crate::{
     secret::{HostSecret, Identity},
 };
 
-/// A page of 100 pull requests from GitHub has about 2 MiB.
+/// The size limit of the cached responses. A page of 100 pull requests from GitHub has about 2 MiB.
 const CACHE_BYTES: u64 = 8 << 20;
 /// GitHub asks for this interval between writes, to stay below its secondary rate limits.
 const WRITE_INTERVAL: Duration = Duration::from_secs(1);
-/// Later versions omit `merge_commit_sha` from pull requests.
+/// The version of GitHub's API. It is pinned, because later versions omit `merge_commit_sha` from pull requests.
 const GITHUB_API_VERSION: &str = "2022-11-28";
 
 /// The connection to one repository's API.
@@ -43,9 +50,10 @@ pub(crate) struct Session {
     responses: Mutex<Cache<String, Arc<ApiResponse>, BySize>>,
     /// The end of the pause that a rate limit has requested.
     paused_until: Mutex<Option<Instant>>,
-    /// Locked during an exchange, so that concurrent requests share one token.
+    /// The App's installation token. It is locked while a new one is requested, so that concurrent
+    /// requests share that token.
     app_token: AsyncMutex<Option<AppToken>>,
-    /// Locked during a write to GitHub.
+    /// The earliest time for the next write to GitHub. It is locked during a write.
     next_write: AsyncMutex<Instant>,
 }
 
@@ -78,7 +86,8 @@ impl Session {
         }
     }
 
-    /// `description` completes the sentence "Failed to … REPOSITORY".
+    /// Names an operation on this repository for error messages. `description` completes the sentence
+    /// "Failed to … REPOSITORY".
     pub(crate) fn action(&self, access: Access, description: &str) -> Action {
         Action::new(
             self.provider,
@@ -116,13 +125,13 @@ impl Session {
             return self.send(action, request).await;
         }
 
-        // Writes to GitHub take turns. A rate limit can begin while this one waits.
+        // Writes to GitHub take turns. The pause is checked again after the wait, because a rate limit can begin meanwhile.
         self.check_pause(action)?;
         let mut next_write = self.next_write.lock().await;
         self.check_pause(action)?;
         ashlar_clock::sleep_until(*next_write).await;
 
-        // The first assignment takes effect if the caller cancels the write.
+        // The interval counts from the end of the write. It is also set before, in case the caller cancels the write.
         *next_write = Instant::now() + WRITE_INTERVAL;
         let reply = self.send(action, request).await;
         *next_write = Instant::now() + WRITE_INTERVAL;

@@ -96,7 +96,8 @@ impl Session {
             all.extend(items);
 
             if !has_next_page(&reply.response, number, count, all.len()) {
-                // An ETag covers only the body, so a full page remains current when another page is added after it.
+                // Do not cache a full last page. An ETag covers only the body, so the host would still confirm this
+                // page, with its outdated headers, after another page has been added.
                 if count >= PAGE_SIZE {
                     self.forget(&url);
                 }
@@ -117,7 +118,8 @@ fn with_parameter(url: &str, parameter: &str) -> String {
     format!("{url}{separator}{parameter}")
 }
 
-/// `count` is the number of items on page `number`, and `received` is the number on all pages so far.
+/// Whether another page may follow. `count` is the number of items on page `number`, and `received` is
+/// the number on all pages so far.
 fn has_next_page(response: &ApiResponse, number: usize, count: usize, received: usize) -> bool {
     let has_link = response
         .headers

@@ -5,10 +5,10 @@ use std::time::Duration;
 use ashlar_sources::ApiResponse;
 use jiff::Timestamp;
 
-/// GitHub's advice for a secondary rate limit that names no time.
+/// The pause after a rate limit that names no time. GitHub advises this for its secondary rate limits.
 const DEFAULT_PAUSE: Duration = Duration::from_secs(60);
 const MIN_PAUSE: Duration = Duration::from_secs(1);
-/// No documented limit lasts longer, and a faulty header must not stop a Repository for good.
+/// The longest pause. No documented limit lasts longer, and an incorrect header must not stop a Repository permanently.
 const MAX_PAUSE: Duration = Duration::from_secs(3600);
 
 /// Whether hosts use this status to reject a request because of a limit.

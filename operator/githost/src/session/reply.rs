@@ -17,7 +17,7 @@ use crate::{
 pub(crate) struct Reply<'a> {
     action: &'a Action,
     pub(super) response: Arc<ApiResponse>,
-    /// The request's token. Gitea repeats a rejected token in its error message.
+    /// The request's token, which is removed from error messages. Gitea repeats a rejected token in its message.
     token: String,
 }
 
@@ -39,7 +39,7 @@ impl<'a> Reply<'a> {
         if !self.is_success() {
             return Err(self.failure());
         }
-        // The parser's error can quote the body at any length.
+        // The parser's error is dropped, because it can quote any amount of the body.
         serde_json::from_slice(&self.response.body).map_err(|_| self.action.malformed())
     }
 
