@@ -31,6 +31,8 @@ impl FromStr for AddressQuery {
 }
 
 impl AddressQuery {
+    /// Whether the query selects the instance at `address`. For example, `aws_vpc.main` selects
+    /// `module.network.aws_vpc.main[0]`, and so does `module.network`.
     fn matches(&self, address: &str) -> bool {
         let (wanted, key) = match &self.0 {
             Target::Module(module) => return is_in_module(address, &module.0),
@@ -61,7 +63,7 @@ fn is_in_module(address: &str, wanted: &[ModuleCall]) -> bool {
     })
 }
 
-/// Most addresses lack the name that a query asks for, and are rejected without being parsed.
+/// Parses `address`, unless its text lacks `name`. This saves parsing the many addresses that cannot match a query.
 fn parse_if_contains(address: &str, name: &str) -> Option<ResourceInstance> {
     if !address.contains(name) {
         return None;
@@ -69,6 +71,7 @@ fn parse_if_contains(address: &str, name: &str) -> Option<ResourceInstance> {
     address.parse().ok()
 }
 
+/// Whether the module path `calls` ends with the `wanted` calls.
 fn ends_with(calls: &[ModuleCall], wanted: &[ModuleCall]) -> bool {
     let mut pairs = calls.iter().rev().zip(wanted.iter().rev());
     calls.len() >= wanted.len()
@@ -76,6 +79,7 @@ fn ends_with(calls: &[ModuleCall], wanted: &[ModuleCall]) -> bool {
             .all(|((name, key), (wanted_name, wanted_key))| name == wanted_name && has_key(key, wanted_key))
 }
 
+/// Whether `key` is the `wanted` one. A query without a key accepts every key.
 fn has_key(key: &InstanceKey, wanted: &InstanceKey) -> bool {
     *wanted == InstanceKey::None || key == wanted
 }
@@ -83,9 +87,9 @@ fn has_key(key: &InstanceKey, wanted: &InstanceKey) -> bool {
 /// The managed resource instances that a Workspace's status lists. The default is an unknown list.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ListedAddresses {
-    /// One address per line. The console holds the lists of thousands of Workspaces.
+    /// One address per line. A single string saves memory, because the console holds the lists of thousands of Workspaces.
     lines: String,
-    /// `None` if the number is unknown.
+    /// The number of instances that the status does not list, or `None` if that is unknown.
     omitted: Option<i64>,
 }
 
@@ -94,7 +98,8 @@ impl ListedAddresses {
     pub fn of(workspace: &Workspace) -> Self {
         let status = workspace.status.as_ref();
         let Some(state) = status.and_then(|status| status.state.as_ref()) else {
-            // Until a plan has read it, a state may exist.
+            // If a plan exists and has found no state, the list is known to be empty. Before the first plan, a state may
+            // exist that the operator has not read yet.
             let omitted = status.and_then(|status| status.plan.as_ref()).map(|_| 0);
             return Self {
                 omitted,
@@ -120,7 +125,8 @@ impl ListedAddresses {
         self.all().filter(move |address| query.matches(address))
     }
 
-    /// Why the Workspace may manage other instances too. The text follows its name.
+    /// Explains why the list may be incomplete, as the rest of a sentence that starts with the Workspace's name.
+    /// Returns `None` if the list is complete.
     pub fn gap(&self) -> Option<String> {
         match self.omitted {
             Some(0) => None,

@@ -18,7 +18,7 @@ use crate::{
     workspace::{FIELD_MANAGER, metadata_for},
 };
 
-/// A decision on the Workspace's own plan, or on the preview of `pull_request`.
+/// Builds the PlanApproval for a decision on the Workspace's own plan, or on the preview of `pull_request`.
 pub fn new(
     workspace: &Workspace,
     pull_request: Option<&PullRequest>,
@@ -29,11 +29,13 @@ pub fn new(
 ) -> PlanApproval {
     let owner = match pull_request {
         Some(pull_request) => pull_request.owner_ref(&()),
-        // During a foreground deletion, the garbage collector would delete the approval. The operator deletes it instead.
+        // During a foreground deletion of the Workspace, the garbage collector would delete an approval that the Workspace
+        // owns. Such an approval therefore has no owner, and the operator deletes it.
         None if workspace.metadata.deletion_timestamp.is_some() => None,
         None => workspace.owner_ref(&()),
     };
-    let rejected = pull_request.filter(|_| decision == ApprovalDecision::Reject);
+    let is_rejection = decision == ApprovalDecision::Reject;
+    let rejected = if is_rejection { pull_request } else { None };
 
     PlanApproval {
         metadata: ObjectMeta {
@@ -59,7 +61,8 @@ pub fn new(
     }
 }
 
-/// The annotations with which a rejection outlasts its preview and the Workspace's name.
+/// Returns the annotations for the rejection of a preview. They record the rejected changes and the state's Secret, so that
+/// the rejection still applies after the preview is deleted or the Workspace is renamed.
 fn describe_rejection(
     workspace: &Workspace,
     pull_request: &PullRequest,

@@ -7,7 +7,7 @@ use kube::{Api, Client};
 
 use crate::{error::needs_role, plan};
 
-/// The operator publishes 64 KiB, and escaping can turn one byte into six.
+/// The limit for unpacking a check's output. The operator publishes up to 64 KiB, and escaping can turn one byte into six.
 const MAX_OUTPUT_BYTES: usize = 512 << 10;
 
 /// The results for the Workspace's plan with this digest. A status can also have those of an earlier plan.
@@ -32,7 +32,8 @@ pub fn has_pending(results: &[&CheckResult]) -> bool {
         .any(|result| Ruling::of_check(result) == Ruling::Pending)
 }
 
-/// Whether a result is expected for the current plan. `Ready` can have another reason meanwhile, such as `PlanOnly`.
+/// Whether the current plan is waiting for the result of a check. This reads the obstacles, because `Ready` can have an
+/// unrelated reason while checks run, such as `PlanOnly`.
 pub fn are_running(workspace: &Workspace) -> bool {
     let mut obstacles = StatusView::of(workspace).current_obstacles().iter();
     let awaits_check = obstacles

@@ -6,6 +6,7 @@ use kube::{Api, Client};
 
 use crate::error::needs_role;
 
+/// Reads the Plan objects that `reference` names, and verifies that they hold the diff of the plan with this digest.
 /// An error about a missing or modified Plan ends with `advice`.
 pub async fn read(
     client: &Client,
@@ -25,7 +26,8 @@ pub async fn read(
         .map_err(|error| anyhow!("Do not rely on Plan {:?}: {error}. {advice}", reference.name))
 }
 
-/// Completes the name of a diff, as a Run has it, to a reference. Returns `None` if the diff was pruned or modified.
+/// Builds the reference to a diff from its name, which is all that a Run records. Returns `None` if the diff was pruned or
+/// modified.
 pub async fn find(client: &Client, name: &str) -> anyhow::Result<Option<PlanRef>> {
     let api: Api<Plan> = Api::default_namespaced(client.clone());
     // The number of parts is unknown, so they are read until one is missing.

@@ -13,14 +13,17 @@ pub struct Rejection {
     pub message: String,
 }
 
-/// The result contains a [`Rejection`] if the API server answered.
+/// Converts a client error into a message for the user. The result contains a [`Rejection`] if the API server answered.
 pub fn api_error(error: kube::Error) -> anyhow::Error {
     let kube::Error::Api(status) = error else {
         return anyhow!(error).context("The request to the API server failed");
     };
-    let message = match status.code == 404 && status.details.is_none() {
-        true => "the API server does not know this kind; install or upgrade Ashlar's CRDs".to_owned(),
-        false => status.message,
+    // The 404 for a missing object has details that name the object. The 404 for an unknown kind has none.
+    let is_unknown_kind = status.code == 404 && status.details.is_none();
+    let message = if is_unknown_kind {
+        "the API server does not know this kind; install or upgrade Ashlar's CRDs".to_owned()
+    } else {
+        status.message
     };
     anyhow!(Rejection {
         code: status.code,
@@ -31,6 +34,7 @@ pub fn api_error(error: kube::Error) -> anyhow::Error {
 /// Like [`api_error`], but names the chart's role that grants a missing permission.
 pub fn needs_role(role: &str) -> impl Fn(kube::Error) -> anyhow::Error {
     move |mut error| {
+        // An RBAC denial reads `User "a" cannot get ...`. A role would not help with any other 403.
         if let kube::Error::Api(status) = &mut error
             && status.code == 403
             && status.message.contains(" cannot ")

@@ -21,7 +21,7 @@ pub fn why_ignored(obstacles: &[Obstacle], user: &UserInfo) -> Option<String> {
         .iter()
         .filter_map(|obstacle| obstacle.approvals.as_ref());
 
-    // The approval counts if one requirement has no objection.
+    // The approval counts if any requirement has no objection. Collecting into an `Option` gives `None` in that case.
     let objections: Option<Vec<_>> = requirements.map(|progress| objection(progress, user)).collect();
     objections?.into_iter().next()
 }
@@ -34,9 +34,10 @@ fn objection(progress: &ApprovalProgress, user: &UserInfo) -> Option<String> {
         .username
         .as_ref()
         .is_some_and(|name| progress.excluded_users.contains(name));
-    let others = match progress.groups.is_empty() {
-        true => "Another approver".to_owned(),
-        false => format!("A member of the group {}", progress.groups.join(" or ")),
+    let others = if progress.groups.is_empty() {
+        "Another approver".to_owned()
+    } else {
+        format!("A member of the group {}", progress.groups.join(" or "))
     };
 
     if is_author {

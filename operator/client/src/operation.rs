@@ -11,7 +11,8 @@ use crate::{
     workspace::{FIELD_MANAGER, metadata_for},
 };
 
-/// Returns `None` if the namespace is terminating.
+/// Creates the Operation, and fills in the `workspace`, `requester` and `run` of `spec`. Returns `None` if the namespace is
+/// terminating.
 pub async fn create(
     client: &Client,
     workspace: &Workspace,
@@ -30,7 +31,12 @@ pub async fn create(
     let spec = OperationSpec {
         workspace: workspace.name_any(),
         requester: current_user(client).await?.username.unwrap_or_default(),
-        run: run.filter(|_| spec.ty == OperationType::Cancel),
+        // Only a cancellation refers to the run in progress.
+        run: if spec.ty == OperationType::Cancel {
+            run
+        } else {
+            None
+        },
         ..spec
     };
 

@@ -11,10 +11,13 @@ use kube::ResourceExt;
 
 use crate::workspace::{describe, key};
 
-/// Starts `basis.inputs` of a destroy plan that uses the inputs of the last applied plan.
+/// The prefix of `basis.inputs` in a destroy plan that uses the inputs of the last applied plan.
 const RECORDED_INPUTS: &str = "recorded:";
 
-/// The latest plan, unless the inputs have changed since it was created.
+/// Returns the latest plan. Fails if there is none, or if the inputs have changed since it was created.
+///
+/// The inputs are not compared for a destroy plan with recorded inputs, for the plan of an Operation, or while the
+/// Workspace is being deleted.
 pub fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
     let view = StatusView::of(workspace);
     let inputs = view.fields().inputs.as_ref().map(|inputs| &inputs.digest);
@@ -35,7 +38,7 @@ pub fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
     })
 }
 
-/// The plan that awaits a decision. Fails unless it has the `wanted` digest.
+/// Returns the plan that awaits a decision. Fails if there is none, or if `wanted` is set to another digest.
 pub fn pending<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow::Result<&'a PlanStatus> {
     let plan = current(workspace)?;
     let can_be_applied = workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some();
@@ -58,7 +61,8 @@ pub fn pending<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow:
 
 /// Returns the digest of the unapplied plan that matches `wanted`, or of the newest one if `wanted` is `None`.
 ///
-/// The plan may be out of date. A user can still reject it, which holds its changes.
+/// The plan may be out of date. A user can still reject it, which leaves a *hold*: later plans with the same changes then
+/// need approval.
 pub fn earlier<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> Option<&'a String> {
     let plans = &workspace.status.as_ref()?.unapplied_plans;
     let mut digests = plans.iter().map(|plan| &plan.digest);
@@ -85,8 +89,10 @@ pub fn other_results<'a>(results: &'a [RuleResult], obstacles: &[Obstacle]) -> V
     results.iter().filter(|result| !is_listed(result)).collect()
 }
 
-/// The Workspace's holds, if `obstacles` may omit them: an older operator or CRD lists no obstacles, and an `Unreadable`
-/// or `AwaitingHandover` one can hide others.
+/// Returns the Workspace's holds if `obstacles` may not mention them, so that a front end can show them separately.
+///
+/// That happens in two cases. An older operator or CRD lists no obstacles at all. And with an `Unreadable` or
+/// `AwaitingHandover` obstacle, the gate may not have listed the others.
 pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &'a [Hold] {
     let hides_others = |obstacle: &Obstacle| ReasonClass::parse(&obstacle.reason).hides_obstacles();
     match &workspace.status {
@@ -95,19 +101,24 @@ pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &
     }
 }
 
-/// When all objects were last read, if the plan used a minimal refresh. `plan` is set for the plan in the Workspace's status.
+/// For a plan that used a minimal refresh, and so read only some objects, returns when all objects were last read.
+/// Pass `plan` only if the plan is the one in the Workspace's status.
 ///
-/// A check can confirm that plan without publishing its review again, so the status takes precedence.
+/// A later drift check can confirm that plan without publishing its review again. The status is then more recent than
+/// `review`, so it takes precedence.
 pub fn last_full_check(
     workspace: &Workspace,
     plan: Option<&PlanStatus>,
     review: Option<&PlanReview>,
 ) -> Option<Timestamp> {
     let status = workspace.status.as_ref();
-    match plan.zip(status.and_then(|status| status.last_full_refresh_at.as_ref())) {
-        Some((plan, time)) => plan.minimal_refresh.then_some(time.0),
-        None => review?.last_full_refresh_at.as_ref()?.parse().ok(),
+    let refreshed_at = status.and_then(|status| status.last_full_refresh_at.as_ref());
+    if let Some(plan) = plan
+        && let Some(time) = refreshed_at
+    {
+        return plan.minimal_refresh.then_some(time.0);
     }
+    review?.last_full_refresh_at.as_ref()?.parse().ok()
 }
 
 /// What the merge is expected to do with a planned preview that lists no obstacles.

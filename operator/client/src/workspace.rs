@@ -20,7 +20,8 @@ use crate::{
 
 /// The field manager of every write but a handover or a suspension.
 pub const FIELD_MANAGER: &str = "kubectl-ashlar";
-/// Flux removes the fields of managers whose names start with `kubectl`.
+/// The managers of a handover and a suspension have their own names, because Flux removes the fields of every manager
+/// whose name starts with `kubectl`.
 const HANDOVER_MANAGER: &str = "ashlar-handover";
 const SUSPENSION_MANAGER: &str = "ashlar-suspend";
 
@@ -71,7 +72,7 @@ pub fn describe(workspace: &Workspace) -> String {
     }
 }
 
-/// A generated name, and the label that lets the operator prune the object.
+/// The metadata of a new object for the Workspace: a generated name, and the label that lets the operator prune it.
 pub(crate) fn metadata_for(workspace: &Workspace) -> ObjectMeta {
     let prefix = format!("{:.50}", workspace.name_any());
     ObjectMeta {
@@ -91,15 +92,16 @@ pub async fn reconcile(client: &Client, name: &str) -> anyhow::Result<Workspace>
 
 /// Suspends the Workspace without a reason, or resumes it.
 pub async fn set_suspended(client: &Client, name: &str, suspend: bool) -> anyhow::Result<Workspace> {
-    match suspend {
-        true => self::suspend(client, name, "").await,
-        false => resume(client, name).await,
+    if suspend {
+        self::suspend(client, name, "").await
+    } else {
+        resume(client, name).await
     }
 }
 
 /// Suspends the Workspace, and records who asked and why. `reason` may be empty.
 pub async fn suspend(client: &Client, name: &str, reason: &str) -> anyhow::Result<Workspace> {
-    // A suspension can be urgent, so it does not depend on this request.
+    // A suspension can be urgent, so it proceeds even if the username cannot be determined.
     let user = current_user(client).await.ok().and_then(|user| user.username);
     let user = user.as_deref().unwrap_or("an unknown user");
     let record = match reason.trim() {

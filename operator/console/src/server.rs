@@ -23,9 +23,9 @@ use crate::{
     pages::{self, Console},
 };
 
-/// A fixed port keeps bookmarks valid.
+/// The port of the local console, unless it is in use. A fixed port keeps bookmarks valid.
 const DEFAULT_PORT: u16 = 8470;
-/// Above the limit of a form, so that a page can explain that limit.
+/// The limit for a request's body. It is above the limit for a form, so that a form that is too large gets an error page.
 const MAX_BODY_BYTES: usize = 256 << 10;
 
 /// A console for one user, which listens on loopback.
@@ -92,7 +92,8 @@ pub async fn serve_hosted(args: HostedArgs) -> anyhow::Result<()> {
     }
 }
 
-/// A request passes the layers from the last to the first.
+/// Combines the routes and the middleware. A layer wraps only the routes above it, and a request passes the layers from the
+/// last to the first.
 fn router(authenticator: Authenticator, console: Console) -> Router {
     pages::router(console)
         .merge(auth::sign_out_route(&authenticator))

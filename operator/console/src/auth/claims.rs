@@ -4,9 +4,11 @@ use serde_json::Value as Json;
 
 use crate::{args::ClaimMapping, cluster::user::User};
 
-/// Kubernetes reserves these names. A user who can name a group at the issuer could otherwise join `system:masters`.
+/// The prefix of the users and groups that Kubernetes reserves. Such a user is rejected, and such a group is dropped.
+/// Otherwise anyone who can name a group at the issuer could join `system:masters`.
 const RESERVED: &str = "system:";
 
+/// Returns the user that `mapping` selects from the claims, or the message for a failed sign-in.
 pub(super) fn user(claims: &Json, mapping: &ClaimMapping) -> Result<User, String> {
     let claim = &mapping.username_claim;
     let name = claims[claim]
@@ -15,6 +17,7 @@ pub(super) fn user(claims: &Json, mapping: &ClaimMapping) -> Result<User, String
         .ok_or_else(|| {
             format!("The ID token has no claim {claim:?}. Check the console's scopes and its username claim.")
         })?;
+    // A token without this claim counts as verified. The claim can be a boolean or a string.
     let is_verified = claims
         .get("email_verified")
         .is_none_or(|verified| *verified == true || verified == "true");

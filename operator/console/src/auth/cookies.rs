@@ -19,13 +19,16 @@ pub(super) fn random_token() -> String {
     BASE64.encode(rand::random::<[u8; 32]>())
 }
 
+/// Compares two secrets in constant time.
 pub(super) fn is_same_token(one: &str, other: &str) -> bool {
     one.as_bytes().ct_eq(other.as_bytes()).into()
 }
 
+/// The name and value of each cookie in a request.
 pub(super) fn all(headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
     let lines = headers.get_all(COOKIE).iter().map(|line| line.as_bytes());
-    // Another application on the same host can set a cookie that is not UTF-8.
+    // Another application on the same host can set a cookie that is not UTF-8. Each is decoded separately, so that only
+    // that cookie is skipped.
     let pairs = lines.flat_map(|line| line.split(|byte| *byte == b';'));
     pairs.filter_map(|pair| str::from_utf8(pair).ok()?.trim().split_once('='))
 }
@@ -34,26 +37,28 @@ pub(crate) fn find<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     all(headers).find_map(|(own, value)| (own == name).then_some(value))
 }
 
-/// With the prefix `__Host-`, a browser accepts the cookie only from this host, and only over a secure connection.
+/// Builds a `Set-Cookie` value. With the prefix `__Host-`, a browser accepts the cookie only from this host, and only over a
+/// secure connection.
 fn header(name: &str, value: &str, max_age: i64) -> Option<HeaderValue> {
     format!("__Host-{name}={value}; Path=/; Secure; HttpOnly; SameSite=Lax; Max-Age={max_age}")
         .try_into()
         .ok()
 }
 
-/// Removes all parts of a value.
+/// Returns the `Set-Cookie` headers that remove all parts of a value.
 pub(super) fn remove(name: &str) -> Vec<HeaderValue> {
     (0..MAX_PARTS)
         .filter_map(|part| header(&format!("{name}.{part}"), "", 0))
         .collect()
 }
 
+/// Encrypts values into cookies, and decrypts them. A value is bound to its name, so it is invalid in another cookie.
 pub(super) struct Jar {
     cipher: XChaCha20Poly1305,
 }
 
 impl Jar {
-    /// Cookies that were written with other `settings` cannot be read.
+    /// Derives the key from `secret` and `settings`, so cookies that were written with other settings cannot be read.
     pub(super) fn new(secret: &[u8], settings: &str) -> Self {
         let key = Sha256::new_with_prefix(Sha256::digest(settings))
             .chain_update(secret)
@@ -77,7 +82,7 @@ impl Jar {
             return None;
         }
 
-        // The headers of the unused parts remove those of an earlier, longer value.
+        // Start with a removal for every part, and overwrite those in use. The rest remove the parts of an earlier, longer value.
         let mut headers = remove(name);
         for (index, (slot, part)) in headers.iter_mut().zip(parts).enumerate() {
             *slot = header(&format!("{name}.{index}"), str::from_utf8(part).ok()?, max_age)?;

@@ -27,6 +27,7 @@ const RESPONSE_HEADERS: [(&str, &str); 6] = [
     ("cache-control", "no-store"),
 ];
 
+/// The middleware that checks a request's host and origin, and adds each of [`RESPONSE_HEADERS`] that the response lacks.
 pub(crate) async fn check_request(State(origin): State<String>, request: Request, next: Next) -> Response {
     let mut response = match obstacle(&origin, request.method(), request.headers()) {
         Some(rejection) => rejection.into_response(),
@@ -46,7 +47,8 @@ pub(crate) async fn check_request(State(origin): State<String>, request: Request
 fn obstacle(origin: &str, method: &Method, headers: &HeaderMap) -> Option<(StatusCode, String)> {
     let header = |name| headers.get(name).map(|value| value.to_str().unwrap_or_default());
 
-    // A site whose DNS name resolves to the console's address would otherwise have the same origin.
+    // This prevents DNS rebinding: a site can make its own name resolve to the console's address, and its scripts could
+    // then read the console's pages. Such a request has that site's name as its host.
     let own_host = origin.split_once("//").map(|(_, host)| host);
     let is_own_host = header("host")
         .zip(own_host)
@@ -58,7 +60,7 @@ fn obstacle(origin: &str, method: &Method, headers: &HeaderMap) -> Option<(Statu
         ));
     }
 
-    // At least one of these headers must show that the console sent the request, and neither may contradict that.
+    // To count as the console's own, a request needs at least one of these headers to say so, and neither may contradict it.
     let evidence = [
         header("sec-fetch-site").map(|site| site == "same-origin"),
         header("origin").map(|given| given == origin),

@@ -32,10 +32,11 @@ const SESSION_COOKIE: &str = "ashlar";
 const SESSION_LIFETIME: SignedDuration = SignedDuration::from_hours(12);
 const SIGN_IN_COOKIE: &str = "ashlar-sign-in";
 const SIGN_IN_SECONDS: i64 = 600;
-/// Each tab has its own sign-in. Too many cookies would exceed a proxy's limit on headers.
+/// The number of unfinished sign-ins that a browser retains. Each tab has its own, in a separate cookie, and too many
+/// cookies would exceed a proxy's limit on headers.
 const MAX_SIGN_INS: usize = 4;
 const MAX_RETURN_PATH_BYTES: usize = 700;
-/// A token must outlast the requests of one page.
+/// A token counts as expired this much earlier, so that it outlasts the requests of one page.
 const EXPIRY_MARGIN: SignedDuration = SignedDuration::from_secs(2);
 const MIN_COOKIE_KEY_BYTES: usize = 32;
 const CACHED_SUCCESSORS: usize = 256;
@@ -44,34 +45,39 @@ pub(crate) struct Hosted {
     pub(super) url: ConsoleUrl,
     issuer: Issuer,
     jar: Jar,
-    /// It has credentials only if the console is read-only.
+    /// The client for the API server. It has credentials only if the console is read-only.
     client: Client,
-    /// Set if the console is read-only.
+    /// How to derive the user from a token's claims. Set only if the console is read-only.
     mapping: Option<ClaimMapping>,
-    /// The successor of each recently refreshed session. An issuer may accept a refresh token only once, but a page sends
-    /// several requests with the same cookie.
+    /// The session that replaced each recently refreshed one, by the old session's CSRF token and expiry. An issuer may accept
+    /// a refresh token only once, but a page sends several requests with the same cookie, so they share one refresh.
     successors: Cache<(String, Timestamp), Session>,
 }
 
+/// The content of the session cookie.
 #[derive(Clone, Serialize, Deserialize)]
 struct Session {
     user: User,
+    /// The claim `sub`, which a refresh must not change.
     subject: String,
     /// The ID token. A read-only console does not retain it.
     token: Option<String>,
     refresh_token: Option<String>,
+    /// When the ID token expires, and the session must be refreshed.
     expires_at: Timestamp,
     /// No refresh extends the session beyond this time.
     ends_at: Timestamp,
     csrf: String,
 }
 
+/// The content of the cookie that exists while the user is at the issuer's sign-in page.
 #[derive(Serialize, Deserialize)]
 struct SignIn {
     challenge: Challenge,
     return_path: String,
 }
 
+/// The query with which the issuer sends the browser back.
 #[derive(Deserialize)]
 pub(super) struct Callback {
     state: String,
@@ -116,14 +122,16 @@ impl Hosted {
         })
     }
 
-    /// Reports a wrong address or CA before anyone signs in. An outage of the issuer must not prevent the start.
+    /// Logs a warning if the issuer cannot be reached, to reveal a wrong address or CA before anyone signs in. It does not
+    /// fail, because an outage of the issuer must not prevent the console from starting.
     pub(crate) async fn check_issuer(self: Arc<Self>) {
         if let Err(error) = self.issuer.challenge().await {
             tracing::warn!(error = format!("{error:#}"), "sign-in is not possible yet");
         }
     }
 
-    /// Returns the cookies of a refreshed session too, or `None` if the user must sign in.
+    /// Returns the visitor of the request's session, or `None` if the user must sign in. If the session had to be refreshed,
+    /// the result includes its new cookies.
     pub(super) async fn visitor(&self, headers: &HeaderMap) -> Result<Option<(Visitor, Vec<HeaderValue>)>> {
         let is_future = |time: Timestamp| Timestamp::now() + EXPIRY_MARGIN < time;
         let session = self.jar.read::<Session>(headers, SESSION_COOKIE);
@@ -190,7 +198,7 @@ impl Hosted {
         })
     }
 
-    /// The API server names the user, so that one person has the same name here and in kubectl.
+    /// Asks the API server who owns the token, so that a user has the same name here and in kubectl.
     async fn identify(&self, token: &str) -> Result<User> {
         let access = Access::with_token(&self.client, User::default(), token)?;
         match current_user(&access.client("default"))
@@ -210,6 +218,7 @@ impl Hosted {
         }
     }
 
+    /// Returns the `Set-Cookie` headers that store the session in the browser.
     fn store(&self, session: &Session) -> Result<Vec<HeaderValue>> {
         let seconds = session.ends_at.duration_since(Timestamp::now()).as_secs();
         let cookies = self.jar.write(SESSION_COOKIE, session, seconds);
@@ -261,16 +270,18 @@ fn read_secret_file(args: &HostedArgs, name: &str) -> anyhow::Result<Option<Vec<
     }
 }
 
-/// The headers that make room for the cookie of one more sign-in.
+/// Returns the headers that remove the oldest sign-in cookies, so that one more stays within [`MAX_SIGN_INS`].
 fn remove_oldest_sign_ins(headers: &HeaderMap) -> Vec<HeaderValue> {
     let names =
         cookies::all(headers).filter_map(|(name, _)| name.strip_prefix("__Host-")?.strip_suffix(".0"));
     let earlier: Vec<_> = names.filter(|name| name.starts_with(SIGN_IN_COOKIE)).collect();
 
+    // A browser sends its oldest cookies first.
     let surplus = earlier.iter().rev().skip(MAX_SIGN_INS - 1);
     surplus.flat_map(|name| cookies::remove(name)).collect()
 }
 
+/// Handles the browser's return from the issuer: redeems the code, starts a session, and redirects to the original page.
 pub(super) async fn finish_sign_in(
     State(hosted): State<Arc<Hosted>>,
     Query(callback): Query<Callback>,
@@ -291,7 +302,7 @@ pub(super) async fn finish_sign_in(
     let session = hosted.new_session(tokens.map_err(issuer_error)?).await?;
     tracing::info!(user = session.user.name, "signed in");
 
-    // With the origin, a path that starts with two slashes cannot name another host.
+    // The target starts with the origin, because a bare path such as `//example.com` would redirect to another host.
     let target = format!("{}{}", hosted.url.origin(), sign_in.return_path);
     Ok(redirect(
         &target,

@@ -13,11 +13,12 @@ use openidconnect::{
 use serde::Deserialize;
 use serde_json::Value as Json;
 
+/// The values that a token is checked against.
 pub(super) struct Verifier<'a> {
     pub(super) metadata: &'a CoreProviderMetadata,
     pub(super) client_id: &'a str,
     pub(super) client_secret: Option<&'a str>,
-    /// No browser takes part in a refresh, so it has no nonce.
+    /// The nonce that the token must contain. It is `None` for a refresh, in which no browser takes part.
     pub(super) nonce: Option<&'a str>,
     pub(super) now: Timestamp,
 }
@@ -106,13 +107,13 @@ impl Verifier<'_> {
             key.verify_signature(&algorithm, message.as_bytes(), &signature)
                 .is_ok()
         };
-        let is_signed = match algorithm.uses_shared_secret() {
-            // Anyone can sign with the empty secret of a public client.
-            true => self
-                .client_secret
+        let is_signed = if algorithm.uses_shared_secret() {
+            // An empty client secret, as a public client has, is not accepted as a key: anyone could sign with it.
+            self.client_secret
                 .filter(|secret| !secret.is_empty())
-                .is_some_and(|secret| has_signed(&CoreJsonWebKey::new_symmetric(secret.into()))),
-            false => self.metadata.jwks().keys().iter().any(has_signed),
+                .is_some_and(|secret| has_signed(&CoreJsonWebKey::new_symmetric(secret.into())))
+        } else {
+            self.metadata.jwks().keys().iter().any(has_signed)
         };
         ensure!(is_signed, "its signature matches none of the issuer's keys");
         Ok(claims)
@@ -123,7 +124,7 @@ fn decode(part: &str) -> Option<Json> {
     serde_json::from_slice(&BASE64.decode(part).ok()?).ok()
 }
 
-/// Google documents its name both with and without the scheme.
+/// Whether the claim `iss` names the issuer. Google documents that its tokens may omit the scheme.
 fn is_issuer(claim: &str, issuer: &str) -> bool {
     claim == issuer || (claim, issuer) == ("accounts.google.com", "https://accounts.google.com")
 }

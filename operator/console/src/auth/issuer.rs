@@ -20,7 +20,7 @@ use super::id_token::Verifier;
 use crate::args::HostedArgs;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// The metadata includes the signing keys, which the issuer rotates.
+/// How long the issuer's metadata is cached. This is short, because it includes the signing keys, which the issuer rotates.
 const METADATA_LIFETIME: Duration = Duration::from_secs(60);
 
 pub(super) struct Issuer {
@@ -41,7 +41,7 @@ pub(super) struct Challenge {
     verifier: String,
 }
 
-/// A verified ID token.
+/// A verified ID token with its claims, and the refresh token if the issuer sent one.
 pub(super) struct Tokens {
     pub(super) id: String,
     pub(super) claims: Json,
@@ -60,7 +60,7 @@ impl Issuer {
             .ok()
             .filter(|url| url.url().scheme() == "https");
 
-        // This fails only if a provider is already installed.
+        // This fails only if a cryptography provider is already installed.
         drop(rustls::crypto::ring::default_provider().install_default());
         let mut http = reqwest::Client::builder()
             .timeout(TIMEOUT)
@@ -99,7 +99,7 @@ impl Issuer {
         Ok(metadata)
     }
 
-    /// Returns the address of the issuer's sign-in page.
+    /// Starts a sign-in. Returns the address of the issuer's sign-in page, and the secrets that [`Self::redeem`] needs.
     pub(super) async fn challenge(&self) -> anyhow::Result<(String, Challenge)> {
         let (challenge, verifier) = PkceCodeChallenge::new_random_sha256();
         let client = CoreClient::from_provider_metadata(self.metadata().await?, self.client_id.clone(), None)
@@ -122,6 +122,7 @@ impl Issuer {
         Ok((url.into(), challenge))
     }
 
+    /// Exchanges the authorization code of a sign-in for tokens.
     pub(super) async fn redeem(&self, code: String, challenge: Challenge) -> anyhow::Result<Tokens> {
         let form = [
             ("grant_type", "authorization_code"),
@@ -135,11 +136,13 @@ impl Issuer {
     pub(super) async fn refresh(&self, token: &str) -> anyhow::Result<Tokens> {
         let form = [("grant_type", "refresh_token"), ("refresh_token", token)];
         let mut tokens = self.request_tokens(&form, None).await?;
+        // If the issuer sends no new refresh token, the old one remains valid.
         tokens.refresh.get_or_insert_with(|| token.to_owned());
         Ok(tokens)
     }
 
-    /// Reads only the two tokens, because the types of other fields vary. For example, Entra ID can send `expires_in` as a string.
+    /// Posts `form` to the token endpoint, and verifies the ID token. Only the two tokens are read from the response, because
+    /// the types of other fields vary. For example, Entra ID can send `expires_in` as a string.
     async fn request_tokens(&self, form: &[(&str, &str)], nonce: Option<&str>) -> anyhow::Result<Tokens> {
         let metadata = self.metadata().await?;
         let endpoint = metadata
@@ -169,7 +172,7 @@ impl Issuer {
     async fn post(&self, endpoint: &str, form: &[(&str, &str)]) -> anyhow::Result<Json> {
         let mut request = self.http.0.post(endpoint);
         let mut form = form.to_vec();
-        // RFC 6749, section 2.3.1, encodes the credentials before basic authentication does.
+        // RFC 6749, section 2.3.1, requires form encoding of the ID and the secret before they are used for basic authentication.
         let encode = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
         match &self.client_secret {
             Some(secret) => request = request.basic_auth(encode(&self.client_id), Some(encode(secret))),
@@ -208,6 +211,7 @@ fn describe_error(response: &Json) -> String {
     texts.join(": ")
 }
 
+/// Lets `openidconnect` send its requests through the console's HTTP client.
 struct Http(reqwest::Client);
 
 impl<'c> AsyncHttpClient<'c> for Http {

@@ -1,4 +1,5 @@
-//! Sessions of `kubectl ashlar ui`. Other users of the computer can reach loopback, so a browser needs a one-time link.
+//! Sessions of `kubectl ashlar ui`. Other users of the computer can also connect to the loopback address, so a browser must
+//! sign in by opening a one-time link that the command prints.
 
 use std::sync::Arc;
 
@@ -25,9 +26,11 @@ pub(super) const LINK_PATH: &str = "/auth/link";
 
 pub(crate) struct Local {
     pub(super) origin: String,
-    /// It includes the port, because all ports of a host share their cookies.
+    /// The name of the session cookie. It includes the port, because all ports of a host share their cookies.
     cookie_name: String,
+    /// The random value of that cookie, which is the same for every browser that signs in.
     session: String,
+    /// The token of the latest link, until a browser opens it.
     unused_link: Mutex<Option<String>>,
     visitor: Visitor,
 }
@@ -64,17 +67,18 @@ impl Local {
 
     pub(super) fn visitor(&self, headers: &HeaderMap) -> Result<Visitor> {
         let mut own = cookies::all(headers).filter(|(name, _)| *name == self.cookie_name);
-        match own.any(|(_, value)| is_same_token(value, &self.session)) {
-            true => Ok(self.visitor.clone()),
-            false => Err(Problem::new(
+        if !own.any(|(_, value)| is_same_token(value, &self.session)) {
+            return Err(Problem::new(
                 StatusCode::UNAUTHORIZED,
                 "This browser is not signed in",
                 "Press Enter in the terminal that runs kubectl ashlar ui, and open the link that it prints.",
-            )),
+            ));
         }
+        Ok(self.visitor.clone())
     }
 }
 
+/// Handles a one-time link: consumes its token, and sets the session cookie.
 pub(super) async fn redeem(
     State(local): State<Arc<Local>>,
     Query(link): Query<Link>,

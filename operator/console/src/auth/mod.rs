@@ -1,4 +1,14 @@
 //! Turns a request's cookies into a [`Visitor`].
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `local` | Sessions of `kubectl ashlar ui`, which start with a one-time link |
+//! | `peer` | Closes connections to the local console that come from other users of the computer |
+//! | `hosted` | Sessions of the hosted console, which start with an OIDC sign-in |
+//! | `issuer`, `id_token` | Requests to the OIDC issuer, and the verification of its tokens |
+//! | `claims` | The Kubernetes user that a read-only console derives from a token |
+//! | `cookies` | Reading cookies, and encrypting their values |
+//! | `guard` | The checks of a request's host, origin and CSRF token, and the security headers |
 
 mod claims;
 mod cookies;
@@ -69,7 +79,8 @@ pub(crate) fn sign_out_route(authenticator: &Authenticator) -> Router {
     }
 }
 
-/// Adds the [`Visitor`] to the request, and to the response for an error page.
+/// The middleware that requires a session, and a CSRF token for a form. It adds the [`Visitor`] to the request for the
+/// handler, and to the response so that an error page can show the user too.
 pub(crate) async fn require_session(
     State(authenticator): State<Authenticator>,
     request: Request,
@@ -95,10 +106,11 @@ pub(crate) async fn require_session(
         Err(problem) => problem.into_response(),
     };
 
-    // The cookies of a sign-out replace those of a refresh.
-    let own: Vec<_> = response.headers().get_all(SET_COOKIE).iter().cloned().collect();
+    // A browser applies the last header for each cookie. The handler's cookies go last, so that a sign-out also removes a
+    // session that this request has refreshed.
+    let handler_cookies: Vec<_> = response.headers().get_all(SET_COOKIE).iter().cloned().collect();
     response.headers_mut().remove(SET_COOKIE);
-    for cookie in refreshed_cookies.into_iter().chain(own) {
+    for cookie in refreshed_cookies.into_iter().chain(handler_cookies) {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
     Ok((Extension(visitor), response).into_response())

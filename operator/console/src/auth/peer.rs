@@ -1,6 +1,8 @@
-//! Refuses connections from other users of this computer, where `/proc` shows who owns a socket.
+//! Closes connections to the local console that come from other users of this computer.
 //!
-//! A cookie is not enough: a browser also sends it to another user's server on a different port of loopback.
+//! The session cookie alone does not keep them out. A browser sends it to every port of the loopback address, so another
+//! user's server could receive and reuse it. The listener therefore looks up in `/proc` who owns the *peer*, which is the
+//! socket at the other end of a connection.
 
 use std::{env, fs, io, net::SocketAddr, os::unix::fs::MetadataExt};
 
@@ -8,9 +10,9 @@ use axum::serve::Listener;
 use tokio::net::{TcpListener, TcpStream};
 
 const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
-/// Root can read the kubeconfig anyway, and runs the port forwarding of WSL and Docker.
+/// Root is always accepted: it can read the kubeconfig anyway, and it runs the port forwarding of WSL and Docker.
 const ROOT: u32 = 0;
-/// A read can skip rows while other sockets open and close.
+/// How often the tables are read to find a socket. One read can skip rows while other sockets open and close.
 const MAX_READS: usize = 5;
 
 pub(crate) struct OwnUserListener(pub(crate) TcpListener);
@@ -34,7 +36,7 @@ impl Listener for OwnUserListener {
     }
 }
 
-/// Whether this user or root owns the socket with the peer's port and the console's port.
+/// Whether this user or root owns the peer's socket. `ports` has the peer's port, and then the console's.
 fn is_own(ports: [u16; 2]) -> bool {
     let own = fs::metadata("/proc/self").map_or(ROOT, |process| process.uid());
     for _ in 0..MAX_READS {
@@ -52,7 +54,8 @@ fn is_own(ports: [u16; 2]) -> bool {
     !cfg!(target_os = "linux") || env::var_os("WSL_DISTRO_NAME").is_some()
 }
 
-/// The user IDs of the sockets with this local and this remote port. A closed socket has no inode, and appears as root's.
+/// The user IDs of the sockets with this local and this remote port. Closed sockets, whose inode is 0, are skipped, because
+/// the table lists them as root's.
 fn owners(table: &str, ports: [u16; 2]) -> impl Iterator<Item = u32> {
     let [from, to] = ports.map(|port| format!(":{port:04X}"));
     table.lines().filter_map(move |line| {

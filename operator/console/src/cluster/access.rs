@@ -11,6 +11,7 @@ use serde::de::DeserializeOwned;
 use super::{read_only, user::User};
 use crate::problem::{Problem, Result};
 
+/// Sends requests to the API server on behalf of one user.
 #[derive(Clone)]
 pub(crate) struct Access {
     pub(crate) user: Arc<User>,
@@ -18,13 +19,15 @@ pub(crate) struct Access {
     credentials: Credentials,
 }
 
+/// How the requests of an [`Access`] are authenticated.
 #[derive(Clone)]
 enum Credentials {
-    /// The base client has the user's own.
+    /// The local console: the base client has the user's own credentials.
     Kubeconfig,
-    /// The base client has none.
+    /// The hosted console: the base client has no credentials, and each request gets the user's token as this header.
     Token(HeaderValue),
-    /// The base client has the console's, so each request needs a review.
+    /// The read-only console: the base client has the console's credentials, so each request first needs a
+    /// SubjectAccessReview for the user.
     Console,
 }
 
@@ -60,13 +63,13 @@ impl Access {
         matches!(self.credentials, Credentials::Console)
     }
 
-    /// The user as an approval records them. A hosted session has no groups, so this asks the API server.
-    /// A read-only console does not know the name that the user has in kubectl.
+    /// Returns the user's name and groups as an approval would record them. This asks the API server, because a hosted
+    /// session stores no groups. Returns `None` in a read-only console, which does not know the user's name in kubectl.
     pub(crate) async fn approver(&self) -> Result<Option<UserInfo>> {
-        match self.is_read_only() {
-            true => Ok(None),
-            false => Ok(Some(current_user(&self.client("default")).await?)),
+        if self.is_read_only() {
+            return Ok(None);
         }
+        Ok(Some(current_user(&self.client("default")).await?))
     }
 
     pub(super) async fn send(self, mut request: Request<Body>) -> kube::Result<Response<Body>> {
@@ -96,7 +99,7 @@ impl Access {
         Api::default_namespaced(self.client(namespace))
     }
 
-    /// `labels` is a label selector.
+    /// Lists the objects in `namespace` that match the label selector `labels`.
     pub(crate) async fn list<K>(&self, namespace: &str, labels: &str) -> Result<Vec<K>>
     where
         K: Resource<DynamicType = (), Scope = NamespaceResourceScope>

@@ -22,7 +22,8 @@ use crate::{
 const CACHE_BYTES: u64 = 64 << 20;
 /// What a cached diff weighs in addition to its content.
 const ENTRY_OVERHEAD_BYTES: u64 = 1024;
-/// A larger diff would not stay in the cache, and each update of its page would decode it again.
+/// The largest decoded diff that the console shows. A larger one would not stay in the cache, and each update of its page
+/// would decode it again.
 const MAX_LIST_BYTES: usize = 56 << 20;
 const CACHED_RESULTS: usize = 128;
 const MAX_DIFFERENCES: usize = 50;
@@ -30,7 +31,7 @@ const MAX_DIFFERENCE_CHARACTERS: usize = 1000;
 const MAX_DOWNLOADS: usize = 4;
 const ADVICE: &str = "Reconcile the Workspace to publish a new plan.";
 
-/// Identifies a diff. With the namespace, a tenant's status cannot refer to another tenant's cached diff.
+/// Identifies a diff. The key includes the namespace, so that a tenant's status cannot refer to another tenant's cached diff.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct DiffKey {
     namespace: String,
@@ -73,6 +74,7 @@ pub(crate) async fn authorize(access: &Access, namespace: &str, name: &str) -> R
 
 /// How one plan differs from another.
 pub(crate) struct Differences {
+    /// The descriptions of the first [`MAX_DIFFERENCES`] differences.
     pub(crate) first: Vec<String>,
     pub(crate) omitted: usize,
 }
@@ -89,10 +91,11 @@ impl Weighter<DiffKey, CachedList> for Size {
     }
 }
 
+/// The caches and limits for diffs, which all users share. Each lookup checks the user's permission first.
 pub(crate) struct Diffs {
     lists: Cache<DiffKey, CachedList, Size>,
     comparisons: Cache<[DiffKey; 2], Arc<Differences>>,
-    /// By namespace and name.
+    /// The results of [`Self::find`], by namespace and name.
     references: Cache<[String; 2], PlanRef>,
     /// A diff can unpack to 256 MiB, so only one request reads at a time.
     reading: Arc<Semaphore>,
@@ -113,7 +116,7 @@ impl Default for Diffs {
 }
 
 impl Diffs {
-    /// Completes the name of a diff, as a Run has it. Returns `None` if the diff has been pruned.
+    /// Finds the reference to a diff from its name, which is all that a Run records. Returns `None` if the diff has been pruned.
     pub(crate) async fn find(&self, access: &Access, namespace: &str, name: &str) -> Result<Option<PlanRef>> {
         authorize(access, namespace, name).await?;
 
@@ -130,6 +133,7 @@ impl Diffs {
         Ok(found)
     }
 
+    /// Returns the diff as a list of changes. Fails if that exceeds [`MAX_LIST_BYTES`].
     pub(crate) async fn changes(&self, access: &Access, key: &DiffKey) -> Result<Arc<ChangeList>> {
         authorize(access, &key.namespace, &key.name).await?;
 
@@ -178,7 +182,8 @@ impl Diffs {
         self.comparisons.get_or_insert_async(&keys, read).await
     }
 
-    /// A part of the text, without a copy. A slow download keeps its diff in memory, so their number is limited.
+    /// Returns a range of the diff's text as a response body, without copying it. The body keeps the whole diff in memory until
+    /// it has been sent, so this fails if [`MAX_DOWNLOADS`] are already in progress.
     pub(crate) fn download(&self, list: Arc<ChangeList>, range: Range<usize>) -> Result<Bytes> {
         struct Download(
             Arc<ChangeList>,
@@ -202,7 +207,8 @@ impl Diffs {
     }
 }
 
-/// The work continues if the browser disconnects, so it holds the permit.
+/// Runs `work` on a blocking thread. That thread continues even if the browser disconnects and this future is dropped, so
+/// the thread owns the permit.
 async fn decode<T: Send + 'static>(
     permit: Option<OwnedSemaphorePermit>,
     work: impl FnOnce() -> serde_json::Result<T> + Send + 'static,

@@ -32,7 +32,7 @@ const LIST_PATIENCE: Duration = Duration::from_millis(500);
 const LIST_PAGE_SIZE: usize = 500;
 
 type Summaries<T> = BTreeMap<<T as Row>::Key, Arc<T>>;
-/// `None` until the first list, or the first page of it, has arrived.
+/// The current rows of a watch, or the error that ended it. It is `None` until the first page of the first list has arrived.
 type Snapshot<T> = Option<Result<Listed<T>>>;
 /// Identifies a watch.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -54,6 +54,7 @@ pub(crate) struct Rows<T> {
     pub(crate) is_complete: bool,
 }
 
+/// The running watches of one kind, with one for each user and namespace.
 #[derive(Clone)]
 pub(crate) struct Fleets<T: Row>(Arc<Mutex<BTreeMap<Scope, Entry<T>>>>);
 
@@ -64,7 +65,7 @@ struct Entry<T: Row> {
     used_at: Instant,
 }
 
-/// The objects of one scope.
+/// A subscription to one watch. The watch is not idle while a subscription exists.
 pub(crate) struct Fleet<T: Row>(Receiver<Snapshot<T>>);
 
 impl<T: Row> Fleets<T> {
@@ -72,7 +73,8 @@ impl<T: Row> Fleets<T> {
         Self(Arc::default())
     }
 
-    /// Returns `None` unless the user may list the objects now. An empty namespace stands for all.
+    /// Subscribes to the user's watch of `namespace`, and starts that watch if necessary. An empty namespace stands for all.
+    /// Returns `None` unless the user may list the objects now.
     pub(crate) async fn open(&self, access: &Access, namespace: &str) -> Result<Option<Fleet<T>>> {
         if !access.may("list", &T::Object::plural(&()), namespace, "").await? {
             return Ok(None);
@@ -105,9 +107,10 @@ impl<T: Row> Fleets<T> {
             tower::service_fn(move |request| access.lock().clone().send(request)),
             &scope.namespace,
         );
-        let api: Api<Summarized<T>> = match scope.namespace.is_empty() {
-            true => Api::all(client),
-            false => Api::default_namespaced(client),
+        let api: Api<Summarized<T>> = if scope.namespace.is_empty() {
+            Api::all(client)
+        } else {
+            Api::default_namespaced(client)
         };
 
         let mut events = pin!(watcher(api, T::select(watch::config())));
@@ -147,11 +150,9 @@ fn apply<T: Row>(event: Event<Summarized<T>>, listed: &mut Summaries<T>, snapsho
         Event::InitApply(object) => {
             let count = listed.len();
             insert(listed, object.summary);
-            // During a relist, keep the previous complete list instead of publishing a partial one.
-            if listed.len() > count
-                && listed.len().is_multiple_of(LIST_PAGE_SIZE)
-                && !is_final(&snapshot.borrow())
-            {
+            // Publish each full page of the first list. During a relist, the previous complete list stays in place instead.
+            let has_filled_page = listed.len() > count && listed.len().is_multiple_of(LIST_PAGE_SIZE);
+            if has_filled_page && !is_final(&snapshot.borrow()) {
                 publish(listed.clone(), false);
             }
             return;
@@ -161,6 +162,7 @@ fn apply<T: Row>(event: Event<Summarized<T>>, listed: &mut Summaries<T>, snapsho
         Event::Delete(object) => (object.summary, false),
     };
 
+    // Subscribers are woken only if a row has changed.
     snapshot.send_if_modified(|snapshot| match snapshot {
         Some(Ok(Listed { all, .. })) if exists => insert(all, summary.clone()) != Some(summary),
         Some(Ok(Listed { all, .. })) => all.remove(&summary.key()).is_some(),
@@ -168,7 +170,7 @@ fn apply<T: Row>(event: Event<Summarized<T>>, listed: &mut Summaries<T>, snapsho
     });
 }
 
-/// Returns the summary that was replaced.
+/// Inserts a summary, and drops the last row if that exceeds the limit. Returns the summary that had the same key.
 fn insert<T: Row>(all: &mut Summaries<T>, summary: Arc<T>) -> Option<Arc<T>> {
     let replaced = all.insert(summary.key(), summary);
     if all.len() > T::LIMIT {
@@ -177,6 +179,7 @@ fn insert<T: Row>(all: &mut Summaries<T>, summary: Arc<T>) -> Option<Arc<T>> {
     replaced
 }
 
+/// Whether the first list has ended, either completely or with an error.
 fn is_final<T: Row>(snapshot: &Snapshot<T>) -> bool {
     match snapshot {
         Some(Ok(listed)) => listed.is_complete,
@@ -213,6 +216,7 @@ impl<T: Row> Fleet<T> {
         }
     }
 
+    /// Returns a stream that yields an item immediately, and then whenever the rows change.
     pub(crate) fn changes(mut self) -> Changes {
         self.0.mark_changed();
         let changes = futures::stream::unfold(self.0, async |mut snapshot| {

@@ -25,7 +25,7 @@ pub(super) fn ashlar_attributes(
     }
 }
 
-/// Returns `None` unless the request reads one of Ashlar's resources.
+/// Translates a request into the attributes that RBAC checks. Returns `None` unless it reads one of Ashlar's resources.
 pub(super) fn attributes(method: &Method, uri: &Uri) -> Option<ResourceAttributes> {
     #[derive(Deserialize)]
     struct Query {
@@ -55,6 +55,7 @@ pub(super) fn attributes(method: &Method, uri: &Uri) -> Option<ResourceAttribute
     })
 }
 
+/// Asks the API server whether `user` is allowed a request with these attributes.
 pub(super) async fn review(
     console: &Client,
     user: &User,
@@ -75,7 +76,8 @@ pub(super) async fn review(
     Ok(review.status.is_some_and(|status| status.allowed))
 }
 
-/// The error does not depend on whether the object exists.
+/// Fails with a 403 like the API server's, unless the user is allowed the request. A request without `attributes` is never
+/// allowed. The error does not reveal whether the object exists.
 pub(super) async fn authorize(
     console: &Client,
     user: &User,

@@ -24,11 +24,12 @@ pub(crate) trait Row: Clone + Debug + PartialEq + Send + Sync + 'static {
     /// A watch holds this many rows, in the order of their keys.
     const LIMIT: usize = usize::MAX;
 
-    /// The error is the metadata of an object that cannot be decoded.
+    /// Builds the row of an object. For an object that cannot be decoded, `object` is `Err` with its metadata.
     fn new(object: Result<&Self::Object, &ObjectMeta>) -> Self;
 
     fn key(&self) -> Self::Key;
 
+    /// Adjusts the watch's selectors and page size for this kind.
     fn select(config: Config) -> Config {
         config
     }
@@ -50,7 +51,7 @@ impl Row for Summary {
 impl Row for RunSummary {
     type Object = Run;
     type Key = (Reverse<Timestamp>, String);
-    /// The reserve keeps the page full when Runs are deleted.
+    /// Twice as many as the activity page covers, so that the page stays full when some Runs are deleted.
     const LIMIT: usize = 2 * MAX_RUNS;
 
     fn new(object: Result<&Run, &ObjectMeta>) -> Self {
@@ -61,7 +62,7 @@ impl Row for RunSummary {
         (Reverse(self.time), format!("{}/{}", self.namespace, self.name))
     }
 
-    /// A Run has up to 64 KiB of log, so its pages are smaller.
+    /// Excludes the Runs of previews, and lists in smaller pages, because a Run has up to 64 KiB of log.
     fn select(config: Config) -> Config {
         config.labels(&format!("!{PULL_REQUEST_LABEL}")).page_size(100)
     }
@@ -103,7 +104,7 @@ impl<T: Row> Resource for Summarized<T> {
     }
 }
 
-/// An object that cannot be decoded does not hide the others.
+/// If an object cannot be decoded, its row is built from the metadata alone, so that the list of the others does not fail.
 impl<'de, T: Row> Deserialize<'de> for Summarized<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]

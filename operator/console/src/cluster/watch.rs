@@ -14,19 +14,20 @@ use serde::de::DeserializeOwned;
 /// than the client's read timeout.
 const WATCH_SECONDS: u32 = 50;
 
-/// `Err` means that the watch has failed, or that the user has lost access.
+/// Yields `Ok` for each change. `Err` means that the watch has failed, or that the user has lost access.
 pub(crate) type Changes = BoxStream<'static, Result<(), ()>>;
 
 pub(crate) fn config() -> watcher::Config {
     watcher::Config::default().timeout(WATCH_SECONDS)
 }
 
-/// Whether the watcher continues by listing the objects again.
+/// Whether the error is only that the resource version has expired. The watcher recovers by listing the objects again.
 pub(super) fn is_expired(error: &watcher::Error) -> bool {
     matches!(error, watcher::Error::WatchError(status) if status.code == 410)
 }
 
-/// The first item follows the initial list, and so covers changes since the page was rendered.
+/// Watches the metadata of the objects that `config` selects. The first item is yielded after the initial list, even without
+/// a change, because an object may have changed between the rendering of the page and the start of the watch.
 pub(crate) fn changes<K>(api: Api<PartialObjectMeta<K>>, config: watcher::Config) -> Changes
 where
     K: Resource<DynamicType = ()> + Clone + Debug + DeserializeOwned + Send + 'static,

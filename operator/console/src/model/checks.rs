@@ -4,7 +4,7 @@ use ashlar_api::{CheckResult, PreviewPhase, PullRequestState, PullRequestStatus,
 use ashlar_client::checks::of_preview;
 use ashlar_status::Ruling;
 
-/// The label and the CSS class, while a check is pending or blocks the plan without having matched.
+/// The label and the CSS class of the badge, if a check is pending or inconclusive. Otherwise the plan's usual badge applies.
 pub(crate) fn badge(results: &[&CheckResult]) -> Option<(&'static str, &'static str)> {
     match Ruling::strictest(&[], results.iter().copied()) {
         Ruling::Inconclusive => Some(("Check inconclusive", "danger")),
@@ -13,7 +13,7 @@ pub(crate) fn badge(results: &[&CheckResult]) -> Option<(&'static str, &'static 
     }
 }
 
-/// Replaces the phase `Planned`, which a preview has before its checks end.
+/// The badge to show for a preview instead of its phase. The phase is already `Planned` while the checks are running.
 pub(crate) fn preview_badge(
     status: &PullRequestStatus,
     entry: &WorkspacePreview,

@@ -16,6 +16,7 @@ const PHRASES: [(&str, &str); 5] = [
     (" -> ", "arrow"),
 ];
 
+/// The start of a diff, within [`MAX_BYTES`] and [`MAX_LINES`].
 pub(crate) struct Excerpt<'a> {
     pub(crate) lines: Vec<Line<'a>>,
     /// Whether any text is omitted.
@@ -42,7 +43,10 @@ pub(crate) fn excerpt(text: &str) -> Excerpt<'_> {
     }
 }
 
-/// `heredoc` is the column of the attribute whose heredoc is open. Its lines have their sign two columns further right.
+/// Styles one line by its *sign*, which is the `+`, `-` or `~` that starts it.
+///
+/// `heredoc` carries state between lines: inside a heredoc, it is the column of that attribute's name. A real sign is then
+/// two columns further right, and a `+` or `-` anywhere else is part of the string.
 fn line<'a>(text: &'a str, heredoc: &mut Option<usize>) -> Line<'a> {
     let indent = text.len() - text.trim_start_matches(' ').len();
     let sign = text[indent..].split(' ').next().unwrap_or_default();
@@ -81,7 +85,7 @@ fn line<'a>(text: &'a str, heredoc: &mut Option<usize>) -> Line<'a> {
 
 /// Divides the text after a line's sign into parts. `syntax` is that text without its strings.
 fn highlight<'a>(mut rest: &'a str, syntax: &str, parts: &mut Vec<(&'a str, &'static str)>) {
-    // A phone omits the spaces that align the values.
+    // The spaces that align the `=` signs become a part of their own, which the style sheet hides on a narrow screen.
     if let Some(end) = syntax.find(" = ") {
         let padded = &rest[..end];
         let name = padded.trim_end_matches(' ');
@@ -105,7 +109,8 @@ fn highlight<'a>(mut rest: &'a str, syntax: &str, parts: &mut Vec<(&'a str, &'st
     parts.push((rest, ""));
 }
 
-/// Blanks out the quoted strings, and keeps every byte position.
+/// Replaces each byte of a quoted string or a non-ASCII character with `_`. A position that a search finds in the result is
+/// therefore outside any string, and is also valid in `text`.
 fn without_strings(text: &str) -> String {
     let mut blanked = String::with_capacity(text.len());
     let mut is_quoted = false;

@@ -23,7 +23,8 @@ pub(crate) struct Filter {
 }
 
 impl Filter {
-    /// Ignores the status, so that a page can count the Workspaces with each.
+    /// Whether the Workspace has the labels, and the search finds its name or one of its resources. The status is ignored,
+    /// so that a page can count the matches with each status.
     pub(crate) fn matches(&self, summary: &Summary) -> bool {
         let manages = |query| summary.addresses.find(&query).next().is_some();
         self.has_labels(summary)
@@ -58,6 +59,7 @@ impl Filter {
     }
 }
 
+/// Whether each word of `search` occurs in `text`, in any case.
 pub(crate) fn contains_words(text: &str, search: &str) -> bool {
     search
         .split_whitespace()

@@ -42,7 +42,8 @@ struct Point {
 type Neighbors<'a> = BTreeMap<&'a WorkspaceKey, Vec<&'a WorkspaceKey>>;
 
 impl<'a> Graph<'a> {
-    /// Includes everything that is connected to a selected Workspace. One without any connection is left out.
+    /// Lays out the selected Workspaces, and all that are connected to them. A Workspace with neither dependencies nor
+    /// dependents is left out.
     pub(crate) fn of(all: &[&'a Summary], is_selected: impl Fn(&Summary) -> bool) -> Self {
         let summaries: BTreeMap<_, _> = all.iter().map(|summary| (&summary.key, *summary)).collect();
         let mut neighbors = Neighbors::new();
@@ -71,7 +72,7 @@ impl<'a> Graph<'a> {
         graph
     }
 
-    /// Adds a connected group below the others.
+    /// Adds a connected group below the others. It fills one column at a time, with the nodes whose dependencies are all placed.
     fn place(
         &mut self,
         mut unplaced: BTreeSet<&'a WorkspaceKey>,
@@ -131,7 +132,7 @@ impl<'a> Graph<'a> {
     }
 }
 
-/// The keys that are connected to `start`, nearest first. It is empty if they have been seen.
+/// The keys that are connected to `start`, nearest first. The result is empty if `start` is already in `seen`.
 fn component<'a>(
     start: &'a WorkspaceKey,
     neighbors: &Neighbors<'a>,
@@ -148,7 +149,8 @@ fn component<'a>(
     keys
 }
 
-/// An edge that skips a column runs through the gap between two rows, so that it does not seem to end at a node there.
+/// The SVG path between the nodes at `from` and `to`. An edge that skips a column runs through the gap between two rows, so
+/// that it does not seem to end at a node in that column.
 fn edge(from: Point, to: Point) -> String {
     let start = Point {
         x: from.x + NODE_WIDTH,

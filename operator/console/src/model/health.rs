@@ -83,7 +83,7 @@ impl Health {
         self <= Self::Drifted
     }
 
-    /// The first of these tests that applies decides.
+    /// Classifies a Workspace. The order of the tests matters, because several can apply.
     pub(super) fn of(workspace: &Workspace) -> Self {
         let view = StatusView::of(workspace);
         if view.has_uncertain_changes() || view.current_obstacles().iter().any(needs_state_admin) {
@@ -102,11 +102,11 @@ impl Health {
             return Self::Suspended;
         }
 
-        // A retry replaces the failure in `Ready`.
+        // During a retry, `Ready` no longer reports the failure, but `last_failure` still does.
         if view.fields().last_failure.is_some() && !view.is_ready() {
             return Self::Failed;
         }
-        // The first retries of a check need no user.
+        // The operator retries an inconclusive check. A user is needed only once the Workspace has stalled.
         if view.class() == Some(ReasonClass::Vetoed(Veto::InconclusiveCheck)) && !view.is_stalled() {
             return Self::Waiting;
         }
@@ -131,10 +131,12 @@ impl Health {
         }
     }
 
-    /// The health of a Workspace whose `Ready` is false. Returns `None` for an intended wait.
+    /// The health of a Workspace whose `Ready` is false. Returns `None` if `Ready` is not false, or if the Workspace is only
+    /// waiting as intended.
     fn of_stopped(view: StatusView<'_>) -> Option<Self> {
         let ready = view.not_ready()?;
-        // An intended wait has neither condition, unless the operator polls for its end.
+        // A failure sets `Stalled` or `Reconciling`. An intended wait sets neither, unless the operator polls for its end,
+        // so the reason is examined too.
         let is_stuck = view.is_stalled() || view.is_reconciling();
 
         let mut obstacles = view.current_obstacles().iter();
@@ -152,7 +154,7 @@ impl Health {
         }
     }
 
-    /// For the obstacle on which the operator has stalled or is retrying.
+    /// The health that follows from the obstacle on which the operator has stalled or is retrying.
     fn of_obstacle(obstacle: &Obstacle, view: StatusView<'_>) -> Self {
         match obstacle.removed_by {
             Remover::Dependency => Self::Waiting,
@@ -162,7 +164,8 @@ impl Health {
         }
     }
 
-    /// `Ready` explains most healths. However, it can be true despite a failed poll, and unknown during a retry.
+    /// The reason and message to show with this health. They usually come from `Ready`. However, `Ready` can be true despite a
+    /// failed poll of the source, and is unknown during a retry, so some healths have a more specific explanation.
     pub(crate) fn explain(self, view: StatusView<'_>) -> Explanation<'_> {
         let specific = match self {
             Self::Approval => view.approval_request().map(Explanation::of_condition),

@@ -29,12 +29,12 @@ pub(crate) struct Counts {
 }
 
 impl Counts {
-    /// Reads the one-line summary, which is all that Runs and previews have, as changes that are still planned.
+    /// Parses a one-line summary, which is all that Runs and previews record. The changes are worded as planned, not as done.
     pub(crate) fn parse(text: &str) -> Self {
         Self::of_line(SummaryLine::of_planned(text))
     }
 
-    /// Only a successful apply retains the past tense of its summary.
+    /// Parses a Run's summary. The changes are worded as done only for a successful apply.
     pub(crate) fn of_run(spec: &RunSpec, outcome: Option<RunOutcome>) -> Option<Self> {
         let text = spec.summary.as_deref()?;
         Some(match (spec.ty, outcome) {
@@ -43,7 +43,7 @@ impl Counts {
         })
     }
 
-    /// Adds the moves, which the one-line summary omits.
+    /// The counts of the plan in a Workspace's status. They include the moves, which the one-line summary omits.
     pub(crate) fn of(summary: &PlanSummary) -> Self {
         match summary.moves {
             0 => Self::parse(&summary.text),
@@ -61,6 +61,7 @@ impl Counts {
     }
 }
 
+/// What the lists, the graph and the inbox need to know about a Workspace.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Summary {
     pub(crate) key: WorkspaceKey,
@@ -68,6 +69,7 @@ pub(crate) struct Summary {
     pub(crate) health: Health,
     pub(crate) reason: String,
     pub(crate) message: String,
+    /// When `Ready` last changed or the pending plan was created, whichever is later.
     pub(crate) since: Option<Timestamp>,
     /// The digest and the counts of a plan that is not applied yet.
     pub(crate) pending: Option<(String, Counts)>,

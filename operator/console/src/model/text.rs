@@ -4,7 +4,7 @@ use std::fmt::{Debug, Display};
 
 use jiff::Timestamp;
 
-/// A hexadecimal number with this many digits is taken for a commit or a digest.
+/// A run of at least this many hexadecimal digits is assumed to be a commit or a digest.
 const MIN_HASH_DIGITS: usize = 40;
 const SHORT_HASH_DIGITS: usize = 12;
 
@@ -12,9 +12,11 @@ const SHORT_HASH_DIGITS: usize = 12;
 pub(crate) fn words(name: &str) -> String {
     let mut text = String::new();
     for character in name.chars() {
-        match character.is_ascii_uppercase() && !text.is_empty() {
-            true => text.extend([' ', character.to_ascii_lowercase()]),
-            false => text.push(character),
+        let starts_word = character.is_ascii_uppercase() && !text.is_empty();
+        if starts_word {
+            text.extend([' ', character.to_ascii_lowercase()]);
+        } else {
+            text.push(character);
         }
     }
     text
@@ -25,12 +27,14 @@ pub(crate) fn variant(value: impl Debug) -> String {
     words(&format!("{value:?}"))
 }
 
+/// A number with its noun, such as `1 change` or `2 changes`.
 pub(crate) fn count(number: impl Display, noun: &str) -> String {
     let number = number.to_string();
     format!("{number} {noun}{}", if number == "1" { "" } else { "s" })
 }
 
-/// The start of a digest or commit. A Flux revision keeps its branch.
+/// Shortens a digest or commit to 12 digits, and drops the name of its algorithm. A Flux revision keeps its branch:
+/// `main@sha1:0123456789abcdef` becomes `main@0123456789ab`.
 pub(crate) fn short_hash(text: &str) -> String {
     let (prefix, hash) = text.rsplit_once(':').unwrap_or(("", text));
     match prefix.split_once('@') {
@@ -44,8 +48,9 @@ pub(crate) fn with_short_hashes(message: &str) -> String {
     let is_separator = |character: char| !character.is_ascii_hexdigit();
 
     let mut text = String::new();
-    for run in message.split_inclusive(is_separator) {
-        let (digits, separator) = run.split_at(run.find(is_separator).unwrap_or(run.len()));
+    // Each piece is a run of hexadecimal digits, which may be empty, and the character that ends the run.
+    for piece in message.split_inclusive(is_separator) {
+        let (digits, separator) = piece.split_at(piece.find(is_separator).unwrap_or(piece.len()));
         text += if digits.len() < MIN_HASH_DIGITS {
             digits
         } else {
@@ -56,21 +61,23 @@ pub(crate) fn with_short_hashes(message: &str) -> String {
     text
 }
 
-/// Indents JSON, and removes Terraform's escapes for `<`, `>` and `&`. Numbers keep all their digits.
+/// Indents JSON. Parsing and printing it also turns escapes such as `\u003c`, which Terraform writes for `<`, `>` and `&`,
+/// back into characters. Numbers keep all their digits, and text that is not JSON is returned unchanged.
 pub(crate) fn readable_json(json: &str) -> String {
     serde_json::from_str::<serde_json::Value>(json)
         .map_or_else(|_| json.to_owned(), |value| format!("{value:#}"))
 }
 
-/// A type without the members of its objects and tuples, which the value shows.
+/// Omits the members of a type's objects and tuples, because the value next to the type already shows them.
+/// For example, `map(list(object({a=bool})))` becomes `map(list(object))`.
 pub(crate) fn short_type(ty: &str) -> String {
-    match ty.split_once(['{', '[']) {
-        Some((start, _)) => {
-            let start = start.trim_end_matches('(');
-            start.to_owned() + &")".repeat(start.matches('(').count())
-        }
-        None => ty.to_owned(),
-    }
+    let Some((before_members, _)) = ty.split_once(['{', '[']) else {
+        return ty.to_owned();
+    };
+
+    // In the example, this is `map(list(object`, which has two parentheses left to close.
+    let outer = before_members.trim_end_matches('(');
+    outer.to_owned() + &")".repeat(outer.matches('(').count())
 }
 
 pub(crate) fn time(time: &Timestamp) -> String {
@@ -86,24 +93,32 @@ pub(crate) fn duration(millis: i64) -> String {
     }
 }
 
-/// Shortens text to `limit` characters.
+/// Shortens text to at most `limit` characters, of which the last is then an ellipsis.
 pub(crate) fn clip(text: &str, limit: usize) -> String {
-    match text.chars().nth(limit) {
-        Some(_) => text.chars().take(limit.saturating_sub(1)).chain(['…']).collect(),
-        None => text.to_owned(),
+    let is_too_long = text.chars().nth(limit).is_some();
+    if is_too_long {
+        text.chars().take(limit.saturating_sub(1)).chain(['…']).collect()
+    } else {
+        text.to_owned()
     }
 }
 
-/// Splits text where an address may wrap: between a dot and a name, and before a bracket. A break after `module.` or
-/// within an email address would look like the end of a sentence.
+/// Splits text at the places where a browser may wrap a long resource address: between a dot and a name, and before a
+/// bracket. For example, `module.net.aws_vpc.main[0]` becomes `module.net.`, `aws_vpc.`, `main` and `[0]`.
+///
+/// There is no split after `module.` or in the domain of an email address, where it would look like the end of a sentence.
 pub(crate) fn address_segments(text: &str) -> Vec<&str> {
     let mut segments = Vec::new();
     let mut start = 0;
-    let mut is_email = false;
+    let mut is_in_email_domain = false;
+    // Visit each pair of adjacent characters. `index` is the position between them.
     for (previous, (index, next)) in text.chars().zip(text.char_indices().skip(1)) {
-        is_email = previous == '@' || (is_email && !previous.is_whitespace());
+        // A domain lasts from `@` to the next whitespace.
+        is_in_email_domain = previous == '@' || (is_in_email_domain && !previous.is_whitespace());
+
         let starts_name = previous == '.' && (next.is_alphabetic() || next == '_');
-        if next == '[' || (starts_name && !is_email && !text[..index].ends_with("module.")) {
+        let may_wrap_at_dot = starts_name && !is_in_email_domain && !text[..index].ends_with("module.");
+        if next == '[' || may_wrap_at_dot {
             segments.push(&text[start..index]);
             start = index;
         }

@@ -3,7 +3,7 @@
 use ashlar_api::{RunOutcome, RunReport, RunStep};
 use jiff::Timestamp;
 
-/// A short operation remains visible.
+/// The minimum width of a bar, so that a short operation remains visible.
 const MIN_WIDTH_PERCENT: f64 = 0.6;
 
 #[derive(Default)]
@@ -24,8 +24,11 @@ pub(crate) struct Bar<'a> {
 impl<'a> Timeline<'a> {
     pub(crate) fn of(report: &'a RunReport, now: Timestamp) -> Self {
         let is_running = report.outcome == RunOutcome::Running;
-        let started_at = report.started_at.as_ref().filter(|_| is_running);
-        let elapsed = started_at.map_or(0, |start| now.as_millisecond() - start.0.as_millisecond());
+        // The axis extends to the end of the last operation, or to the present while the run is in progress.
+        let elapsed = match &report.started_at {
+            Some(start) if is_running => now.as_millisecond() - start.0.as_millisecond(),
+            _ => 0,
+        };
         let ends = report.steps.iter().map(|step| {
             step.start_millis
                 .saturating_add(step.duration_millis.unwrap_or(0))
@@ -34,6 +37,7 @@ impl<'a> Timeline<'a> {
         let percent = |millis: i64| (millis as f64 * 100.0 / total_millis as f64).clamp(0.0, 100.0);
 
         let bar = |step: &'a RunStep| {
+            // An operation without a duration has not ended, so its bar reaches the end of the axis.
             let millis = step
                 .duration_millis
                 .unwrap_or(total_millis.saturating_sub(step.start_millis));

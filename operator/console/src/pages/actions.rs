@@ -63,6 +63,7 @@ enum Action {
 #[derive(Deserialize)]
 pub(super) struct Submission {
     action: Action,
+    /// The run that the page showed, so that a stale page cannot cancel a later apply.
     run: Option<String>,
     #[serde(default)]
     reason: String,

@@ -38,7 +38,7 @@ struct Activity<'a> {
     page: Page<&'a RunSummary>,
     is_loading: bool,
     is_truncated: bool,
-    /// Where the user may list Workspaces, but not Runs.
+    /// The namespaces in which the user may list Workspaces, but not Runs.
     forbidden: Vec<&'a str>,
 }
 
@@ -47,7 +47,8 @@ impl Activity<'_> {
         self.matching.iter().filter(|run| run.has_status(status)).count()
     }
 
-    /// A name such as `env.REGION` or `jane.doe` is also a valid address.
+    /// Whether the search occurs in the text of a Run. Its syntax alone does not show what the user meant, because a name
+    /// such as `env.REGION` or `jane.doe` is also a valid resource address.
     fn is_text_search(&self) -> bool {
         let search = &self.listing.filter.search;
         self.matching.iter().any(|run| run.mentions(search))
@@ -104,7 +105,7 @@ pub(super) async fn page(State(console): Shared, listing: Listing) -> Result<Res
     })
 }
 
-/// The namespaces of `scope` that have no fleet, because the user may not list their Runs.
+/// The namespaces of `scope` in which the user may not list Runs. `fleets` has `None` at their positions.
 fn forbidden_namespaces<'a>(scope: &'a [String], fleets: &[Option<Fleet<RunSummary>>]) -> Vec<&'a str> {
     let mut forbidden = Vec::new();
     for (namespace, fleet) in scope.iter().zip(fleets) {

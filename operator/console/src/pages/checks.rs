@@ -10,7 +10,7 @@ use crate::{
 
 pub(super) struct CheckView<'a> {
     pub(super) result: &'a CheckResult,
-    /// Empty if none was published.
+    /// The check's output, or the reason why it cannot be read. It is empty if none was published.
     pub(super) output: Result<String>,
 }
 
@@ -39,7 +39,7 @@ pub(super) fn of_run(spec: &RunSpec, report: &RunReport) -> Vec<CheckResult> {
     report.checks.iter().map(to_result).collect()
 }
 
-/// The checks that passed come last.
+/// Reads the output of each check. The checks that passed are sorted last.
 pub(super) async fn read<'a>(
     access: &Access,
     namespace: &str,

@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use ashlar_api::escape_controls;
 use askama::filters::{self, Html};
 
-/// Also reveals the characters that could hide or reorder text.
+/// Escapes HTML, and also makes visible the control characters that could hide or reorder text.
 #[derive(Clone, Copy)]
 pub(crate) struct Escaper;
 

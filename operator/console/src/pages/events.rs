@@ -36,7 +36,8 @@ const MAX_STREAMS_PER_USER: usize = 32;
 const PAUSE: Duration = Duration::from_millis(500);
 const MAX_CHANGES_PER_EVENT: usize = 1024;
 
-/// What a page shows. Without a name, it shows the Workspaces of the namespace, or of all if that is empty too.
+/// The objects that a page shows, as the query of its event stream. Without a Workspace or a Run, the topic is all
+/// Workspaces of `namespace`, or of all namespaces if that is empty.
 #[derive(Default, Deserialize, Serialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct Topic {
@@ -99,14 +100,15 @@ impl Topic {
             watches.push(changes::<PullRequest>(access.api(namespace), config()));
         }
 
-        match watches.is_empty() {
-            true => Err(Problem::forbidden("You may not watch these objects.")),
-            false => Ok(watches),
+        if watches.is_empty() {
+            return Err(Problem::forbidden("You may not watch these objects."));
         }
+        Ok(watches)
     }
 }
 
-/// The stream ends if a watch fails or the token expires. The browser then reconnects, and is authorized again.
+/// Serves the event stream for a topic. The stream ends if a watch fails or the token expires. The browser then reconnects,
+/// and is authorized again.
 pub(super) async fn stream(
     State(console): Shared,
     Extension(visitor): Extension<Visitor>,
@@ -115,7 +117,7 @@ pub(super) async fn stream(
 ) -> Result<Response> {
     let permit = admit(&console, &visitor.access.user.name)?;
     let mut watches = open_watches(&console, &visitor.access, &topic, &headers).await?;
-    // A stream without a watch stays open too.
+    // This stream never yields or ends. It keeps the response open even if there is nothing to watch.
     watches.push(stream::pending().boxed());
 
     let remaining = visitor
@@ -148,7 +150,8 @@ pub(super) async fn stream(
         .into_response())
 }
 
-/// A page about many Workspaces shares the watches of its fleets. Any other page gets its own.
+/// Opens the watches for a topic. A page about many Workspaces subscribes to the watches that supply its rows. Any other
+/// page gets watches of its own.
 async fn open_watches(
     console: &Console,
     access: &Access,
@@ -170,7 +173,7 @@ async fn open_watches(
 /// Counts one more stream for the user, or fails at the limit.
 fn admit(console: &Console, user: &str) -> Result<OwnedSemaphorePermit> {
     let mut streams = console.streams.lock();
-    // Each permit refers to its semaphore, so this forgets the users without a stream.
+    // Each permit holds a reference to its semaphore, so a count of 1 means that the user has no open stream.
     streams.retain(|_, semaphore| Arc::strong_count(semaphore) > 1);
 
     let semaphore = streams

@@ -35,6 +35,7 @@ use crate::{
 };
 
 pub(super) const PAGE_SIZE: usize = 50;
+/// The number of lines that explain why a search for an address may have missed Workspaces.
 const MAX_GAPS: usize = 6;
 /// A row shows this many of the addresses that a search has found.
 const MAX_ADDRESSES: usize = 3;
@@ -50,10 +51,11 @@ pub(super) struct Listing {
     pub(super) filter: Filter,
     /// False if no namespace is known in which the user may list Workspaces.
     pub(super) has_access: bool,
-    /// The namespaces that are shown, if the user may have access to others too.
+    /// The namespaces that are shown. Set only if the user may have access to others, which could not be discovered.
     pub(super) found: Option<Vec<String>>,
     /// The namespaces that were listed. An empty one stands for all.
     pub(super) scope: Vec<String>,
+    /// The header that makes the browser remember the selected namespace, if it does not yet.
     cookie: Option<[(&'static str, String); 1]>,
 }
 
@@ -151,7 +153,7 @@ impl Listing {
         gaps
     }
 
-    /// The list with the same filter and another status.
+    /// The URL of the list with the same filter and another status.
     fn with_status(&self, status: &str) -> String {
         let mut filter = self.filter.clone();
         filter.status = status.to_owned();

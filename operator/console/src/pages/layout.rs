@@ -95,7 +95,7 @@ struct ProblemPage {
     problem: Problem,
 }
 
-/// Gives a [`Problem`] its body.
+/// The middleware that renders the error page for a response that carries a [`Problem`].
 pub(crate) async fn explain_problem(request: Request, next: Next) -> Response {
     let (mut head, body) = next.run(request).await.into_parts();
     let problem = match head.extensions.remove::<Problem>() {

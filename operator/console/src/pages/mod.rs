@@ -1,4 +1,16 @@
 //! The routes. Each handler reads with the visitor's permissions and fills a template.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `fleet`, `activity` | The pages about many Workspaces, and about their Runs |
+//! | `workspace`, `actions` | The tabs and the buttons of one Workspace |
+//! | `review` | One plan, and the form that approves or rejects it |
+//! | `run`, `pull_request` | One Run, and the previews of one pull request |
+//! | `checks` | The output of checks, for `review` and `run` |
+//! | `events` | The stream that makes an open page update itself |
+//! | `scope` | The namespaces that a list covers |
+//! | `state` | What all requests share, and the parameters of a route |
+//! | `layout`, `paging`, `tone`, `escaper`, `assets` | What all templates use: the frame, page links, colors, escaping and files |
 
 mod actions;
 mod activity;
@@ -25,7 +37,7 @@ use axum::{
 pub(crate) use self::{layout::explain_problem, state::Console};
 use crate::problem::Problem;
 
-/// `ashlar_api::ConsoleUrl` builds these paths for links.
+/// The routes that need a session. `ashlar_api::ConsoleUrl` builds links to these paths, so the two must agree.
 pub(crate) fn router(console: Console) -> Router {
     let workspace = Router::new()
         .route("/", get(workspace::overview))

@@ -24,7 +24,7 @@ struct PullRequestPage<'a> {
     number: i64,
     status: &'a PullRequestStatus,
     affected: Vec<&'a WorkspacePreview>,
-    /// The page on the Git host. The host chooses this address, so no other scheme becomes a link.
+    /// The URL of the pull request on the Git host. The host supplies it, so it becomes a link only if it uses HTTP or HTTPS.
     host_url: Option<&'a String>,
 }
 

@@ -90,7 +90,7 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
     let title = format!("{:?} · {namespace}/{}", spec.ty, spec.workspace);
     let layout = Layout::new(&visitor, "/workspaces", title, &topic);
 
-    // A PullRequest owns the Run of its preview.
+    // The Run of a preview has this label, and its owner is the PullRequest.
     let pull_request = run
         .owner_references()
         .first()

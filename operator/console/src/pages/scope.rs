@@ -22,11 +22,12 @@ const MAX_REMEMBERED: usize = 20;
 const MAX_CANDIDATES: u32 = 100;
 const CONCURRENT_REVIEWS: usize = 10;
 
+/// The namespaces that a list covers, each with the watch of its Workspaces.
 pub(super) struct Scope {
     pub(super) fleets: Vec<Fleet<Summary>>,
     /// The namespace of each fleet, which is empty for the whole cluster.
     pub(super) namespaces: Vec<String>,
-    /// The namespaces that were found, if the user may have access to others too.
+    /// The namespaces that were found. Set only if the search was incomplete, so that the user may have access to others too.
     pub(super) found: Option<Vec<String>>,
 }
 

@@ -44,7 +44,7 @@ impl Console {
     }
 }
 
-/// Names become part of the path of a request to the API server.
+/// Fails unless `name` is a valid object name. Names become part of the path of a request to the API server.
 pub(super) fn check_name(name: &str) -> Result<()> {
     if is_valid_name(name) {
         return Ok(());

@@ -106,7 +106,8 @@ impl Header {
         obstacles::current(&self.workspace)
     }
 
-    /// Whether a user has requested a suspension that the operator has not recorded yet, so that a sync can still end it.
+    /// Whether a user has requested a suspension that the operator has not recorded yet. Until it has, a sync of a GitOps
+    /// tool can reset `spec.suspend`, and so end the suspension.
     fn is_suspension_unrecorded(&self) -> bool {
         let workspace = &self.workspace;
         workspace.spec.suspend

@@ -82,14 +82,15 @@ pub(in crate::pages) async fn decide(
         pull_request: pull_request.as_ref(),
     };
 
-    // The page of a preview shows the Workspace's own plan after the merge, if it has the same digest.
+    // The pull request may have been merged since the page was loaded. If the Workspace's own plan has the same digest,
+    // the decision is about that plan.
     let subject = records
         .find(&form.digest)
         .filter(|subject| subject.is_decidable());
     let is_accepted = match (form.decision, &subject) {
         (ApprovalDecision::Approve, Some(subject)) => subject.stage == Stage::Open,
         (ApprovalDecision::Approve, None) => false,
-        // The rejection of a replaced plan still holds its changes.
+        // A replaced plan can still be rejected, so that later plans with its changes need approval.
         (ApprovalDecision::Reject, _) => {
             subject.is_some() || plan::earlier(&workspace, Some(&form.digest)).is_some()
         }
@@ -103,7 +104,8 @@ pub(in crate::pages) async fn decide(
         );
     }
 
-    // An author can turn off the diff. As in the plugin, an interactive approval needs one that the user can read and verify.
+    // As in the plugin, an interactive approval needs a diff that the user can read and verify. Otherwise an author could
+    // turn off the publication of diffs, and get a plan approved unseen.
     if let (ApprovalDecision::Approve, Some(subject)) = (form.decision, &subject) {
         let key = subject.diff_key(&console.diffs, &access, &workspace).await?;
         console.diffs.changes(&access, &key).await?;

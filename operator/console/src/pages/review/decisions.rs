@@ -18,7 +18,8 @@ pub(super) struct CountedDecisions<'a> {
 }
 
 impl<'a> CountedDecisions<'a> {
-    /// `status` is set if the subject is the Workspace's latest plan. Once an apply has started, its Run is authoritative.
+    /// `status` is set if the subject is the Workspace's latest plan. Once an apply has started, the approvers come from its
+    /// Run instead.
     pub(super) fn of(subject: &Subject<'a>, status: Option<&'a ApprovalStatus>) -> Self {
         let applied = subject.approval.filter(|_| subject.has_started());
         let approvers = applied
@@ -28,14 +29,18 @@ impl<'a> CountedDecisions<'a> {
             approvers: approvers.map_or(&[], Vec::as_slice),
             rejected_by: status.map_or(&[], |status| &status.rejected_by),
             ignored: status.map_or(&[], |status| &status.ignored),
-            others: approvers.map(|_| match subject.has_started() {
-                true => "Not counted: the apply started without it",
-                false => "Waiting for the operator to count it",
+            others: approvers.map(|_| {
+                if subject.has_started() {
+                    "Not counted: the apply started without it"
+                } else {
+                    "Waiting for the operator to count it"
+                }
             }),
         }
     }
 }
 
+/// One user's approval or rejection.
 pub(super) struct Decision {
     pub(super) user: String,
     pub(super) is_approval: bool,
@@ -43,10 +48,12 @@ pub(super) struct Decision {
     pub(super) comment: Option<String>,
     /// Why it may not count, as a sentence without its period.
     pub(super) obstacle: Option<String>,
+    /// The name of the PlanApproval.
     object: String,
 }
 
-/// Each user's latest decision. The operator's count takes precedence over the PlanApprovals.
+/// Returns each user's latest decision on the plan. The PlanApprovals in `objects` are the starting point, and the
+/// decisions that the operator has counted or ignored then override them.
 pub(super) fn of(digest: &str, objects: &[PlanApproval], counted: &CountedDecisions<'_>) -> Vec<Decision> {
     let mut objects: Vec<_> = objects
         .iter()
@@ -105,7 +112,7 @@ pub(super) fn of(digest: &str, objects: &[PlanApproval], counted: &CountedDecisi
     by_user.into_values().collect()
 }
 
-/// The approval of a preview that does not count, because the plan after the merge differs.
+/// Finds an approval of a preview that the operator ignores, because the plan after the merge has another digest.
 pub(super) fn outdated_preview<'a>(
     digest: &str,
     objects: &'a [PlanApproval],

@@ -1,4 +1,12 @@
 //! The review of one plan. Its address contains the digest, so the page never turns into that of another plan.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `subject` | Finds the *subject*, which is the plan under review, and determines its stage |
+//! | `selection`, `rows` | The changes that the filters select, and their rows |
+//! | `decisions` | The approvals and rejections so far |
+//! | `view` | The values and links that the template shows |
+//! | `decide` | Handles the form that approves or rejects the plan |
 
 mod decide;
 mod decisions;
@@ -43,7 +51,7 @@ use crate::{
     problem::{Problem, Result},
 };
 
-/// A larger plan is compared with its predecessor only on request.
+/// A plan with more changes than this is compared with an earlier plan only on request.
 const MAX_AUTOMATIC_COMPARISON: usize = 1000;
 
 #[derive(Template)]
@@ -53,6 +61,7 @@ struct NoPlan {
     header: Header,
 }
 
+/// Redirects to the review of the Workspace's current plan, or explains that it has none.
 pub(super) async fn latest(
     Extension(visitor): Extension<Visitor>,
     target: Target,
@@ -100,7 +109,7 @@ pub(super) async fn page(
 
     // Without the diff, the page lists the changes in the Workspace's status.
     let listed_changes = || Arc::new(subject.status.map(ChangeList::of_status).unwrap_or_default());
-    let (key, list, obstacle) = match read_diff(&console, access, &records, &subject).await {
+    let (key, list, diff_error) = match read_diff(&console, access, &records, &subject).await {
         Ok((key, list)) => (Some(key), list, None),
         Err(problem) if problem.status == StatusCode::UNAUTHORIZED => return Err(problem),
         Err(problem) => (None, listed_changes(), Some(problem.message)),
@@ -121,7 +130,7 @@ pub(super) async fn page(
         comparison = request.compare(&console, access, namespace, &records).await;
     }
 
-    // The rejection of a replaced plan still holds its changes.
+    // A replaced plan can still be rejected, so that later plans with its changes need approval.
     let is_rejectable = subject.stage == Stage::Replaced
         && subject.pull_request.is_none()
         && plan::earlier(&header.workspace, Some(&digest)).is_some();
@@ -145,7 +154,8 @@ pub(super) async fn page(
         .any(|decision| decision.user == access.user.name && !decision.is_approval);
 
     let is_approval_useful = objection.is_none() || has_rejected;
-    let may_approve = may_decide && obstacle.is_none() && subject.stage == Stage::Open && is_approval_useful;
+    let may_approve =
+        may_decide && diff_error.is_none() && subject.stage == Stage::Open && is_approval_useful;
 
     let url = layout.urls.plan(namespace, &target.name, &digest);
     let checks = checks::read(access, namespace, &subject.checks).await;
@@ -162,7 +172,7 @@ pub(super) async fn page(
         query: &query,
         url,
         list: &list,
-        obstacle,
+        obstacle: diff_error,
         comparison,
     })
 }
@@ -194,11 +204,12 @@ pub(super) async fn text(
     Ok(([(CONTENT_TYPE, "text/plain; charset=utf-8")], body).into_response())
 }
 
-/// A path omits the prefix of a digest, but not that of a provisional preview's identifier.
+/// The plan's full digest. A URL omits the prefix `sha256:`, but has the whole identifier of a provisional preview.
 fn digest_of(target: &Target) -> String {
-    match target.digest.starts_with(PROVISIONAL_PREFIX) {
-        true => target.digest.clone(),
-        false => format!("sha256:{}", target.digest),
+    if target.digest.starts_with(PROVISIONAL_PREFIX) {
+        target.digest.clone()
+    } else {
+        format!("sha256:{}", target.digest)
     }
 }
 

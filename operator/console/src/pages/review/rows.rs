@@ -1,4 +1,6 @@
-//! The rows of a review: groups of changes, and the outliers that lead the page. Pure.
+//! The rows of a review. Each is a group of identical changes, or a single change. Pure.
+//!
+//! An *outlier* is a group that differs from a much larger group of the same block. The page shows outliers first.
 
 use ashlar_review::{Action, ChangeList, Entry, Group, Section};
 
@@ -45,15 +47,17 @@ impl<'a> Row<'a> {
         self.group.action.section()
     }
 
-    /// All members have its cause and actions.
+    /// The first member. Its cause and actions are those of every member.
     pub(super) fn first(&self) -> &'a Entry {
         self.members[0].1
     }
 
+    /// The ID of the row's element, for links within the page.
     pub(super) fn anchor(&self) -> String {
-        match self.is_group() {
-            true => format!("group-{}", self.position),
-            false => format!("change-{}", self.members[0].0),
+        if self.is_group() {
+            format!("group-{}", self.position)
+        } else {
+            format!("change-{}", self.members[0].0)
         }
     }
 

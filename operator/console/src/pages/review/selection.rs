@@ -9,7 +9,8 @@ use super::rows::Row;
 use crate::pages::{layout::link, paging::Page};
 
 const PAGE_SIZE: usize = 50;
-/// The groups of a page share this number of listed members, which bounds its size. Each links to its other members.
+/// The number of members that the groups on one page list in total, which bounds the page's size. Each group links to the
+/// rest of its members.
 const MAX_MEMBERS_PER_PAGE: usize = 150;
 const MAX_MEMBERS_PER_GROUP: usize = 10;
 const MAX_MODULE_BYTES: usize = 500;
@@ -125,6 +126,7 @@ impl<'a> Selection<'a> {
     }
 }
 
+/// Returns a row for each group with a matching member. If the query names one group, each of its matches gets a row instead.
 fn select_rows<'a>(list: &'a ChangeList, query: &ReviewQuery) -> Vec<Row<'a>> {
     let mut rows = Vec::new();
     for (position, group) in list.groups.iter().enumerate() {

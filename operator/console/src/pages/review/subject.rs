@@ -24,6 +24,7 @@ const UNPUBLISHED: &str =
 /// What can still happen to a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Stage {
+    /// It can be approved or rejected.
     Open,
     /// It can only be rejected.
     Denied,
@@ -41,6 +42,7 @@ pub(super) enum Stage {
     Closed,
 }
 
+/// The plan under review, with what the Workspace, its Runs or a PullRequest record about it.
 pub(super) struct Subject<'a> {
     pub(super) digest: &'a str,
     pub(super) stage: Stage,
@@ -67,8 +69,9 @@ pub(super) struct Subject<'a> {
     /// How its apply passed the approval gate.
     pub(super) approval: Option<&'a RunApproval>,
     pub(super) attribution: Option<&'a Attribution>,
+    /// The reference to its diff, from the status of the Workspace or the PullRequest.
     reference: Option<&'a PlanRef>,
-    /// The name of its diff, if only a Run has that.
+    /// The name of its diff, from a Run. It is used if no status refers to the diff any longer.
     diff_name: Option<&'a str>,
 }
 
@@ -81,7 +84,8 @@ pub(super) struct Records<'a> {
 }
 
 impl<'a> Records<'a> {
-    /// After a merge, the Workspace's own plan can have the digest of the preview, and takes its place.
+    /// Finds the plan with this digest. The preview of an open pull request comes first. After a merge, the Workspace's own
+    /// plan can have the same digest, and then takes precedence.
     pub(super) fn find(&self, digest: &'a str) -> Option<Subject<'a>> {
         match self.preview(digest) {
             Some(preview) if preview.stage != Stage::Closed => Some(preview),
@@ -151,11 +155,11 @@ impl<'a> Records<'a> {
         })
     }
 
-    /// `plan` is set if the status has the plan, and `outcome` if a Run records its apply.
+    /// The stage of the Workspace's own plan. `plan` is set if the status has the plan, and `outcome` if a Run records its apply.
     fn own_stage(&self, digest: &str, plan: Option<&PlanStatus>, outcome: Option<RunOutcome>) -> Stage {
         let view = StatusView::of(self.workspace);
         let has_failed = matches!(outcome, Some(RunOutcome::Failed | RunOutcome::Interrupted));
-        let is_spent = view.has_apply_started(digest);
+        let has_apply_started = view.has_apply_started(digest);
         let is_current = plan::current(self.workspace).is_ok_and(|current| current.digest == digest);
         // Only the run of an apply has a name.
         let is_applying = plan.is_some() && view.fields().run.as_ref().is_some_and(|run| run.name.is_some());
@@ -164,8 +168,8 @@ impl<'a> Records<'a> {
             Some(Standing::Applied) => Stage::Applied,
             _ if outcome == Some(RunOutcome::Succeeded) && !is_current => Stage::Applied,
             Some(Standing::Empty) if is_current => Stage::NoChanges,
-            _ if has_failed && (is_spent || !is_current) => Stage::Incomplete,
-            _ if is_applying || is_spent => Stage::Started,
+            _ if has_failed && (has_apply_started || !is_current) => Stage::Incomplete,
+            _ if is_applying || has_apply_started => Stage::Started,
             _ if !is_current => Stage::Replaced,
             _ if plan::pending(self.workspace, None).is_err() => Stage::PlanOnly,
             _ if plan::ensure_approvable(self.workspace).is_err() => Stage::Denied,
@@ -208,9 +212,10 @@ impl<'a> Records<'a> {
             outlook: plan::preview_outlook(status.state, self.workspace, entry)
                 .filter(|_| stage == Stage::Open),
             rules: if is_latest { &entry.rules } else { &[] },
-            checks: match is_latest {
-                true => without_abandoned(checks::of_preview(entry), stage),
-                false => Vec::new(),
+            checks: if is_latest {
+                without_abandoned(checks::of_preview(entry), stage)
+            } else {
+                Vec::new()
             },
             warnings: if is_latest { &entry.notes } else { &[] },
             basis: Some(&plan.basis),
@@ -227,7 +232,7 @@ impl<'a> Records<'a> {
     }
 }
 
-/// The pending check of a replaced plan or an ended pull request never gets a result.
+/// Removes the pending checks of a replaced plan or an ended pull request, because they never get a result.
 fn without_abandoned(mut results: Vec<&CheckResult>, stage: Stage) -> Vec<&CheckResult> {
     results.retain(|result| {
         result.phase != CheckPhase::Pending || !matches!(stage, Stage::Replaced | Stage::Closed)
@@ -248,7 +253,7 @@ impl Subject<'_> {
         matches!(self.stage, Stage::Started | Stage::Incomplete | Stage::Applied)
     }
 
-    /// Fails if the diff was not published, or has been pruned.
+    /// Identifies the plan's diff. Fails if the diff was not published, or has been pruned.
     pub(super) async fn diff_key(
         &self,
         diffs: &Diffs,
@@ -257,7 +262,8 @@ impl Subject<'_> {
     ) -> Result<DiffKey> {
         let namespace = workspace::key(workspace).namespace;
         let reference = match (self.reference, self.diff_name) {
-            // A decision relies only on the full checksum in a status.
+            // A Run records only the diff's name, without the full checksum. That is enough to view a past plan, but a plan
+            // that can still be decided needs the reference in a status.
             (None, Some(name)) if !self.is_decidable() => diffs.find(access, &namespace, name).await?,
             (reference, _) => reference.cloned(),
         };

@@ -33,6 +33,7 @@ use crate::{
 
 /// The number of inputs, provisioners or actions that are shown. The plain text has all.
 const MAX_LISTED: usize = 100;
+/// Up to this many selected changes are shown with their diffs expanded.
 const MAX_EXPANDED: usize = 5;
 /// The number of outliers in the summary. The list of changes marks all.
 const MAX_OUTLIERS: usize = 5;
@@ -63,7 +64,7 @@ pub(super) struct Comparison {
     pub(super) digest: String,
     /// The number of the pull request on which the earlier plan was approved.
     pub(super) pull_request: Option<i64>,
-    /// Absent if it must be requested.
+    /// `None` if the plan is too large to compare until the user asks for that.
     pub(super) differences: Option<Result<Arc<Differences>>>,
 }
 
@@ -164,7 +165,7 @@ impl Review<'_> {
         )
     }
 
-    /// Omits a preview's notes that have their own notice.
+    /// The plan's warnings, without those for which the page has a notice of its own.
     fn warnings(&self) -> Vec<&String> {
         let notice = self.last_full_check().map(PlanReview::minimal_refresh_notice);
         let repeats_notice = |warning: &str| {
@@ -179,7 +180,7 @@ impl Review<'_> {
             .collect()
     }
 
-    /// Omits what the approval card shows: the comments of rejections, and the way to approve.
+    /// The plan's obstacles, without what the approval card already shows: the comments of rejections, and the command to approve.
     fn obstacles(&self) -> Vec<Obstacle> {
         let rejections = self
             .decisions
@@ -207,18 +208,19 @@ impl Review<'_> {
     }
 
     fn unlisted_holds(&self) -> &[Hold] {
-        match self.subject.is_decidable() {
-            true => plan::unlisted_holds(&self.header.workspace, self.subject.obstacles),
-            false => &[],
+        if self.subject.is_decidable() {
+            plan::unlisted_holds(&self.header.workspace, self.subject.obstacles)
+        } else {
+            &[]
         }
     }
 
-    /// A long list shows only its rows.
+    /// Whether each row shows its diff from the start. The rows of a long list start collapsed.
     fn is_expanded(&self) -> bool {
         self.obstacle.is_none() && self.selection.count <= MAX_EXPANDED
     }
 
-    /// Omitted if the configuration causes every change.
+    /// The label for the cause of a row's changes. It is omitted if the configuration causes every change in the plan.
     fn cause(&self, row: &Row<'_>) -> Option<&'static str> {
         let cause = row.first().cause?;
         (cause != ChangeCause::Configuration || self.selection.causes.len() > 1).then(|| cause_names(cause).1)
@@ -247,13 +249,13 @@ impl Review<'_> {
         link(&self.url, &query)
     }
 
-    /// The members of a row's group that `query` selects.
+    /// The link to the members of a row's group that `query` selects.
     fn group_link(&self, row: &Row<'_>, mut query: ReviewQuery) -> String {
         query.group = Some(row.position);
         link(&self.url, &query)
     }
 
-    /// The decision leads back to the same filters and comparison.
+    /// The address to which the form posts. It has the query, so that a decision leads back to the same filters and comparison.
     fn decision_link(&self) -> String {
         link(&format!("{}/decision", self.header.url), self.query)
     }
@@ -264,7 +266,7 @@ impl Review<'_> {
         link(&format!("{}/text", self.url), &query)
     }
 
-    /// For a user who cannot approve here.
+    /// The plugin command that approves the plan, for a user who cannot approve here.
     fn command(&self) -> Option<String> {
         let subject = self.subject;
         let number = subject.pull_request.map(|object| object.spec.number);
