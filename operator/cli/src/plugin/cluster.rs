@@ -18,9 +18,9 @@ use serde_json::value::RawValue;
 use crate::ui::Printer;
 
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(250);
-/// A wait that is longer than this is reported.
+/// After waiting this long, a command prints that it is waiting.
 pub(super) const QUIET_WAIT: Duration = Duration::from_secs(2);
-/// After this time without a response to an edit, the earlier status is shown.
+/// How long a command waits for the operator to process an edit, before it shows the earlier status instead.
 pub(super) const EDIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The namespaces that a list covers.

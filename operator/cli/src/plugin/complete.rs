@@ -12,7 +12,7 @@ use super::{args::Cli, connection::ConnectionArgs};
 use crate::ui::Printer;
 
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);
-/// The last line of the output tells kubectl whether the shell may complete file names.
+/// The two possible last lines of the output, which tell kubectl whether the shell may complete file names.
 const FILES: &str = ":0\n";
 const NO_FILES: &str = ":4\n";
 /// The IDs of the arguments whose values are paths.
@@ -115,6 +115,7 @@ fn locate<'a>(mut command: &'a Command, words: &[String]) -> (&'a Command, Optio
     (command, option)
 }
 
+/// Whether `word` is the argument's long or short option.
 fn is_spelled(argument: &Arg, word: &str) -> bool {
     argument
         .get_long()

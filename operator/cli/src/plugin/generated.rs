@@ -8,7 +8,8 @@ use serde_json::Value as Json;
 use super::output::json_text;
 use crate::manifest::{self, schema};
 
-/// Escaping a character for the terminal can change an unquoted YAML string, so such a manifest is printed as JSON.
+/// Formats a manifest as a YAML document. If it has characters that must be escaped for the terminal, it is formatted as JSON
+/// instead, because an escape would change the value of an unquoted YAML string.
 pub(super) fn render(object: &Json) -> String {
     let yaml = to_yaml(object);
     if escape_controls(&yaml) == yaml {
@@ -18,6 +19,7 @@ pub(super) fn render(object: &Json) -> String {
     }
 }
 
+/// Validates a Workspace against the schema of its CRD, and returns a message for each violation.
 pub(super) fn workspace_violations(workspace: &Json) -> Vec<String> {
     static SCHEMA: LazyLock<Json> = LazyLock::new(schema::custom::<Workspace>);
     manifest::violations(workspace, &SCHEMA)
@@ -54,7 +56,7 @@ pub(super) fn is_variable_name(name: &str) -> bool {
     name.starts_with(|first: char| !first.is_ascii_digit()) && name.bytes().all(is_allowed)
 }
 
-/// Whether a value is false, or an empty string, list or object.
+/// Whether a value is null, false, or an empty string, list or object.
 pub(super) fn is_empty(value: &Json) -> bool {
     match value {
         Json::Null | Json::Bool(false) => true,

@@ -69,7 +69,7 @@ fn is_named(program: &OsStr, name: &str) -> bool {
 }
 
 pub(crate) fn start(arguments: Vec<OsString>) -> ExitCode {
-    let printer = Printer::new(true);
+    let printer = Printer::plain();
     let result = runtime::block_on(Role::Plugin, printer, parse_and_run(arguments, &printer));
     result.flatten().unwrap_or_else(|error| {
         printer.error(&escape_message(&format!("{error:#}")));
@@ -87,7 +87,7 @@ async fn parse_and_run(arguments: Vec<OsString>, printer: &Printer) -> anyhow::R
 
     let cli = match Cli::try_parse_from(arguments) {
         Ok(cli) => cli,
-        // Like kubectl, exit with 1. `policy test` gives 2 another meaning.
+        // Exit with 1, like kubectl. Clap would exit with 2, which in `policy test` means that the plan is denied.
         Err(error) => {
             let is_help = error.print().is_ok() && !error.use_stderr();
             return Ok(if is_help {

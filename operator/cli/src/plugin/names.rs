@@ -3,9 +3,10 @@
 use std::fmt;
 
 pub(super) fn parse(name: &str) -> Result<String, &'static str> {
-    match ashlar_client::workspace::is_valid_name(name) {
-        true => Ok(name.to_owned()),
-        false => Err("expected a name of lowercase letters, digits, '-' and '.', without a resource type"),
+    if ashlar_client::workspace::is_valid_name(name) {
+        Ok(name.to_owned())
+    } else {
+        Err("expected a name of lowercase letters, digits, '-' and '.', without a resource type")
     }
 }
 

@@ -13,7 +13,8 @@ use crate::ui::Printer;
 const RBAC: &str = "rbac.authorization.k8s.io";
 /// Lets the named Workspace adopt an existing object for its outputs.
 const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
-/// Argo CD deletes the lowest wave last, so the objects outlast the Workspaces whose destroys need them.
+/// The sync wave of all printed objects. Argo CD deletes the lowest wave last, so they outlast the Workspaces whose destroys
+/// need them.
 const SYNC_WAVE: &str = "-100";
 const FLUX_SOURCES: [&str; 4] = [
     "buckets",
@@ -192,8 +193,10 @@ fn objects(args: &Args) -> Vec<Json> {
     objects
 }
 
-/// Secrets are readable only by name, because the namespace also contains the states. They cannot be created:
-/// RBAC does not limit creation by name or type, so the account could obtain the token of any other account.
+/// The rules of the ServiceAccount's Role.
+///
+/// It can read Secrets only by name, because the namespace also contains the states. It cannot create Secrets: RBAC does not
+/// limit creation by name or type, so the account could create a token Secret for any other account.
 fn rules(args: &Args) -> Vec<Json> {
     let rule = |group: &str, resources: &[&str], verbs: &[&str], names: &[String]| {
         compact([

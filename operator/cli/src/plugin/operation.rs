@@ -157,7 +157,7 @@ fn parse_import_id(text: &str) -> Result<String, &'static str> {
     Ok(text.to_owned())
 }
 
-/// The author of a pull request could push another commit with the same abbreviated ID.
+/// Accepts only a full commit ID, because the author of a pull request could push another commit with the same abbreviation.
 fn parse_commit(text: &str) -> Result<String, &'static str> {
     let is_complete = text.len() == 40 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
     if !is_complete {
@@ -249,7 +249,8 @@ async fn submit(
     Ok(())
 }
 
-/// A terminating namespace accepts no Operation. Only a lock can be released without one, so any other request fails.
+/// Handles a request in a terminating namespace, which accepts no Operation. A lock is released directly, and any other
+/// request fails.
 async fn act_without_operation(
     client: &Client,
     workspace: &Workspace,
@@ -311,7 +312,8 @@ async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<
     }
 }
 
-/// The Workspace's status is written after the Operation's, and `approve` reads it.
+/// Whether the Workspace's status has the Operation's plan. That status is written after the Operation's, and the command
+/// must wait for it, because `approve` reads the plan there.
 async fn is_published(client: &Client, workspace: &str, operation: &str) -> anyhow::Result<bool> {
     let status = cluster::workspace(client, workspace).await?.status;
     let planned = status.and_then(|status| status.plan?.operation);

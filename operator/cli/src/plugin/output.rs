@@ -177,7 +177,7 @@ pub(super) fn yaml_text(json: &Json) -> String {
     escape_controls(&to_yaml(json))
 }
 
-/// Rounds down to the largest unit that leaves at least two of it, or three hours.
+/// Formats an age in whole units: seconds below two minutes, minutes below three hours, hours below two days, and then days.
 pub(super) fn duration(elapsed: SignedDuration) -> String {
     match elapsed.as_secs().max(0) {
         seconds @ ..120 => format!("{seconds}s"),

@@ -70,9 +70,10 @@ pub(super) fn test(args: &Args, namespace: Option<&str>, printer: &Printer) -> a
     }
 
     let Some(plan) = plan else {
-        print(match warnings.is_empty() {
-            true => "The manifests are valid. Pass --plan to evaluate them.",
-            false => "The manifests have probable mistakes, although the cluster accepts them.",
+        print(if warnings.is_empty() {
+            "The manifests are valid. Pass --plan to evaluate them."
+        } else {
+            "The manifests have probable mistakes, although the cluster accepts them."
         });
         return Ok(ExitCode::SUCCESS);
     };
@@ -156,7 +157,8 @@ fn delays(policies: &Policies, workspace: &Workspace, time: Timestamp) -> Vec<St
     delays
 }
 
-/// A plan's JSON has no schemas, so only a name that resembles one in the plan is suspect.
+/// Returns a warning for each resource type, provider or attribute in the rules that seems misspelled. A plan's JSON has no
+/// schemas, so a name is suspect only if the plan has a similar one instead.
 fn misspelled_names(rules: &Rules, plan: &Json) -> Vec<String> {
     let lists = ["resource_changes", "action_invocations"].map(|list| plan[list].as_array());
     let changes: Vec<_> = lists.into_iter().flatten().flatten().collect();

@@ -25,7 +25,7 @@ pub(super) async fn list(
     workspace_uid: Option<&str>,
     scope: Scope,
 ) -> anyhow::Result<Vec<(RunRecord, Box<RawValue>)>> {
-    // The Run of a preview has only the label of its PullRequest.
+    // Both selectors exclude the Runs of previews, which have the label of their PullRequest instead of the Workspace's.
     let selector = match workspace_uid {
         Some(uid) => format!("{WORKSPACE_LABEL}={uid}"),
         None => format!("!{PULL_REQUEST_LABEL}"),

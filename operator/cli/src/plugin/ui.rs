@@ -56,7 +56,7 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
     }
 }
 
-/// A failure needs no message, because the link has been printed.
+/// Opens the link in a browser. A failure needs no message, because the link has been printed.
 fn open(link: &str) {
     let _ = Command::new(OPENER)
         .arg(link)

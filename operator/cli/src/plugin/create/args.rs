@@ -33,6 +33,8 @@ pub(in crate::plugin) struct Args {
 }
 
 impl Args {
+    /// Converts a Terragrunt unit, and applies the environment options to it. The values that cannot be printed are expected
+    /// in the last Secret of `--vars-from`.
     pub(super) fn convert_unit(
         &self,
         unit: &Checkout,

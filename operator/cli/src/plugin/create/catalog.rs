@@ -59,16 +59,18 @@ impl Candidate {
     }
 }
 
+/// The files of a repository whose names suggest variables or backend settings.
 pub(super) struct Catalog {
-    /// The files, by the closest directory that has a module or tests. That defaults to the repository's root.
+    /// The files, by their *owner*: the closest directory above them that has a module or tests, or else the repository's
+    /// root. Only the modules at or below the owner may use a file.
     files: BTreeMap<String, Vec<Entry>>,
 }
 
 struct Entry {
     path: String,
-    /// The modules that the path names best.
+    /// The modules that the file's path refers to by name. See [`named_modules`].
     modules: Vec<String>,
-    /// The names that the file sets. It is read only if a module may use it.
+    /// The names that the file sets. The file is read only if a module may use it.
     names: OnceCell<BTreeSet<String>>,
 }
 
@@ -91,6 +93,7 @@ impl Catalog {
         let mut files = BTreeMap::<_, Vec<_>>::new();
         for path in repository.files.iter().filter(|path| has_settings(path)) {
             let owner = ancestors(parent(path)).find(|path| tests.contains(path) || is_module(path));
+            // Terraform loads a file such as `terraform.tfvars` by itself, so no option needs to select it.
             if owner == Some(parent(path)) && is_automatic(file_name(path)) {
                 continue;
             }
@@ -115,6 +118,7 @@ impl Catalog {
 }
 
 impl Entry {
+    /// Returns the file as a candidate for the module in `checkout`, or `None` if that module cannot be meant.
     fn candidate(&self, checkout: &Checkout, module: &RootModule) -> Option<Candidate> {
         let relation = match &self.modules[..] {
             _ if ancestors(&self.path).any(|path| path == checkout.path) => Relation::Inside,
@@ -188,14 +192,18 @@ fn classify(file: &str, names: &BTreeSet<String>, module: &RootModule) -> Option
     is_backend.then_some(FileKind::Backend)
 }
 
-/// Such a directory has the shared declarations and values of other modules.
+/// Whether a directory only declares variables. It is then not a module of its own, but holds declarations and values that
+/// other modules share.
 fn only_declares_variables(checkout: &Checkout) -> bool {
     let outline = checkout.outline(Dialect::OpenTofu);
     outline.has_variables && !outline.has_content && !outline.has_backend
 }
 
-/// Finds the modules whose name is a directory of the file, or begins or ends its name. The longest name wins, and then
-/// the module that has the most other words in common with the file.
+/// Finds the modules that a file's path refers to by name. For example, `vars/network/prod.tfvars` and
+/// `vars/network-prod.tfvars` both refer to a module in a directory `network`.
+///
+/// The module's name must be a directory of the file, or begin or end the file's name. If several modules match, the longest
+/// name wins, and then the module whose path has the most words in common with the file's.
 fn named_modules(file: &str, owner: &str, by_name: &BTreeMap<Vec<String>, Vec<&str>>) -> Vec<String> {
     let name = file_name(file).trim_end_matches(".json");
     let stem = words(name.rsplit_once('.').map_or(name, |(stem, _)| stem));

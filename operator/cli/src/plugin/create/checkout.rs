@@ -24,7 +24,7 @@ pub(super) struct Repository {
     pub(super) files: BTreeSet<String>,
     /// The directories that have a Terraform or Terragrunt configuration.
     pub(super) modules: BTreeSet<String>,
-    /// The default name of each of those directories.
+    /// The default Workspace name for each of those directories.
     pub(super) names: OnceCell<BTreeMap<String, String>>,
     outlines: RefCell<BTreeMap<(String, Dialect), Rc<Outline>>>,
     /// The output of Git, by directory and arguments.
@@ -131,7 +131,7 @@ impl Checkout {
         Ok(files)
     }
 
-    /// Reads a directory only once, however many modules call it.
+    /// Summarizes the module in this directory. The result is cached, because many modules can call the same one.
     pub(super) fn outline(&self, dialect: Dialect) -> Rc<Outline> {
         let read = || match self.config_files(dialect) {
             Ok(files) => Rc::new(Outline::parse(&files, dialect)),
@@ -165,7 +165,7 @@ impl Checkout {
         found
     }
 
-    /// Returns the output, or `None` if the command fails or prints nothing.
+    /// Runs Git in this directory, and caches its output. Returns `None` if the command fails or prints nothing.
     pub(super) fn git(&self, arguments: &[&str]) -> Option<String> {
         let mut outputs = self.repository.outputs.borrow_mut();
         let output = outputs.entry((self.path.clone(), arguments.join("\0")));
@@ -188,10 +188,11 @@ impl Checkout {
         fs::read_to_string(path).with_context(|| format!("Failed to read file {file}"))
     }
 
-    /// Returns the path of a tracked file, relative to the root module. The current directory is searched second.
+    /// Finds the file that an option names, and returns its path relative to the root module. It looks in the module's
+    /// directory, and then in the current one. Fails unless Git tracks the file.
     pub(super) fn locate(&self, option: &str, file: &str) -> anyhow::Result<String> {
         let candidates = [self.directory.join(file), Path::new(".").join(file)];
-        // An argument that names no file may be a credential.
+        // The error omits the argument, because a value that names no file may be a credential.
         let found = candidates.iter().find(|path| path.is_file()).with_context(|| {
             format!(
                 "A file in {option} was not found. Paths are relative to {}.",
@@ -199,7 +200,7 @@ impl Checkout {
             )
         })?;
 
-        // The file itself may be a link, which the Workspace should follow at each revision.
+        // Only the directory is resolved. The file itself may be a link, which the Workspace should follow at each revision.
         let resolved = found
             .with_file_name("")
             .canonicalize()?
@@ -233,7 +234,8 @@ pub(super) fn ancestors(path: &str) -> impl Iterator<Item = &str> {
     iter::successors(Some(path), |path| (!path.is_empty()).then(|| parent(path)))
 }
 
-/// Git's own messages are discarded, because they can quote a URL.
+/// Runs Git, and returns its output unless it fails or prints nothing. Git's error messages are discarded, because they can
+/// quote a URL with credentials.
 fn git(directory: &Path, arguments: &[&str]) -> anyhow::Result<Option<String>> {
     let output = Command::new("git")
         .arg("--no-optional-locks")

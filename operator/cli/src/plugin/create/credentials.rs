@@ -71,7 +71,8 @@ pub(super) struct CredentialArgs {
 }
 
 impl CredentialArgs {
-    /// Adds the keys to each `--env-from` that lists none.
+    /// Completes each `--env-from` that is only a Secret's name to `SECRET:KEY,...`, by reading that Secret. If there is no such
+    /// option, the cluster is not contacted.
     pub(super) async fn read_keys(
         &mut self,
         client: impl Future<Output = anyhow::Result<Client>>,
@@ -119,9 +120,9 @@ impl CredentialArgs {
         for option in self.env.iter().chain(&role) {
             let parts = option.split_once('=').filter(|(name, _)| is_variable_name(name));
             let (name, value) = parts.context("--env expects NAME=VALUE.")?;
+            let is_harmless_value = matches!(value, "" | "true" | "false");
             ensure!(
-                matches!(value, "" | "true" | "false")
-                    || !(is_credential_variable(name) || embeds_credentials(value)),
+                is_harmless_value || !(is_credential_variable(name) || embeds_credentials(value)),
                 "--env: {name} may contain a credential. Store it in a Secret under that key, and pass \
              --env-from SECRET."
             );

@@ -33,6 +33,7 @@ pub(super) struct EnvironmentArgs {
     no_detect: bool,
 }
 
+/// The files and settings that select one state of a module.
 #[derive(Default)]
 pub(super) struct Environment {
     pub(super) variable_files: Vec<String>,
@@ -54,6 +55,7 @@ impl From<&Pairing> for Environment {
 }
 
 impl Environment {
+    /// Determines the environment from the options, and unless `--no-detect` is set, from the module's files.
     pub(super) fn select(
         checkout: &Checkout,
         module: &RootModule,
@@ -63,7 +65,8 @@ impl Environment {
         let mut environment = Self::default();
         environment.add_options(checkout, module, args)?;
 
-        // Terraform also records the only workspace of a `cloud` block as selected.
+        // A selected workspace suggests that the module has several states. The exception is a backend that names a single
+        // workspace, because Terraform records that one as selected too.
         if environment.terraform_workspace.is_none()
             && !module.backend_arguments.contains_key("workspaces.name")
             && let Some(selected) = terraform_workspace::selected(checkout)
@@ -99,7 +102,8 @@ impl Environment {
         Ok(())
     }
 
-    /// If the options identify one environment by its files or its Terraform workspace, adds its other files.
+    /// If the options identify one environment by its files or its Terraform workspace, adds its other files. For example,
+    /// `--var-file vars/prod.tfvars` adds the backend file `backends/prod.hcl`.
     fn add_partner(&mut self, pairings: &[Pairing], notes: &mut Vec<Note>) {
         let workspace = &self.terraform_workspace;
         let has_options =
@@ -133,7 +137,8 @@ impl Environment {
         }
     }
 
-    /// Files outside the module's directory may belong to another module, so they are named but never selected.
+    /// Adds a note that lists the candidates outside the module's directory. They may belong to another module, so they are
+    /// never selected automatically.
     fn note_outside_files(&self, candidates: &[Candidate], notes: &mut Vec<Note>) {
         let outside = |kind| {
             [Relation::Named, Relation::General]
@@ -175,7 +180,8 @@ impl Environment {
 
         let mut choices = Vec::new();
         if self.variable_files.is_empty() && !variables.is_empty() {
-            // If the module does not need the file, its defaults are another environment.
+            // Select the file only if it sets a required variable. Otherwise the module also works without it, and its
+            // defaults may be a second environment.
             if has_one_environment
                 && module.unset_variables(checkout, &variables)? != module.unset_variables(checkout, &[])?
             {

@@ -19,16 +19,18 @@ const GENERIC_WORDS: &str = "auto azurerm backend backends cfg conf config confi
 /// Names of the files that several environments share.
 const SHARED_WORDS: &str = "all base common default defaults global globals shared";
 
-/// The module whose files are paired.
+/// What the labelling and pairing of files need to know about the module.
 pub(super) struct Subject<'a> {
     pub(super) path: &'a str,
     pub(super) variables: &'a BTreeSet<String>,
     /// The required variables that no automatic file sets.
     pub(super) unset: &'a [String],
+    /// Whether the backend block lacks settings that locate the state.
     pub(super) has_partial_backend: bool,
     pub(super) reads_workspace: bool,
 }
 
+/// A candidate file with its label.
 pub(super) struct Labelled<'a> {
     pub(super) candidate: &'a Candidate,
     pub(super) label: Vec<String>,
@@ -45,6 +47,8 @@ impl Labelled<'_> {
         let is_sufficient = |file: &Candidate| {
             !subject.unset.is_empty() && subject.unset.iter().all(|name| file.names.contains(name))
         };
+        // Another file replaces this one if it is in the same directory and has the same purpose. The two are then
+        // alternatives, so this file is for one environment.
         let replaces = |other: &Candidate| {
             let is_sibling = other.file != own.file && parent(&other.file) == parent(&own.file);
             let is_alike = other.relation == own.relation && other.kind == own.kind;
@@ -64,13 +68,15 @@ impl Labelled<'_> {
         is_always_shared || own.names.is_empty() || !files.iter().any(|other| replaces(other.candidate))
     }
 
-    /// Whether the label is that of the default workspace, or of a backend file that selects a state among others.
+    /// Whether the file's label has a state of its own, which shows that it is an environment. That is so if a backend file
+    /// has the same label, or if the label is `default` and the module uses `terraform.workspace`.
     pub(super) fn has_own_state(&self, subject: &Subject, files: &[Self]) -> bool {
         let backends = || {
             files
                 .iter()
                 .filter(|file| file.candidate.is_backend() && !file.is_layer)
         };
+        // A backend file with a name such as `global` counts only if one with another label sets the same arguments.
         let selects_state = |own: &Self| {
             !own.has_shared_name()
                 || backends()
@@ -90,7 +96,7 @@ impl Labelled<'_> {
         extends(&self.label, &other.label) || extends(&other.label, &self.label)
     }
 
-    /// Whether this variable file may also belong to the environment of `seed`, although its label differs.
+    /// Whether this variable file may also belong to the environment that the file `seed` defines, although its label differs.
     pub(super) fn may_complement(&self, seed: &Self, subject: &Subject, files: &[Self]) -> bool {
         if self.is_layer || self.candidate.is_backend() {
             return false;
@@ -111,10 +117,12 @@ impl Labelled<'_> {
         sorted(&self.label)
     }
 
+    /// Whether the label is empty, or ends with one of [`SHARED_WORDS`].
     pub(super) fn has_shared_name(&self) -> bool {
         self.label.last().is_none_or(|word| is_listed(SHARED_WORDS, word))
     }
 
+    /// Whether the file belongs to the environment with this label.
     pub(super) fn applies_to(&self, label: &[String]) -> bool {
         if self.is_layer {
             self.label.iter().all(|word| label.contains(word))
@@ -151,7 +159,8 @@ pub(super) fn label_files<'a>(subject: &Subject, candidates: &'a [Candidate]) ->
     files
 }
 
-/// For a module in `prod/`, the existence of `vars/prod.tfvars` rules out `vars/dev.tfvars`.
+/// Whether a file outside the module is meant for a module in a sibling directory. For example, for a module in
+/// `prod/network`, the existence of `vars/prod.tfvars` rules out `vars/dev.tfvars`.
 fn is_for_other_directory(module: &str, file: &Labelled, paths: &BTreeSet<&String>) -> bool {
     if file.candidate.relation == Relation::Inside || file.label.is_empty() {
         return false;
@@ -166,7 +175,7 @@ fn is_for_other_directory(module: &str, file: &Labelled, paths: &BTreeSet<&Strin
     directories.any(|directory| paths.contains(&file.candidate.file.replace(environment, directory)))
 }
 
-/// Removes the generic words and the module's path from the path of a file.
+/// Derives a file's label, by removing the generic words and the module's path from the file's path.
 pub(super) fn label_file<'a>(module: &str, candidate: &'a Candidate) -> Labelled<'a> {
     let directories: Vec<_> = module.split('/').map(words).collect();
     let name = words(file_name(module));
@@ -195,7 +204,8 @@ pub(super) fn label_file<'a>(module: &str, candidate: &'a Candidate) -> Labelled
     }
 }
 
-/// Variable files next to a file such as `prod/backend.hcl` are one environment, unless they set the same variable.
+/// Gives the variable files next to a backend file such as `prod/backend.hcl` the label of that file, so that they form one
+/// environment. If two of them set the same variable, they are alternatives, and retain their own labels.
 fn merge_directories(module: &str, files: &mut [Labelled]) {
     let is_generic = |file: &str| {
         words(file_name(file))

@@ -5,6 +5,18 @@
 //!
 //! No message quotes a variable's value, the credentials in a URL, or a rejected value. Options that can contain a credential
 //! therefore have no clap parser, whose errors repeat the value.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `args`, `credentials`, `source` | The options, and the fields of the Workspace for credentials and for Git |
+//! | `checkout` | The files that Git tracks |
+//! | `outline`, `module`, `values` | Reading any module, the root module, and variable and backend files |
+//! | `catalog`, `label`, `pairing` | Finding variable and backend files, deriving environments from their names, and grouping them |
+//! | `environment`, `terraform_workspace` | Selecting one environment, and detecting the use of Terraform workspaces |
+//! | `stack`, `backend`, `name` | Building the Workspace, its `spec.state` and its default name |
+//! | `terragrunt` | Converting a Terragrunt unit to a stack |
+//! | `recursive` | `--recursive`: all stacks below a directory |
+//! | `note`, `words` | The messages for the user, and splitting names into words |
 
 mod args;
 mod backend;

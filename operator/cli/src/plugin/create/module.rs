@@ -24,6 +24,7 @@ const LOCK_FILE: &str = ".terraform.lock.hcl";
 /// The beginning of an address in a lock file that OpenTofu wrote.
 const OPENTOFU_PROVIDER: &str = "\"registry.opentofu.org/";
 
+/// What the Workspace needs to know about its root module.
 #[derive(Clone)]
 pub(super) struct RootModule {
     pub(super) dialect: Dialect,
@@ -115,7 +116,7 @@ impl RootModule {
         Ok(module)
     }
 
-    /// Without a dialect, prefers Terraform unless the files show OpenTofu or are valid only there.
+    /// Parses the files. Without a `dialect`, it uses Terraform, unless the files are specific to OpenTofu or are valid only there.
     fn parse(
         files: Files,
         extra_files: &BTreeMap<String, String>,
@@ -256,7 +257,8 @@ fn read_backend(
     workspace: &str,
     sources: &mut Sources,
 ) -> Option<(String, Assignments)> {
-    // Only this dialect retains the arguments, whose names are needed even if one cannot be evaluated.
+    // The block is read as OpenTofu whatever the module's dialect, because only that dialect retains the arguments'
+    // expressions. Their names are needed even if a value cannot be evaluated.
     let (block, _) = BackendBlock::read(files, Dialect::OpenTofu, sources);
     let block = block?;
 
@@ -285,6 +287,7 @@ fn uses_opentofu(checkout: &Checkout) -> bool {
         || ancestors(&checkout.path).any(|path| checkout.at(path).tracks(".opentofu-version"))
 }
 
+/// A note for each automatic variable file that is a link to a file which Git does not track.
 fn dangling_links(checkout: &Checkout) -> impl Iterator<Item = Note> {
     let links = checkout
         .own_files()

@@ -1,4 +1,5 @@
-//! Derives the default name. Stacks need different names, or the manifest of one replaces the Workspace of another.
+//! Derives the default name of a Workspace. Each stack needs its own name, because a manifest with the same name would replace
+//! the Workspace of another stack.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,7 +35,7 @@ pub(super) fn derive(checkout: &Checkout, url: &str, environment: &Environment) 
         }
     }
 
-    // The location of a state usually repeats the module and the environment.
+    // The location of a state usually repeats the module and the environment, so only its new words are added.
     let backend = &environment.backend;
     for location in backend.files.iter().chain(backend.location_settings()) {
         for word in words(location.trim_end_matches(".s3.tfbackend")) {
@@ -58,7 +59,8 @@ pub(super) fn of_directory(checkout: &Checkout, url: &str) -> String {
         .unwrap_or_else(|| fit(path_words(&checkout.path).join("-")))
 }
 
-/// Appends an environment's label, if any, to the name of its directory. The longer name is not one of those in `taken`.
+/// Appends an environment's label, if any, to the name of its directory. If the result is already in `taken`, it gets a hash
+/// too. The new name is added to `taken`.
 pub(super) fn of_environment(directory: &str, label: &[String], taken: &mut BTreeSet<String>) -> String {
     if label.is_empty() {
         return directory.to_owned();
@@ -71,7 +73,8 @@ pub(super) fn of_environment(directory: &str, label: &[String], taken: &mut BTre
     name
 }
 
-/// Uses the whole path if another module has the same shortened path, and adds a hash if that is not enough.
+/// Returns a unique name for each directory. A name normally omits [`GROUP_DIRECTORIES`]. If two names would then be equal,
+/// they use the whole path, and if that is not enough, a hash.
 fn directory_names(paths: &BTreeSet<String>, url: &str) -> BTreeMap<String, String> {
     let ambiguous = duplicates(paths.iter().map(|path| path_words(path)));
     let name = |path: &str| module_words(path, url, &ambiguous).join("-");
@@ -111,7 +114,8 @@ fn with_hash(name: &str, identity: &str) -> String {
     rest.to_owned()
 }
 
-/// A module at the top of the repository is named after the repository.
+/// The words of a directory's name. A module at the top of the repository is named after the repository. `ambiguous` has the
+/// shortened paths that several modules share.
 fn module_words(path: &str, url: &str, ambiguous: &BTreeSet<Vec<String>>) -> Vec<String> {
     if path.is_empty() || is_listed(GROUP_DIRECTORIES, path) {
         let repository = url

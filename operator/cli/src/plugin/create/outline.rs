@@ -7,6 +7,7 @@ use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
 use ashlar_value::Dialect;
 
+/// The facts about a module that determine whether it is a root module, and what its Workspace needs.
 #[derive(Default)]
 pub(super) struct Outline {
     pub(super) is_valid: bool,

@@ -1,7 +1,16 @@
 //! Groups a module's variable files and backend files into environments by their names, without I/O.
 //!
-//! Each environment starts from a *seed*, the one file that shows its existence, and gets the other files that apply to the seed's
-//! label. `label` defines labels and layers. If the names do not decide whether a file applies, it becomes a *choice* for the user.
+//! An environment starts from a *seed*, which is the one file that shows that it exists. It then gets the other files that
+//! apply to the seed's label. The module `label` defines labels and layers. For example:
+//!
+//! ```text
+//! vars/prod.tfvars     the seed of `prod`
+//! vars/dev.tfvars      the seed of `dev`
+//! vars/common.tfvars   a layer, which both environments get
+//! backends/prod.hcl    has the label `prod`, so only that environment gets it
+//! ```
+//!
+//! If the names do not show whether a file applies, it becomes a *choice*: an option that is suggested to the user.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +33,7 @@ pub(super) struct Pairing {
     pub(super) choices: Vec<String>,
 }
 
-/// Returns at least one environment.
+/// Groups the candidates into environments. There is always at least one, which may have no files.
 pub(super) fn pair(subject: &Subject, candidates: &[Candidate]) -> Vec<Pairing> {
     let files = label_files(subject, candidates);
     let (fragments, files): (Vec<_>, Vec<_>) = files
@@ -32,7 +41,8 @@ pub(super) fn pair(subject: &Subject, candidates: &[Candidate]) -> Vec<Pairing> 
         .partition(|file| !file.is_layer && subject.is_fragment(file.candidate, candidates));
     let seeds = seeds(subject, &files);
 
-    // A module that works without its only file may have a second environment: its defaults.
+    // If there is at most one seed and the module works without any file, the user may deploy it with or without that seed.
+    // The only environment is then the module's defaults, and the files become choices.
     let is_optional = seeds.len() < 2 && !candidates.iter().any(|candidate| subject.needs(candidate));
     let mut pairings = if is_optional {
         vec![Pairing::default()]
@@ -63,8 +73,8 @@ pub(super) fn pair(subject: &Subject, candidates: &[Candidate]) -> Vec<Pairing> 
     pairings
 }
 
-/// The files that no environment uses, and that the one with this label may need. If it has a file of its own of the same kind,
-/// only those that apply to its label remain.
+/// The files that no environment uses, but that the environment with this label may need. If that environment already has its
+/// own file of the same kind, an unused file counts only if it applies to the label.
 fn undecided_files<'f, 'a>(
     label: &[String],
     files: &'f [Labelled<'a>],
@@ -96,7 +106,8 @@ impl Subject<'_> {
         }
     }
 
-    /// Whether a file such as `secrets.tfvars` complements the other variable files instead of replacing one.
+    /// Whether a variable file is a *fragment*, such as `secrets.tfvars`: it sets required variables that no other file sets, so it
+    /// complements the other files instead of replacing one. A fragment is a choice for every environment.
     fn is_fragment(&self, own: &Candidate, candidates: &[Candidate]) -> bool {
         let others = || {
             candidates
@@ -110,13 +121,14 @@ impl Subject<'_> {
             && others().any(|other| self.needs(other) && !is_shared(other))
     }
 
-    /// Whether the content of a general file shows that it is meant for this module.
+    /// Whether the content of a file with [`Relation::General`] shows that it is meant for this module.
     fn fits(&self, candidate: &Candidate) -> bool {
         self.needs(candidate) && (candidate.is_backend() || candidate.names.is_subset(self.variables))
     }
 }
 
-/// Selects one file for each environment. General files define environments only if the module's own files do not.
+/// Selects one file for each environment. Files with [`Relation::General`], which other modules may use too, define
+/// environments only if the module's own files do not.
 fn seeds<'a>(subject: &Subject, files: &'a [Labelled<'a>]) -> Vec<&'a Labelled<'a>> {
     let (general, own): (Vec<_>, Vec<_>) = files
         .iter()
@@ -132,7 +144,7 @@ fn seeds<'a>(subject: &Subject, files: &'a [Labelled<'a>]) -> Vec<&'a Labelled<'
         );
     }
 
-    // Without a backend file, `prod.secrets.tfvars` is a choice for `prod` rather than another environment.
+    // If `prod` has its own state and `prod.secrets.tfvars` does not, that file is a choice for `prod`, and not a seed.
     let has_state = |file: &Labelled<'a>| file.has_own_state(subject, files);
     defining.retain(|file| {
         has_state(file)
@@ -147,7 +159,8 @@ fn seeds<'a>(subject: &Subject, files: &'a [Labelled<'a>]) -> Vec<&'a Labelled<'
     };
     let mut seeds = by_key(FileKind::Variables);
     let backends = by_key(FileKind::Backend);
-    // A backend file without a partner may belong to a variable file without one.
+    // Backend files add environments only if every variable file has a backend file with its label. Otherwise an
+    // unmatched backend file may belong to an unmatched variable file, under another name.
     if seeds.keys().all(|key| backends.contains_key(key)) {
         for (key, file) in backends {
             seeds.entry(key).or_insert(file);
@@ -172,7 +185,8 @@ fn spelling(seed: &Labelled) -> Option<String> {
     (has_whole_label && !seed.is_layer).then(|| name.to_owned())
 }
 
-/// Orders an environment's files from general to specific. Files of equal rank that set the same name are left out.
+/// Builds the environment of a seed, with its files ordered from general to specific. Files of equal rank that set the same
+/// name are left out, because their order would decide the value.
 fn assemble<'a>(subject: &Subject, seed: Option<&Labelled<'a>>, files: &[Labelled<'a>]) -> Pairing {
     let mut pairing = Pairing {
         label: seed.map(|seed| seed.label.clone()).unwrap_or_default(),

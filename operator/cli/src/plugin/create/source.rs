@@ -38,6 +38,7 @@ pub(super) fn describe(
     let remote = select_remote(&remotes, args.remote.as_deref(), upstream_remote.as_deref());
     let url = repository_url(checkout, args, remote, notes)?;
 
+    // The upstream branch is relevant only if it is on the selected remote.
     let upstream = setting("merge").filter(|_| upstream_remote.as_deref() == remote);
     let upstream = upstream
         .as_deref()
@@ -90,7 +91,8 @@ fn repository_url(
     let url = match (&args.url, remote) {
         (Some(url), _) => public_url(url),
         (None, Some(remote)) => {
-            // `insteadOf` expands abbreviations, but also redirects complete URLs in ways that suit only this machine.
+            // Prefer the URL as it is written. `git remote get-url` applies `insteadOf`, which can redirect it in a way that
+            // suits only this machine. That command is needed only to expand an abbreviation.
             let written = checkout.config(&format!("remote.{remote}.url"));
             let complete = written.filter(|url| url.contains("://") || url.contains('@'));
             complete
@@ -135,6 +137,7 @@ fn unpushed(checkout: &Checkout, remote: &str, branch: &str) -> Option<String> {
         ));
     }
 
+    // Without any difference, there is no output and no warning.
     checkout.git(&["diff", "--name-only", &reference, "--"])?;
     Some(format!(
         "The checkout differs from {remote}/{branch}. The operator plans only pushed commits."

@@ -22,16 +22,17 @@ use crate::{
     plugin::generated::{compact, workspace_violations},
 };
 
+/// Everything that goes into one Workspace, apart from its name and the credential options.
 pub(super) struct Stack {
     /// The directory of the module, or that of a Terragrunt unit whose module is in another repository.
     pub(super) checkout: Checkout,
     pub(super) module: RootModule,
-    /// `spec.source`.
+    /// The value of `spec.source`.
     pub(super) source: Json,
     pub(super) environment: Environment,
-    /// `spec.variables`.
+    /// The entries of `spec.variables`, for the inputs of a Terragrunt unit.
     pub(super) variables: Vec<Json>,
-    /// `spec.dependsOn`.
+    /// The entries of `spec.dependsOn`, for the dependencies of a Terragrunt unit.
     pub(super) depends_on: Vec<Json>,
     /// Entries of `spec.env`, which the options override.
     pub(super) env: Vec<Json>,
@@ -139,6 +140,7 @@ impl Stack {
         Ok(workspace)
     }
 
+    /// Returns `spec.terraformWorkspace`. If none was chosen although the module seems to use workspaces, adds a note.
     fn terraform_workspace(
         &self,
         backend: &Assignments,

@@ -19,14 +19,14 @@ const SCRIPTS: &str = "*.md *.mk *.ps1 *.sh *.yaml *.yml *.envrc *Jenkinsfile *M
 pub(super) enum WorkspaceHint {
     /// The module has no state in the default workspace.
     Required,
-    /// The module or its directory shows the use of workspaces in this way.
+    /// The module or its directory shows the use of workspaces. The text is a sentence that describes the evidence.
     Module(String),
-    /// This file selects a workspace, possibly for another module.
+    /// The path of a script or document that selects a workspace, possibly for another module.
     Script(String),
 }
 
 impl WorkspaceHint {
-    /// `backend` has the values of the backend's arguments.
+    /// Returns the strongest sign, if there is any. `backend` has the values of the backend's arguments.
     pub(super) fn find(checkout: &Checkout, module: &RootModule, backend: &Assignments) -> Option<Self> {
         if backend::uses_hcp(module) {
             return (!backend.contains_key("workspaces.name")).then_some(Self::Required);

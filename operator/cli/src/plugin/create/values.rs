@@ -11,8 +11,8 @@ use ashlar_value::Value;
 
 use super::checkout::Checkout;
 
-/// Values by name. Null is an empty string, and any other value that is not a constant string is `None`.
-/// They can be credentials, so they are never printed.
+/// The values of variables or backend arguments, by name. A null becomes an empty string, and any other value that is not a
+/// constant string becomes `None`. The values can be credentials, so they are never printed.
 pub(super) type Assignments = BTreeMap<String, Option<String>>;
 
 pub(super) fn text<'a>(values: &'a Assignments, name: &str) -> Option<&'a str> {

@@ -89,12 +89,12 @@ struct TreeLine<'a> {
     indent: String,
 }
 
-/// Each Workspace is shown below its dependencies, and its own dependents only the first time.
+/// Draws each Workspace below each of its dependencies. Its own dependents are drawn only the first time that it appears.
 fn tree(graph: &Graph) -> String {
     let mut text = String::new();
     let mut shown = BTreeSet::new();
 
-    // The second pass finds the cycles, which have no root.
+    // Start from the Workspaces without dependencies. Then visit all, to find the cycles, which have no such Workspace.
     let roots = graph.iter().filter(|(_, node)| !node.has_dependencies);
     for (root, _) in roots.chain(graph) {
         if !shown.contains(root) {
@@ -139,7 +139,7 @@ fn write_subtree<'a>(
     }
 }
 
-/// An arrow points from a dependency to its dependent.
+/// Formats the graph as a Mermaid flowchart, in which an arrow points from a dependency to its dependent.
 fn mermaid(graph: &Graph) -> String {
     let ids: BTreeMap<_, _> = graph.keys().zip(0..).collect();
     let mut text = "flowchart TD\n".to_owned();

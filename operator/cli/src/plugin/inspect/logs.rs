@@ -57,9 +57,10 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
         run.spec.workspace
     );
 
-    printer.note(&match run.labels().contains_key(PULL_REQUEST_LABEL) {
-        true => format!("Run {name} (preview of a pull request)"),
-        false => format!("Run {name}"),
+    printer.note(&if run.labels().contains_key(PULL_REQUEST_LABEL) {
+        format!("Run {name} (preview of a pull request)")
+    } else {
+        format!("Run {name}")
     });
 
     let mut printed = 0;
@@ -70,7 +71,7 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
             print_checks(&client, &run.spec, &report, printer).await;
             printer.result(&conclusion(&report));
 
-            // The plan that follows a failed apply succeeds, and would hide the failure.
+            // After a failed apply, the latest Run is usually a successful plan. Name the failed apply too, so that it is not missed.
             let is_latest = args.run.is_none() && args.pull_request.is_none();
             if is_latest
                 && run.spec.ty == RunType::Plan
@@ -90,7 +91,8 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
     }
 }
 
-/// With `--follow`, waits for the record of a run that is in progress or about to start.
+/// Returns the name of the Workspace's latest Run. With `--follow`, it waits for the record of a run that is in progress or
+/// about to start.
 async fn latest(client: &Client, args: &Args, printer: &Printer) -> anyhow::Result<String> {
     let mut is_announced = false;
     loop {
@@ -124,7 +126,7 @@ async fn latest(client: &Client, args: &Args, printer: &Printer) -> anyhow::Resu
     }
 }
 
-/// With `--follow`, waits until the preview has finished.
+/// Returns the name of the Run of a pull request's preview. With `--follow`, it waits until the preview has finished.
 async fn preview(client: &Client, number: i64, args: &Args, printer: &Printer) -> anyhow::Result<String> {
     let timeout = if args.follow {
         Duration::MAX
@@ -138,7 +140,8 @@ async fn preview(client: &Client, number: i64, args: &Args, printer: &Printer) -
     run.with_context(|| format!("The preview has no Run. {}", previews.describe(entry)))
 }
 
-/// `printed` counts the lines of the whole log that were printed or skipped.
+/// Prints the lines of the log that are new since the last call. `printed` counts the lines of the whole log that were printed
+/// or skipped.
 fn print_new_lines(report: &RunReport, printed: &mut i64, printer: &Printer) {
     if report.omitted_lines > *printed {
         printer.note(&format!(

@@ -1,4 +1,6 @@
 //! The commands that list and print Workspaces, their Runs and their outputs. They change nothing.
+//!
+//! Each module is the command of the same name, except that `output_values` is `output`.
 
 pub(super) mod drift;
 pub(super) mod get;

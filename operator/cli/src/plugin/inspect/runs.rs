@@ -49,9 +49,12 @@ fn row((record, object): (RunRecord, Box<RawValue>)) -> Row {
         .map(|(start, end)| end.duration_since(start.0));
 
     let attribution = spec.attribution.unwrap_or_default();
-    let commit = attribution.new_commit().map(|commit| match commit.changed_files {
-        true => commit.to_string(),
-        false => format!("up to {commit}"),
+    let commit = attribution.new_commit().map(|commit| {
+        if commit.changed_files {
+            commit.to_string()
+        } else {
+            format!("up to {commit}")
+        }
     });
 
     let cells = [
@@ -75,7 +78,8 @@ fn row((record, object): (RunRecord, Box<RawValue>)) -> Row {
     }
 }
 
-/// A Git host's users are in brackets, because the API server did not authenticate them.
+/// The cell that names who approved an apply, or else the method of approval. A Git host's users are in angle brackets,
+/// because the API server did not authenticate them.
 fn approvers(approval: &RunApproval) -> String {
     let reviewers = approval.reviews.iter().flat_map(|reviews| &reviews.reviewers);
     let reviewers: Vec<_> = reviewers.map(|user| user.name.as_str()).collect();

@@ -76,7 +76,7 @@ enum Request<'a> {
     Resume,
 }
 
-/// What a read shows about a request.
+/// Whether the operator has recorded a request, as far as one read of the Workspace shows.
 #[derive(Debug, PartialEq)]
 enum Progress {
     Recorded,
@@ -87,6 +87,7 @@ enum Progress {
     Superseded,
 }
 
+/// Sends the request for each Workspace. It then waits until the operator has recorded it for those that a sync could change.
 async fn request_all(
     client: &Client,
     names: &[String],
@@ -102,7 +103,7 @@ async fn request_all(
     for name in names {
         let (before, sent) = match request {
             Request::Suspend { reason } => (None, workspace::suspend(client, name, reason).await?),
-            // The user may lack the permission to read.
+            // The read serves only for a warning, so the resume proceeds if the user may not read the Workspace.
             Request::Resume => (
                 workspace::read(client, name).await.ok(),
                 workspace::resume(client, name).await?,
@@ -135,7 +136,8 @@ async fn request_all(
     Ok(())
 }
 
-/// Whether this is the entry of Argo CD, Flux or Helm. An Argo CD action is no sync.
+/// Whether this entry of `managedFields` comes from a sync of Argo CD, Flux or Helm. The manager `argocd-server` is
+/// excluded, because it writes for an Argo CD action that a user starts.
 fn is_sync(entry: &ManagedFieldsEntry) -> bool {
     let manager = entry.manager.as_deref().unwrap_or_default();
     manager != "argocd-server" && matches!(manager.split('-').next(), Some("argocd" | "kustomize" | "helm"))
@@ -147,7 +149,8 @@ fn is_suspended_by_manifest(workspace: &Workspace) -> bool {
     workspace.spec.suspend && fields.any(|fields| fields.0.pointer("/f:spec/f:suspend").is_some())
 }
 
-/// Repeats the request while a sync undoes it, until the deadline. `sent` is the response to the request.
+/// Waits until the operator has recorded the request, and repeats the request whenever a sync undoes it. Returns the last
+/// progress at the deadline. `sent` is the Workspace as the API server returned it for the request.
 async fn wait_until_recorded(
     client: &Client,
     sent: &Workspace,
@@ -161,7 +164,7 @@ async fn wait_until_recorded(
             Ok(Some(current)) => current,
             // Resuming a deleted Workspace can end its deletion.
             Ok(None) => return Progress::Recorded,
-            // The request has succeeded, and the user may have only the permission to patch.
+            // The request itself has succeeded, so this is no error. The user may have only the permission to patch.
             Err(_) => return Progress::Pending,
         };
 
@@ -181,14 +184,16 @@ async fn wait_until_recorded(
     }
 }
 
+/// Compares the annotation, which a suspension sets and a resume removes, with what the operator has recorded.
 fn progress(request: Request<'_>, sent: &Workspace, current: &Workspace) -> Progress {
-    let record = current.annotations().get(SUSPENSION).map(String::as_str);
-    match (request, record, current.recorded_suspension()) {
+    let annotation = current.annotations().get(SUSPENSION).map(String::as_str);
+    match (request, annotation, current.recorded_suspension()) {
         (Request::Suspend { .. }, _, Some(_)) | (Request::Resume, None, None) => Progress::Recorded,
         (Request::Suspend { .. }, Some(_), None) | (Request::Resume, None, Some(_)) => Progress::Pending,
         (Request::Suspend { .. }, None, None) => Progress::Undone,
-        // The operator restores the record from the condition, which the response to the request still had.
-        (Request::Resume, Some(_), _) if record == sent.recorded_suspension() => Progress::Undone,
+        // The annotation is back. If it has the text that the condition had at the time of the resume, the operator has
+        // restored the old suspension. Any other text is a new suspension.
+        (Request::Resume, Some(_), _) if annotation == sent.recorded_suspension() => Progress::Undone,
         (Request::Resume, Some(_), _) => Progress::Superseded,
     }
 }

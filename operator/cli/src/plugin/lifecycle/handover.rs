@@ -55,10 +55,10 @@ impl NamespacePhase {
 }
 
 pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
-    // Ask first, because a sync can create the namespace again as soon as its Workspaces are gone.
+    // Read the phase first, because a sync can create the namespace again as soon as its Workspaces are gone.
     let phase = NamespacePhase::read(&client).await;
 
-    // Request all first, because the end of one deletion can start the destroy of a dependency.
+    // Request every handover before waiting for any, because the end of one deletion can start the destroy of a dependency.
     let mut requested = Vec::new();
     for name in &args.name {
         requested.push(request(&client, name, phase).await?);
@@ -131,7 +131,7 @@ pub(in crate::plugin) fn instead_of_cancel(workspace: &Workspace) -> String {
         let command = plugin_command("handover", &key, &[]);
         return format!("To end the deletion without a destroy, run `{command}`.");
     }
-    // Flux removes the fields of kubectl's default manager.
+    // The command names a field manager, because Flux would remove an annotation that kubectl's default manager owns.
     format!(
         "To stop the destroy and hand the state over, run `kubectl annotate workspaces.ashlar.dev {} -n {} {HANDOVER}={} \
          --overwrite --field-manager ashlar-handover`. Destroyed resources are not restored. When the Workspace is gone, \
@@ -142,14 +142,15 @@ pub(in crate::plugin) fn instead_of_cancel(workspace: &Workspace) -> String {
     )
 }
 
-/// Returns whether a destroy was seen meanwhile.
+/// Waits until the operator has released the Workspace. Returns whether a destroy was seen meanwhile.
 async fn wait_until_gone(client: &Client, workspace: &Workspace, timeout: Duration) -> anyhow::Result<bool> {
     let api = Api::<Workspace>::default_namespaced(client.clone());
     let name = workspace.name_any();
     let start = Instant::now();
     let mut was_destroying = false;
 
-    // A sync can create the next Workspace immediately, and another controller's finalizer can outlast the operator's.
+    // The name alone does not show that. A sync can create the next Workspace immediately, and another controller's
+    // finalizer can keep this one after the operator has removed its own.
     let remains = |current: &Workspace| {
         current.uid() == workspace.uid() && current.finalizers().iter().any(|name| name == FINALIZER)
     };
@@ -204,7 +205,7 @@ fn next_steps(workspace: &Workspace, phase: NamespacePhase) -> anyhow::Result<Ve
 
     let state = workspace.spec.state.as_ref();
     let encryption = state.and_then(|state| state.encryption.as_ref());
-    // The keys are moved with the state.
+    // In a terminating namespace, the operator moves the keys together with the state.
     if let Some(encryption) = encryption
         && phase != NamespacePhase::Terminating
     {
@@ -225,6 +226,7 @@ fn application(workspace: &Workspace) -> Option<String> {
     let annotations = workspace.annotations();
     let labels = workspace.labels();
     let is_release = annotations.contains_key("meta.helm.sh/release-name");
+    // Helm sets `app.kubernetes.io/instance` too, so that label counts only outside a Helm release.
     let id = annotations
         .get("argocd.argoproj.io/tracking-id")
         .or(labels.get("argocd.argoproj.io/instance"))

@@ -23,14 +23,14 @@ pub(super) struct Migration {
     pub(super) notes: Vec<String>,
 }
 
-/// Fails with one line for each problem.
+/// Maps the object's fields to a Workspace. The error has one line for each problem.
 pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<String>> {
     let mut report = Report::default();
     let mut root = Fields::new(String::new(), object.as_object().cloned().unwrap_or_default());
     if !input::is_supported(&root.required("apiVersion", &mut report)) {
         report.error("apiVersion", "only v1alpha1 and v1alpha2 are supported.");
     }
-    // Taking a field marks it as handled.
+    // Nothing is mapped from these fields. Removing them keeps them out of the list of unmapped fields.
     root.raw("kind");
     root.raw("status");
 
@@ -60,7 +60,7 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
         ("suspend", json!(state.is_elsewhere)),
         ("dialect", json!(dialect.name())),
         ("source", source),
-        // The default suffix differs from the name if that ends in a number.
+        // The suffix is always explicit, because a Workspace's default suffix differs from its name if that ends in a number.
         ("state", json!({"secretSuffix": state.suffix})),
         ("terraformWorkspace", json!(state.workspace)),
         ("interval", json!(interval)),
@@ -110,7 +110,7 @@ fn finish(workspace: Json, state: String, mut report: Report) -> Result<Migratio
 }
 
 fn source(spec: &mut Fields, own_namespace: Option<&str>, report: &mut Report) -> Json {
-    // tofu-controller resolves an absolute path inside the source too.
+    // tofu-controller resolves an absolute path inside the source too, so a leading slash is simply removed below.
     let path = spec.string("path", report).unwrap_or_default();
     if path.split('/').any(|segment| segment == "..") {
         report.error(
@@ -123,7 +123,7 @@ fn source(spec: &mut Fields, own_namespace: Option<&str>, report: &mut Report) -
         report.error("spec.sourceRef", "required field is missing.");
         return Json::Null;
     };
-    // The operator discovers the version that Flux serves.
+    // The version is dropped, because the operator discovers the one that Flux serves.
     reference.raw("apiVersion");
 
     let namespace = reference.string("namespace", report);

@@ -5,8 +5,10 @@ use serde_json::{Map, Value as Json};
 
 use super::{report::Report, unmapped};
 
-/// The remaining fields of an object. A null field counts as absent.
+/// The fields of an object that have not been handled yet. Reading a field removes it, and [`Self::finish`] reports the rest.
+/// A null field counts as absent.
 pub(super) struct Fields {
+    /// The object's path in messages, such as `spec.dependsOn[0]`.
     pub(super) path: String,
     remaining: Map<String, Json>,
 }
@@ -34,12 +36,13 @@ impl Fields {
         decoded
     }
 
-    /// An empty string counts as absent.
+    /// Takes a string. An empty one counts as absent.
     pub(super) fn string(&mut self, name: &str, report: &mut Report) -> Option<String> {
         self.take(name, "a string", report)
             .filter(|text: &String| !text.is_empty())
     }
 
+    /// Takes a string, and reports an error if it is absent or empty.
     pub(super) fn required(&mut self, name: &str, report: &mut Report) -> String {
         if self.remaining.get(name).is_none_or(|value| value == "") {
             report.error(&self.path_of(name), "required field is missing.");

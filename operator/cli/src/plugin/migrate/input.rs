@@ -12,7 +12,7 @@ use serde_json::Value as Json;
 use crate::{manifest, plugin::cluster::api_error};
 
 const GROUP: &str = "infra.contrib.fluxcd.io";
-/// In order of preference. The fields of the older version are a subset.
+/// The supported API versions, in order of preference. The fields of the older version are a subset of the newer one's.
 const VERSIONS: [&str; 2] = ["v1alpha2", "v1alpha1"];
 
 pub(super) fn is_supported(api_version: &str) -> bool {
@@ -21,7 +21,7 @@ pub(super) fn is_supported(api_version: &str) -> bool {
         .is_some_and(|(group, version)| group == GROUP && VERSIONS.contains(&version))
 }
 
-/// `namespace` applies to the objects that have none.
+/// Reads the `Terraform` objects in these files and directories. `namespace` applies to the objects that have none.
 pub(super) fn from_files(
     paths: &[PathBuf],
     recursive: bool,
@@ -56,7 +56,8 @@ pub(super) fn from_files(
     Ok(objects.collect())
 }
 
-/// The YAML and JSON files that mention the API group. Others, such as Helm values, need not be Kubernetes objects.
+/// The YAML and JSON files that mention the API group. Other files are not parsed, because they need not be Kubernetes
+/// objects, as with Helm values.
 fn manifests_in(directory: &Path, recursive: bool) -> anyhow::Result<Vec<PathBuf>> {
     let context = || format!("Failed to read directory {}", directory.display());
     let mut files = Vec::new();
@@ -123,6 +124,7 @@ async fn list(client: &Client, namespace: Option<&str>) -> anyhow::Result<Vec<Js
         let request = Request::new(format!("/apis/{GROUP}/{version}/{scope}terraforms"));
         match client.request_text(request.list(&ListParams::default())?).await {
             Ok(text) => return Ok(serde_json::from_str::<List>(&text)?.items),
+            // The cluster does not serve this version, so try the next.
             Err(kube::Error::Api(status)) if status.code == 404 => {}
             Err(error) => return Err(api_error(error)),
         }

@@ -24,12 +24,12 @@ const NOT_COPIED: [&str; 14] = [
     "sharding.fluxcd.io/",
 ];
 
-/// Whether the branch planner created the object. It is then a temporary copy of another object, and shares its state.
+/// Whether tofu-controller's branch planner created the object. It is then a temporary copy of another object, and shares its state.
 pub(super) fn is_branch_plan(object: &Json) -> bool {
     object["metadata"]["labels"]["infra.weave.works/branch-planner"] == "true"
 }
 
-/// The fields that the API server maintains are dropped.
+/// Returns the Workspace's metadata. Other fields, such as those that the API server maintains, are dropped without a note.
 pub(super) fn map(mut metadata: Fields, report: &mut Report) -> Json {
     if metadata.raw("deletionTimestamp").is_some() {
         report.error(

@@ -1,4 +1,12 @@
 //! `kubectl ashlar migrate`: prints a Workspace for each tofu-controller `Terraform` object. It changes nothing.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `input` | Reads the objects from the cluster or from files |
+//! | `convert` | Converts one object, and maps its source, intervals and plan options |
+//! | `metadata`, `state`, `variables`, `dependencies`, `runner_pod` | Each maps one group of fields |
+//! | `fields`, `unmapped` | Track which fields are handled, and explain the rest |
+//! | `report` | Collects the notes and errors |
 
 mod convert;
 mod dependencies;
@@ -24,7 +32,8 @@ use self::convert::{Migration, convert};
 use super::{generated::render, names};
 use crate::ui::Printer;
 
-/// tofu-controller requires a dependency to be ready and, if it has the same source, to be at that source's revision.
+/// The advice after a conversion. tofu-controller requires a dependency to be ready and, if it has the same source, to be at
+/// that source's revision. A suspended object therefore stops its dependents.
 const NEXT_STEPS: &str = "The Terraform objects are unchanged. Suspend each one before you set its Workspace's \
     spec.mode to Manage, or both controllers will apply. Before you suspend one, remove it from the dependsOn of \
     the remaining Terraform objects: they stop if it is not ready, or at the next revision of a source that they \

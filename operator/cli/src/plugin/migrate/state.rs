@@ -1,7 +1,8 @@
 //! Determines where tofu-controller stores an object's state.
 //!
 //! By default, it configures the `kubernetes` backend with the object's namespace, and its name as the suffix. Ashlar uses the
-//! same Secret and Lease. Any other backend is injected at run time, so the operator finds no trace of it in the source.
+//! same Secret and Lease. tofu-controller injects any other backend at run time, so the operator would find no trace of it in
+//! the source. If the object suggests such a backend, the Workspace starts suspended.
 
 use ashlar_api::shell_word;
 use ashlar_store::kube::Slot;

@@ -12,7 +12,7 @@ const JOB_POD: &str = "a Workspace cannot change this part of a Pod. Use the cha
 const VOLUMES: &str =
     "a Workspace cannot mount volumes. Pass Secret and ConfigMap keys in spec.credentialFiles.";
 
-/// Paths are relative to `spec`.
+/// The path of each field, relative to `spec`, with the advice for it.
 const ADVICE: &[(&str, &str)] = &[
     (
         "alwaysCleanupRunnerPod",
@@ -152,6 +152,7 @@ fn has_no_effect(field: &str, value: &Json) -> bool {
     }
 }
 
+/// Reports a field that was not mapped.
 pub(super) fn describe(path: String, value: &Json, report: &mut Report) {
     match ADVICE.iter().find(|(field, _)| path.strip_prefix("spec.") == Some(field)) {
         Some((field, _)) if has_no_effect(field, value) => report.without_effect.push(path),

@@ -7,9 +7,9 @@ use crate::plugin::generated::{compact, relative_path};
 
 #[derive(Default)]
 pub(super) struct Variables {
-    /// `spec.variables`
+    /// The entries of `spec.variables`.
     pub(super) named: Vec<Json>,
-    /// `spec.variablesFrom`
+    /// The entries of `spec.variablesFrom`.
     pub(super) from: Vec<Json>,
 }
 

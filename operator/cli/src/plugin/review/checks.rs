@@ -18,7 +18,7 @@ pub(in crate::plugin) async fn print(client: &Client, results: &[&CheckResult], 
     }
 }
 
-/// Each line of the output has a prefix, so that it cannot imitate a result or a command.
+/// Formats one check. Each line of its output gets a prefix, so that the output cannot imitate a result or a command.
 fn render(result: &CheckResult, output: anyhow::Result<String>) -> String {
     let effect = result
         .effect

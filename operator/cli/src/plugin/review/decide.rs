@@ -55,9 +55,10 @@ pub(in crate::plugin) struct Args {
 impl Args {
     /// How long to wait for the plan and its checks. Only a user who is shown the plan needs them.
     pub(super) fn check_timeout(&self, decision: ApprovalDecision) -> Duration {
-        match decision == ApprovalDecision::Approve && !self.yes {
-            true => CHECK_TIMEOUT,
-            false => Duration::ZERO,
+        if decision == ApprovalDecision::Approve && !self.yes {
+            CHECK_TIMEOUT
+        } else {
+            Duration::ZERO
         }
     }
 }
@@ -107,11 +108,11 @@ pub(in crate::plugin) async fn run(
     if let Some(plan) = plan
         && decision == ApprovalDecision::Approve
     {
-        let explain = |_: &anyhow::Error| explain::print_current(&workspace, printer);
-        ensure_approvable(&workspace).inspect_err(explain)?;
+        let print_obstacles = |_: &anyhow::Error| explain::print_current(&workspace, printer);
+        ensure_approvable(&workspace).inspect_err(print_obstacles)?;
         check_approver(&client, &workspace, &object, &user, args.yes, printer)
             .await
-            .inspect_err(explain)?;
+            .inspect_err(print_obstacles)?;
         if has_pending(&of_plan(&workspace, digest)) {
             printer.note(UNCHECKED);
         }
@@ -191,7 +192,7 @@ pub(in crate::plugin) async fn offer(
         created.name_any()
     ));
 
-    // The Operation can still succeed, with another approver or a new plan.
+    // This is only reported, because the Operation can still succeed with another approver or a new plan.
     if let Err(error) = await_effect(client, &created, plan).await {
         printer.note(&escape_line(&format!("{error:#}")));
     }
@@ -212,9 +213,10 @@ pub(in crate::plugin) fn refer_to_others(workspace: &Workspace, user: &UserInfo)
     let progress = obstacles::progress(current)?;
 
     let reason = if has_approved(workspace, user) {
-        let other = match progress.groups.is_empty() {
-            true => "Another user".to_owned(),
-            false => format!("Another user in the group {}", progress.groups.join(" or ")),
+        let other = if progress.groups.is_empty() {
+            "Another user".to_owned()
+        } else {
+            format!("Another user in the group {}", progress.groups.join(" or "))
         };
         format!(
             "You have approved the plan, but it has only {} of {} approvals. {other} must approve.",
@@ -271,8 +273,8 @@ async fn check_approver(
     Ok(())
 }
 
-/// Verifies the published diff, shows it and asks for confirmation. The diff is verified even with `--yes`, because the
-/// reviewer may have read a replaced one.
+/// Verifies the published diff, shows it and asks for confirmation. With `--yes`, the diff is still verified, because the
+/// user may have reviewed it earlier, after someone had replaced its Plan object.
 async fn review(
     client: &Client,
     workspace: &Workspace,
@@ -342,7 +344,7 @@ fn describe_effect(
         )));
     }
 
-    // The status may list the decision.
+    // Look for the decision among those that the operator has ignored or counted.
     if let Some(approval) = &status.approval {
         let name = object.name_any();
         if let Some(ignored) = approval.ignored.iter().find(|entry| entry.plan_approval == name) {
@@ -350,7 +352,7 @@ fn describe_effect(
         }
 
         let mut decisions = approval.approvers.iter().chain(&approval.rejected_by);
-        // A second decision within the same second may not be the one that is listed.
+        // Match by user and time, not by name. If the user made two decisions within one second, the status may list the other.
         let is_own = |user: &&Approver| {
             user.username == object.spec.approver
                 && Some(&user.time) == object.metadata.creation_timestamp.as_ref()

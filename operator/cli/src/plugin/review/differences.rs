@@ -21,7 +21,8 @@ struct ApprovedPreview {
     digest: String,
 }
 
-/// Never fails: if an object is unreadable or was pruned, only the operator's explanation is printed.
+/// Prints why approvals from a pull request do not count, and how the plan differs from the approved preview. If an object
+/// is unreadable or was pruned, only the operator's explanation is printed.
 pub(super) async fn print(
     client: &Client,
     workspace: &Workspace,
@@ -44,8 +45,8 @@ pub(super) async fn print(
     }
 }
 
-/// Why each approval of another preview does not count. Several users can have approved the same preview. The preview is
-/// `None` for the PlanApprovals that cannot be read.
+/// Groups the operator's explanations for ignored approvals by the preview that was approved, because several users can have
+/// approved the same one. The key is `None` for the PlanApprovals that cannot be read.
 async fn ignored_approvals(
     client: &Client,
     workspace: &Workspace,
@@ -62,6 +63,7 @@ async fn ignored_approvals(
                     pull_request,
                     digest: spec.digest,
                 }),
+                // This approval is ignored for another reason than a different plan.
                 _ => continue,
             },
             Err(_) => None,

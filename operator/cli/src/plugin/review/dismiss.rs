@@ -1,4 +1,6 @@
 //! `kubectl ashlar dismiss`: ends the holds of rejected previews, with a PlanApproval for each.
+//!
+//! A rejection leaves a *hold* on its changes, so that any later plan with those changes needs approval.
 
 use anyhow::{Context, ensure};
 use ashlar_api::{ApprovalDecision, Hold, PlanApproval, Workspace, escape_line};

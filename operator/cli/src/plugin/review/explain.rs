@@ -67,7 +67,8 @@ pub(super) fn describe(workspace: &Workspace) -> String {
     warnings.collect::<String>() + &describe_obstacles(workspace)
 }
 
-/// The obstacles, or else the `Ready` condition and any failure of the source, because an older operator publishes none.
+/// Describes the obstacles. If there are none, as with an older operator, it describes the `Ready` condition and any failure
+/// of the source.
 fn describe_obstacles(workspace: &Workspace) -> String {
     let obstacles = obstacles::current(workspace);
     if !obstacles.is_empty() {
@@ -166,7 +167,7 @@ fn apply_error(workspace: &Workspace) -> Option<&str> {
     obstacles::failed_apply(workspace).map(|condition| condition.message.as_str())
 }
 
-/// Further lines are indented below the first, so that a message cannot imitate a command.
+/// Formats a labelled field. Further lines are indented below the first, so that a message cannot imitate a command.
 pub(super) fn field(label: &str, text: &str) -> String {
     format!(
         "  {label:8}{}\n",

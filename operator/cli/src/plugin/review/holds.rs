@@ -1,4 +1,7 @@
-//! The holds in `kubectl ashlar explain`. A hold is an obstacle only while the pending plan has one of its changes.
+//! The holds in `kubectl ashlar explain`.
+//!
+//! A rejection, cancellation or state edit leaves a *hold* on its changes, so that later plans with those changes need approval.
+//! A hold is an obstacle only while the pending plan has one of its changes, so `explain` lists the holds separately.
 
 use std::collections::BTreeSet;
 
@@ -59,7 +62,8 @@ fn changes(hold: &Hold) -> String {
     }
 }
 
-/// A command that ends a hold skips a review, so it appears in the text and not on a line of its own.
+/// Explains how to end the hold. A command that does so skips a review, so it appears within the sentence, and not on a line
+/// of its own that invites copying.
 fn remedy(workspace: &Workspace, hold: &Hold) -> String {
     let run = |verb: &str, arguments: &[&str]| {
         format!("run `{}`", plugin_command(verb, &key(workspace), arguments))

@@ -1,4 +1,13 @@
 //! The commands that show a plan and its obstacles, and that approve or reject it.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `plan`, `plan_request` | `plan`, and whether to wait for a plan that was requested |
+//! | `explain`, `holds` | `explain`: the obstacles and the holds |
+//! | `decide`, `dismiss` | `approve` and `reject`, and `dismiss` |
+//! | `pull_request` | `plan`, `approve` and `reject` with `--pull-request` |
+//! | `checks`, `differences` | What follows a diff: the results of checks, and the differences from an approved preview |
+//! | `selection`, `prompt`, `approvals` | The shared arguments, the confirmation, and creating PlanApprovals |
 
 mod approvals;
 pub(super) mod checks;

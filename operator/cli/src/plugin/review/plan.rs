@@ -73,7 +73,7 @@ fn is_plan_settled(workspace: &Workspace, waited: Duration) -> bool {
     }
 
     match StatusView::of(workspace).current_class() {
-        // An Operation succeeds just before the Workspace's status says so, and a new plan follows it.
+        // The status can still show the apply of an Operation that has just succeeded. Wait for the plan that follows it.
         Some(ReasonClass::Working(Work::Applying)) => {
             !current(workspace).is_ok_and(|plan| plan.operation.is_some())
         }
@@ -130,14 +130,15 @@ pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
     }
     push_escaped(&mut text, changes);
 
-    // Without a pager, only the end remains on the screen.
+    // In a terminal, repeat the overview, because only the end of a long plan remains on the screen.
     if let Some(overview) = overview.filter(|_| std::io::stdout().is_terminal()) {
         text.extend(["\n", overview.as_str()]);
     }
     text
 }
 
-/// Without a record of earlier inputs, the review has every input as an addition. This lists them as current values.
+/// Formats the review. If there is no record of earlier inputs, the review has every input as an addition, which would be
+/// misleading. They are then listed as current values instead.
 fn describe_review(mut review: PlanReview) -> String {
     if review.has_earlier_inputs || review.inputs.is_empty() {
         return review.to_string();
@@ -152,18 +153,19 @@ fn describe_review(mut review: PlanReview) -> String {
     text
 }
 
-/// Most lines of a diff are printable ASCII, and copying them is much faster than escaping them.
+/// Appends the diff with its control characters escaped. Most lines are printable ASCII and are copied, which is much faster.
 fn push_escaped(text: &mut String, changes: &str) {
     text.reserve(changes.len());
     for line in changes.split_inclusive('\n') {
-        match line.bytes().all(|byte| matches!(byte, b' '..=b'~' | b'\n')) {
-            true => text.push_str(line),
-            false => text.push_str(&escape_controls(line)),
+        if line.bytes().all(|byte| matches!(byte, b' '..=b'~' | b'\n')) {
+            text.push_str(line);
+        } else {
+            text.push_str(&escape_controls(line));
         }
     }
 }
 
-/// Replaces the delays and the last full check at the time of the plan with the current ones.
+/// Updates a review with the current delays and the time of the last full check, which can change after it is published.
 fn current_review(workspace: &Workspace, mut review: PlanReview) -> PlanReview {
     review
         .delays

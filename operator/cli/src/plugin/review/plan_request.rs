@@ -8,7 +8,8 @@ use kube::ResourceExt;
 
 use crate::plugin::cluster::EDIT_TIMEOUT;
 
-/// How long to wait for the fetch of a Workspace that may be blocked. The status does not show a running fetch.
+/// How long to wait for the source to be fetched, if an obstacle may prevent the plan. The status does not show whether a
+/// fetch is running.
 const FETCH_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The value of a reconcile request that no plan has handled.
@@ -24,7 +25,8 @@ pub(super) fn unhandled(workspace: &Workspace) -> Option<&String> {
         .find(|value| !handled.contains(&Some(*value)))
 }
 
-/// Whether a requested plan is still likely to start. `Ready` is unchanged until then.
+/// Whether a requested plan is still likely to start, after the command has waited for this long. `Ready` does not change
+/// until the plan starts, so this is an estimate.
 pub(super) fn is_plan_expected(workspace: &Workspace, waited: Duration) -> bool {
     let view = StatusView::of(workspace);
     let (Some(request), Some(class)) = (unhandled(workspace), view.current_class()) else {

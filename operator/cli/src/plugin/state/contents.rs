@@ -92,7 +92,7 @@ fn list_from_status(workspace: &Workspace, args: &ListArgs, printer: &Printer) -
     Ok(())
 }
 
-/// Takes no lock. The result includes the changes that a running or interrupted apply has completed.
+/// Reads the Workspace's state without a lock. It includes the changes that a running or interrupted apply has completed.
 pub(in crate::plugin) async fn read(client: &Client, workspace: &Workspace) -> anyhow::Result<State> {
     let stored = workspace.status.as_ref().and_then(|status| status.state.as_ref());
     let stored = stored.with_context(|| {

@@ -6,13 +6,14 @@ use anyhow::{bail, ensure};
 
 use crate::plugin::create::{credentials::embeds_credentials, module::RootModule, words::is_listed};
 
-/// Replaces a setting whose value is withheld. Omitting the setting could select another state.
+/// The placeholder for a value that is not printed because it may be secret. Omitting the setting instead could select
+/// another state.
 pub(in crate::plugin::create) const MISSING: &str = "<missing>";
 
 /// The arguments of one type of backend.
 pub(super) struct Arguments {
     pub(super) backend: &'static str,
-    /// Together, they locate the state.
+    /// The arguments that together locate the state.
     pub(super) required: &'static [&'static str],
     /// The other arguments that are safe to print, separated by spaces.
     public: &'static str,
@@ -84,6 +85,7 @@ pub(super) const BACKENDS: &[Arguments] = &[
     },
 ];
 
+/// The arguments of the module's backend. Returns `None` if it has no backend, or one that the operator cannot read.
 pub(super) fn arguments(module: &RootModule) -> Option<&'static Arguments> {
     of_type(module.backend.as_deref()?)
 }
@@ -149,7 +151,8 @@ impl Arguments {
         self.required.contains(&name) || is_listed(self.public, name)
     }
 
-    /// Fails unless a setting is known not to be a credential. An unknown name may itself be one, so an error gives its `position`.
+    /// Fails unless a setting is known not to be a credential. An unknown name may itself be a credential, so the error for it
+    /// gives the option's `position` instead of the name.
     pub(super) fn check_public(&self, name: &str, value: &str, position: usize) -> anyhow::Result<()> {
         if let Some(variable) = credential_variable(self.backend, name) {
             bail!(
@@ -157,6 +160,7 @@ impl Arguments {
              and pass --env-from SECRET."
             );
         }
+        // A boolean cannot be a credential, whatever its name.
         ensure!(
             self.is_known(name) || matches!(value, "true" | "false"),
             "--backend-config number {position} is not a known public setting of the {} backend. Check \

@@ -13,7 +13,7 @@ pub(in crate::plugin::create) fn uses_hcp(module: &RootModule) -> bool {
     matches!(module.backend.as_deref(), Some("cloud" | "remote"))
 }
 
-/// A `cloud` block can also get its host from the environment.
+/// The host of HCP Terraform: the `hostname` argument, or for a `cloud` block `TF_CLOUD_HOSTNAME`, or else the default.
 fn host<'a>(module: &RootModule, values: &'a Assignments, supplied: &Supplied<'a>) -> &'a str {
     if let Some(host) = text(values, "hostname") {
         return host;
@@ -27,10 +27,11 @@ fn host<'a>(module: &RootModule, values: &'a Assignments, supplied: &Supplied<'a
     HCP_HOSTNAME
 }
 
+/// Returns a note about the variables that HCP Terraform stores, and another if no API token is supplied.
 pub(super) fn missing(module: &RootModule, values: &Assignments, supplied: &Supplied) -> Vec<Note> {
     let host = host(module, values, supplied);
 
-    // An invalid host can be a URL with a credential.
+    // The note includes the host in a variable's name. An invalid host is left out, because it can be a URL with a credential.
     let is_host = host
         .chars()
         .all(|character| character.is_alphanumeric() || ".-:".contains(character));

@@ -50,7 +50,7 @@ impl Supplied<'_> {
         notes
     }
 
-    /// The required settings that neither `values` nor the environment has, and those whose values are withheld.
+    /// The required settings that neither `values` nor the environment has, and the settings whose value is [`MISSING`].
     fn missing_settings<'a>(&self, arguments: &Arguments, values: &'a Assignments) -> Vec<&'a str> {
         let mut missing = arguments.required.to_vec();
         if arguments.backend == "s3" && !self.may_set("AWS_REGION") && !self.may_set("AWS_DEFAULT_REGION") {
@@ -80,6 +80,7 @@ fn has_http_credentials(values: &Assignments, supplied: &Supplied) -> bool {
         || address.is_some_and(embeds_credentials)
 }
 
+/// A warning, unless the `kubernetes` backend is known to use the Workspace's namespace.
 fn namespace_note(values: &Assignments, supplied: &Supplied) -> Option<String> {
     let namespace = match (values.get("namespace"), supplied.env.get("KUBE_NAMESPACE")) {
         (Some(argument), _) => argument.as_deref(),
@@ -87,10 +88,10 @@ fn namespace_note(values: &Assignments, supplied: &Supplied) -> Option<String> {
         (None, None) => Some("default"),
     };
 
-    let problem = match namespace.zip(supplied.namespace) {
-        Some((backend, workspace)) if backend == workspace => return None,
-        Some(_) => "is",
-        None => "may be",
+    let problem = match (namespace, supplied.namespace) {
+        (Some(backend), Some(workspace)) if backend == workspace => return None,
+        (Some(_), Some(_)) => "is",
+        _ => "may be",
     };
     Some(format!(
         "The kubernetes backend {problem} in another namespace than the Workspace, which the operator rejects. \

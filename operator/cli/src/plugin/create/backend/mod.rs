@@ -1,4 +1,9 @@
 //! Derives `spec.state.backend`. A setting enters the manifest only if it is known not to be a credential.
+//!
+//! - `arguments`: the arguments of each type of backend, and which of them are credentials.
+//! - `supplied`: the settings that a backend can get from the rest of the Workspace, such as `spec.env`.
+//! - `missing`: the notes about what the operator still needs to read the state.
+//! - `hcp`: those notes for HCP Terraform.
 
 mod arguments;
 mod hcp;
@@ -30,13 +35,14 @@ use crate::plugin::generated::compact;
 /// The partial configuration that completes the backend block.
 #[derive(Default)]
 pub(super) struct Backend {
-    /// The type of a backend that the module lacks.
+    /// The type of the backend. Set only for Terragrunt's `remote_state`, where the module need not have a backend block.
     pub(super) ty: Option<String>,
     pub(super) files: Vec<String>,
     pub(super) settings: BTreeMap<String, String>,
 }
 
 impl Backend {
+    /// Adds each `--backend-config` option, which is either `NAME=VALUE` or a file.
     pub(super) fn add_options(
         &mut self,
         checkout: &Checkout,
@@ -55,7 +61,8 @@ impl Backend {
                 self.settings.insert(name.trim().to_owned(), value.to_owned());
             } else {
                 let file = checkout.locate("--backend-config", option)?;
-                // The last option wins in Terraform, whereas a Workspace's settings override all of its files.
+                // In Terraform, the last option wins. In a Workspace, a setting overrides every file, so an earlier setting
+                // must be removed if this file assigns it too.
                 let overridden = backend_assignments(checkout, &file)?;
                 self.settings.retain(|name, _| !overridden.contains_key(name));
                 self.files.push(file);
@@ -111,6 +118,7 @@ impl Backend {
             .map(|(name, value)| Ok(setting_assignments(name, value)));
         for assigned in files.chain(settings) {
             let assigned = assigned?;
+            // A new value for `workspaces` replaces the whole block, including the attributes that it does not set.
             if assigned.contains_key("workspaces") {
                 values.retain(|name, _| !name.starts_with("workspaces."));
             }
@@ -123,8 +131,9 @@ impl Backend {
     }
 }
 
-/// Identifies the state that the arguments select, or returns `None` if they select none yet. Arguments that come from
-/// the environment count as equal. The result can contain a credential.
+/// Returns a key that is equal for two stacks if they select the same state, or `None` if the arguments select no state yet.
+/// An argument that comes from an environment variable is assumed to be the same for all stacks. The key can contain a
+/// credential, so it must not be printed.
 pub(super) fn location(module: &RootModule, values: &Assignments, workspace: Option<&str>) -> Option<String> {
     let get = |name| text(values, name).filter(|value| *value != MISSING);
     let workspace = workspace.filter(|name| *name != "default");

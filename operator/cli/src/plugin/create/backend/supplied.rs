@@ -13,7 +13,8 @@ pub(in crate::plugin::create) struct Supplied<'a> {
 }
 
 impl Supplied<'_> {
-    /// A provider configuration is not read, so it is assumed to set the variable.
+    /// Whether the Workspace may set this environment variable. The command does not read ProviderConfigs, so if the
+    /// Workspace has one, the answer is yes.
     pub(in crate::plugin::create) fn may_set(&self, variable: &str) -> bool {
         self.has_provider_config || self.env.contains_key(variable)
     }

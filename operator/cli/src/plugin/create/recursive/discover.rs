@@ -33,7 +33,8 @@ struct Uses {
     linked: BTreeSet<String>,
 }
 
-/// Classifies each directory with a configuration at or below `top`. Its callers can be anywhere in the repository.
+/// Classifies each directory with a configuration at or below `top`. The whole repository is searched for calls and links to
+/// those directories.
 pub(super) fn discover(top: &Checkout) -> Vec<(Checkout, Role)> {
     let directories: Vec<_> = top.repository.modules.iter().map(|path| top.at(path)).collect();
     let mut uses = Uses::default();
@@ -58,10 +59,11 @@ pub(super) fn discover(top: &Checkout) -> Vec<(Checkout, Role)> {
         .collect()
 }
 
-/// `path` starts at the directory that the user named, which may itself be among the examples.
+/// Determines the role of one directory. `path` is relative to the directory that the user named, so that a search inside
+/// `examples` does not skip everything.
 fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
     let is_below = |names: &str| path.split('/').any(|name| is_listed(names, name));
-    // These can be the name of a stack, but their subdirectories are not stacks.
+    // A stack itself can be called `templates` or `tests`, but the subdirectories of such a directory are not stacks.
     let is_in_collection = parent(path)
         .split('/')
         .any(|name| is_listed("templates tests", name));
@@ -105,6 +107,7 @@ fn classify(directory: &Checkout, path: &str, uses: &Uses) -> Role {
     }
 }
 
+/// Whether the last directory of `path` has a name such as `test`, and is not in a directory of environments.
 fn is_possible_example(path: &str) -> bool {
     is_listed(POSSIBLE_EXAMPLES, file_name(path))
         && !is_listed("env environments envs live stages", file_name(parent(path)))

@@ -1,4 +1,7 @@
 //! `create --recursive`: prints a Workspace for each environment of each root module, and for each Terragrunt unit.
+//!
+//! `discover` classifies the directories, and each stack becomes a `draft`. `states` then compares the states that the drafts
+//! select, and `report` formats the result.
 
 mod discover;
 mod draft;
@@ -86,6 +89,7 @@ fn generate(args: &Args, namespace: Option<&str>, progress: &dyn Fn(&str)) -> an
     Ok(report)
 }
 
+/// Returns a draft for each stack below `top`. Directories that are skipped or fail are added to `report`.
 fn draft_all(
     top: &Checkout,
     git: &Json,
@@ -95,7 +99,7 @@ fn draft_all(
 ) -> Vec<Draft> {
     let catalog = Catalog::new(top);
     let url = git["url"].as_str().unwrap_or_default();
-    // Environments do not take the name of a directory, because dependencies refer to units by that name.
+    // Reserve the name of every directory, so that no environment takes it. Dependencies refer to units by that name.
     let paths = top.repository.modules.iter();
     let mut taken: BTreeSet<_> = paths.map(|path| name::of_directory(&top.at(path), url)).collect();
 

@@ -13,7 +13,7 @@ use crate::{
     },
 };
 
-/// All directories are relative to the root of the repository.
+/// The generated Workspaces, and the directories that got none. All directories are relative to the root of the repository.
 #[derive(Default)]
 pub(super) struct Report {
     pub(super) rows: Vec<Row>,
@@ -33,7 +33,7 @@ pub(super) struct Row {
 }
 
 impl Report {
-    /// The table and the failures come last, where a terminal still shows them.
+    /// Formats the report. The table and the failures come last, so that they do not scroll out of the terminal.
     pub(super) fn text(&self) -> String {
         let mut sections = Vec::new();
         if !self.skipped.is_empty() {

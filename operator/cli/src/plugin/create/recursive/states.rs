@@ -9,8 +9,10 @@ use crate::plugin::create::{
     terraform_workspace::{WorkspaceHint, declared},
 };
 
-/// Where a repository uses Terraform workspaces, assumes that each is named after its environment. A wrong name selects
-/// no state, which the operator reports, whereas `default` can select the state of another environment.
+/// Where a repository uses Terraform workspaces, gives each draft the workspace that is named after its environment.
+///
+/// This is a guess, but it is safer than `default`. A wrong name selects no state, which the operator reports, whereas
+/// `default` can select the state of another environment.
 pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
     let sharing: BTreeSet<_> = shared(drafts).into_iter().flatten().collect();
     let sharing_directories: BTreeSet<_> = sharing
@@ -55,6 +57,7 @@ pub(super) fn assume_workspaces(drafts: &mut [Draft]) {
     }
 }
 
+/// Adds a note to each draft that selects the same state as another.
 pub(super) fn note_shared(drafts: &mut [Draft]) {
     for group in shared(drafts) {
         let names: Vec<_> = group.iter().map(|index| &drafts[*index].name).collect();

@@ -1,4 +1,5 @@
-//! Converts `generate` blocks. In a configuration file, a variable replaces each withheld value.
+//! Converts `generate` blocks to entries of `spec.source.extraFiles`. In a configuration file, a new variable replaces each
+//! withheld value, so `token = "${get_env("TOKEN")}"` becomes `token = "${var.terragrunt_token}"`.
 
 use std::{collections::BTreeMap, ops::Range};
 
@@ -20,9 +21,9 @@ use crate::plugin::create::{note::Note, words::words};
 /// The values that were removed from generated files.
 #[derive(Clone, Default)]
 pub(super) struct Extracted {
-    /// By the name of the new variable.
+    /// The provenance of each value that a new variable replaces, by the variable's name.
     pub(super) variables: BTreeMap<String, Provenance>,
-    /// By the name of the argument in a `backend` block, which cannot use variables.
+    /// The origins of each argument that was removed from a `backend` block, which cannot use variables.
     pub(super) backend: BTreeMap<String, Origins>,
 }
 
@@ -103,7 +104,8 @@ fn contents(
         .ok_or(Origins::from([Origin::Machine]))
 }
 
-/// An identifier, so that it is valid both inside a string and as an expression.
+/// The text that temporarily replaces a withheld value, so that the file can be parsed. It is an identifier, which is valid
+/// both inside a string and as an expression.
 const MARKER: &str = "withheld";
 
 /// A withheld value in a generated file.
@@ -147,7 +149,7 @@ fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> 
         return None;
     }
 
-    // By the start of a range, its end and its replacement.
+    // The replacements to make in `text`: each start position, with the end position and the new text.
     let mut edits = BTreeMap::new();
     let mut names = BTreeMap::new();
     let mut declarations = String::new();
@@ -162,6 +164,7 @@ fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> 
                 edits.insert(whole.start, (whole.end, String::new()));
                 continue;
             }
+            // The marker simply stays in a comment, unless the value has further lines, which would be outside the comment.
             Place::Comment if value.contains('\n') => return None,
             Place::Comment => continue,
             Place::Expression => true,
@@ -186,6 +189,7 @@ fn parameterize(file: &str, segments: &[Segment], extracted: &mut Extracted) -> 
     }
 
     for (start, (end, replacement)) in edits.into_iter().rev() {
+        // Give up if the range is invalid, because `replace_range` would panic.
         text.get(start..end)?;
         text.replace_range(start..end, &replacement);
     }
@@ -224,11 +228,12 @@ enum Place {
     Expression,
     String,
     Comment,
-    /// The name and range of the argument.
+    /// An argument of the `backend` block, with its name and its whole range.
     Backend(String, Range<usize>),
 }
 
-/// `parents` has the types of the enclosing blocks, each after a slash.
+/// Determines the syntax around a hole. Returns `None` where a variable is not allowed, such as in a block's label.
+/// `parents` has the types of the enclosing blocks, as in `/terraform/backend`.
 fn place(body: &Body, hole: &Range<usize>, parents: &str) -> Option<Place> {
     let range = |span: ashlar_diag::Span| span.start as usize..span.end as usize;
     let contains = |span| range(span).contains(&hole.start);

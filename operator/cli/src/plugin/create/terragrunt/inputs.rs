@@ -34,8 +34,9 @@ const IRRELEVANT_OPTIONS: [&str; 10] = [
     "upgrade",
 ];
 
+/// The value of one variable.
 pub(super) struct Input {
-    /// It can be a secret.
+    /// The rendered value, or null if none is available. It can be a secret, so it may be printed only if it is public.
     pub(super) value: Json,
     pub(super) provenance: Provenance,
     pub(super) precedence: Precedence,
@@ -48,7 +49,7 @@ pub(super) enum Precedence {
     AboveFiles,
 }
 
-/// Whether the Workspace can have a variable file.
+/// Whether a variable file is committed and readable by all, so that the Workspace can use it.
 #[derive(Clone, Copy)]
 enum Visibility {
     Public,
@@ -57,6 +58,7 @@ enum Visibility {
 
 #[derive(Default)]
 pub(super) struct Inputs {
+    /// The variables whose final value does not come from one of the Workspace's variable files.
     pub(super) values: BTreeMap<String, Input>,
     /// The variables that the Workspace's variable files set.
     pub(super) in_files: BTreeSet<String>,
@@ -105,7 +107,8 @@ impl Inputs {
             .as_ref()
             .is_some_and(|rest| rest.contains(&Origin::Dependency));
 
-        // With real outputs or credentials, Terragrunt can set inputs that it did not render here.
+        // With real outputs or credentials, Terragrunt can set inputs that it did not render here. Each input that the trace
+        // expects and that is not public is therefore recorded first, so that it is withheld instead of forgotten.
         for (name, provenance) in &traced.attributes {
             if !provenance.is_public() && !provenance.is_optional {
                 self.set(name, Json::Null, provenance.clone(), Precedence::BelowFiles);
@@ -274,7 +277,8 @@ impl Inputs {
         }
     }
 
-    /// Returns false if the file is unavailable. A relative path starts at the module.
+    /// Applies a variable file that an option names, and adds it to the Workspace if it is public. A relative path starts at
+    /// the module. Returns false if the file is unavailable.
     fn variable_file(
         &mut self,
         unit: &Unit,
@@ -286,6 +290,7 @@ impl Inputs {
         let mut name = file.trim_start_matches("./").to_owned();
         if !workdir.files.contains_key(&name) {
             let Some((path, text)) = find_file(unit, workdir, file) else {
+                // If the module is in another repository, the file may be there, where only the operator can read it.
                 let may_be_in_module =
                     workdir.module.is_none() && name_provenance.is_public() && !file.starts_with('/');
                 if may_be_in_module {

@@ -3,6 +3,17 @@
 //! A *unit* is a directory with a `terragrunt.hcl`. A value is *public*, and is printed, only if it can be traced to committed
 //! files. Any other value is *withheld*, and leaves something in the Workspace that prevents a plan: a reference to a Secret, a
 //! placeholder, or a required variable.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `render`, `placeholders` | Running `terragrunt render`, with stand-ins for the outputs of dependencies |
+//! | `trace`, `provenance`, `vocabulary` | Determining where each value comes from, and so whether it is public |
+//! | `unit` | The rendered values together with their provenance |
+//! | `redact` | Finding the withheld parts of a string |
+//! | `source`, `remote_state` | `spec.source` and `spec.state.backend` |
+//! | `workdir`, `generate` | `spec.source.extraFiles`: the files that Terragrunt copies and generates |
+//! | `inputs`, `variables` | The value of each variable, and its entry in `spec.variables` or `spec.env` |
+//! | `advice`, `paths` | Notes about what is not converted, and helpers for paths |
 
 mod advice;
 mod generate;
@@ -49,7 +60,7 @@ pub(super) fn is_unit(checkout: &Checkout) -> bool {
         |file: &str| trace::parse(&checkout.directory.join(file), &mut Sources::new()).unwrap_or_default();
     let has_include = |body: &Body| body.blocks_of("include").next().is_some();
     let own = body(CONFIG_FILE);
-    // An included file cannot include another.
+    // A file with an `include` block is a unit, because Terragrunt does not allow an included file to have one.
     if has_include(&own) {
         return true;
     }
@@ -71,7 +82,8 @@ pub(super) fn is_unit(checkout: &Checkout) -> bool {
     has_module && !nested.iter().any(|file| has_include(&body(file)))
 }
 
-/// `git` is `spec.source.git` for the checkout, and `secret` names the Secret for withheld inputs.
+/// Renders a unit, and converts it to a stack. `git` is `spec.source.git` for the checkout, and `secret` names the Secret for
+/// withheld inputs.
 pub(super) fn convert(
     checkout: &Checkout,
     git: &Json,
@@ -93,7 +105,7 @@ pub(super) fn convert(
         },
     };
     let rendered = render::render(checkout, &trace::trace(context))?;
-    // A command may have written a file that the configuration reads, so the first trace can be outdated.
+    // The unit is traced again, because a command that ran during rendering may have written a file that it reads.
     let unit = Unit {
         checkout,
         git,

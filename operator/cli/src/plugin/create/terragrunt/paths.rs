@@ -28,7 +28,8 @@ pub(super) fn from_root(checkout: &Checkout, path: &Path) -> Option<String> {
     checkout.resolve(path.to_str()?)
 }
 
-/// Whether every reader of the repository can read this file. A filter such as git-crypt decrypts it only here.
+/// Whether every reader of the repository can read this file: it is tracked, unchanged, and has no Git filter. A filter such as
+/// git-crypt decrypts a file only in this checkout.
 pub(super) fn is_public(checkout: &Checkout, file: &Path) -> bool {
     let Some(file) = from_root(checkout, file) else {
         return false;
@@ -42,7 +43,7 @@ pub(super) fn is_public(checkout: &Checkout, file: &Path) -> bool {
     filter.is_some_and(|line| line.ends_with(": unspecified") || line.ends_with(": unset"))
 }
 
-/// A local edit can be a secret, as after decrypting a file in place.
+/// Whether the file has the same content as in `HEAD`. A local edit can be a secret, as after decrypting a file in place.
 fn is_committed(root: &Checkout, file: &str) -> bool {
     let committed = root
         .git(&["cat-file", "blob", &format!("HEAD:{file}")])

@@ -14,7 +14,8 @@ const STEPS_BEFORE_OUTPUT: usize = 2;
 pub(super) struct Placeholders(Json);
 
 impl Placeholders {
-    /// If the value refers to an output, creates the lists and objects along that reference.
+    /// If the value refers to an output, creates the lists and objects along that reference. For example,
+    /// `dependency.vpc.outputs.subnets[1]` makes the output `subnets` a list of two placeholders.
     pub(super) fn add(&mut self, value: &Provenance) {
         let Shape::Dependency { steps, .. } = &value.shape else {
             return;
@@ -42,7 +43,7 @@ impl Placeholders {
         }
     }
 
-    /// Gives an argument the kind of collection that a function needs.
+    /// If a function's argument is an output, makes its placeholder the kind of collection that the function needs.
     pub(super) fn add_arguments(&mut self, function: &str, arguments: &[Provenance]) {
         // Using an element creates its collection: an index creates a list of that length, and a name creates an object.
         const FIRST_INDEX: &str = "0";

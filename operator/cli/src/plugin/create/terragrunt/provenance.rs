@@ -1,4 +1,5 @@
-//! Where a value comes from. Only a value without origins comes from the repository alone, and can be printed.
+//! Where a value comes from. An [`Origin`] is a source outside the committed files, such as an environment variable. A value
+//! can be printed only if it has no origins.
 //!
 //! A [`Provenance`] describes a value without computing it. Its [`Shape`] retains enough structure to trace each attribute
 //! separately, so that one secret does not cause a whole object to be withheld.
@@ -18,9 +19,13 @@ pub(super) enum Origin {
     /// A command that runs a tracked file.
     Script,
     PrivateFile,
+    /// The result of the function `sensitive`.
     Sensitive,
+    /// A path that is specific to this machine.
     Machine,
+    /// A number that is too large for `terragrunt render` to print exactly.
     Rounded,
+    /// An expression that the trace does not understand.
     Unknown,
 }
 
@@ -43,30 +48,35 @@ pub(super) fn describe(origins: &Origins) -> String {
     names.collect::<Vec<_>>().join(" and ")
 }
 
-/// It has no `Debug` implementation, because `text` can be a secret.
+/// What is known about a value without evaluating it. There is no `Debug` implementation, because `text` can be a secret.
 #[derive(Clone, Default)]
 pub(super) struct Provenance {
     /// The origins of all parts of the value.
     pub(super) origins: Origins,
     pub(super) shape: Shape,
-    /// The value, if it is a string that only joins literals, directories and environment variables. It locates files.
+    /// The value, if it is a string that only joins literals, directories and environment variables. The trace needs it to find
+    /// the files that the configuration reads.
     pub(super) text: Option<Rc<str>>,
     /// Whether the enclosing object may lack this attribute.
     pub(super) is_optional: bool,
 }
 
+/// The structure of a value.
 #[derive(Clone, Default)]
 pub(super) enum Shape {
+    /// Nothing is known about its parts, so each of them has all origins of the value.
     #[default]
     Opaque,
     Object(Rc<Object>),
-    /// The steps after `dependency`. A file that is only read has other dependencies than the unit.
+    /// A reference to a dependency. `steps` follow the word `dependency`, as in `["vpc", "outputs", "id"]`. `is_of_unit` is
+    /// false in a file that is only read and not merged, because its `dependency` blocks are not the unit's.
     Dependency {
         is_of_unit: bool,
         steps: Vec<String>,
     },
+    /// A string that is joined from these parts.
     Template(Rc<[Part]>),
-    /// The results of a condition that depends on nothing but the repository and the environment.
+    /// The two results of a conditional expression whose condition depends only on the repository and the environment.
     Choice(Rc<[Provenance; 2]>),
     /// JSON or YAML text, and what it decodes to.
     Encoded(Rc<Provenance>),
@@ -136,7 +146,8 @@ impl Provenance {
         self.origins.is_empty()
     }
 
-    /// Whether the value may select among things in the repository, as the name of an environment does.
+    /// Whether the value may decide between things in the repository, such as the results of a condition. That is allowed if
+    /// it depends on nothing but environment variables, as the name of an environment often does.
     pub(super) fn may_select(&self) -> bool {
         self.origins.iter().all(|origin| *origin == Origin::Environment)
     }
@@ -174,7 +185,7 @@ impl Provenance {
         }
     }
 
-    /// Returns `None` if the value cannot have this attribute.
+    /// The provenance of an attribute. Returns `None` if the value cannot have this attribute.
     pub(super) fn find(&self, name: &str) -> Option<Self> {
         if let Shape::Dependency { is_of_unit, steps } = &self.shape {
             let mut steps = steps.clone();
@@ -193,7 +204,7 @@ impl Provenance {
         })
     }
 
-    /// An absent attribute reveals nothing.
+    /// Like [`Self::find`], but an absent attribute is an empty object. That is public, because it reveals nothing.
     pub(super) fn get(&self, name: &str) -> Self {
         self.find(name).unwrap_or_else(Self::empty)
     }
@@ -227,7 +238,7 @@ impl Provenance {
         tainted
     }
 
-    /// One of the two values, or a deep merge of them.
+    /// The provenance of a value that may be either of the two, or a deep merge of them.
     pub(super) fn either(&self, other: &Self) -> Self {
         if !self.is_object() && !other.is_object() {
             return Self::derived([self, other]);

@@ -1,5 +1,7 @@
 //! Finds the withheld parts of a rendered string by matching it against its template.
 //!
+//! For example, the template `"https://${get_env("TOKEN")}@host"` shows that `abc` is the secret in `https://abc@host`.
+//!
 //! The template becomes a regex with one group for each *piece*: a literal, a computed public value, or a withheld value. The
 //! match must be unambiguous, because otherwise a part of a secret could be taken for public text.
 
@@ -20,7 +22,7 @@ pub(super) enum Segment<'a> {
     Withheld(Part, &'a str),
 }
 
-/// Returns `None` unless it is certain which characters are withheld.
+/// Splits rendered text into public and withheld segments. Returns `None` unless it is certain which characters are withheld.
 pub(super) fn split<'a>(text: &'a str, provenance: &Provenance) -> Option<Vec<Segment<'a>>> {
     if provenance.is_public() {
         return Some(vec![Segment::Public(text)]);
@@ -39,6 +41,7 @@ enum Conditions {
     WithholdInline,
 }
 
+/// One attempt of [`split`], with one way of matching conditional expressions.
 fn align<'a>(text: &'a str, provenance: &Provenance, conditions: Conditions) -> Option<Vec<Segment<'a>>> {
     let mut pieces = Vec::new();
     let patterns = patterns(&Part::default(), provenance, conditions, &mut pieces)?;
@@ -46,7 +49,9 @@ fn align<'a>(text: &'a str, provenance: &Provenance, conditions: Conditions) -> 
         return Some(vec![Segment::Public(text)]);
     }
 
-    // If only literals are printed, a wrong match reveals nothing, so values can be assumed to have one line.
+    // A wrong match could attribute secret text to a computed piece, which is printed. Without computed pieces, only literals
+    // are printed, so a wrong match reveals nothing. It is then safe to retry with values of one line, and to accept an
+    // ambiguous match if it takes the same branches.
     let has_computed = pieces.iter().any(|piece| matches!(piece, Piece::Computed));
     let modes: &[&str] = if has_computed {
         &[MULTI_LINE_VALUES]
@@ -86,7 +91,8 @@ enum Piece {
     Withheld(Part),
 }
 
-/// Two regexes that try all matches in opposite orders. If they find the same match, there is no other.
+/// Two regexes that try all matches in opposite orders: `first` is lazy, and `last` is greedy with its alternatives reversed.
+/// If they find the same match, there is no other.
 #[derive(Default)]
 struct Patterns {
     first: String,

@@ -16,7 +16,7 @@ use crate::plugin::{
     generated::is_empty,
 };
 
-/// The values of `spec.state.backend.type`.
+/// The backends from which the operator can read a state. They are the values of `spec.state.backend.type`.
 const READABLE: [&str; 6] = ["s3", "gcs", "azurerm", "http", "kubernetes", "remote"];
 const UNREADABLE: [&str; 6] = ["local", "consul", "cos", "oci", "oss", "pg"];
 /// The beginnings of the options with which Terragrunt creates the storage. Terraform does not receive them.
@@ -40,7 +40,8 @@ pub(super) fn select(unit: &Unit, workdir: &mut Workdir, notes: &mut Vec<Note>) 
         }
 
         let may_replace = workdir.contains(path) || workdir.module.is_none() || path.contains("override.");
-        // The block of an unreadable backend stops the operator from managing the unit with an empty state.
+        // A backend that the operator cannot read always gets a block. That block stops the operator from managing the unit
+        // with an empty state.
         if (may_replace && !is_skipped) || UNREADABLE.contains(&ty) {
             let text = if path.ends_with(".json") {
                 serde_json::json!({"terraform": {"backend": {ty: {}}}}).to_string()
@@ -72,7 +73,8 @@ pub(super) fn generated_type(unit: &Unit) -> Option<&'static str> {
     })
 }
 
-/// `withheld` has the arguments that were removed from a generated `backend` block.
+/// Builds the backend's settings. `selected` is the result of [`select`], and `withheld` has the arguments that were removed
+/// from a generated `backend` block.
 pub(super) fn convert(
     unit: &Unit,
     selected: Option<&str>,

@@ -20,11 +20,12 @@ use serde_json::Value as Json;
 use super::{paths, trace::Trace};
 use crate::plugin::create::checkout::Checkout;
 
-/// It leaves time to download the modules of dependencies.
+/// How long `terragrunt render` may take. This leaves time to download the modules of dependencies.
 const TIME_LIMIT: Duration = Duration::from_secs(300);
 /// How long Terragrunt has to exit after each signal. It waits 15 seconds before it forwards one to its commands.
 const GRACE_PERIOD: Duration = Duration::from_secs(20);
 
+/// The script that Terragrunt runs instead of Terraform. For `output`, it prints the placeholders in the file next to it.
 const STAND_IN: &str = r#"#!/bin/sh
 case "$1" in
   output) cat "$0.json" ;;
@@ -37,6 +38,7 @@ const IGNORED_SETTINGS: &str = "ALL BACKEND_BOOTSTRAP BACKEND_REQUIRE_BOOTSTRAP 
     DEPENDENCY_FETCH_OUTPUT_FROM_STATE FETCH_DEPENDENCY_OUTPUT_FROM_STATE FILTER FILTER_AFFECTED INPUTS_DEBUG \
     JSON_OUT PROVIDER_CACHE RENDER_ALL RENDER_FORMAT RENDER_OUT RENDER_WITH_METADATA RENDER_WRITE WITH_METADATA WORKING_DIR";
 
+/// Returns the unit's configuration as Terragrunt evaluates it. The result can contain secrets.
 pub(super) fn render(unit: &Checkout, trace: &Trace) -> anyhow::Result<Json> {
     let scratch = tempfile::tempdir().context("Failed to create a temporary directory")?;
     let program = scratch.path().join("terraform");
@@ -83,7 +85,8 @@ fn run(unit: &Checkout, terraform: &Path) -> anyhow::Result<Output> {
     output_within(&mut command, TIME_LIMIT)
 }
 
-/// Terragrunt stays in this process group, so that Ctrl-C reaches it and its commands can prompt on the terminal.
+/// Runs Terragrunt, and stops it after `limit`. It stays in this process group, so that Ctrl-C reaches it and its commands can
+/// prompt on the terminal.
 pub(super) fn output_within(terragrunt: &mut Command, limit: Duration) -> anyhow::Result<Output> {
     let child = terragrunt
         .stdin(Stdio::null())
@@ -111,7 +114,8 @@ pub(super) fn output_within(terragrunt: &mut Command, limit: Duration) -> anyhow
     )
 }
 
-/// The configuration is the end of the last line. The output of `run_cmd` precedes it.
+/// Extracts the rendered configuration from Terragrunt's output. The JSON is at the end of the last line, and the output of
+/// `run_cmd` can precede it.
 pub(super) fn configuration(stdout: &str) -> Option<Json> {
     let line = stdout.trim_end().lines().next_back()?;
     let rendered: Json = line
@@ -130,6 +134,7 @@ fn error_location(unit: &Checkout, stderr: &str) -> Option<String> {
     })
 }
 
+/// Builds the error message for a failed render, without quoting `stderr`.
 pub(super) fn explain(unit: &Checkout, trace: &Trace, stderr: &str) -> String {
     let location = error_location(unit, stderr);
     let has_failed = |function: &str| stderr.contains(&format!("Call to function \"{function}"));

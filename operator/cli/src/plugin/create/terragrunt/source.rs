@@ -22,7 +22,7 @@ pub(super) fn convert(unit: &Unit, notes: &mut Vec<Note>) -> (Json, Option<Check
     let (address, provenance) = unit.get(&["terraform", "source"]);
     let address = address.as_str().unwrap_or_default();
 
-    // A directory of the repository is not a secret, whatever selected it.
+    // If the address is a tracked directory, its provenance does not matter: the name of such a directory is not a secret.
     let directory = paths::from_root(unit.checkout, &paths::join(&unit.checkout.directory, address));
     if let Some(module) = directory.map(|path| unit.checkout.at(&path))
         && module.files().next().is_some()
@@ -129,7 +129,8 @@ fn remote(unit: &Unit, text: &str, notes: &mut Vec<Note>) -> Option<Json> {
     ]))
 }
 
-/// The public registries publish the tags of GitHub repositories that follow a naming rule.
+/// Returns `spec.source.git` for a module of a public registry. Those registries publish the tags of a GitHub repository
+/// that is named `NAMESPACE/terraform-PROVIDER-NAME`. Returns `None` for any other registry.
 fn registry(module: &str, version: Option<&str>, notes: &mut Vec<Note>) -> Option<Json> {
     let segments: Vec<_> = module.split('/').collect();
     let [host, namespace, name, provider] = segments[..] else {
@@ -171,7 +172,7 @@ fn git(unit: &Unit, address: &Address, path: &mut String, notes: &mut Vec<Note>)
         .parameter("ref")
         .map(|name| reference(name, is_own.then_some(unit.checkout), notes));
 
-    // The credentials of the unit's repository are not for other servers.
+    // The Secret of the unit's repository is reused only for the same protocol and server.
     let has_same_server = url.split('/').take(3).eq(own_url.split('/').take(3));
     if !has_same_server {
         notes.push(Note::info(
@@ -187,7 +188,8 @@ fn git(unit: &Unit, address: &Address, path: &mut String, notes: &mut Vec<Note>)
     ]))
 }
 
-/// `checkout` is a checkout of the module's repository.
+/// Returns `spec.source.git.ref` for the `ref` of an address, which does not say whether it is a branch, a tag or a commit.
+/// `checkout` is set if the module is in the unit's own repository, where Git can resolve the name.
 fn reference(name: &str, checkout: Option<&Checkout>, notes: &mut Vec<Note>) -> Json {
     let name = name.replace("%2F", "/").replace("%2B", "+");
     let resolve = |revision: String| checkout?.git(&["rev-parse", "--verify", "--quiet", &revision]);

@@ -15,7 +15,7 @@ pub(super) struct Unit<'a> {
     pub(super) checkout: &'a Checkout,
     /// `spec.source.git` for the unit's repository.
     pub(super) git: &'a Json,
-    /// It can contain secrets.
+    /// The output of `terragrunt render`. It can contain secrets.
     pub(super) rendered: Json,
     pub(super) trace: Trace,
     /// The names of the caller's environment variables.
@@ -28,7 +28,7 @@ pub(super) struct Unit<'a> {
 #[derive(Default)]
 pub(super) struct Dependencies {
     pub(super) workspaces: BTreeSet<String>,
-    /// Those whose real outputs the unit reads, by the label of the `dependency` block.
+    /// The Workspaces whose real outputs the unit reads, by the label of the `dependency` block.
     pub(super) by_label: BTreeMap<String, String>,
 }
 

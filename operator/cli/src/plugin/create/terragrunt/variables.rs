@@ -22,7 +22,7 @@ use crate::plugin::{
 /// The limit of `spec.variables`.
 const MAX_VARIABLES: usize = 256;
 const OVERFLOW_FILE: &str = "terragrunt-inputs.auto.tfvars.json";
-/// `terragrunt render` converts numbers to 64-bit floating point, which has gaps from here on.
+/// 2^53. `terragrunt render` converts numbers to 64-bit floating point, which cannot hold every integer from here on.
 const FIRST_INEXACT: f64 = 9_007_199_254_740_992.0;
 
 pub(super) struct Writer<'a> {
@@ -56,6 +56,7 @@ impl Writer<'_> {
         for (name, input) in &inputs.values {
             let declaration = declared.get(name.as_str());
             if declaration.is_none() {
+                // An undeclared input has no effect. It is retained only if a file that is not known may declare it.
                 if workdir.is_complete || !ashlar_syntax::is_identifier(name) {
                     continue;
                 }
@@ -157,6 +158,7 @@ impl Writer<'_> {
         Ok(value)
     }
 
+    /// Makes the paths in a value relative to the module. Fails if that is impossible, or if a number may have been rounded.
     fn make_portable(&self, value: &mut Json, workdir: &Workdir) -> Result<(), Origin> {
         match value {
             Json::String(text) => *text = workdir.relocate(self.unit, text).ok_or(Origin::Machine)?,
@@ -188,7 +190,8 @@ fn omitted_note(names: &[String]) -> Option<Note> {
     })
 }
 
-/// Any variable can be among the outputs of a dependency that `inputs` uses as a whole.
+/// Withholds every declared variable that has no value yet. This is for a unit whose `inputs` include all outputs of a
+/// dependency, because any of the variables could be among those outputs.
 fn withhold_unset<'a>(
     declared: impl Iterator<Item = &'a str>,
     inputs: &mut Inputs,
@@ -244,7 +247,7 @@ fn has_null(value: &Json) -> bool {
     }
 }
 
-/// Moves the plain values that need not override a variable file into one.
+/// Shortens `spec.variables` by moving plain values into [`OVERFLOW_FILE`]. Values that must override a variable file stay.
 fn move_to_file(variables: &mut Vec<Json>, inputs: &Inputs, workdir: &mut Workdir, notes: &mut Vec<Note>) {
     let mut values = serde_json::Map::new();
     variables.retain(|entry| {

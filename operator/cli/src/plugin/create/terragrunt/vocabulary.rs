@@ -34,6 +34,7 @@ impl Vocabulary {
         Self(known)
     }
 
+    /// Whether every word in the value is in the vocabulary.
     pub(super) fn covers(&self, value: &Json) -> bool {
         match value {
             Json::Null | Json::Bool(_) => true,
@@ -46,7 +47,8 @@ impl Vocabulary {
         }
     }
 
-    /// Symbols and very short words occur in any repository, so they alone are no evidence.
+    /// Whether all words of the text are known. At least one must have three or more characters, because symbols and very
+    /// short words occur in any repository.
     fn covers_text(&self, text: &str) -> bool {
         text.is_empty()
             || (words(text).any(|word| word.len() > 2) && words(text).all(|word| self.0.contains(word)))

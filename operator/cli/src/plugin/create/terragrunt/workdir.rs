@@ -23,11 +23,11 @@ const UNUSED_SUFFIXES: [&str; 5] = [".hcl", ".md", ".tfstate", ".tfstate.backup"
 pub(super) struct Workdir {
     /// `None` if the checkout does not have the module.
     pub(super) module: Option<Checkout>,
-    /// `spec.source.extraFiles`.
+    /// The files that Terragrunt adds to the module, by path. They become `spec.source.extraFiles`.
     pub(super) files: BTreeMap<String, String>,
     /// Whether all configuration files are known.
     pub(super) is_complete: bool,
-    /// The variables that exist only to prevent a plan.
+    /// The required variables that [`Self::withhold`] has added, which exist only to prevent a plan.
     pub(super) guards: BTreeSet<String>,
 }
 
@@ -103,7 +103,8 @@ impl Workdir {
         self.guards.insert(variable);
     }
 
-    /// Makes paths into the checkout relative to the module. Returns `None` if the Workspace has another source.
+    /// Rewrites each absolute path into the checkout so that it is relative to the module. Returns `None` if the text has such
+    /// a path, but the module is in another repository.
     pub(super) fn relocate(&self, unit: &Unit, text: &str) -> Option<String> {
         let root = unit.checkout.repository.root.to_str()?;
         if unit.trace.has_literal_root {
@@ -131,7 +132,7 @@ impl Workdir {
         Some(relocated + &text[end..])
     }
 
-    /// Terragrunt copies the unit's directory over the module.
+    /// Adds the unit's files, because Terragrunt copies the unit's directory over the module.
     pub(super) fn copy_unit(&mut self, unit: &Unit, notes: &mut Vec<Note>) {
         let checkout = unit.checkout;
         if self
@@ -153,7 +154,7 @@ impl Workdir {
             match paths::read(&path).filter(|_| paths::is_public(checkout, &path)) {
                 _ if is_unused && !self.contains(file) => skipped.push(file),
                 Some(text) => self.add(file, text, notes),
-                // Its variables are reported as missing inputs.
+                // A private variable file is not withheld as a whole, because its variables are reported as missing inputs.
                 None if is_automatic(file) => {}
                 None => self.withhold(
                     file,

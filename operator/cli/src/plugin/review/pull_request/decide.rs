@@ -102,8 +102,8 @@ fn explain_rejection(previews: &Previews, rejected: &[Candidate<'_>]) -> String 
     note
 }
 
-/// Verifies the diffs, shows them and asks once. They are verified even with `--yes`, because the reviewer may have read a
-/// replaced one.
+/// Verifies the diffs, shows them and asks once. With `--yes`, they are still verified, because the user may have reviewed
+/// one earlier, after someone had replaced its Plan object.
 async fn review(
     client: &Client,
     previews: &Previews,

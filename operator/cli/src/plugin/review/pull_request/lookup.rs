@@ -18,9 +18,9 @@ use crate::{
     ui::Printer,
 };
 
-/// Enough for the operator to handle a webhook or the result of a poll.
+/// How long to wait for a missing pull request or preview. It is enough for the operator to handle a webhook or a poll's result.
 const MISSING_TIMEOUT: Duration = Duration::from_secs(10);
-/// Limits the wait for a poll, which also delays the error for a wrong number.
+/// The longest wait for a Repository's next poll. A wrong number is reported only after this wait, so it must be limited.
 const MAX_POLL_WAIT: Duration = Duration::from_secs(300);
 
 /// Returns the pull request when the selected previews have finished, or at the timeout. The Workspaces are the named ones
@@ -103,7 +103,7 @@ async fn read_decisions(client: &Client, pull_request: &PullRequest) -> Vec<Plan
     decisions.into_iter().map(|decision| decision.spec).collect()
 }
 
-/// Without a webhook, the operator finds a new pull request only at the Repository's next poll.
+/// Waits until the operator has found a new pull request. Without a webhook, that happens only at the Repository's next poll.
 async fn wait_until_tracked(
     client: &Client,
     repository: Option<&str>,
@@ -129,7 +129,8 @@ async fn wait_until_tracked(
     }
 }
 
-/// Covers the next poll of each Repository that polls. If the Repositories are unreadable, it assumes the default interval.
+/// A timeout that covers the next poll of each Repository that polls. If the Repositories are unreadable, it assumes the
+/// default interval.
 fn tracking_timeout(repositories: Option<&[Repository]>) -> Duration {
     let interval = match repositories {
         Some(repositories) => repositories
@@ -151,7 +152,7 @@ async fn read_workspaces(client: &Client, names: &[String]) -> anyhow::Result<Ve
     Ok(workspaces)
 }
 
-/// Returns `None` if there are no Workspaces.
+/// The name of the Repository that all the Workspaces use. Returns `None` if there are no Workspaces.
 fn common_repository(workspaces: &[Workspace]) -> anyhow::Result<Option<String>> {
     let mut repositories = BTreeSet::new();
     for workspace in workspaces {
@@ -172,7 +173,8 @@ fn common_repository(workspaces: &[Workspace]) -> anyhow::Result<Option<String>>
     Ok(repositories.pop_first())
 }
 
-/// Without a Repository, the number must be unique in the namespace.
+/// Reads the pull request with this number, if the operator has processed it. Without a Repository, the number must be unique
+/// in the namespace.
 pub(super) async fn read(
     client: &Client,
     repository: Option<&str>,
@@ -219,7 +221,8 @@ async fn read_repositories(client: &Client, name: Option<&str>) -> Option<Vec<Re
         .ok()
 }
 
-/// Only the Git host knows the actual cause, so this lists those that the Repositories allow.
+/// Explains why a pull request may not be tracked. Only the Git host knows the actual cause, so this lists the causes that
+/// the Repositories' settings allow.
 fn explain_untracked(repositories: Option<&[Repository]>, name: Option<&str>) -> String {
     let Some(repositories) = repositories else {
         return "It may be closed, a draft or from a fork. Ask a user who can read its Repository to check it.".to_owned();

@@ -1,4 +1,5 @@
-//! The commands with `--pull-request`. `lookup` reads the objects, and `previews` interprets them without I/O.
+//! The commands with `--pull-request`, which are in `plan` and `decide`. For both, `lookup` reads the objects, and `previews`
+//! interprets them without I/O.
 
 pub(super) mod decide;
 pub(in crate::plugin) mod lookup;

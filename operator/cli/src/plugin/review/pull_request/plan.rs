@@ -105,10 +105,11 @@ pub(super) async fn read_diff(
     plan: &PreviewPlan,
 ) -> anyhow::Result<PlanDiff> {
     let reference = plan.diff.as_ref().with_context(|| {
-        let identity = match plan.is_provisional() {
-            true => "it is provisional".to_owned(),
-            false => format!("its digest is {}", plan.digest),
-        };
+let identity = if plan.is_provisional() {
+"it is provisional".to_owned()
+} else {
+format!("its digest is {}", plan.digest)
+};
         format!(
             "The preview for Workspace {:?} has no published diff; check spec.history.plans. Its changes are {}, and {identity}.",
             entry.name, plan.summary

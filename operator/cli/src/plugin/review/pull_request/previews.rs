@@ -79,7 +79,7 @@ impl Previews {
         self.object.namespace().unwrap_or_default()
     }
 
-    /// Without names, all entries are selected.
+    /// The progress of the previews of the named Workspaces, or of all if `names` is empty.
     pub(super) fn progress(&self, names: &[String]) -> Progress {
         let entries = self.status.workspaces.iter();
         let selected: Vec<_> = entries
@@ -178,8 +178,8 @@ impl Previews {
 
     /// The plans to decide on, and why the other Workspaces are left out.
     ///
-    /// Named Workspaces are never left out. Nor is a failed, denied or unfinished preview left out of an approval, because
-    /// the user would believe that the whole pull request is approved.
+    /// It fails instead of leaving out a Workspace that the user has named. An approval also fails for a failed, denied or
+    /// unfinished preview, because the user would otherwise believe that the whole pull request is approved.
     pub(super) fn candidates<'a>(
         &'a self,
         workspaces: &'a [Workspace],
@@ -229,7 +229,8 @@ impl Previews {
         decision: ApprovalDecision,
     ) -> Result<&'a PreviewPlan, Omission> {
         let is_rejection = decision == ApprovalDecision::Reject;
-        // While a preview is repeated, the user has read the one before it.
+        // A rejection applies to the latest plan whatever the phase. While a new preview is running, that is the plan which
+        // the user has read.
         if is_rejection
             && may_have_changes(entry)
             && let Some(latest) = entry.plans().next()
@@ -271,7 +272,8 @@ impl Previews {
             let is_rejected = rejected
                 .iter()
                 .any(|candidate| candidate.entry.name == entry.name);
-            // The changes of a provisional preview come from outputs that the rejection of its dependency withholds.
+            // A provisional preview needs no rejection. Its changes come from a dependency's outputs, which do not change once
+            // the dependency's preview is rejected.
             ensure!(
                 is_rejected || !may_have_changes(entry) || entry.is_provisional(),
                 "Nothing is rejected in Workspace {:?}. {}\nWhen it has a plan, run: kubectl ashlar reject {} {}",
@@ -300,9 +302,10 @@ impl Previews {
             };
             let rejecters = self.users(&plan.digest, ApprovalDecision::Reject);
             let is_recorded = yes || rejecters.contains(&username);
-            notes.push(match is_recorded {
-                true => format!("Warning: Workspace {:?}: {reason}", entry.name),
-                false => format!("Workspace {:?} is skipped. {reason}", entry.name),
+            notes.push(if is_recorded {
+                format!("Warning: Workspace {:?}: {reason}", entry.name)
+            } else {
+                format!("Workspace {:?} is skipped. {reason}", entry.name)
             });
             is_recorded
         });
@@ -340,7 +343,7 @@ impl Previews {
         }
     }
 
-    /// Every digest must be a candidate's. With `yes`, every candidate also needs one.
+    /// Fails if one of `digests` is not that of a candidate. With `yes`, it also fails if a candidate's digest is not among them.
     pub(super) fn check_digests(
         &self,
         candidates: &[Candidate<'_>],

@@ -10,7 +10,8 @@ use crate::{
     ui::Printer,
 };
 
-/// Without `workspace`, each command names the Workspace that last owned the state.
+/// Prints the table of retained states. Each command in it adopts the state into `workspace`, or if that is `None`, into the
+/// Workspace that last owned the state.
 pub(super) async fn list(
     client: &Client,
     workspace: Option<&str>,
@@ -72,9 +73,9 @@ async fn visible(client: &Client, namespace: Option<&str>) -> anyhow::Result<Opt
     }
 }
 
-/// `target` is the namespace and name of a Workspace.
+/// The table row of a state. `target` is the namespace and name of the Workspace that should adopt it.
 fn row(entry: &StateEntry, target: Option<(&str, &str)>) -> Vec<String> {
-    // Anyone who can write the Secret chooses this name, and the command is pasted into a shell.
+    // The name is validated, because anyone who can write the Secret chooses it, and the command is pasted into a shell.
     let owner = entry
         .owner
         .as_ref()
@@ -94,7 +95,8 @@ fn row(entry: &StateEntry, target: Option<(&str, &str)>) -> Vec<String> {
     ]
 }
 
-/// `NAMESPACE/SECRET` before any move. Only this distinguishes a moved state from a moved backup of its Secret.
+/// The state's `NAMESPACE/SECRET` before the operator moved it. Only this distinguishes a moved state from a moved backup of
+/// its Secret.
 fn original_secret(entry: &StateEntry) -> String {
     match &entry.moved_from {
         Some((namespace, secret)) => format!("{namespace}/{secret}"),

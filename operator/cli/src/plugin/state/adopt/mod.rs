@@ -1,4 +1,7 @@
 //! `kubectl ashlar state adopt`: moves a retained state to a Workspace, with the user's own permissions.
+//!
+//! A state is *retained* if its Workspace was deleted without a destroy. If the whole namespace was deleted, the operator has
+//! moved the state to its own namespace, and the deleted one is the state's *origin*.
 
 mod candidates;
 mod permissions;
@@ -58,11 +61,13 @@ pub(in crate::plugin) async fn run(client: &Client, args: &Args, printer: &Print
     let workspace = read_workspace(client, name, source.as_ref(), args.allow_missing).await?;
     let target = state_slot(&workspace).map_err(to_error)?;
 
-    // Without a state to move, the command succeeds only if an earlier one has moved it.
-    let is_same = from.namespace == namespace && from.name == target.secret();
-    let Some(source) = source.filter(|_| !is_same) else {
+    // The source may be the Workspace's own Secret, or may be gone because an earlier command has moved it. In both cases the
+    // command succeeds without a change. Any other missing source is an error.
+    let is_own_secret = from.namespace == namespace && from.name == target.secret();
+    let movable = if is_own_secret { None } else { source };
+    let Some(source) = movable else {
         let is_done = match metadata {
-            Some(_) => is_same,
+            Some(_) => is_own_secret,
             None => is_adopted_from(client, &target, &from.namespace, &from.name)
                 .await
                 .map_err(to_error)?,
@@ -105,7 +110,8 @@ async fn secret_metadata(client: &Client, namespace: &str, name: &str) -> anyhow
     Ok(secret.map(|secret| secret.metadata))
 }
 
-/// A missing Workspace is an error by default, because the context may select the wrong namespace.
+/// Reads the Workspace that receives the state. A missing one is an error, because the context may select the wrong namespace.
+/// With `allow_missing`, a default Workspace without a UID takes its place.
 async fn read_workspace(
     client: &Client,
     name: &str,
@@ -172,7 +178,7 @@ async fn check_unused(client: &Client, source: &StateEntry, target: &Slot, name:
         );
     }
 
-    // Until the original is deleted, the operator would copy it again.
+    // If the source is a copy whose original still exists, the operator would copy it again after the adoption.
     if let Some((namespace, secret)) = &source.moved_from
         && (namespace.as_str(), secret.as_str()) != (target.namespace(), target.secret().as_str())
         && let Some(original) = secret_metadata(client, namespace, secret).await?
@@ -187,7 +193,7 @@ async fn check_unused(client: &Client, source: &StateEntry, target: &Slot, name:
     Ok(())
 }
 
-/// A user who cannot read the Namespace object can still adopt.
+/// Whether a namespace is being deleted. If the user may not read it, the answer is no, so that the user can still adopt.
 async fn is_terminating(client: &Client, name: &str) -> anyhow::Result<bool> {
     match Api::<Namespace>::all(client.clone()).get_metadata_opt(name).await {
         Ok(namespace) => {

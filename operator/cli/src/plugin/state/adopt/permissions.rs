@@ -36,7 +36,7 @@ pub(super) fn for_origin(namespace: &str) -> Vec<Rule<'_>> {
     ]
 }
 
-/// The error lists every missing permission.
+/// Fails unless the user has all these permissions. The error lists every missing one.
 pub(super) async fn require(client: &Client, rules: Vec<Rule<'_>>) -> anyhow::Result<()> {
     let mut missing = BTreeMap::<(&str, &str), Vec<&str>>::new();
     for Rule(namespace, (group, resource), verbs) in rules {

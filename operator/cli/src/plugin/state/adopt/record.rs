@@ -9,7 +9,8 @@ const HOLDS_VERSION_KEY: &str = "holdsVersion";
 
 /// Adds the holds in `existing` to `adopted`, and preserves all other fields, including those of a newer operator.
 ///
-/// The operator takes holds from a state only if their version is higher than `status_version`, and then adds those of the status.
+/// The result gets a version above both records and above `status_version`, which is that of the Workspace's status. The
+/// operator takes holds from a state only if their version is higher than the status has, and then adds those of the status.
 pub(super) fn merge(adopted: Option<&str>, existing: Option<&str>, status_version: i32) -> Option<String> {
     let parse = |text: Option<&str>| serde_json::from_str::<Map<String, Json>>(text?).ok();
     let Some(mut record) = parse(adopted) else {
@@ -18,6 +19,7 @@ pub(super) fn merge(adopted: Option<&str>, existing: Option<&str>, status_versio
 
     let existing = parse(existing).unwrap_or_default();
     let existing_version = version(&existing).max(status_version.into());
+    // The Workspace has never had a hold, so there is nothing to merge.
     if existing_version == 0 {
         return adopted.map(str::to_owned);
     }

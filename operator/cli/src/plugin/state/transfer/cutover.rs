@@ -91,7 +91,10 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
 
     let edit = spec_edit(&workspace, args.replica, args.allow_plaintext)?;
     let owner = spec_owner(&workspace);
-    if let (Some(edit), None) = (&edit, owner) {
+    // The command applies the edit itself unless a tool manages the spec. Check that it may, before anything is copied.
+    if let Some(edit) = &edit
+        && owner.is_none()
+    {
         patch(client, &workspace, edit, Write::DryRun)
             .await
             .context("Nothing was changed, because you cannot update the Workspace")?;
@@ -159,7 +162,7 @@ async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Re
     transfer.copy(workspace).await
 }
 
-/// Warns unless the trial's latest plan shows that the configuration matches the state.
+/// Returns a warning, unless the trial's latest plan shows that the configuration matches the state.
 fn trial_warning(workspace: &Workspace) -> Option<String> {
     match workspace.status.as_ref().and_then(|status| status.plan.as_ref()) {
         Some(plan) if plan.operation.is_some() || plan.standing != Standing::Pending => None,
@@ -210,6 +213,7 @@ fn trial_location(workspace: &Workspace) -> Option<&str> {
     Some(&workspace.status.as_ref()?.backend.as_ref()?.location)
 }
 
+/// Whether the backend may be s3, gcs or azurerm, as a replica must be. It is true if nothing shows the backend's type.
 fn may_be_object_store(workspace: &Workspace) -> bool {
     let declared = workspace.spec.backend().and_then(|backend| backend.ty);
     let has_scheme = |location: &str| {
@@ -264,6 +268,7 @@ async fn patch(client: &Client, workspace: &Workspace, edit: &Json, write: Write
     let mut patch = edit.clone();
     // The UID is immutable, so the patch fails if the Workspace was replaced in the meantime.
     patch["metadata"]["uid"] = json!(workspace.uid());
+    // If the Workspace names the author of its last edit, this edit must name the current user.
     if workspace.annotations().contains_key(AUTHOR) {
         patch["metadata"]["annotations"][AUTHOR] = json!(current_user(client).await?.username);
     }

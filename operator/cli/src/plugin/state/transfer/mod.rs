@@ -49,7 +49,7 @@ struct Transfer<'a> {
     printer: &'a Printer,
 }
 
-/// How the command came by its Operation.
+/// Whether this command created the Operation that it follows.
 #[derive(Clone, Copy, PartialEq)]
 enum Origin {
     Created,
@@ -92,7 +92,7 @@ impl Transfer<'_> {
         Ok(found.map(ResourceExt::name_any))
     }
 
-    /// Prints a warning, and asks for confirmation if no approval may follow.
+    /// Prints a warning, and asks for confirmation. Under the `Manual` policy it does not ask, because an approval follows anyway.
     fn warn(&self, workspace: &Workspace, warning: &str) -> anyhow::Result<()> {
         self.printer
             .note(&format!("Warning: {}", escape_message(warning)));
@@ -104,7 +104,7 @@ impl Transfer<'_> {
         Ok(())
     }
 
-    /// Returns once the state is in the Secret.
+    /// Creates the Operation or continues an unfinished one, and returns once the state is in the Secret.
     async fn copy(&self, workspace: &Workspace) -> anyhow::Result<()> {
         if let Some(name) = self.find(workspace, |phase| !phase.is_final()).await? {
             self.printer
@@ -159,7 +159,7 @@ impl Transfer<'_> {
                         needs_another_user = offer == Offer::NeedsAnotherUser;
                     }
                 }
-                // The Operation's message asks for an approval, which this user has given or cannot give.
+                // The Operation's message is not printed. It asks for an approval, which this user has given or cannot give.
                 OperationPhase::AwaitingApproval => {}
                 _ if status.message != shown_message => {
                     self.printer.note(&escape_message(&status.message));
@@ -197,7 +197,7 @@ self.advice(name)
 ));
                 Ok(())
             }
-            // An Operation that waits would block the Workspace's other plans.
+            // Delete the Operation, because it would block the Workspace's other plans while it waits.
             Offer::Declined if origin == Origin::Created => {
                 let api = Api::<Operation>::default_namespaced(self.client.clone());
                 let deleted = api.delete(name, &DeleteParams::default()).await;
@@ -221,7 +221,8 @@ self.advice(name)
         format!("{next}, or withdraw the Operation with: kubectl delete {object}")
     }
 
-    /// Returns `None` until the Workspace's status shows this plan. No other plan is ever approved.
+    /// Offers the Operation's plan with this digest for approval. Returns `None` until the Workspace's status shows exactly that
+    /// plan, so that no other plan is ever approved.
     async fn offer(
         &self,
         workspace: &str,

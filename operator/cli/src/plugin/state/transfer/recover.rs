@@ -115,7 +115,7 @@ async fn recover(transfer: &Transfer<'_>, name: &str, args: &Args) -> anyhow::Re
     Ok(())
 }
 
-/// Returns each name once. A Workspace's inputs can include the outputs of its dependencies.
+/// Returns each name once, after those of its dependencies, because a Workspace's inputs can include their outputs.
 fn dependencies_first(mut remaining: Vec<Workspace>, namespace: &str) -> Vec<String> {
     let mut names = Vec::new();
     while let Some(first) = remaining.first() {
@@ -129,7 +129,7 @@ fn dependencies_first(mut remaining: Vec<Workspace>, namespace: &str) -> Vec<Str
             !workspace.spec.dependencies(namespace).iter().any(is_remaining)
         };
 
-        // The operator reports cycles.
+        // In a cycle, any Workspace can come first. The operator reports the cycle.
         let next = remaining.iter().find(is_independent).unwrap_or(first).name_any();
         remaining.retain(|workspace| workspace.metadata.name.as_ref() != Some(&next));
         names.push(next);

@@ -103,7 +103,8 @@ fn encoded(content: Option<Provenance>, origins: &Origins) -> Provenance {
     Provenance::of(origins.clone()).with_shape(Shape::Encoded(Rc::new(content)))
 }
 
-/// SOPS leaves the keys of a document readable, unless it encrypts the whole file under `data`.
+/// The provenance of `sops_decrypt_file`. The structure is known without decrypting, because SOPS leaves the keys of a
+/// document readable, unless it encrypts the whole file under `data`.
 fn sops(file: Option<PathBuf>) -> Provenance {
     let document = file
         .as_deref()

@@ -7,7 +7,7 @@ use ashlar_syntax::{Expr, ExprKind, For, Literal, ObjectItem, Step, Traversal};
 use super::{Scope, Tracer, dependency};
 use crate::plugin::create::terragrunt::provenance::{Origin, Part, Provenance, Shape};
 
-/// A longer text is not a path.
+/// The longest text that is retained for a template. A longer one cannot be a path.
 const MAX_TEXT: usize = 4096;
 
 impl Tracer<'_> {
@@ -129,7 +129,7 @@ impl Tracer<'_> {
             return Provenance::unknown();
         };
 
-        // A cycle finds this entry.
+        // If the local refers to itself, directly or not, the lookup above finds this entry and ends the recursion.
         scope.locals.insert(name.to_owned(), Provenance::unknown());
         let variables = std::mem::take(&mut scope.variables);
         let value = self.expression(&local.expr, scope);
@@ -189,6 +189,7 @@ impl Tracer<'_> {
     }
 }
 
+/// Applies the attribute and index steps of a reference to a value.
 fn follow(value: Provenance, steps: &[Step]) -> Provenance {
     steps.iter().fold(value, |value, step| {
         // An object converts a number to a key, which can differ from the number's source text.

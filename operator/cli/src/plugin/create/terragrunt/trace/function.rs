@@ -13,7 +13,8 @@ use crate::plugin::{
     generated::relative_path,
 };
 
-/// Functions that reveal only their arguments, the layout of the checkout, or the AWS account.
+/// Functions that reveal only their arguments, the layout of the checkout, or the AWS account. Their result has the origins of
+/// their arguments, and no others.
 const TRANSPARENT: &str = "abs abspath alltrue anytrue base64decode base64encode base64gzip base64sha256 base64sha512 \
     basename can ceil chomp chunklist cidrhost cidrnetmask cidrsubnet cidrsubnets coalesce coalescelist compact concat \
     constraint_check contains csvdecode deep_merge dirname distinct element endswith fileexists fileset \
@@ -85,6 +86,7 @@ impl Tracer<'_> {
         }
     }
 
+    /// Returns the value of a `get_env` call if it is known, and records the variable's name in the trace.
     fn environment(&mut self, variable: &Provenance, default: Option<&Provenance>) -> Option<String> {
         let name = variable.public_text()?;
         let value = (self.context.environment)(name);
@@ -181,8 +183,10 @@ fn between(from: &Path, to: &Path) -> Option<PathBuf> {
     Some(relative_path(from.to_str()?, to.to_str()?).into())
 }
 
-/// The first value that is available. A withheld attribute that is unavailable here may exist where Terragrunt
-/// usually runs, so it is not optional.
+/// The provenance of the first value that is available, as with `try`.
+///
+/// A withheld attribute of the result is never optional. It may be unavailable here and still exist where Terragrunt usually
+/// runs, so the Workspace must ask for it.
 pub(super) fn attempt(first: &Provenance, others: &[Provenance]) -> Provenance {
     let result = others
         .iter()

@@ -25,17 +25,18 @@ use crate::plugin::create::checkout::Checkout;
 
 #[derive(Default)]
 pub(super) struct Trace {
-    /// It has the structure of the rendered configuration.
+    /// The provenance of the whole configuration. It has the same structure as the output of `terragrunt render`.
     pub(super) config: Provenance,
     pub(super) placeholders: Placeholders,
     pub(super) vocabulary: Vocabulary,
     /// The names of the environment variables that the configuration reads.
     pub(super) environment: BTreeSet<String>,
-    /// Those that are neither set nor have a default.
+    /// The names in `environment` that are neither set nor have a default.
     pub(super) unset: BTreeSet<String>,
     /// The labels of the `extra_arguments` blocks in order of precedence, which the rendered configuration loses.
     pub(super) argument_blocks: Vec<String>,
-    /// Whether a literal starts with the checkout's path. A path such as `/app` then means something else.
+    /// Whether a string literal starts with the checkout's absolute path. If the checkout is at `/app`, for example, then `/app`
+    /// in a rendered value may be that literal and not the checkout, so paths are not rewritten.
     pub(super) has_literal_root: bool,
     /// Whether the configuration tries to read a file that Git ignores and this checkout lacks.
     pub(super) lacks_ignored_file: bool,
@@ -75,6 +76,7 @@ struct Tracer<'a> {
     read: BTreeMap<PathBuf, Provenance>,
     /// The files that are being traced.
     active: BTreeSet<PathBuf>,
+    /// The tracked scripts that `run_cmd` runs.
     scripts: BTreeSet<PathBuf>,
     depth: usize,
     trace: Trace,
@@ -85,7 +87,7 @@ struct Scope<'a> {
     body: &'a Body,
     /// The directory of this file.
     own_directory: &'a Path,
-    /// The same, or for an included file, the directory of the file that includes it.
+    /// The directory that `get_terragrunt_dir` returns. For an included file, it is that of the file that includes it.
     directory: &'a Path,
     /// Whether the file is merged into the unit's configuration.
     is_of_unit: bool,
@@ -95,10 +97,11 @@ struct Scope<'a> {
     variables: Vec<Provenance>,
 }
 
+/// An `include` block.
 struct Include {
     label: String,
     directory: Option<PathBuf>,
-    /// `None` if it is not a literal.
+    /// The `merge_strategy`, or `None` if it is not a literal.
     strategy: Option<String>,
     config: Provenance,
 }
@@ -251,7 +254,7 @@ fn dependency(is_of_unit: bool) -> Provenance {
     })
 }
 
-/// Returns `None` if the path is not known, or if a link makes it ambiguous.
+/// Resolves a path argument against `directory`. Returns `None` if the path is not known, or if a link makes it ambiguous.
 fn locate(directory: &Path, path: &Provenance) -> Option<PathBuf> {
     let path = path.text.as_deref().filter(|path| !path.starts_with('~'))?;
     let file = paths::join(directory, path);
