@@ -55,7 +55,7 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
     }
 }
 
-/// If there is no command to run, prints the help or the error and returns the exit status.
+/// Parses the arguments. If there is no command to run, prints the help or the error, and returns the exit status as `Err`.
 fn parse(arguments: Vec<OsString>) -> Result<Cli, ExitCode> {
     let command = Cli::command();
     let words = prepare_arguments(arguments, &command).map_err(|reason| {
@@ -70,7 +70,7 @@ fn parse(arguments: Vec<OsString>) -> Result<Cli, ExitCode> {
 
 /// Prints a usage error, the help or the version. Clap would exit with status 2, which means that a plan has changes.
 fn print_usage(error: &clap::Error) -> ExitCode {
-    // Scripts look for Terraform's capitalized prefix.
+    // Replace clap's prefix `error:` with `Error:`, which scripts for Terraform look for.
     if let Some(message) = error.to_string().strip_prefix("error: ") {
         Printer::plain().error(message.trim_end());
         return ExitCode::FAILURE;

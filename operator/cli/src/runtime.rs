@@ -33,9 +33,10 @@ use crate::ui::Printer;
 
 /// The panic messages of Tokio and of `std::thread::spawn` for a thread that cannot be created.
 const SPAWN_PANICS: [&str; 2] = ["OS can't spawn worker thread: ", "failed to spawn thread: "];
-/// Shorter than the ten seconds after which Tokio ends an idle thread, so that the probes retain a spare one.
+/// How often the watchdog submits a *probe*, which is a trivial task for the blocking pool. This is shorter than the ten
+/// seconds after which Tokio ends an idle thread, so the probes keep a spare thread alive.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
-/// A stuck child process must not prevent the exit.
+/// How long the runtime may take to shut down. There is a limit, so that a stuck child process cannot prevent the exit.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The kind of process, which determines its workers and how long it waits for a thread.
@@ -85,7 +86,8 @@ pub(crate) fn block_on<T>(
         .build()
         .context("Failed to start the async runtime")?;
 
-    // During a panic, this sender is dropped before the runtime, which waits for the watchdog.
+    // The watchdog ends when this sender is dropped. It is declared after the runtime, so that a panic drops it first.
+    // Otherwise the runtime would wait for the watchdog forever.
     let (running, stopped) = mpsc::channel::<()>();
     runtime.spawn_blocking(move || {
         if let Err(error) = watch_blocking_pool(&stopped, role.max_failed_probes()) {
@@ -135,7 +137,7 @@ fn watch_blocking_pool(stopped: &Receiver<()>, max_failed_probes: u32) -> io::Re
             .stack_size(ashlar_runner::THREAD_STACK)
             .spawn(|| ())
         {
-            // Release the thread's ID for the next probe.
+            // A thread can be created, so the pool is only busy. Joining the thread frees its ID for the next probe.
             Ok(thread) => drop(thread.join()),
             Err(error) if failed_probes + 1 >= max_failed_probes => return Err(error),
             Err(_) => failed_probes += 1,

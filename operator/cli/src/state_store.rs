@@ -33,7 +33,7 @@ pub(crate) enum StateLocation {
 }
 
 impl StateLocation {
-    /// For a directory, this is the state of the selected workspace.
+    /// Locates the state that the arguments select. For a directory, this is the state of the selected workspace.
     pub(crate) async fn resolve(selector: &StateArgs, printer: &Printer) -> anyhow::Result<Self> {
         if let Some((client, slot)) = Self::in_cluster(selector, printer).await? {
             return Ok(Self::Cluster(client, slot));
@@ -51,7 +51,7 @@ impl StateLocation {
         Ok(location)
     }
 
-    /// Returns `None` if the arguments select a local state.
+    /// Returns the client and the location of a state in a cluster, or `None` if the arguments select a local state.
     pub(crate) async fn in_cluster(
         selector: &StateArgs,
         printer: &Printer,

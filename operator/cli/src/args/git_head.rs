@@ -9,7 +9,7 @@ use std::{
 
 pub(crate) struct Head {
     pub(crate) commit: String,
-    /// Existing paths, of which at least one is modified when the commit changes.
+    /// The paths that the build script watches. They all exist, and at least one is modified when the commit changes.
     pub(crate) inputs: Vec<PathBuf>,
 }
 
@@ -26,7 +26,8 @@ pub(crate) fn read(root: &Path) -> Option<Head> {
     if let Some(branch) = commit.strip_prefix("ref: ") {
         let common = git.join(text(&git.join("commondir")).unwrap_or_default());
         let loose = common.join(branch);
-        // A packed branch has no file until its next commit, and Cargo treats a missing input as always modified.
+        // A packed branch has no file until its next commit, and Cargo treats a missing input as always modified. The closest
+        // existing directory is then watched instead.
         inputs.extend(loose.ancestors().find(|path| path.exists()).map(Path::to_owned));
         commit = text(&loose).or_else(|| packed(&common, branch))?;
     }

@@ -1,6 +1,15 @@
 //! The commands and their arguments. The doc comments are the source of `--help` and `docs/reference/cli-reference.md`.
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `run`, `preview` | The commands that plan, and the options of `plan -f` |
+//! | `inspect` | The read-only commands, such as `show` and `validate` |
+//! | `state`, `workspace`, `providers`, `sidecar` | The commands of the same names. `state` also has `taint` and `force-unlock` |
+//! | `shared` | The arguments that several commands take |
+//! | `normalize` | Converts Terraform-style arguments before clap parses them |
+//! | `git_head` | Reads the commit for `--version`, in the build script |
 
-// The build script uses this module, but cannot run its tests.
+// Only the build script uses this module. It is declared here so that its tests run.
 #[cfg(test)]
 mod git_head;
 mod inspect;

@@ -98,6 +98,7 @@ pub(crate) fn normalize_flags(words: Vec<OsString>, cli: &clap::Command) -> Resu
         last_occurrence.insert(name.to_owned(), (index, is_set));
     }
 
+    // Copy the words. Of each flag, only the last occurrence remains, and only if it is true.
     let mut normalized = Vec::new();
     for (index, word) in words.into_iter().enumerate() {
         match flag_names.get(&index) {

@@ -158,8 +158,13 @@ impl VersionCheckArgs {
 
 /// Parses `0`, or whole numbers with the units `h`, `m`, `s` and `ms` in any order.
 fn duration(text: &str) -> Result<Duration, &'static str> {
-    ashlar_value::parse_duration(text)
-        .filter(|_| text.chars().all(|c| matches!(c, '0'..='9' | 'h' | 'm' | 's')))
+    let has_supported_syntax = text.chars().all(|c| matches!(c, '0'..='9' | 'h' | 'm' | 's'));
+    let nanoseconds = if has_supported_syntax {
+        ashlar_value::parse_duration(text)
+    } else {
+        None
+    };
+    nanoseconds
         .and_then(|nanoseconds| u64::try_from(nanoseconds / 1_000_000).ok())
         .map(Duration::from_millis)
         .ok_or("expected a duration such as 30s or 5m")

@@ -49,6 +49,7 @@ pub(super) async fn report(
     let loaded = schemas_of_plan(&session.workdir.settings, &session.workdir.path, plan).await;
     let (_, schemas) = loaded.map_err(session.printer.reporter())?;
     let mut differences = compare_plans(terraform, &plan_json(plan, &schemas));
+    // A value that only Ashlar treats as sensitive is still the same change.
     differences.retain(|difference| !difference.is_extra_masking);
 
     if differences.is_empty() {

@@ -95,7 +95,7 @@ fn run_session(printer: &Printer, evaluate: impl Fn(&str) -> Option<String>) -> 
             "exit" => return Ok(ExitCode::SUCCESS),
             "help" => Some(HELP.to_owned()),
             "" => Some(String::new()),
-            // The closing delimiter of a heredoc needs its newline.
+            // Trimming removes the newline that the closing delimiter of a heredoc needs, so such an entry is not trimmed.
             text if is_unfinished(text) && !is_unfinished(&entry) => evaluate(&entry),
             text => evaluate(text),
         };
@@ -144,7 +144,7 @@ fn typed_entry(editor: &mut DefaultEditor, printer: &Printer) -> rustyline::Resu
         let mut entry = String::new();
         let prompts = ["> "].into_iter().chain(std::iter::repeat(": "));
         match fill_entry(&mut entry, prompts.map(|prompt| editor.readline(prompt))) {
-            // The history ignores empty items.
+            // An empty entry needs no check here, because the history ignores it.
             Ok(()) => return editor.add_history_entry(entry.trim()).map(|_| Some(entry)),
             Err(ReadlineError::Interrupted) if !entry.is_empty() => printer.note("(expression discarded)"),
             Err(ReadlineError::Interrupted | ReadlineError::Eof) => return Ok(None),

@@ -12,7 +12,7 @@ use crate::{
     ui::{AlreadyReported, Printer, graph_text},
 };
 
-/// Starts the providers, because their schemas are needed to find the references in resource blocks.
+/// Prints the graph. This starts the providers, because their schemas are needed to find the references in resource blocks.
 pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<()> {
     if let Some(after) = &args.after
         && !PASSES.iter().any(|(name, _)| name == after)

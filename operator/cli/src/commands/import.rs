@@ -90,6 +90,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     let record = Record::Outcome(outcome_from_state(&state, &subject).map_err(report)?);
     store.journal(vec![record]).await.map_err(report)?;
     let bytes = ashlar_state::write(&state, state_store::TERRAFORM_VERSION).map_err(report)?;
+    // The saved state includes the one journal record above.
     store.save(bytes, 1).await.map_err(report)?;
 
     printer.result(&format!(

@@ -1,4 +1,13 @@
-//! The `ashlar` commands, one module each.
+//! The `ashlar` commands. Each module is the command of the same name, with these exceptions:
+//!
+//! | Module | Purpose |
+//! |---|---|
+//! | `apply` | Also `destroy` and `refresh` |
+//! | `preview`, `compare` | `plan -f` and `plan --compare` |
+//! | `show`, `taint` | Also `state show` and `untaint` |
+//! | `unlock` | `force-unlock` |
+//! | `unsupported` | The messages for Terraform commands that Ashlar lacks |
+//! | `status` | The exit status for a plan with changes |
 
 mod apply;
 mod compare;

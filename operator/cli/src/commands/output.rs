@@ -65,7 +65,7 @@ fn all_as_json(state: &State) -> anyhow::Result<String> {
     Ok(format!("{:#}\n", Json::Object(all)))
 }
 
-/// Omits the "Outputs:" heading.
+/// Formats all outputs as an apply prints them, but without the "Outputs:" heading.
 fn all_as_text(state: &State) -> String {
     let all = text::outputs(state, text::Style::Plain);
     all.split_once("\n\n").map_or("", |(_, lines)| lines).to_owned()

@@ -97,7 +97,7 @@ fn table(listing: &Listing) -> String {
 
     let mut rows = String::new();
     for (object, identity) in objects.iter().zip(identities) {
-        // A width in a format string panics above 65,535.
+        // The padding is built by hand, because a width in a format string panics above 65,535.
         let padding = " ".repeat(width - identity.chars().count());
         rows += &format!(
             "{}   {identity}{padding}   {}\n",

@@ -16,6 +16,7 @@ pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<()> {
     let mut terminate = signal(SignalKind::terminate()).context("Failed to install the SIGTERM handler")?;
     let mut interrupt = signal(SignalKind::interrupt()).context("Failed to install the SIGINT handler")?;
 
+    // Dropping `stop` completes `stopped`, which starts the graceful shutdown.
     let (stop, stopped) = oneshot::channel::<()>();
     let stopped = async { drop(stopped.await) };
     let log = if args.provider_log {

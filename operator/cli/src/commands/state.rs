@@ -110,7 +110,7 @@ async fn remove(args: &RemoveArgs, printer: &Printer) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The path `-` is standard input.
+/// Reads a file, or standard input if the path is `-`.
 fn read_input(file: &Path) -> anyhow::Result<Vec<u8>> {
     if file != Path::new("-") {
         return std::fs::read(file).with_context(|| format!("Failed to read state file {}", file.display()));
@@ -148,7 +148,7 @@ async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
     let closed = locked.close().await;
     result.and(closed).map_err(printer.reporter())?;
 
-    // `terraform state pull` prints an empty state if the backend has none.
+    // An empty input is probably a mistake: `terraform state pull` prints an empty state if the backend has none.
     if instances(&new).next().is_none() && new.outputs.is_empty() {
         printer.note("Warning: the input has no resources or outputs. Check the backend and workspace that it came from.");
     }

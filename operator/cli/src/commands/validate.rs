@@ -18,6 +18,7 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
     let dir = &workdir.path;
     let mut sources = Sources::new();
 
+    // `limits` has the diagnostics for valid constructs that Ashlar ignores or cannot plan.
     let ValidateOutcome { diags, limits } = match read_config_files(dir, "", args.language.dialect) {
         Ok(files) => {
             let (variables, variable_diags) = inputs::collect_variables(dir, &args.values, &mut sources)?;

@@ -175,7 +175,7 @@ async fn delete(args: &DeleteWorkspaceArgs, printer: &Printer) -> anyhow::Result
         return Err(report(Diag::error("Workspace is not empty", detail).into()));
     }
 
-    // The store has files open in the directory.
+    // Close the store first, because it has files open in the directory that is removed.
     drop(store);
     workspaces.remove(name).map_err(report)?;
     printer.result(&format!("Deleted workspace {name:?}!\n"));

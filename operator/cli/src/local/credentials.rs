@@ -66,7 +66,7 @@ fn read_netrc() -> Option<String> {
     std::fs::read_to_string(path).ok()
 }
 
-/// A Docker configuration that uses a credential store contains no accounts.
+/// The registry accounts in Docker's configuration. A configuration that uses a credential store has none.
 fn docker_accounts() -> Option<Credentials> {
     let json = std::fs::read(std::env::home_dir()?.join(".docker/config.json")).ok()?;
     let data = [(".dockerconfigjson".to_owned(), json)].into();

@@ -17,7 +17,8 @@ pub(crate) enum Writes {
     State,
 }
 
-/// Call this before locking the state, which can already create its file.
+/// Fails if encryption is enforced for the file that the command writes, and warns if it is only configured. Call this before
+/// locking the state, because locking can already create the state's file.
 pub(crate) fn check(dir: &Path, writes: Writes, printer: &Printer) -> anyhow::Result<()> {
     let variable = std::env::var_os(Encryption::VARIABLE).unwrap_or_default();
     let variable = variable.to_string_lossy();
@@ -40,7 +41,8 @@ pub(crate) fn check(dir: &Path, writes: Writes, printer: &Printer) -> anyhow::Re
     Ok(printer.check(&diags, &Sources::new())?)
 }
 
-/// A saved plan has its own configuration, which may no longer be in the directory.
+/// Fails if a saved plan's configuration enforces the encryption of the state. [`check`] does not cover this, because that
+/// configuration may no longer be in the directory.
 pub(crate) fn check_saved_plan(configuration: &Files, printer: &Printer) -> anyhow::Result<()> {
     match diagnose(&Encryption::read(configuration, "").state, "state") {
         Some(diag) if diag.is_error() => Err(printer.reporter()(diag.into())),

@@ -104,7 +104,7 @@ fn implied_installation(dir: &Path, home: Option<&Path>, data: &[PathBuf]) -> In
         .filter(|dir| dir.is_dir())
         .collect();
 
-    // A provider in a local mirror is never downloaded.
+    // Exclude the providers in these directories from downloads, even if the required version is not there.
     let exclude = dirs
         .iter()
         .flat_map(|dir| providers_in(dir))

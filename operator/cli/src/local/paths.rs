@@ -13,7 +13,7 @@ pub(crate) fn data_dir() -> PathBuf {
     resolve(&std::env::var_os("TF_DATA_DIR").unwrap_or_default())
 }
 
-/// Like Terraform, this resolves `..` lexically, without following symbolic links.
+/// Interprets the value of `TF_DATA_DIR`. Like Terraform, this resolves `..` lexically, without following symbolic links.
 fn resolve(value: &OsStr) -> PathBuf {
     if value.is_empty() {
         return ".terraform".into();

@@ -32,7 +32,7 @@ pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BT
         return;
     }
 
-    // Planning reports any configuration errors.
+    // If the configuration has errors, ask nothing. The plan then reports them.
     let (root, diags) = read_root(files, dialect, &mut Sources::new());
     if diags.has_errors() {
         return;

@@ -289,7 +289,7 @@ impl<'a> Session<'a> {
         };
 
         let mut extensions = Extensions::default().with_version_check(run.version.check());
-        // Approving the plan acknowledges the uncertain changes, which requires a full refresh.
+        // With uncertain changes, every object must be read, because approving the plan acknowledges those changes.
         let is_minimal = options.minimal_refresh && !has_uncertain_changes;
         if is_minimal {
             extensions = extensions.with_hooks(&MinimalRefreshHooks);
@@ -321,7 +321,9 @@ impl<'a> Session<'a> {
             &redact,
         );
         let generated = plan.as_ref().and_then(|(plan, _)| generated_file(plan));
-        if let Some((file, text)) = generate.zip(generated) {
+        if let Some(file) = generate
+            && let Some(text) = generated
+        {
             std::fs::write(file, text).with_context(|| format!("Failed to write {}", file.display()))?;
         }
 
@@ -347,7 +349,8 @@ impl<'a> Session<'a> {
         })
     }
 
-    /// Prints the text of a plan, except in JSON mode. Meanwhile computes its digest, if it needs approval.
+    /// Prints the text of a plan, except in JSON mode, while another thread computes its digest. Returns `None` if the plan has
+    /// nothing to apply or the thread fails. [`Self::digest`] then computes the digest if it is needed.
     fn print_and_hash(&self, plan: &Plan, schemas: &Schemas, last_begun: Option<&str>) -> Option<String> {
         let identity = &self.identity;
         std::thread::scope(|scope| {
@@ -368,7 +371,7 @@ impl<'a> Session<'a> {
     }
 }
 
-/// Only a destroy plan and the `refresh` command work without configuration files.
+/// The error for a directory without configuration files. Only a destroy plan and the `refresh` command work without them.
 ///
 /// Behavior reference: Terraform `internal/backend/local/backend_plan.go`, `backend_refresh.go`.
 fn no_configuration_error(dir: &Path) -> Diag {

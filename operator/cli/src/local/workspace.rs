@@ -15,7 +15,7 @@ use crate::{args::BackendArgs, ui::Printer};
 pub(crate) struct Selected {
     pub(crate) name: String,
     pub(crate) state: StateFile,
-    /// Must be saved after the state is locked.
+    /// The record of the backend in use, which the caller must save after it has locked the state.
     pub(crate) record: BackendRecord,
 }
 

@@ -47,7 +47,7 @@ impl Document {
             return None;
         }
 
-        // Secret data has passed validation, so a remaining error cannot quote it.
+        // An error of serde can quote a value. That is safe here, because a Secret's data has already passed validation.
         match serde_json::from_value(json) {
             Ok(object) => Some(object),
             Err(error) => {

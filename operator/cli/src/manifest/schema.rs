@@ -159,7 +159,7 @@ impl Validator<'_> {
             }
 
             let values = names.iter().filter_map(|name| node.get(&[name]));
-            // An empty list is a value for a variable, but leaves an optional filter unset.
+            // For a required choice, `value: []` is a value. For an optional one, `targets: []` is the same as no field.
             let (is_valid, quantity) = match choice {
                 Choice::Required => (values.count() == 1, "exactly"),
                 Choice::Optional => (
@@ -201,7 +201,8 @@ fn string_problem(text: &str, schema: &Json) -> Option<String> {
     (!pattern.is_match(text)).then(|| format!("the value must match {pattern}"))
 }
 
-/// Compiles each pattern once. One with Unicode classes takes milliseconds, and applies to the name of every variable.
+/// Compiles a pattern, and caches the result. A pattern with Unicode classes takes milliseconds to compile, and one such
+/// pattern applies to the name of every variable.
 fn compile(pattern: &str) -> Option<Rc<Regex>> {
     thread_local! {
         static COMPILED: RefCell<BTreeMap<String, Option<Rc<Regex>>>> = const { RefCell::new(BTreeMap::new()) };

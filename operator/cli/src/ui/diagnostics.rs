@@ -20,6 +20,7 @@ pub(super) fn consolidate(diags: &Diags) -> Vec<(&Diag, usize)> {
     let mut positions = HashMap::new();
     for diag in diags {
         let separate = diag.is_error() || diag.primary_span().is_none() || is_check_result(diag);
+        // A diagnostic that starts a new group gets the position just past the end.
         let position = if separate {
             groups.len()
         } else {

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::args::GraphFormat;
 
-/// Each edge points from a node to one of its dependencies.
+/// Formats the graph. Each edge points from a node to one of its dependencies.
 pub(crate) fn write(graph: &Graph<Node>, format: GraphFormat) -> String {
     match format {
         GraphFormat::Dot => dot(graph),

@@ -21,7 +21,9 @@ const UI_VERSION: &str = "1.3";
 
 #[derive(Clone, Copy)]
 pub(crate) struct Printer {
+    /// The style of standard output.
     out: Style,
+    /// The style of standard error.
     err: Style,
     is_json: bool,
     /// Whether diagnostics have a frame.
@@ -157,7 +159,7 @@ impl Printer {
         if self.is_json() {
             return self.log(line);
         }
-        // Standard error is unbuffered, so formatting into it would take one system call per piece.
+        // The line is joined first, because standard error is unbuffered, and formatting would take one system call per piece.
         let _ = std::io::stderr().write_all([line, "\n"].concat().as_bytes());
     }
 

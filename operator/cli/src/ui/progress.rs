@@ -111,7 +111,7 @@ impl Progress for JsonProgress {
 
 struct TextProgress {
     printer: Printer,
-    /// By display name.
+    /// The tasks in progress, by display name.
     running: RunningTasks<String, TextTask>,
     batch: Arc<Batch>,
 }

@@ -39,7 +39,7 @@ pub(crate) fn require(args: &ApplyArgs, plan: &Plan, digest: &str, printer: &Pri
     }
 }
 
-/// Except for drift, the questions match Terraform's, because scripts wait for them.
+/// The question of the approval prompt. Except for a refresh-only plan, it matches Terraform's, because scripts wait for it.
 fn question(plan: &Plan) -> String {
     let (question, preposition) = match plan.options.mode {
         Mode::Normal => ("Do you want to perform these actions", "in"),

@@ -41,6 +41,7 @@ const ACKNOWLEDGED_NOTE: &str =
     "\nThe uncertain changes are acknowledged, and the refreshed state is saved.\n";
 
 pub(crate) async fn run(args: &ApplyArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+    // With a saved plan, the directory's configuration is not loaded later, so all of its files are checked now.
     let scope = match args.plan {
         Some(_) => Scope::AllFiles,
         None => Scope::BackendFiles,
@@ -89,7 +90,7 @@ pub(crate) async fn run(args: &ApplyArgs, printer: &Printer) -> anyhow::Result<E
         }
     }
 
-    // Nothing is recorded yet, so the plan remains usable if the files are restored.
+    // Check the files before the apply is recorded as started, so that the plan remains usable if the user restores them.
     check_files(&session.workdir.settings, &prepared.plan, &session.workdir.path)
         .map_err(printer.reporter())?;
     if let Some(digest) = &digest {
@@ -220,7 +221,8 @@ async fn create_plan(
     Ok(prepared)
 }
 
-/// Removes the warnings of `check` blocks that the apply evaluates again. They matter only to a user who reviews the plan.
+/// Removes the warnings of `check` blocks that the apply evaluates again, so that they are not printed twice. The plan's
+/// copies matter only to a user who reviews it before the apply.
 ///
 /// A refresh-only apply does not read scoped data sources again, so their warnings are retained.
 fn without_check_warnings(diags: Diags, plan: &Plan) -> Diags {
@@ -268,8 +270,8 @@ async fn acknowledge_uncertain(
         return Err(Diag::error("Uncertain changes require manual approval", detail).into());
     }
 
-    // The journal is replayed over the stored state, so outcomes must describe that state. Refreshed values and moves
-    // are part of the next save.
+    // Each outcome describes the object in the stored state, not the refreshed one, because the journal is replayed over the
+    // stored state. Refreshed values and moves are part of the next save.
     let outcomes = recovered.uncertain.iter().map(|intent| {
         let outcome = ashlar_state::outcome_from_state(&recovered.state, &intent.subject)?;
         Ok(Record::Outcome(outcome))

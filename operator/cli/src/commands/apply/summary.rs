@@ -42,13 +42,15 @@ pub(super) fn print(printer: &Printer, run: FinishedRun, state: &State) {
     }
     printer.result(&text);
 
-    // Outputs would push the errors off the screen.
+    // After a failure, the outputs are omitted, because they would push the errors off the screen.
     let outputs = text::outputs(state, printer.style());
     if run.is_complete && !run.is_destroy && !outputs.is_empty() {
         printer.result(&format!("\n{outputs}"));
     }
 }
 
+/// The line that counts the changes, such as `Apply complete! Resources: 1 added, 0 changed, 0 destroyed.`
+///
 /// Behavior reference: Terraform `internal/command/views/apply.go`.
 fn summary(
     FinishedRun {

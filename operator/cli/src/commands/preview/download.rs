@@ -115,7 +115,7 @@ impl<'a> Downloader<'a> {
         ))
     }
 
-    /// Only the built-in git client can use a Secret, and only the `git` program has the user's credentials.
+    /// Selects the Git client. Only the built-in one can use a Secret, and only the `git` program has the user's credentials.
     fn fetcher(&self, has_secret: bool) -> Fetcher {
         let fetcher = self.fetcher.clone();
         if has_secret {

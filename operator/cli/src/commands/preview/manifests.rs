@@ -30,7 +30,7 @@ pub(super) fn load(args: &PreviewArgs) -> anyhow::Result<Manifests> {
     let selected = select(&documents, args.name.as_deref(), default_namespace)?;
     let namespace = selected.namespace().unwrap_or(default_namespace);
 
-    // Unrelated objects, such as another application's encrypted Secret, do not have to be valid.
+    // Only the objects that the spec names are decoded. Others, such as another application's encrypted Secret, need not be valid.
     let spec = selected.node.get(&["spec"]);
     let related: BTreeMap<_, _> = documents
         .iter()

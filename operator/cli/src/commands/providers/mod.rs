@@ -46,7 +46,7 @@ fn load(
         return Err(printer.report(&diags, sources));
     }
 
-    // Other warnings are left to the plan.
+    // Print only the warnings about unmet version constraints. A plan reports the others.
     let unmet = tree
         .members
         .values()

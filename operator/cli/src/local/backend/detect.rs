@@ -55,8 +55,8 @@ fn detect_in_dialect(dir: &Path, dialect: Dialect, scope: Scope) -> anyhow::Resu
     })
 }
 
-/// Not every command knows the dialect, so both dialects must find the same backend. If the configuration is valid in
-/// only one of them, that result is used.
+/// Finds the backend in both dialects, because not every command knows which one applies. Fails if they find different
+/// backends. If the configuration is valid in only one dialect, that result is used.
 pub(super) fn detect(dir: &Path, scope: Scope) -> anyhow::Result<Backend> {
     let backend = detect_in_dialect(dir, Dialect::Terraform, scope)?;
     let other = detect_in_dialect(dir, Dialect::OpenTofu, scope)?;

@@ -56,6 +56,7 @@ pub(crate) fn without_unused_warning(diags: Diags, dir: &Path, backend_args: Bac
         .collect()
 }
 
+/// The locations of a directory's states with this local backend, or with the defaults.
 fn layout(dir: &Path, backend: Option<&LocalBackend>) -> Workspaces {
     let defaults = Workspaces::of(dir).with_data_dir(&super::paths::data_dir());
     let Some(LocalBackend {
@@ -128,6 +129,7 @@ fn initialized_backend(
     }
 }
 
+/// Fails if a workspace's state would be left behind at its previous location.
 fn check_nothing_is_abandoned(
     previous: &Workspaces,
     configured: &Workspaces,

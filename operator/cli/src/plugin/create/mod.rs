@@ -11,7 +11,7 @@
 //! | `args`, `credentials`, `source` | The options, and the fields of the Workspace for credentials and for Git |
 //! | `checkout` | The files that Git tracks |
 //! | `outline`, `module`, `values` | Reading any module, the root module, and variable and backend files |
-//! | `catalog`, `label`, `pairing` | Finding variable and backend files, deriving environments from their names, and grouping them |
+//! | `catalog`, `label`, `pairing` | Finding variable and backend files, and grouping them into environments by name |
 //! | `environment`, `terraform_workspace` | Selecting one environment, and detecting the use of Terraform workspaces |
 //! | `stack`, `backend`, `name` | Building the Workspace, its `spec.state` and its default name |
 //! | `terragrunt` | Converting a Terragrunt unit to a stack |

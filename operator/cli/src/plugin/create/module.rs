@@ -116,7 +116,8 @@ impl RootModule {
         Ok(module)
     }
 
-    /// Parses the files. Without a `dialect`, it uses Terraform, unless the files are specific to OpenTofu or are valid only there.
+    /// Parses the files. Without a `dialect`, it uses Terraform, unless the files are specific to OpenTofu or are
+    /// valid only there.
     fn parse(
         files: Files,
         extra_files: &BTreeMap<String, String>,

@@ -106,8 +106,8 @@ impl Subject<'_> {
         }
     }
 
-    /// Whether a variable file is a *fragment*, such as `secrets.tfvars`: it sets required variables that no other file sets, so it
-    /// complements the other files instead of replacing one. A fragment is a choice for every environment.
+    /// Whether a variable file is a *fragment*, such as `secrets.tfvars`: it sets required variables that no other file
+    /// sets, so it complements the others instead of replacing one. A fragment is a choice for every environment.
     fn is_fragment(&self, own: &Candidate, candidates: &[Candidate]) -> bool {
         let others = || {
             candidates

@@ -71,7 +71,7 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
             print_checks(&client, &run.spec, &report, printer).await;
             printer.result(&conclusion(&report));
 
-            // After a failed apply, the latest Run is usually a successful plan. Name the failed apply too, so that it is not missed.
+            // After a failed apply, the latest Run is usually a successful plan. Name the failed apply too.
             let is_latest = args.run.is_none() && args.pull_request.is_none();
             if is_latest
                 && run.spec.ty == RunType::Plan

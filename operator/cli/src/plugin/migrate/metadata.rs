@@ -24,7 +24,8 @@ const NOT_COPIED: [&str; 14] = [
     "sharding.fluxcd.io/",
 ];
 
-/// Whether tofu-controller's branch planner created the object. It is then a temporary copy of another object, and shares its state.
+/// Whether tofu-controller's branch planner created the object. It is then a temporary copy of another object, and
+/// shares its state.
 pub(super) fn is_branch_plan(object: &Json) -> bool {
     object["metadata"]["labels"]["infra.weave.works/branch-planner"] == "true"
 }

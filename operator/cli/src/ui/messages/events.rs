@@ -23,7 +23,8 @@ struct MessageKinds {
     errored: &'static str,
 }
 
-/// Returns `None` for refreshes, which have their own message types, and for imports, which have no messages.
+/// The wording for an activity. Returns `None` for refreshes, which have their own message types, and for imports, which have
+/// no messages.
 fn wording(activity: Activity) -> Option<Wording> {
     let wording = |action, verb, noun, kinds| Wording {
         action,

@@ -86,7 +86,7 @@ fn invocation_message(invocation: &Invocation) -> Message {
     Message::info(text, "planned_action_invocation", json!({ "invocation": fields }))
 }
 
-/// A change that only moves or imports an object has an action of its own.
+/// The name of a change's action in messages. A change that only moves or imports an object is `move` or `import`, not `noop`.
 fn change_action(change: &Change) -> &'static str {
     match change.action {
         Action::NoOp if change.previous_address.is_some() => "move",
@@ -114,7 +114,7 @@ fn change(change: &Change, plan: &Plan) -> Json {
     present.collect()
 }
 
-/// Messages name some reasons differently from the JSON plan.
+/// The name of a reason in messages, which for some reasons differs from its name in the JSON plan.
 fn reason(reason: Reason) -> Option<&'static str> {
     match reason {
         Reason::ForgotBecauseLifecycleDestroyInConfig | Reason::ForgotBecauseLifecycleDestroyInState => None,
