@@ -45,8 +45,8 @@
 //! reference to one instance waits only for that instance. A [`DeferredChange`] and its dependents have no steps.
 //!
 //! **A minimal refresh reads fewer objects.** With [`RefreshScope::Referenced`], the engine plans each instance from
-//! the state, and reads the objects that change and then those that they refer to. The scope enters neither the plan
-//! nor its digest.
+//! the state. It asks the providers to read only the objects that change, and then the objects that those refer to.
+//! The scope is not stored in the plan, and is not part of its digest.
 //!
 //! **Released names stay.** Some public fields, such as [`Inputs::caps`], keep unclear names because renaming them
 //! would break callers; their doc comments explain them. The released [`Trigger`] cannot gain fields either, so destroy
@@ -57,7 +57,8 @@
 //! Each module imports only those below it.
 //!
 //! - `planner`: the four stages.
-//! - `runtime`: the [`Engine`], evaluated [`Values`] and provider calls, which apply uses too.
+//! - `runtime`: the [`Engine`], evaluated [`Values`] and provider calls, which apply uses too. It also enforces the
+//!   `lifecycle` rules, such as conditions and `prevent_destroy` (`runtime/engine/prevent_destroy.rs`).
 //! - [`graph`]: nodes, references and targeting.
 //! - `format`: the stored form of a plan ([`wire`]) and its [`digest`].
 //! - `analysis`: questions about a finished plan, such as which drift it reverts.

@@ -152,7 +152,7 @@ fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, pa
         let old_blocks = blocks_in(&old, nested.nesting);
         let new_blocks = blocks_in(&new, nested.nesting);
         if !nested.block.blocks.is_empty() {
-            // The changed elements of a set are paired by position.
+            // The elements of a set have no keys, so those that only one side has are paired by position.
             let is_set = nested.nesting == Nesting::Set;
             let old_changed = old_blocks
                 .iter()
@@ -165,6 +165,7 @@ fn collect_swaps(schema: &Block, before: &Value, after: &Value, prefix: &str, pa
             }
         }
 
+        // A block without any values that appears or disappears is a candidate for a swap.
         match (old_blocks.is_empty(), new_blocks.is_empty()) {
             (true, false) if values_at(&new, "").is_empty() => added.push(path),
             (false, true) if values_at(&old, "").is_empty() => removed.push(path),
@@ -189,6 +190,8 @@ fn blocks_in(value: &Value, nesting: Nesting) -> Vec<&Value> {
 
 /// The unmarked primitive and unknown values below a dotted path, with their positions. The empty path selects the whole
 /// object. Null, empty and zero attributes are left out, because providers use them interchangeably.
+///
+/// For example, the path `rule.port` in `{rule = [{port = 80}, {port = 0}]}` gives `[(".rule[0].port", 80)]`.
 pub fn values_at(object: &Value, path: &str) -> Vec<(String, Value)> {
     let names: Vec<&str> = path.split('.').filter(|name| !name.is_empty()).collect();
     let mut leaves = Vec::new();
@@ -202,6 +205,7 @@ pub fn is_within(path: &str, parent: &str) -> bool {
         .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
+/// Whether `path` is one of `others`, is nested in one, or contains one.
 fn overlaps_any(path: &str, others: &BTreeSet<String>) -> bool {
     let mut others = others.iter();
     others.any(|other| is_within(path, other) || is_within(other, path))

@@ -41,7 +41,8 @@ impl Plan {
         self.wants_apply() || self.removes_output() || !self.vanished().is_empty()
     }
 
-    /// A refresh-only plan that only removes an output is not applyable, but the state still needs that change.
+    /// Whether the plan removes a root output. A refresh-only plan that does nothing else is not applyable, but the
+    /// state still needs that change.
     fn removes_output(&self) -> bool {
         !self.errored
             && self

@@ -33,6 +33,7 @@ pub fn orphan_provider_errors(graph: &Graph<Node>, inputs: &GraphInputs<'_>) -> 
         }
 
         for (key, instance) in &state.instances {
+            // Each object gets one error. The suffix of its address is empty for the current object.
             let current = instance.current.iter().map(|_| String::new());
             let deposed = instance
                 .deposed

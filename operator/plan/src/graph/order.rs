@@ -14,9 +14,11 @@ use super::{GraphInputs, Node, ReferencedKeys};
 
 /// The transitive dependencies and the replacement order of each resource.
 pub struct DependencyOrder {
+    /// The dependencies of each resource, without orphans, which are resources that only the state has.
     dependencies: Dependencies,
-    /// `None` if no node depends on an orphan.
+    /// The dependencies including orphans, or `None` if no node depends on an orphan.
     with_orphans: Option<Dependencies>,
+    /// The instances that set or inherit `create_before_destroy`.
     created_first: HashMap<ConfigResource, InstanceSet>,
 }
 
@@ -147,8 +149,8 @@ fn awaited_orphans(graph: &Graph<Node>) -> Vec<(usize, ConfigResource)> {
         .collect()
 }
 
-/// Removes each orphan from the lists of the managed resources that it depended on. A state with both directions
-/// could not be destroyed.
+/// Removes each orphan from the lists of the managed resources that the orphan itself depends on according to the state.
+/// Otherwise the state would record a dependency in both directions, and neither object could be destroyed first.
 fn without_reversed(mut lists: Dependencies, graph: &Graph<Node>, state: &State) -> Dependencies {
     for node in graph.nodes() {
         let Node::Orphan(address) = node else { continue };
@@ -205,6 +207,7 @@ fn dependencies(graph: &Graph<Node>, orphans: &[(usize, ConfigResource)]) -> Dep
     let mut sets = ResourceSets::new();
     let mut set_of = vec![EMPTY_SET; graph.len()];
     for node in graph.sorted_indexes().unwrap_or_default() {
+        // An orphan without a rank is not in `orphans`, so it passes on no dependencies either.
         if ranks[node].is_none() && matches!(graph.get(node), Some(Node::Orphan(_))) {
             continue;
         }
@@ -263,6 +266,7 @@ fn created_first(
             continue;
         }
         let (Node::Resource(resource), Some(config)) = (node, config) else {
+            // A node that is not a declared resource, such as a local value, only passes the flag on.
             forced.insert(node);
             continue;
         };

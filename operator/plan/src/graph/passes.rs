@@ -91,7 +91,8 @@ fn add<'a, N>(
     }
 }
 
-/// Root variables already have values, so they need a node only to report an invalid one.
+/// Adds the variables and their validations. Root variables already have values, so they get a node only to report an
+/// invalid value.
 fn add_variables(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     for (path, member) in &inputs.tree.members {
         let variables = &member.module.variables;
@@ -236,7 +237,7 @@ fn link_modules(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     }
 }
 
-/// While planning, a module is complete only after its orphans.
+/// Makes the completion of each child module wait for the module's orphans. The graph of an apply has no such edges.
 fn await_orphans(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     if inputs.applying {
         return;
@@ -246,7 +247,8 @@ fn await_orphans(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
     }
 }
 
-/// The orphans of child modules. Those of a removed module call belong to no module, not even to the caller.
+/// The orphan nodes in child modules, each with its module. If a module call was removed, its orphans are omitted: they
+/// are not attributed to the calling module.
 fn module_orphans(graph: &Graph<Node>, inputs: &GraphInputs<'_>) -> Vec<(ModuleAddr, Node)> {
     let with_module = |node: &Node| {
         let Node::Orphan(resource) = node else { return None };

@@ -82,8 +82,8 @@ impl<'a> ReferencedKeys<'a> {
         }
     }
 
-    /// The keys with which `node` refers to `resource`. Returns `None` if any reference lacks a key, or if there is
-    /// none.
+    /// The keys with which `node` refers to `resource`. Returns `None` if any such reference lacks a key, or if the node
+    /// does not refer to the resource.
     pub(crate) fn of(&self, node: &Node, resource: &ConfigResource) -> Option<&BTreeSet<InstanceKey>> {
         let resolved = self.resolved.get_or_init(|| {
             node_references(self.inputs, self.graph)
@@ -141,7 +141,8 @@ pub(crate) fn subject_nodes(tree: &Tree, module: &ModuleAddr, subject: &Subject)
     }
 }
 
-/// The output that `module.a.key.output` uses if the call has `for_each`. The parsed reference mistakes the key for it.
+/// Corrects a reference such as `module.a.key.output` to a call that has `for_each`. Parsing takes `key` for the name of
+/// the output, so this returns a subject with the name that follows it. Returns `None` for any other reference.
 fn output_after_key(tree: &Tree, module: &ModuleAddr, reference: &Reference<'_>) -> Option<Subject> {
     let Subject::Module { call, output } = &reference.subject else {
         return None;

@@ -9,16 +9,17 @@ pub(crate) fn is_ephemeral(resource: &ConfigResource) -> bool {
     resource.resource.mode == Mode::Ephemeral
 }
 
-/// Adds the node that `release` returns for each ephemeral resource.
+/// Adds a *release*, which closes an ephemeral resource, for each node for which `release` returns one.
 ///
-/// That node runs after all dependents of the resource, and after the release of those dependents that are ephemeral too.
+/// A release runs after all dependents of its resource. If a dependent is ephemeral too, it is released first.
 /// `is_barrier` identifies nodes that do no work and need not be awaited.
 pub(crate) fn add_releases<N: Clone + Eq + Hash + Ord>(
     graph: &mut Graph<N>,
     release: impl Fn(&N) -> Option<N>,
     is_barrier: impl Fn(&N) -> bool,
 ) {
-    // Waiting for the dependents on which no other work depends implies waiting for all the others.
+    // A sink is a node on which no other work depends. A release needs edges only to the sinks among the dependents,
+    // because those in turn wait for all other dependents.
     let is_sink = |node: &N| !is_barrier(node) && graph.dependents(node).all(&is_barrier);
     let awaited = |resource: &N| -> BTreeSet<N> {
         let mut awaited = BTreeSet::from([resource.clone()]);

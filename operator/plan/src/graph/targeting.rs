@@ -27,7 +27,7 @@ pub(crate) fn select(graph: &mut Graph<Node>, inputs: &GraphInputs<'_>) {
             Node::Trigger(resource, ..) => {
                 !retained.contains(*node) && retained.contains(&Node::Resource(resource.clone()))
             }
-            // The selection applies to the callers of a requested action.
+            // A requested action is always retained. The selection only restricts the resources that call it.
             Node::Request(_) => !retained.contains(*node),
             Node::Orphan(resource) if inputs.applying => {
                 !retained.contains(*node) && retained.contains(&Node::Close(resource.module.config()))
@@ -86,7 +86,8 @@ fn selected_resources<'g>(graph: &'g Graph<Node>, inputs: &GraphInputs<'_>) -> V
 
     let mut omitted: HashSet<&Node> = HashSet::new();
     for excluded in graph.nodes().filter(|node| touches(excludes, node, inputs.state)) {
-        // A partly excluded resource does not omit itself, even in a cycle.
+        // Only the dependents are omitted here. The resource itself may have instances that are not excluded, which
+        // `has_remainder` decides.
         let mut dependents = graph.transitive_dependents([excluded]);
         dependents.remove(excluded);
         omitted.extend(dependents);

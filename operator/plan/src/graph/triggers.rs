@@ -22,7 +22,9 @@ pub(crate) fn uses_caller(tree: &Tree, schemas: &Schemas, action: &ConfigAction)
 
 /// Whether a resource's actions are part of the change of each object, as they are since Terraform 1.16.
 ///
-/// A resource that uses no feature of that release retains the earlier order, on which the digests of its plans depend.
+/// This is the case if the resource uses a feature of that release: `on_failure`, a destroy event or `caller`. The
+/// actions of any other resource still run before or after all of its changes, because the digests of existing plans
+/// depend on that order.
 pub(crate) fn has_instance_actions(tree: &Tree, schemas: &Schemas, resource: &ConfigResource) -> bool {
     trigger_blocks(tree, resource).iter().any(|block| {
         block.on_failure().is_some()

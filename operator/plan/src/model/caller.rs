@@ -1,7 +1,8 @@
 //! The object for which an action is invoked.
 //!
-//! An invocation has a [`Trigger`], which is released and cannot gain fields or events. The conversions in this file
-//! store the rest of a [`Caller`] in the upper bytes of [`Trigger::at`]. No other code or stored format uses that layout.
+//! An invocation stores that information in a [`Trigger`]. That type is part of the released API, so it cannot gain the
+//! fields and events that a [`Caller`] has in addition. The conversions in this file pack them into the upper bytes of
+//! [`Trigger::at`]. No other code or stored format uses that layout.
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_config::{LifecycleEvent, OnFailure, TriggerEvent};
@@ -20,8 +21,11 @@ pub struct Caller {
     pub entry: usize,
     /// The triggering event, or `None` if the user requested the invocation.
     pub event: Option<LifecycleEvent>,
-    /// The effect of a failure. It is set exactly if the action is part of the object's change, which is the case for
-    /// all triggers of a resource that uses `on_failure`, a destroy event or `caller`.
+    /// What happens if the action fails.
+    ///
+    /// This field also records how the action is ordered. If a resource uses `on_failure`, a destroy event or `caller`,
+    /// its actions run as part of each object's change, and the field is set for all of its triggers. Otherwise it is
+    /// `None`, and the actions run before or after the changes of the whole resource.
     pub on_failure: Option<OnFailure>,
 }
 
@@ -48,7 +52,8 @@ impl Caller {
         self.event.is_some_and(LifecycleEvent::is_before)
     }
 
-    /// The event, unless the invocation needs a feature that Terraform 1.15 lacks.
+    /// The event as a [`TriggerEvent`], or `None` if the invocation has no event or needs a feature that Terraform 1.15
+    /// lacks.
     pub(crate) fn basic_event(&self) -> Option<TriggerEvent> {
         if self.on_failure.is_some() || self.deposed.is_some() {
             return None;
@@ -72,7 +77,8 @@ impl Caller {
 
 /// The compact form of a [`Caller`].
 ///
-/// If the resource uses `on_failure`, a destroy event or `caller`, convert it to read the entry and the event.
+/// If the resource uses `on_failure`, a destroy event or `caller`, the fields `at` and `event` do not have their plain
+/// meaning. Convert the trigger to a [`Caller`] to read the entry and the event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Trigger {
     /// The instance whose change triggers the action.
@@ -95,6 +101,7 @@ const DESTROYED: u8 = 0x10;
 const DEPOSED: u8 = 0x20;
 const REQUESTED: u8 = 0x40;
 
+/// Builds the flags byte of [`Trigger::at`].
 fn encode_flags(caller: &Caller) -> u8 {
     let mut settings = (1..).zip(OnFailure::ALL);
     let on_failure = settings.find(|(_, setting)| Some(**setting) == caller.on_failure);

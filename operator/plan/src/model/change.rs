@@ -55,7 +55,8 @@ pub struct Change {
     pub before_identity: Option<Value>,
     /// The planned resource identity.
     pub after_identity: Option<Value>,
-    /// The deposed key that [`Action::CreateThenDelete`] gives to the old object.
+    /// For [`Action::CreateThenDelete`], the key under which the state keeps the old object as deposed until it is
+    /// destroyed.
     pub depose_as: Option<DeposedKey>,
     /// The sorted dependencies to record in the state.
     pub dependencies: Arc<[ConfigResource]>,

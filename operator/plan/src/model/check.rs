@@ -48,7 +48,8 @@ pub struct Check {
     pub status: CheckStatus,
     /// The error messages of the failed conditions, in order.
     pub problems: Vec<String>,
-    /// Whether the result belongs to a declaration that has no checked instances.
+    /// Whether this entry stands for a declaration none of whose instances was checked, such as a resource with
+    /// `count = 0`.
     pub vacant: bool,
 }
 

@@ -69,7 +69,7 @@ pub(crate) fn decode_type(wire: &ValueWire) -> Result<Type, Diags> {
     json::type_from_text(&wire.ty).map_err(|error| corrupt_plan_error(&error.message))
 }
 
-/// `ty` must equal the result of [`decode_type`].
+/// Like [`decode_value`], for a caller that already has the type. `ty` must equal the result of [`decode_type`].
 pub(crate) fn decode_value_as(wire: &ValueWire, ty: &Type) -> Result<Value, Diags> {
     let value = msgpack::decode(&wire.data, ty).map_err(|error| corrupt_plan_error(&error.message))?;
 
@@ -115,7 +115,7 @@ pub(crate) fn decode_path(wire: &PathWire) -> Result<Path, Diags> {
     wire.iter().map(step).collect()
 }
 
-/// Encodes a value's type, content and marks for hashing.
+/// Encodes a value's type, content and marks for hashing. The result is empty if the value cannot be encoded.
 pub(crate) fn fingerprint_bytes(value: &Value) -> Vec<u8> {
     let serialize = |wire: ValueWire| {
         let mut bytes = Vec::with_capacity(wire.ty.len() + wire.data.len() + 16);

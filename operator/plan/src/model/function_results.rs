@@ -58,7 +58,8 @@ impl FunctionResults {
         *recorded == result
     }
 
-    /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.
+    /// Records the result of a filesystem function. `call` identifies the call. A `result` of `None` means that it
+    /// failed.
     pub fn record_file(&mut self, call: &[&str], result: Option<&Value>) {
         self.hashes.insert(hash_file_call(call), hash_file_result(result));
     }
@@ -100,7 +101,8 @@ impl FunctionResults {
     }
 }
 
-/// The empty first part takes the place of the provider's address.
+/// Hashes the call of a filesystem function. The hash of a provider function's call starts with the provider's address,
+/// and an empty part takes its place here, so the two kinds cannot collide.
 fn hash_file_call(call: &[&str]) -> Hash {
     hash_parts([""].iter().chain(call))
 }

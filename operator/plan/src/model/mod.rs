@@ -1,4 +1,18 @@
 //! The types that make up a [`Plan`].
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `plan` | The [`Plan`] itself, and whether it needs to be applied |
+//! | `options`, `selection` | The user's options, and the targeted or excluded addresses |
+//! | `change`, `action` | The change of an object or output, and its action (create, update, ...) and reason |
+//! | `caller` | The object and event that cause the invocation of an `action` block |
+//! | `deferred` | The changes that are left to a later plan |
+//! | `step` | The steps that apply executes |
+//! | `check` | The results of conditions |
+//! | `function_results` | Hashes of the function results that apply must reproduce |
+//! | `listing` | The results of a query |
+//! | `schemas` | The lookup of provider schemas |
+//! | `encoding` | The serialized form of values and paths |
 
 mod action;
 mod caller;

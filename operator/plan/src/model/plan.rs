@@ -68,7 +68,8 @@ pub struct Plan {
     pub drift: Vec<Change>,
     /// Root outputs.
     pub outputs: BTreeMap<Arc<str>, OutputChange>,
-    /// Results of conditions by the object's address, or the declaration's where it has no objects.
+    /// The results of conditions, by the address of the checked object. A declaration without checked objects has one
+    /// entry under its own address.
     pub checks: BTreeMap<String, Check>,
     /// The steps that apply executes, in dependency order.
     pub steps: Vec<Step>,
@@ -92,8 +93,9 @@ impl Plan {
     /// Returns the refreshed state with the next serial, if the plan needs no apply and that state differs from the
     /// stored one.
     ///
-    /// Later plans and the order of destruction rely on it. Terraform saves it by applying an empty plan without
-    /// confirmation. Behavior reference: Terraform `internal/backend/local/backend_apply.go`.
+    /// The state must be saved although nothing is applied, because later plans and the order of destruction rely on it.
+    /// Terraform saves it by applying an empty plan without confirmation. Behavior reference: Terraform
+    /// `internal/backend/local/backend_apply.go`.
     pub fn state_to_save(&self) -> Option<State> {
         if self.errored || self.wants_apply() {
             return None;
@@ -142,8 +144,8 @@ impl Plan {
         }
     }
 
-    /// Whether a refresh-only plan has anything to record or invoke. Terraform does not count a move, or an output that is
-    /// unknown or removed.
+    /// Whether a refresh-only plan has anything to record or invoke. As in Terraform, a move does not count, and neither
+    /// does an output that is unknown or removed.
     fn has_refresh_results(&self) -> bool {
         let is_recorded =
             |output: &OutputChange| output.action != Action::Delete && output.after.is_wholly_known();
@@ -177,6 +179,7 @@ impl Plan {
 
     /// Whether an object's `create_before_destroy` flag, private data or identity changed. Dependencies are ignored.
     fn metadata_changed(&self) -> bool {
+        // Maps the new address of each moved object to the address under which the previous state has it.
         let moved: BTreeMap<&ResourceInstance, &ResourceInstance> = self
             .drift
             .iter()
@@ -199,8 +202,8 @@ impl Plan {
         !self.errored && self.options.selection.is_whole() && self.deferred.is_empty()
     }
 
-    /// Like [`Plan::is_applyable`], but `false` if the plan only reads the data sources of `check` blocks again, which
-    /// should not need approval.
+    /// Whether the plan should be approved and applied. This is like [`Plan::is_applyable`], but `false` if the plan's
+    /// only changes are to read the data sources of `check` blocks again, which should not need approval.
     pub fn wants_apply(&self) -> bool {
         let is_check = |change: &Change| change.reason == Some(Reason::ReadBecauseCheckNested);
         let is_effective = |change: &&Change| change.is_effective();

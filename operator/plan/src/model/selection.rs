@@ -28,7 +28,8 @@ impl Selection {
         self.targets.is_empty() && self.excludes.is_empty()
     }
 
-    /// Whether to plan this instance of a resource in the targeted graph. All instances of a dependency are planned.
+    /// Whether to plan this instance, given that its resource is in the targeted graph. If the resource is there only as
+    /// the dependency of a target, all of its instances are planned.
     pub(crate) fn includes(&self, instance: &ResourceInstance) -> bool {
         self.includes_directly(instance) || self.is_dependency(&instance.resource.config())
     }

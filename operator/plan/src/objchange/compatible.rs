@@ -46,6 +46,7 @@ fn agrees(node: SchemaNode<'_>, planned: &Value, actual: &Value) -> bool {
     ValuePair::new(node, planned, actual).problems(rule).is_empty()
 }
 
+/// Decides whether the returned value at one node agrees with the planned one.
 fn rule(pair: &ValuePair<'_>) -> PairDecision {
     let node = pair.node;
     let planned = &pair.expected;
@@ -85,7 +86,8 @@ fn rule(pair: &ValuePair<'_>) -> PairDecision {
     }
 }
 
-/// Every element needs a counterpart in the other set. Planned elements may merge, but may not split.
+/// Compares two sets. Every element needs a counterpart in the other set. Planned elements with unknown parts may turn
+/// out to be equal, so the set may shrink, but it may not grow.
 fn set_rule(pair: &ValuePair<'_>) -> PairDecision {
     let planned = pair.node.children(&pair.expected);
     let actual = pair.returned.as_items().unwrap_or_default();

@@ -48,6 +48,7 @@ pub fn ignore_in_planned<'v>(prior: &Value, planned: &'v Value, ignore: Ignore<'
     }
 }
 
+/// Sets the attributes that cannot be configured to null, at any depth.
 fn arguments_only(node: SchemaNode<'_>, value: &Value) -> Value {
     node.map(value, |_, child, item| match child {
         SchemaNode::Attribute(attribute) if attribute.computed && !attribute.optional => {

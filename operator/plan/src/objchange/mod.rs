@@ -3,6 +3,17 @@
 //! `node` presents blocks, nested attributes and plain values as one kind of tree. Each rule decides about a single
 //! node and leaves the traversal to `SchemaNode::map` or `compare`. Messages omit sensitive values.
 //!
+//! | Module | Contents |
+//! |---|---|
+//! | `ignore` | Applies `ignore_changes` |
+//! | `proposed` | Builds the object that a plan request proposes |
+//! | `valid` | Checks a provider's plan against the configuration |
+//! | `replace` | Finds the changed attributes that force a replacement |
+//! | `compatible` | Checks a final plan or an apply result against the approved plan |
+//! | `normalize` | Repairs the nested blocks that legacy SDK providers return |
+//! | `schema_paths` | Finds sensitive and write-only attributes |
+//! | `node`, `compare`, `values` | The traversal of schemas and values |
+//!
 //! Behavior reference: Terraform `internal/plans/objchange`, as recorded in `tests/oracle/scenarios`.
 
 mod compare;

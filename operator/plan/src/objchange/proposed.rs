@@ -22,7 +22,8 @@ pub fn planned_data_resource(schema: &Block, config: &Value) -> Value {
     Enclosure::Root.plan(SchemaNode::Block(schema), config)
 }
 
-/// The collections that enclose a part of an unread data source.
+/// The kinds of collections that enclose a part of an unread data source. They determine what replaces a value that the
+/// read will supply: an unknown value or, inside a set, null.
 #[derive(Clone, Copy, PartialEq)]
 enum Enclosure {
     /// Outside all collections.
@@ -105,7 +106,8 @@ fn fill(node: SchemaNode<'_>, config: &Value, prior: &Value) -> Value {
 /// Chooses the proposed value where the configuration is null or unknown.
 fn fill_unset(node: SchemaNode<'_>, config: &Value, prior: &Value) -> Value {
     let inherits = match (node, config.is_null()) {
-        // A prior value with configured parts means that the user has since removed the attribute.
+        // An unset computed attribute takes its prior value. The exception is a prior value with parts that only a
+        // configuration can set: the user must have removed the attribute since.
         (SchemaNode::Attribute(attribute), true) => {
             attribute.computed && !(attribute.optional && has_argument(node, prior))
         }

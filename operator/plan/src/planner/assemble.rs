@@ -65,7 +65,8 @@ pub(super) fn build_schedule(
         remove_deferred_actions(&mut results.invocations, &results.changes, &deferred.unfinished);
     }
 
-    // A declaration that was skipped or deferred may still have instances.
+    // A declaration without checked instances passes. If it was skipped or deferred, it may have instances that the walk
+    // did not check, so its status is unknown.
     let has_errors = results.diags.has_errors();
     let status = |node: &Node| {
         let is_skipped = has_errors && !results.reached.contains(node);
@@ -77,7 +78,7 @@ pub(super) fn build_schedule(
     };
     add_empty_declarations(inputs.tree, status, &mut results.checks);
 
-    // Except in refresh-only mode, the changes already report the moves.
+    // A no-op in the drift only reports a move. Except in refresh-only mode, the changes already report that.
     results
         .drift
         .retain(|change| change.action != Action::NoOp || mode == Mode::RefreshOnly);

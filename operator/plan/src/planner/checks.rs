@@ -66,8 +66,8 @@ fn declaration_of(address: &str) -> String {
 
 /// The check results of a destroy plan.
 ///
-/// A destroy validates only the variables that are `needed` for it. All other results are unknown, and among those only
-/// the removed root outputs are listed as instances.
+/// A destroy validates only the variables that are in the `needed` graph, so only their results are retained. All others
+/// become unknown. A removed root output is listed as a checked object, and every other declaration as vacant.
 pub(super) fn destroy_checks(
     tree: &Tree,
     selection: &Selection,

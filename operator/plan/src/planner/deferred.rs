@@ -23,7 +23,8 @@ use crate::{
 #[derive(Default)]
 pub(crate) struct DeferredWork {
     pub(crate) changes: Vec<DeferredChange>,
-    /// The instances whose change is partly deferred: either the destruction of the old object, or all but the move.
+    /// The instances whose change is only partly applied. Either the replacement is created and the destruction of the
+    /// old object is deferred, or the object is moved and its actual change is deferred.
     pub(crate) unfinished: HashSet<ResourceInstance>,
 }
 
@@ -149,15 +150,17 @@ fn destruction_of_replaced(replacement: &Change) -> Change {
     }
 }
 
-/// Whether the change destroys an object that does not have to make way for its replacement.
+/// Whether the change destroys an object, and the destruction can be postponed. It cannot be for `DeleteThenCreate`,
+/// where the old object must be gone before its replacement is created.
 fn is_deferrable_destroy(change: &Change) -> bool {
     matches!(change.action, Action::Delete | Action::CreateThenDelete)
 }
 
-/// The dependencies of deferred objects, and transitively those of the objects that are retained for them.
+/// The resources whose objects must not be destroyed yet, because a deferred object may still use them. These are the
+/// dependencies of deferred objects, and in turn the dependencies of each object whose destruction is postponed.
 ///
-/// Resources that a data source waits for are excluded. Otherwise the data source would be unknown in every plan, and
-/// its dependents would be deferred or replaced forever.
+/// Resources that a data source waits for are excluded. If their destruction were deferred, the data source would be
+/// unknown in every plan, and its dependents would be deferred or replaced forever.
 fn resources_in_use(
     results: &WalkResults,
     deferrals: &Deferrals,
@@ -178,7 +181,7 @@ fn resources_in_use(
             .extend(recorded);
     }
 
-    // Recorded dependencies use the addresses from before a move.
+    // Recorded dependencies use the addresses from before a move, so an old address leads on to the new one.
     for (to, from) in &runner.moves.from {
         dependencies_of
             .entry(from.resource.config())

@@ -63,14 +63,23 @@ pub(crate) fn objects_to_destroy(
     }
 }
 
-/// A node of the destruction order, in which an object follows its dependents.
+/// A node of the destruction order, in which an object is destroyed after its dependents.
+///
+/// An edge between each object and each of its dependents would need quadratic space, so the edges lead through two
+/// kinds of intermediate nodes. If the objects of `b` depend on resource `a`, and an arrow means "waits for":
+///
+/// ```text
+/// Object(a[0]) --+                                +--> Object(b[0])
+///                +--> Dependents(a) --> Peers ----+
+/// Object(a[1]) --+                                +--> Object(b[1])
+/// ```
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum DestroyNode {
     Object(Box<ObjectKey>),
-    /// All objects that depend on a resource, in one instance of its module or outside of it.
+    /// All objects that depend on a resource, either in one instance of the resource's module or, with `None`, in other
+    /// modules.
     Dependents(ConfigResource, Option<ModuleInstance>),
-    /// The objects of one module instance that share a list of dependencies. They need only one edge for each of its
-    /// entries.
+    /// The objects of one module instance that share a list of dependencies. The number only distinguishes the nodes.
     Peers(usize),
 }
 
@@ -140,7 +149,8 @@ pub(crate) async fn plan_removals(
     needed: &Graph<Node>,
     moved: Option<&BTreeMap<ResourceInstance, ResourceInstance>>,
 ) -> WalkResults {
-    // The walk only served to refresh the state, which now includes the drift.
+    // The walk only served to refresh the state, so its changes and drift are discarded. The values of unchanged objects
+    // are retained for sharing below.
     let changes = std::mem::take(&mut results.changes).into_iter();
     let unchanged = changes.filter(|change| change.action == Action::NoOp);
     let evaluated: HashMap<_, _> = unchanged.map(|change| (change.address, change.after)).collect();
@@ -149,10 +159,15 @@ pub(crate) async fn plan_removals(
     results.checks = destroy_checks(engine.tree, selection, needed, checks);
 
     let state = &results.refreshed;
-    let removed_outputs = state.outputs.iter().filter(|_| selection.is_whole());
-    results.outputs = removed_outputs
-        .map(|(name, before)| (name.clone(), outputs::removal(before)))
-        .collect();
+    results.outputs = if selection.is_whole() {
+        state
+            .outputs
+            .iter()
+            .map(|(name, before)| (name.clone(), outputs::removal(before)))
+            .collect()
+    } else {
+        BTreeMap::new()
+    };
 
     let order = planning_order(state, selection);
     let mut upgrades = Vec::new();
@@ -180,7 +195,8 @@ pub(crate) async fn plan_removals(
         let (planned, diags) = result.unwrap_or_else(|diags| (None, diags));
         if let Some(PlannedRemoval { mut change, upgraded }) = planned {
             let (address, _) = &*key;
-            // The engine retains the values of the walk, so sharing them halves the memory.
+            // The engine still holds the values of the walk. Sharing an identical one instead of keeping a second copy
+            // halves the memory.
             if let Some(value) = evaluated.get(address)
                 && value.has_identical_content(&change.before)
             {
@@ -261,11 +277,14 @@ async fn plan_removal(
 
     let schema = schema?;
     let provider_config = engine.provider_from_state(config, &address, deposed, &stored)?;
-    // A change that violates `prevent_destroy` is still planned, so that it can be displayed.
-    let current = config.filter(|_| deposed.is_none());
     let skipped = SkippedDestroy::of(engine, config, object);
     let is_destroyed = skipped.is_none();
-    let errors = current.map(|config| engine.check_prevent_destroy(&address, config, is_destroyed));
+    // `prevent_destroy` protects only the current object. A change that violates it is still planned, so that it can be
+    // displayed.
+    let errors = match (config, deposed) {
+        (Some(config), None) => Some(engine.check_prevent_destroy(&address, config, is_destroyed)),
+        _ => None,
+    };
 
     let provider = engine.provider(&provider_config)?;
     let (decoded, mut diags) = read_stored(engine, &*provider, &address, schema, object, None).await?;

@@ -25,8 +25,8 @@ const NEVER_DEDUPLICATED: [DiagKind; 16] = [
     DiagKind::UnknownProviderFunction,
 ];
 
-/// Sorts diagnostics and removes the duplicates that multiple instances produce. Those from `validation` are retained
-/// once for each call of their module.
+/// Sorts diagnostics and removes the duplicates that multiple instances produce. A diagnostic from `validation` is
+/// retained as often as it occurs there, which is once for each call of its module.
 /// Behavior reference: Terraform `internal/backend/local/backend_plan.go`, `backend_local.go`, `internal/tfdiags`.
 pub(super) fn deduplicate(diags: Diags, validation: &Diags) -> Diags {
     let key = |diag: &Diag| {

@@ -23,14 +23,17 @@ use crate::{
 /// The pending imports into one resource.
 #[derive(Default)]
 pub(crate) struct ImportTargets {
+    /// The instances to import into, with the ID or identity of each.
     pub(crate) known: BTreeMap<ResourceInstance, Importing>,
     /// The module instances in which an import has an unknown `for_each` value.
     unknown_in: BTreeSet<ModuleInstance>,
 }
 
 impl ImportTargets {
-    /// The import for an instance without an object. If some targets are unknown, the instance may be one of them and
-    /// must not be created, so its import ID is unknown.
+    /// The import for an instance that has no object, if there is one.
+    ///
+    /// If the targets of an `import` block are unknown, the instance may be one of them and must not be created. It then
+    /// gets an import with an unknown ID, which defers it.
     pub(crate) fn of(&self, address: &ResourceInstance) -> Option<Importing> {
         if let Some(importing) = self.known.get(address) {
             return Some(importing.clone());
@@ -71,7 +74,8 @@ pub(crate) fn targets(
     for blocks in all_blocks.chunk_by(|(module, _), (next_module, _)| module == next_module) {
         let (declaring_module, _) = blocks[0];
         for module in engine.values.known_instances(declaring_module) {
-            // Targeting can leave the inputs of the other instances of a child module unknown.
+            // An import in a child module is evaluated only if its target is selected and no outer module imports into
+            // it. With targeting, the values that the other imports refer to can be unknown.
             let is_needed = |to: &ResourceInstance| {
                 module.address.is_root() || (selection.includes(to) && result.of(to).is_none())
             };
@@ -152,7 +156,7 @@ fn targets_in<'i>(
             let (Importing::Id(value) | Importing::Identity(value)) = &importing;
             module.charge_planned(block, value.expanded_size())?;
 
-            // Loading finds the duplicates among literal addresses.
+            // Duplicates among literal addresses were reported when the configuration was loaded.
             let is_computed = import.for_each.is_none() && import.computed_keys().next().is_some();
             let is_duplicate = result.known.insert(to.clone(), importing).is_some();
             if is_duplicate && is_computed {
@@ -211,7 +215,7 @@ pub(crate) fn reject_missing<'a>(
     Err(Diag::error(DiagKind::UndeclaredImportTarget, detail).into())
 }
 
-/// The type rule is last, so an unknown value of any type can be deferred.
+/// The rules for an import's `id`. The type is checked last, so that an unknown value of any type can be deferred.
 const ID_RULES: &[Rule] = &[
     (
         Defect::Unknown,

@@ -55,7 +55,7 @@ pub struct Inputs<'a> {
     pub timestamp: String,
     /// Enables configuration generation for imports, and names the generated file.
     pub generate: Option<Arc<str>>,
-    /// The diagnostics from validating the configuration with its providers.
+    /// The diagnostics from validating the configuration with its providers. They are reported with those of the plan.
     pub checked: Diags,
     /// Whether to run only the `list` blocks of the query files. A query produces no plan.
     pub query: bool,

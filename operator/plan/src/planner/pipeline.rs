@@ -38,8 +38,8 @@ pub async fn plan_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanResul
     boxed_plan(inputs, hooks).await
 }
 
-/// An `async fn` is compiled in the crate that polls it, which may be optimized for size. Boxing compiles the planner in
-/// this crate instead.
+/// Boxes the planner's future, so that its code is compiled in this crate. Otherwise it would be compiled in the crate
+/// that polls it, which may be optimized for size.
 #[inline(never)]
 fn boxed_plan<'a>(inputs: Inputs<'a>, hooks: &'a dyn Hooks) -> BoxFuture<'a, PlanResult> {
     Box::pin(validate_and_plan(inputs, hooks))
@@ -105,9 +105,10 @@ async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanRes
     Ok(assemble_plan(inputs, scheduled))
 }
 
-/// Walks the graph, and walks it again without waiting for orphans if they may have caused a cycle.
+/// Walks the graph. If there is a cycle that the edges to orphans may have caused, walks it again without those edges.
 ///
-/// No value comes from an orphan, so waiting for one must not make a valid change impossible.
+/// A module normally waits for its orphans. No expression can refer to an orphan, so these edges must not make a valid
+/// change impossible.
 async fn walk_avoiding_cycles(
     inputs: &Inputs<'_>,
     state: &State,
@@ -166,7 +167,8 @@ async fn walk_and_schedule(
     let is_partial = inputs.query || !options.selection.is_whole();
     let full_graph = is_partial.then(|| build(Some(LAST_UNTARGETED_PASS)));
     let untargeted = full_graph.as_ref().unwrap_or(&graph);
-    // A cycle outside the targets is no error, but it would leave the stored dependencies empty.
+    // A cycle outside the targets is no error, but no dependencies can be computed from a cyclic graph, so the state
+    // would record none. The edges to orphans may be the cause, so try again without them.
     if is_partial && orphan_edges == OrphanEdges::Include && untargeted.sorted_indexes().is_none() {
         let retry = walk_and_schedule(inputs, state, moves, hooks, refresh, OrphanEdges::Omit);
         return Box::pin(retry).await;

@@ -50,7 +50,8 @@ let (_, call) = tree.call(module)?;
 
     /// Whether to destroy the objects of an orphaned resource, or `None` if no block applies to it.
     ///
-    /// Blocks for the resource and for its enclosing modules apply. One `destroy = false` among them preserves the objects.
+    /// A `removed` block applies if it names the resource or an enclosing module. If any of them sets `destroy = false`,
+    /// the objects are not destroyed.
     pub(crate) fn destroys(&self, resource: &AbsResource) -> Option<bool> {
         let module = resource.module.config();
         std::iter::successors(Some(module.clone()), ModuleAddr::parent)

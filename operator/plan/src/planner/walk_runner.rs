@@ -36,6 +36,7 @@ pub(crate) struct WalkRunner<'w> {
     pub(crate) removed: &'w RemovedBlocks,
     /// The stored state, after the moves.
     pub(crate) state: &'w State,
+    /// The graph to walk, which is restricted to the targets.
     pub(crate) graph: &'w Graph<Node>,
     /// The graph before it was restricted to the targets.
     pub(crate) untargeted: &'w Graph<Node>,
@@ -85,7 +86,10 @@ impl<'w> WalkRunner<'w> {
         }
     }
 
-    /// Refreshes the state if that is enabled, and plans the removal of the selected objects.
+    /// Plans in destroy mode: refreshes the state if that is enabled, and plans the removal of the selected objects.
+    ///
+    /// The first walk refreshes the state and configures the providers. The removals are normally planned with the same
+    /// engine. If they cannot be ([`Self::removals_need_new_engine`]), a second walk configures the providers again.
     pub(crate) async fn destroy(&self) -> Result<WalkResults, Diags> {
         let options = &self.inputs.options;
         let selection = &options.selection;
@@ -118,7 +122,8 @@ impl<'w> WalkRunner<'w> {
         let engine = self.engine(deferral);
         let first_walk = async {
             let mut results = self.walk_and_validate(&engine, graph, scope).await?;
-            // The changes and warnings of this walk are not those of a destroy, so only a failure shows its warnings.
+            // This walk planned ordinary changes in order to refresh the state. Its warnings are about those changes
+            // and not about the destroy, so they are shown only if the walk fails.
             let mut diags = std::mem::take(&mut results.diags);
             if diags.has_errors() {
                 if refreshes && !engine.has_rejection() {
@@ -236,7 +241,8 @@ impl<'w> WalkRunner<'w> {
         walk.run().await
     }
 
-    /// Walks the graph and then validates the moves. Their errors replace all others, which they may have caused.
+    /// Walks the graph and then validates the moves. If a move is invalid, only the errors about moves are returned,
+    /// because it may have caused the errors of the walk.
     pub(super) async fn walk_and_validate(
         &self,
         engine: &Engine<'_>,
@@ -290,6 +296,7 @@ impl<'w> WalkRunner<'w> {
         }
     }
 
+    /// Adds the diagnostics from validating the configuration.
     fn with_validation(&self, mut diags: Diags) -> Diags {
         diags.extend(self.inputs.checked.iter().cloned());
         diags

@@ -1,6 +1,7 @@
-//! Rules for meta-arguments whose value decides what is planned.
+//! Validates the meta-arguments whose value decides what is planned, such as `count` or the `id` of an import.
 //!
-//! Each argument lists the defects that it rejects, with a message for each. The first matching rule is reported.
+//! The code that uses an argument lists the defects that it rejects, with a message for each. For example, `count`
+//! rejects [`Defect::Negative`]. Only the first rule that the value violates is reported.
 
 use ashlar_diag::Diags;
 use ashlar_eval::{Scope, evaluate};
@@ -16,6 +17,7 @@ pub(crate) enum Defect {
     Unknown,
     /// Unknown, or contains an unknown value at any depth.
     PartlyUnknown,
+    /// Cannot be converted to the expected type.
     Inconvertible,
     EmptyString,
     Negative,
@@ -27,7 +29,9 @@ pub(crate) enum Defect {
     Unkeyed,
     /// Unknown, or a set with an unknown element.
     UnknownKeys,
+    /// A non-empty set whose elements are not strings.
     NonStringKeys,
+    /// A set that contains null.
     NullKey,
 }
 
@@ -36,7 +40,7 @@ pub(crate) type Rule = (Defect, &'static str);
 
 /// The evaluated value of a meta-argument.
 pub(crate) struct Argument {
-    /// Converted to the expected type, unless there is a conversion error.
+    /// The value, converted to the expected type unless there is a conversion error.
     pub(crate) value: Value,
     conversion_error: Option<String>,
 }

@@ -23,9 +23,10 @@ pub(crate) struct RepetitionArguments<'e> {
 /// A meta-argument that determines the instances of a block.
 struct Repeater {
     error_summary: &'static str,
+    /// The type to convert the argument to, if any.
     ty: Option<Type>,
     rules: &'static [Rule],
-    /// Only called with an argument that satisfies the rules.
+    /// Derives the instances from an argument that satisfies the rules.
     instances: fn(&Argument) -> Expansion,
 }
 
@@ -167,7 +168,7 @@ pub(crate) fn expand_call(
     expand_block(block, arguments, module, may_defer)
 }
 
-/// The name that a block is declared with. The search runs only when an error is formatted.
+/// Finds the name under which `blocks` contains `block`. The search runs only when an error is formatted.
 fn name_of<'a, K: Display, B>(blocks: &'a BTreeMap<K, B>, block: &'a B) -> impl Display {
     std::fmt::from_fn(
         move |f| match blocks.iter().find(|(_, other)| std::ptr::eq(*other, block)) {
@@ -177,8 +178,8 @@ fn name_of<'a, K: Display, B>(blocks: &'a BTreeMap<K, B>, block: &'a B) -> impl 
     )
 }
 
-/// Expands a block and charges its instances to the run's budget. In a placeholder module, the result is always
-/// [`Expansion::Unknown`].
+/// Expands a block and charges its instances to the run's budget. In a placeholder, which stands for the unknown
+/// instances of a module, the result is always [`Expansion::Unknown`].
 pub(crate) fn expand_block(
     block: BlockRef<'_>,
     arguments: RepetitionArguments<'_>,

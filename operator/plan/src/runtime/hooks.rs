@@ -34,8 +34,8 @@ pub trait Hooks: Sync {
         RefreshScope::All
     }
 
-    /// Receives the result of a plan with [`RefreshScope::Referenced`]. It is not called if that scope does not apply, or
-    /// if the plan fails before it builds the graph.
+    /// Receives the result of a plan with [`RefreshScope::Referenced`]. It is not called for a plan that ignores the
+    /// scope, such as a destroy, or if the plan fails before it builds the graph.
     fn refresh_finished(&self, _report: RefreshReport) {}
 
     /// Whether to ignore `prevent_destroy`, because the run uses an older configuration and the current one no longer
@@ -65,7 +65,8 @@ pub trait Hooks: Sync {
     /// Ignored arguments have their prior values.
     fn change_planned(&self, _address: &ResourceInstance, _arguments: &Value) {}
 
-    /// Receives the results of a planning walk. If a plan needs several walks, it results from the last one.
+    /// Receives the results of a planning walk. If a plan needs several walks, this is called for each, and the plan is
+    /// built from the last.
     fn walk_finished(&self, _walk: &FinishedWalk<'_, '_>) {}
 }
 
@@ -121,7 +122,8 @@ pub struct NoHooks;
 
 impl Hooks for NoHooks {}
 
-/// Converts a dotted attribute path to the matching `ignore_changes` paths in `object`.
+/// Converts a dotted attribute path to the matching `ignore_changes` paths in `object`. For example, `rule.port`
+/// becomes `rule[0].port` and `rule[1].port` if `rule` is a list of two objects.
 pub(crate) fn expand_path(object: &Value, dotted: &str) -> Vec<Path> {
     let names: Vec<&str> = dotted.split('.').collect();
     let mut paths = Vec::new();

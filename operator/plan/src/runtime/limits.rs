@@ -79,7 +79,8 @@ impl ModuleValues<'_> {
         self.enforce(span, Budget::check)
     }
 
-    /// Charges for the parts of a value that a type conversion has copied, for as long as they are in use.
+    /// Charges for the parts of a value that a type conversion has copied. The charge lasts as long as the value is in
+    /// use.
     pub(crate) fn charge_copy(&self, value: &Value, span: Span) -> Result<(), Diags> {
         let budget = self.scope().caps().budget();
         let reservations = budget.as_deref().map(Budget::reservations);
@@ -117,8 +118,8 @@ fn instance_count(expansion: &Expansion) -> u64 {
     }
 }
 
-/// The size of a block's arguments. Unset ones do not count: their number depends on the schema, and the instance limit
-/// covers them.
+/// The size of a block's arguments. Null arguments do not count, unless their type is dynamic: the schema determines how
+/// many an instance has, so the limit on instances already bounds their total size.
 pub(super) fn arguments_size(object: &Value, schema: &Block) -> u64 {
     let has_dynamic_type = |name: &str| {
         let ty = schema.attributes.get(name).map(|attribute| &attribute.ty);

@@ -1,6 +1,19 @@
 //! The evaluation and provider calls that planning and applying share.
 //!
-//! An [`Engine`] holds the providers and [`Values`] of one walk. The other modules each handle one kind of node.
+//! An [`Engine`] holds the providers and [`Values`] of one walk over the graph or the steps.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `engine` | The [`Engine`]: providers, ephemeral resources, deferrals, progress and `prevent_destroy` |
+//! | `values` | The evaluated [`Values`] of each module instance, and the scopes that resolve references |
+//! | [`instance`] | The provider calls and the conditions of one resource instance, and `ignore_changes` |
+//! | [`module_nodes`] | Module calls, variables, validations and local values |
+//! | [`outputs`], [`check_blocks`], [`actions`] | `output`, `check` and `action` blocks |
+//! | `expand` | `count`, `for_each` and `enabled` |
+//! | `argument` | The validation of meta-arguments such as `count` |
+//! | `limits` | Charges to the run's budget of instances and memory |
+//! | `hooks` | The [`Hooks`] through which a caller adjusts and observes a run |
+//! | `diagnostics`, [`provider_diags`] | Combining diagnostics, and locating those of providers |
 //!
 //! Many functions return a `Result<Diags, Diags>`, in which `Ok` holds the warnings of an operation that succeeded.
 

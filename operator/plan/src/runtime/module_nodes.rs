@@ -66,7 +66,7 @@ pub fn evaluate_variable<'a>(
     let arguments = tree.arguments(module);
     let expr = arguments.get(name).copied();
 
-    // The last argument and its converted value, which instances with the same argument share.
+    // The previous instance's argument and its converted value. An instance with the same argument shares that value.
     let mut last: Option<(Value, Value)> = None;
     for_each_instance(&*values.instances(module), |instance| {
         let Some(variable) = instance.module().variables.get(name) else {
@@ -156,7 +156,8 @@ pub fn validate_variable<'a>(
 fn validation_result(rule: &CheckRule, new_diags: &Diags, scope: &dyn Scope) -> Check {
     let mut errors = new_diags.iter().filter(|diag| diag.severity == Severity::Error);
 
-    // An error message that cannot be displayed causes an additional error, so the failure need not be the first.
+    // If a rule fails and its message cannot be displayed, there is a second error about the message. The error that
+    // reports the failure is therefore not always the first.
     let failure = errors
         .clone()
         .find(|diag| diag.kind() == Some(DiagKind::VariableValidationFailed));

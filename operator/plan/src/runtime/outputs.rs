@@ -139,7 +139,7 @@ fn evaluate_value(
     }
 }
 
-/// Terraform's plan format does not distinguish negative zero from zero.
+/// Replaces each negative zero with zero, because Terraform's plan format does not distinguish them.
 fn without_negative_zero(value: Value) -> Value {
     let is_negative_zero = |value: &Value| value.as_number().is_some_and(Number::is_negative_zero);
     let mut found = false;

@@ -14,8 +14,8 @@ type ObjectKey<'a> = (&'a ResourceInstance, Option<DeposedKey>);
 impl Plan {
     /// Whether applying this plan does nothing that applying `approved` would not have done.
     ///
-    /// Each change must start from the object that was reviewed, and agree with every value that was known then. An
-    /// action is never covered, because no state shows whether it has already run.
+    /// Each change must start from the object that was reviewed, and agree with every value that was known then. A plan
+    /// that invokes an action is never a remainder, because no state shows whether the action has already run.
     pub fn is_remainder_of(&self, approved: &Self, schemas: &Schemas) -> bool {
         let mut by_object: BTreeMap<ObjectKey<'_>, &Change> = BTreeMap::new();
         for change in approved.changes.iter().filter(|change| change.is_effective()) {
@@ -34,7 +34,8 @@ impl Plan {
         };
 
         let missing: BTreeSet<_> = approved.vanished().into_iter().collect();
-        // An interrupted deletion may have succeeded.
+        // An object may be missing if it already was in the approved plan, or if that plan destroys it: the interrupted
+        // deletion may have succeeded.
         let may_be_missing = |object: &(ResourceInstance, Option<DeposedKey>)| {
             let (address, deposed) = object;
             let change = by_object.get(&(address, *deposed));
@@ -50,7 +51,8 @@ impl Plan {
     }
 
     fn has_same_inputs(&self, approved: &Self) -> bool {
-        // The interrupted apply consumed its requests for replacement.
+        // The requests for replacement are ignored, because the interrupted apply consumed them. Parallelism does not
+        // affect the changes.
         let comparable = |options: &Options| Options {
             replace: Vec::new(),
             parallelism: 1,
@@ -81,7 +83,8 @@ impl Plan {
         })
     }
 
-    /// Whether the interrupted apply already created an object for this change.
+    /// Whether `change` creates an object although the interrupted apply already created one, which has since
+    /// disappeared.
     fn recreates(&self, change: &Change, approved: &Self) -> bool {
         let attributes = |plan: &Self| {
             let object = plan.previous_state.current(&change.address)?;
@@ -104,7 +107,7 @@ fn covers(reviewed: &Change, change: &Change, schemas: &Schemas) -> bool {
     };
 
     let is_covered = match change.action {
-        // These are the two halves of a replacement.
+        // A replacement can be left half done: either its deposed object or its creation remains.
         Action::Delete if change.deposed != reviewed.deposed => is_same_object,
         Action::Create if reviewed.action.is_replace() => has_same_result(),
         action => action == reviewed.action && is_same_object && has_same_result(),

@@ -4,6 +4,9 @@
 //! Values and private data enter as keyed hashes, so the digest reveals nothing about them without the key. It also
 //! covers the workspace's UID and the last plan whose apply began, so an approval can be used only once. It excludes
 //! the root source's revision, timestamps, serials, and objects that no planned change depends on.
+//!
+//! The digest is the SHA-256 hash of a canonical JSON document. [`digest`] covers the whole objects that apply
+//! evaluates, and [`digest_v2`] only the values that it uses.
 
 mod stream;
 
@@ -263,7 +266,7 @@ fn addresses(targets: &[Target]) -> Vec<String> {
     targets.iter().map(stable_text).collect()
 }
 
-/// The stored objects that can affect expressions that apply evaluates again.
+/// The stored objects that can affect the expressions that apply evaluates again, as entries of the hashed document.
 fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
     if plan.prior_state.resources.is_empty() {
         return Vec::new();
@@ -276,8 +279,10 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
         .collect()
 }
 
-/// The resources that the digest covers, and those behind a reference to a whole module. Adding the latter to the
-/// digest would change it for pending plans.
+/// The resources whose values the apply of a plan can use.
+///
+/// These are the resources that the digest covers, and also those that are used through a reference to a whole module.
+/// The digest omits that second group, because adding it would change the digests of pending plans.
 pub(crate) fn used_resources(
     steps: &[Step],
     changes: &[Change],
@@ -310,8 +315,10 @@ fn effect_dependencies(
         | Op::Action(_)
         | Op::Open(_) => true,
         Op::Output(module, name) => {
-            let change = outputs.get(name).filter(|_| module.is_root());
-            change.is_some_and(|change| change.action != Action::NoOp)
+            module.is_root()
+                && outputs
+                    .get(name)
+                    .is_some_and(|change| change.action != Action::NoOp)
         }
         _ => false,
     };
@@ -338,7 +345,8 @@ fn effect_dependencies(
                 continue;
             }
 
-            // A dependency on one instance is a reference by key, which can match in several module instances.
+            // A step depends on a single instance if it refers to it by key. Its whole resource counts, because the key
+            // can match in several module instances.
             if let Op::Write(index) | Op::Read(index) | Op::Assert(index) = dependency.op
                 && let Some(change) = changes.get(index)
             {

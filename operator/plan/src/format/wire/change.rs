@@ -63,7 +63,8 @@ pub(super) struct InvocationWire {
     trigger: Option<TriggerWire>,
     provider: String,
     config: ValueWire,
-    /// Replaces `trigger` if that cannot describe the caller. Earlier releases reject a plan with this extra element.
+    /// A caller that `trigger` cannot describe. At most one of the two is set. Earlier releases reject a plan that has
+    /// this extra element, so it is omitted otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     caller: Option<CallerWire>,
 }
@@ -192,7 +193,8 @@ pub(super) struct ChangeDecoder {
 }
 
 impl ChangeDecoder {
-    /// Changes are sorted by address, so those with one type are usually close together.
+    /// The size at which the cache of types is cleared. That loses little: changes are sorted by address, so those with
+    /// one type are usually close together.
     const MAX_TYPES: usize = 256;
 
     pub(super) fn decode(&mut self, wire: &ChangeWire) -> Result<Change, Diags> {
@@ -280,6 +282,7 @@ pub(super) fn encode_invocation(invocation: &Invocation) -> Result<InvocationWir
 
     Ok(InvocationWire {
         action: action.to_string(),
+        // The caller is stored in full only if `trigger` cannot describe it.
         caller: caller.filter(|_| trigger.is_none()).map(encode_caller),
         trigger,
         provider: provider.to_string(),

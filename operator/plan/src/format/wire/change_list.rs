@@ -12,6 +12,7 @@ use serde::{
 use super::change::{ChangeDecoder, ChangeWire, encode_change};
 use crate::model::Change;
 
+/// Serializes changes as a sequence of [`ChangeWire`]s.
 pub(super) struct ChangeListEncoder<'a> {
     pub(super) changes: &'a [Change],
     /// Receives the reason why a change could not be converted.
@@ -32,8 +33,8 @@ impl Serialize for ChangeListEncoder<'_> {
     }
 }
 
-/// The changes, or the first error in them. That error does not end parsing, because a wrong format version takes
-/// precedence.
+/// The decoded changes, or the first error in them. Parsing continues after such an error, so that a wrong format
+/// version can be reported instead.
 pub(super) struct DecodedChanges(pub(super) Result<Vec<Change>, Diags>);
 
 impl<'de> Deserialize<'de> for DecodedChanges {

@@ -12,7 +12,8 @@ use foldhash::fast::RandomState;
 
 use crate::model::encoding::corrupt_plan_error;
 
-/// An enum variant is stored as its index in a table, so tables may only be appended to.
+/// Encodes an enum variant as its index in a table, so tables may only be appended to. A variant that the table lacks
+/// gets a code that [`decode_variant`] rejects.
 pub(super) fn encode_variant<T: PartialEq>(table: &[T], item: &T) -> u8 {
     table
         .iter()

@@ -4,6 +4,13 @@
 //! define it. A struct is stored as an array of its fields, so their order matters and their names do not.
 //!
 //! The bytes contain secrets in plain text, which the caller must protect. A plan with another format version is rejected.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `change`, `change_list` | One change, output or invocation, and a streamed list of changes |
+//! | `dependencies` | The lists of dependencies that many changes share |
+//! | `op` | The operations of steps |
+//! | `convert` | Addresses, enums and maps |
 
 use std::{cell::Cell, collections::BTreeMap, mem::take, sync::Arc};
 
@@ -44,7 +51,8 @@ const FORMAT_VERSION: u32 = 8;
 /// their own limit.
 const MAX_DEPTH: usize = 64;
 
-/// `C` converts a sequence of [`ChangeWire`]s.
+/// The stored form of a plan. `C` is a list of changes: [`ChangeListEncoder`] for writing, and [`DecodedChanges`] for
+/// reading.
 #[derive(Serialize, Deserialize)]
 struct PlanWire<'a, C> {
     format: u32,
@@ -144,8 +152,10 @@ pub fn encode(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
     write(plan, terraform_version).map_err(write_error)
 }
 
-/// Reports outputs that a state cannot contain, and changes, outputs and variables that nest too deeply, as [`encode`]
-/// does. It encodes the whole plan only if a value is deep.
+/// Checks that a plan could be stored, usually without encoding it.
+///
+/// Like [`encode`], it reports outputs that a state cannot contain, and changes, outputs and variables that nest too
+/// deeply. It encodes the whole plan only if a value is deeply nested.
 pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
     /// Well within the nesting limits of all formats.
     const SAFE_DEPTH: u32 = 16;
@@ -172,7 +182,8 @@ pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
 /// The stored form omits details of values, such as the precision of numbers. An apply must not depend on whether its
 /// plan was saved.
 pub fn round_trip(mut plan: Plan, terraform_version: &str) -> Result<Plan, Diags> {
-    // Objects and steps are stored without loss, so it is enough to check that new objects can be stored.
+    // Encoding does not alter objects or steps, so they are taken over as they are. It is only necessary to check that
+    // the refreshed objects can be encoded.
     if plan.prior_state.resources != plan.previous_state.resources {
         ashlar_state::write_streamed(&plan.prior_state, terraform_version, &mut |_| {})
             .map_err(write_error)?;

@@ -156,8 +156,9 @@ impl Writer {
         self.line(level, format!("{key} = {}", first.lead));
         self.members(level + 1, first);
 
-        // Terraform's formatter indents an object once more for each earlier object that has fewer enclosing lists than all
-        // objects after it. `shallower` holds the depths of those earlier objects.
+        // The expression has several objects, as in `[{ ... }, [{ ... }]]`. Terraform's formatter indents such an object
+        // once more for each earlier object that has fewer enclosing lists than all objects after it. `shallower` holds
+        // the depths of those earlier objects.
         let mut shallower = Vec::new();
         for (previous, object) in outline.objects.iter().zip(&outline.objects[1..]) {
             shallower.retain(|depth| *depth < object.depth);
@@ -176,7 +177,8 @@ impl Writer {
         }
     }
 
-    /// Decides how to write an attribute. Legacy providers store `""` for an unset string and add a top-level `id`.
+    /// Decides how to write an attribute. In a state, providers with the legacy SDK store `""` for an unset string and
+    /// add a top-level `id` (`is_id`). Neither belongs in a configuration.
     fn rendering(&self, attribute: &Attribute, value: &Value, is_id: bool) -> Rendering {
         let is_blank = attribute.optional && value.as_str().is_some_and(|text| text.is_empty());
         let is_unset = value.is_null() || (self.is_state && is_blank);
@@ -215,6 +217,8 @@ enum Rendering {
 }
 
 /// The text of an expression, split at its outermost non-empty objects, whose members need lines of their own.
+///
+/// For example, `[{a = 1}, {b = 2}]` has two objects, with the leads `[{` and `}, {`, and the tail `}]`.
 struct Outline<'v> {
     objects: Vec<OutlinedObject<'v>>,
     /// The text after the last member.

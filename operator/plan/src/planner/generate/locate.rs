@@ -18,7 +18,12 @@ pub(crate) fn in_block(diags: Diags, address: &ResourceInstance, planned: &str, 
     let added = written.lines().count().saturating_sub(planned.lines().count());
     let address = Some(address.to_string());
     diags.map(|mut diag| {
-        let subject = diag.subject.filter(|_| diag.address == address);
+        // Only a diagnostic about this resource has a position in its block. Any other loses its position.
+        let subject = if diag.address == address {
+            diag.subject
+        } else {
+            None
+        };
         let preceding_text = subject.and_then(|span| planned.get(..span.start as usize));
 
         diag.context = None;

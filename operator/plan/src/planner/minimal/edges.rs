@@ -11,7 +11,8 @@ use crate::graph::{CallArguments, GraphInputs, Node, SourceReference, source_ref
 
 /// The direct dependencies of a node.
 pub(super) struct Edges<'a> {
-    /// The references with a computed index that can be evaluated by itself. Only these differ between instances.
+    /// The references with a computed index, such as `a.b[count.index]`, each with the expression of its index. Only
+    /// these select different objects for different instances of the node.
     pub(super) indexed: Vec<(SourceReference, &'a Expr)>,
     /// The remaining references.
     pub(super) references: Vec<SourceReference>,

@@ -1,9 +1,15 @@
 //! Plans with [`RefreshScope::Referenced`](crate::RefreshScope::Referenced).
 //!
-//! The walk reads the objects that change, and uses the stored values of all others. `trace` then finds the objects that
-//! the changes refer to, and `groups` adds samples of the others that the digest covers. They are read concurrently,
-//! before the providers are closed. Usually they equal their stored values, which confirms the plan. Otherwise the walk
-//! is repeated, and reads the outdated objects before it uses them.
+//! Reading every object is slow, but a plan that is based on outdated stored values would be wrong. This mode reads
+//! only the objects that can affect the plan:
+//!
+//! 1. The walk reads the objects that change, and uses the stored values of all others.
+//! 2. `trace` finds the objects that the changes refer to. The plan's digest also covers the other instances of their
+//!    resources, so `groups` adds samples of those.
+//! 3. These objects are read concurrently, before the providers are closed. Usually they equal their stored values,
+//!    which confirms the plan.
+//! 4. An object that differs is *outdated*. The walk is then repeated, and reads the outdated objects before it uses
+//!    them.
 
 mod edges;
 mod groups;
@@ -24,7 +30,8 @@ use crate::{
     runtime::{DecodedObject, Engine, RefreshReport, instance::refresh::refresh},
 };
 
-/// The first walk can find an outdated object, and the second one that the rest of its group is outdated too.
+/// The maximum number of walks. The first can find an outdated object, the second can find that the rest of the object's
+/// group is outdated too, and the third then has current values.
 const MAX_WALKS: usize = 3;
 
 /// Walks the graph, orders the changes and reads the objects that they refer to.
@@ -53,7 +60,7 @@ pub(super) async fn plan(runner: &WalkRunner<'_>, inputs: &GraphInputs<'_>) -> R
     Ok(ScheduledWalk { results, schedule })
 }
 
-/// Whether to repeat the walk with the outdated objects in `results`, after that many `walks`.
+/// Whether to repeat the walk, because it has used outdated objects. `walks` is the number of walks so far.
 pub(super) fn needs_another_walk(results: &WalkResults, walks: usize) -> bool {
     !results.reads.outdated.is_empty() && !is_unusable(results) && walks < MAX_WALKS
 }
@@ -85,7 +92,9 @@ enum Comparison {
     Metadata,
     /// Null attributes became empty or zero, or the reverse.
     Normalized,
+    /// Its attributes differ by more than a normalization.
     Different,
+    /// It no longer exists.
     Missing,
 }
 
@@ -122,7 +131,8 @@ async fn read_referenced(
                 Comparison::Same => continue,
                 Comparison::Metadata => {}
                 Comparison::Normalized => is_group_outdated = true,
-                // If the next walk finds that a referenced object has drifted, reading its group was unnecessary.
+                // A sample that differs stands for its whole group. A referenced object does not yet: if the next walk
+                // finds that it has drifted, a full plan follows, and reading the group would have been wasted.
                 Comparison::Different => is_group_outdated |= group.referenced.is_empty(),
                 Comparison::Missing => results.reads.needs_full_plan = true,
             }

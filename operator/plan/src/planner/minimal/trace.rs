@@ -17,7 +17,7 @@ use crate::{
     runtime::{Repetition, Values},
 };
 
-/// Some instances of a node.
+/// Selects some instances of a node. The default selects all of them.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 struct Selector {
     /// An instance of the node's module, or of an enclosing module to select all instances within that one.
@@ -27,7 +27,10 @@ struct Selector {
 }
 
 impl Selector {
-    /// All instances in `module` that have the same keys as `instance` in the module calls that both share.
+    /// Selects the instances of `module` that an expression in `instance` can refer to: those that have the same keys as
+    /// `instance` in the calls that both paths share.
+    ///
+    /// For example, from `module.a[1].module.b[2]`, the instances of `module.a.module.c` are those in `module.a[1]`.
     fn near(instance: &ModuleInstance, module: &Module) -> Self {
         let steps = instance.0.iter().zip(module.0.iter());
         let shared = steps.take_while(|((name, _), other)| name == *other);
@@ -103,9 +106,11 @@ struct Search<'s, 'w, 'a> {
     runner: &'s WalkRunner<'w>,
     values: &'s Values<'a>,
     results: &'s WalkResults,
+    /// The instances that have been reached so far.
     seen: HashMap<Node, HashSet<Selector>>,
     /// The nodes whose edges without a computed index have been followed, and in which module instances.
     followed: HashSet<(Node, ModuleInstance)>,
+    /// The reached instances whose dependencies have not been followed yet.
     pending: Vec<(Node, Selector)>,
 }
 
@@ -120,6 +125,7 @@ impl Search<'_, '_, '_> {
         }
     }
 
+    /// Starts the search at a changed object, its action triggers and its former dependencies.
     fn add_change(&mut self, change: &Change) {
         let address = &change.address;
         let resource = address.resource.config();
@@ -137,7 +143,8 @@ impl Search<'_, '_, '_> {
             }
         }
 
-        // The state also has the references that the configuration no longer has, but without their keys.
+        // The object may also depend on resources that the configuration no longer refers to. The state records those,
+        // but without instance keys.
         let configured = self.runner.order.dependencies(&resource);
         let stored = self.runner.state.object(address, change.deposed);
         if let Some(stored) = stored.filter(|stored| stored.dependencies != configured) {
@@ -262,7 +269,8 @@ impl Search<'_, '_, '_> {
         }
     }
 
-    /// Returns `None` for a sensitive key, which the progress of the read would reveal.
+    /// Evaluates a computed index to an instance key. Returns `None` if that fails, or if the key is marked: the
+    /// progress events would reveal a sensitive key by naming the one instance that is read.
     fn evaluate_key(
         &self,
         index: &Expr,

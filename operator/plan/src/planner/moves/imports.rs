@@ -10,10 +10,11 @@ use super::{Moves, apply};
 use crate::planner::inputs::Inputs;
 
 impl Moves {
-    /// Fails if one of these moves would not happen once the targets of the plan are in the state.
+    /// Fails if importing the plan's targets would prevent one of these moves.
     ///
-    /// A move needs an empty instance, resource or module, depending on its block, so this repeats the moves and
-    /// compares them.
+    /// Depending on its block, a move needs its destination instance, resource or module to be empty. To find out
+    /// whether an import occupies it, this adds each target to a copy of the state, applies the moves again and
+    /// compares the results.
     pub(crate) async fn check_imports(&self, inputs: &Inputs<'_>) -> Result<(), Diags> {
         for target in &inputs.options.selection.targets {
             let address = match target {
@@ -39,8 +40,8 @@ impl Moves {
     }
 }
 
-/// The state with one more instance, if its resource is declared. It has no current objects, so no provider has to
-/// convert one.
+/// Returns a copy of the state with an entry for `address`, if its resource is declared. Only the addresses matter, so
+/// the current objects are removed, and no move needs a provider to convert one.
 fn addresses_with(inputs: &Inputs<'_>, address: &ResourceInstance) -> State {
     let mut state = inputs.state.clone();
     for resource in state.resources.values_mut() {

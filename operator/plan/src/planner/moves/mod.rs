@@ -1,9 +1,17 @@
 //! Applies `moved` blocks, and the moves implied by adding or removing `count`, to the state before the walk.
 //!
-//! They are validated after the walk, and an invalid move discards the plan. Behavior reference: Terraform
+//! The moves are validated after the walk, and an invalid move discards the plan. Behavior reference: Terraform
 //! `internal/refactoring`.
 //!
-//! A diagnostic to which Terraform gives no range has its block as the context, which JSON output omits.
+//! | Module | Contents |
+//! |---|---|
+//! | `pattern` | Matches and rewrites addresses |
+//! | `convert` | Converts objects that move to another resource type or provider |
+//! | `validate` | The validation after the walk |
+//! | `imports` | Finds moves that an import would prevent |
+//!
+//! Terraform gives some of these diagnostics no source range. To match its JSON output, they have the `moved` block as
+//! their `context` instead of their `subject`, and JSON output omits the context.
 
 mod convert;
 mod imports;
@@ -41,7 +49,8 @@ pub(crate) struct Statement {
 }
 
 impl Statement {
-    /// Whether this move must run after `earlier`.
+    /// Whether this move must run after `earlier`: it continues from the destination of `earlier`, or one of the two
+    /// moves a module that contains an address of the other.
     fn waits_for(&self, earlier: &Self) -> bool {
         let is_nested = match self.from.containment(&earlier.to) {
             Some(Ordering::Equal) => return true,
@@ -50,8 +59,8 @@ impl Statement {
             None => self.to.is_inside(&earlier.to) || earlier.from.is_inside(&self.from),
         };
 
-        // The moves in a module match both its old and its new key, so they wait for a key change. If the key change
-        // also waited for them, they would form a cycle.
+        // Suppose that `module.a[0]` moves to `module.a[1]`, and the module has `moved` blocks of its own. Those match
+        // both keys, so they wait for the key change. If the key change also waited for them, there would be a cycle.
         is_nested && !(self.is_key_change() && self.depth() < earlier.depth())
     }
 
@@ -74,7 +83,7 @@ pub(crate) struct Moves {
     cycles: Vec<Vec<usize>>,
     /// Maps each new address to the previous one.
     pub(crate) from: BTreeMap<ResourceInstance, ResourceInstance>,
-    /// See [`Self::span_of`].
+    /// The last block that moved an object from or to each resource.
     spans: BTreeMap<AbsResource, Span>,
     blocked: Vec<BlockedMove>,
 }

@@ -42,7 +42,7 @@ pub(super) fn change_ops<'a>(inputs: &StepInputs<'a>) -> Vec<ChangeOp<'a>> {
         match change.action {
             Action::NoOp if is_unfinished => {}
             Action::CreateThenDelete if is_unfinished => add(Op::Write(index), Phase::Write),
-            // The conditions may refer to objects that do change.
+            // An unchanged instance gets a step if it has conditions, because they may refer to objects that do change.
             Action::NoOp if inputs.mode == Mode::Normal && change.is_visited(inputs.graph_inputs.tree) => {
                 add(Op::Assert(index), Phase::Write);
             }
@@ -68,7 +68,7 @@ pub(super) fn change_ops<'a>(inputs: &StepInputs<'a>) -> Vec<ChangeOp<'a>> {
     change_ops
 }
 
-/// A deposed object has already been replaced, so it is always destroyed last.
+/// The phase of a plain deletion. A deposed object has already been replaced, so it is always destroyed last.
 fn destroy_phase(change: &Change) -> Phase {
     if change.deposed.is_some() || change.create_before_destroy {
         Phase::DestroyLast

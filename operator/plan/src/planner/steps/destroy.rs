@@ -3,8 +3,9 @@
 //! If A depends on B, then A is destroyed before B is destroyed or written, and A is written after B is destroyed. With
 //! `create_before_destroy`, the edges between a write and a destroy are reversed.
 //!
-//! An edge between different providers is omitted if it would form a cycle before any edge is reversed. A cycle that
-//! appears only after reversal is an error.
+//! A provider may be configured with an object that the same plan changes, so edges between the objects of different
+//! providers can form a cycle. Such an edge is omitted. As in Terraform, the test uses the *unreversed* graph, in which
+//! `create_before_destroy` has not reversed any edge. A cycle that appears only after reversal is an error.
 //!
 //! Behavior reference: Terraform `transform_destroy_edge.go`, `transform_destroy_cbd.go`.
 
@@ -189,6 +190,7 @@ fn dependents<'a>(
     dependents
 }
 
+/// Whether an edge points the other way in the unreversed graph.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Direction {
     Normal,
@@ -196,6 +198,7 @@ enum Direction {
     Reversed,
 }
 
+/// Adds edges to the graph, and keeps its unreversed copy up to date.
 struct Linker<'a> {
     graph: &'a mut Graph<Op>,
     joins: &'a mut Joins,

@@ -29,6 +29,7 @@ enum OperationKind {
     Destroy,
 }
 
+/// The sequences of one resource around one kind of operation.
 #[derive(Default)]
 struct Group {
     /// By the write or destruction that they surround.
@@ -142,8 +143,8 @@ impl InstanceActions {
 impl Group {
     /// Makes the dependents of each operation wait for its `after` actions.
     ///
-    /// An action can refer to its own resource, or to a dependent of it. A step that the actions need cannot wait for them,
-    /// so the dependents of that step wait instead.
+    /// An action can refer to its own resource, or to a dependent of that resource. The action then waits for that step,
+    /// and making the step wait for the action would form a cycle. The dependents of such a step wait instead.
     fn delay_dependents(&self, graph: &mut Graph<Op>, joins: &mut Joins) {
         let ends = self
             .sequences

@@ -32,7 +32,7 @@ pub(super) fn link(
     for (index, invocation) in inputs.invocations.iter().enumerate() {
         let op = Op::Invoke(index);
         let caller = invocation.caller();
-        // The plan has the final configuration of a destroy action.
+        // A destroy action does not wait for its configuration to be evaluated, because the plan has the final one.
         if !caller.as_ref().is_some_and(Caller::is_destroyed) {
             graph.depend(op.clone(), Op::Action(invocation.action.config()));
         }
@@ -43,7 +43,7 @@ pub(super) fn link(
         };
         let resource = caller.resource.resource.config();
         link_condition(graph, inputs, &resource, caller.block, &op);
-        // `instance_actions` orders the invocations that have this setting.
+        // A caller has an `on_failure` setting exactly if `instance_actions` orders its invocation.
         if caller.on_failure.is_some() {
             continue;
         }

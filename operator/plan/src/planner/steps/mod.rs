@@ -2,6 +2,16 @@
 //!
 //! The order follows from the references in the configuration and the dependencies in the state. A cycle is an error,
 //! because the plan could never be applied.
+//!
+//! The steps first form a graph of [`Op`]s, which [`build`] then sorts and numbers.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `change_ops` | Splits each change into its operations |
+//! | `destroy`, `pairs` | Orders the destruction of objects |
+//! | `invoke` | Orders the actions that run before or after a whole resource |
+//! | `instance_actions` | Orders the actions that are part of one object's change |
+//! | `joins` | Barriers that replace the edges between every pair of two large sets of steps |
 
 mod change_ops;
 mod destroy;
@@ -40,7 +50,8 @@ pub(crate) struct StepInputs<'a> {
     /// The invocations of actions, sorted.
     pub(crate) invocations: &'a [Invocation],
     pub(crate) mode: Mode,
-    /// The instances whose conditions, or the destruction of whose old object, are deferred.
+    /// The instances whose change is partly deferred. They get no step for their conditions if they are only moved, and
+    /// none for the destruction of their old object if they are replaced.
     pub(crate) unfinished: &'a HashSet<ResourceInstance>,
 }
 
@@ -139,9 +150,10 @@ fn add_operations(
     }
 }
 
-/// Makes a destroy forget objects last. If a deletion fails, the next attempt may need them to configure its providers.
+/// Makes a destroy forget objects only after all deletions. If a deletion fails, the next attempt may still need the
+/// forgotten objects to configure its providers.
 ///
-/// The OpenTofu dialect has no such edges, which would change the digests of its released plans.
+/// The OpenTofu dialect gets no such edges, because they would change the digests of plans from earlier releases.
 fn link_forgets(graph: &mut Graph<Op>, joins: &mut Joins, inputs: &StepInputs<'_>) {
     if inputs.mode != Mode::Destroy || inputs.graph_inputs.tree.root().dialect != Dialect::Terraform {
         return;
@@ -156,7 +168,7 @@ fn link_forgets(graph: &mut Graph<Op>, joins: &mut Joins, inputs: &StepInputs<'_
 
 /// Makes the data sources of `check` blocks wait until all managed resources are created or updated.
 fn link_checks(graph: &mut Graph<Op>, inputs: &StepInputs<'_>, change_ops: &[ChangeOp<'_>]) {
-    // The reason of a change does not identify these reads: it can also be an unknown argument.
+    // `ReadBecauseCheckNested` does not identify these reads, because one with an unknown argument has another reason.
     let tree = inputs.graph_inputs.tree;
     let is_in_check = |change: &Change| {
         let config = tree.resource(&change.address.resource.config());
@@ -207,8 +219,11 @@ fn op_of(node: &Node) -> Option<Op> {
 /// The steps of each resource by instance key, across all module instances.
 type InstanceSteps<'a> = HashMap<ConfigResource, BTreeMap<&'a InstanceKey, Vec<&'a Op>>>;
 
-/// The steps that a reference with a key can wait for, even if other instances fail. Data sources in child modules are
-/// awaited as a whole, because some module instances may have read them during planning.
+/// Indexes the steps of instances by key. A reference with a key waits only for those steps, so it can proceed even if
+/// other instances fail.
+///
+/// Data sources in child modules are omitted, and therefore awaited as a whole: some module instances may have read them
+/// during planning, and have no step.
 fn instance_steps<'a>(inputs: &StepInputs<'_>, change_ops: &'a [ChangeOp<'_>]) -> InstanceSteps<'a> {
     let mut instance_steps = InstanceSteps::new();
     if inputs.mode != Mode::Normal {
@@ -246,6 +261,7 @@ fn link_configuration(
 
     for (index, node) in config_graph.nodes().enumerate() {
         let Some(step) = steps[index] else { continue };
+        // For a resource, `step` only combines the values. The steps of its instances need the same dependencies.
         let changes = match graph.get(step) {
             Some(Op::Settle(_)) => changes_before(graph, step),
             _ => Vec::new(),
@@ -256,6 +272,7 @@ fn link_configuration(
 
         for dependency in config_graph.dependency_indexes(index) {
             let dependency_node = config_graph.get(dependency);
+            // The steps of the instances that the node refers to by key, or `None` if it needs the whole dependency.
             let instances = if let Some(Node::Resource(resource)) = dependency_node
                 && let Some(steps_by_key) = instance_steps.get(resource)
                 && let Some(keys) = referenced_keys.of(node, resource)
@@ -306,7 +323,8 @@ fn link_changes(graph: &mut Graph<Op>, joins: Option<&mut Joins>, changes: &[usi
         && changes.len() * targets.len() > MANY_EDGES
     {
         joins.join(graph, changes, targets);
-        // The digest covers the objects that a write or read waits for directly, so one of them keeps its direct edges.
+        // The digest covers the objects that a write or read waits for directly, and does not look through a join. One
+        // of these steps therefore keeps its direct edges.
         let is_write_or_read = |step: &&usize| !matches!(graph.get(**step), Some(Op::Assert(_)));
         direct = changes
             .iter()

@@ -1,7 +1,8 @@
 //! Pairs the operations of a resource with those of its dependents, by module instance and provider configuration.
 //!
-//! Instances of one module do not depend on each other, although the state does not distinguish them. Instances of
-//! different modules all depend on each other. Plan digests depend on the order of the pairs.
+//! The state records dependencies without module keys. If both resources are in the same module, an object depends only
+//! on those in its own module instance. If they are in different modules, it depends on those in all instances.
+//! Plan digests depend on the order of the pairs.
 
 use std::collections::BTreeMap;
 
@@ -17,6 +18,7 @@ use crate::model::Op;
 pub(super) struct Pair {
     pub(super) waiting: Vec<Op>,
     pub(super) awaited: Vec<Op>,
+    /// Whether both sets use the same provider configuration.
     pub(super) has_one_provider: bool,
 }
 

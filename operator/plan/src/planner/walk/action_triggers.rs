@@ -46,6 +46,7 @@ pub(super) async fn plan_trigger(
     let changes = summary.map_or(&[][..], |summary| &summary.triggering);
     let current = changes.iter().filter(|change| change.deposed.is_none());
     let planned: HashMap<_, _> = current.map(|change| (&change.address, &change.after)).collect();
+    // The setting is present only if the actions are part of each object's change. See `Caller::on_failure`.
     let on_failure = has_instance_actions(engine.tree, engine.schemas, resource)
         .then(|| config.on_failure().unwrap_or_default());
 
@@ -91,6 +92,7 @@ pub(super) async fn plan_trigger(
         .map(|candidate| candidate.plan(engine, config, expr.span));
     let mut visits = join_all(visits).await;
 
+    // The same entry may also have destroy events.
     let destructions = changes
         .iter()
         .map(|change| plan_destroy_entry(engine, change, index));

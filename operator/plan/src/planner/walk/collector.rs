@@ -28,15 +28,16 @@ pub(super) struct Collector<'w, 'a> {
     pub(super) results: WalkResults,
     /// The range of `results.changes` that each node produced, by node index.
     change_ranges: Vec<Range<usize>>,
-    /// See [`Record::TriggerValue`].
+    /// The new objects of replacements, as `replace_triggered_by` compares them.
     trigger_values: HashMap<ResourceInstance, Value>,
-    /// See [`Record::Pending`].
+    /// The resources that data sources must wait for, although they have no change.
     pending: HashSet<AbsResource>,
-    /// The resources with conditions or `replace_triggered_by`. The others, usually most, need no lookup in the module.
+    /// The resources with conditions or `replace_triggered_by`. Most have neither, and this set saves looking up their
+    /// configuration.
     with_rules: HashSet<ConfigResource>,
     /// The module instances in which an orphan has a change other than a no-op.
     pending_orphans: HashMap<ConfigResource, Vec<ModuleInstance>>,
-    /// Built on first use, because most resources never need one.
+    /// The summaries of visited resources. Each is built on first use, because most resources never need one.
     summaries: HashMap<ConfigResource, Arc<ResourceSummary>>,
 }
 

@@ -1,6 +1,7 @@
 //! Plans the invocations for `before_destroy` and `after_destroy`.
 //!
-//! A destruction cannot wait for new values without forming cycles, so apply uses the planned configuration unchanged.
+//! Apply does not evaluate the configuration of such an action again, so it must be final in the plan. Making a
+//! destruction wait for new values would form cycles.
 
 use std::{collections::HashSet, slice::from_ref, sync::Arc};
 
@@ -47,7 +48,8 @@ pub(crate) async fn plan_destroy_actions(engine: &Engine<'_>, results: &mut Walk
     }
 }
 
-/// Removes the invocations whose destruction was deferred after the walk. The plan that destroys the object has them.
+/// Removes the invocations for destructions that were deferred after the walk. The later plan that destroys the object
+/// plans them again.
 pub(crate) fn remove_deferred_actions(
     invocations: &mut Vec<Invocation>,
     changes: &[Change],
@@ -91,7 +93,8 @@ pub(super) async fn plan_destroy_entry(engine: &Engine<'_>, change: &Change, ind
 
     let mut records = Vec::new();
     let mut result = Box::pin(plan_for_callers(engine, change, expr, callers, &mut records)).await;
-    // A destroy cannot first restore a missing object that the action needs.
+    // An action may fail to plan because an object that it needs is missing, and a destroy cannot create that object
+    // first. With `on_failure = continue`, the destroy proceeds without the action.
     if engine.mode == Mode::Destroy && config.on_failure() == Some(OnFailure::Continue) {
         result = result.or_else(|errors: Diags| Ok(errors.map(|error| omission_warning(error, change))));
     }
@@ -136,7 +139,8 @@ async fn plan_for_callers(
     plan_invocation(engine, &action, &config, origin, records).await
 }
 
-/// A removed module instance has no values, so this succeeds only if the action needs nothing but its caller.
+/// Evaluates an action's configuration in a module instance that no longer exists. Such an instance has no values, so
+/// this succeeds only if the action refers to nothing but its caller.
 fn config_in_removed_module(engine: &Engine<'_>, action: &ActionInstance, change: &Change) -> Option<Value> {
     let member = engine.tree.members.get(&action.module.config())?;
     let module = Arc::new(engine.values.empty_module(member, action.module.clone()));
@@ -168,7 +172,8 @@ fn check_final(config: &Value, action: &ActionInstance, change: &Change, span: S
     Err(Diag::error(summary, detail).at(span).into())
 }
 
-/// Reports an action that was removed with its caller. That is an error if its failure would prevent the destruction.
+/// Reports an action that cannot run, because its instance was removed together with the calling object. This is an
+/// error if a failure of the action would prevent the destruction, and otherwise a warning.
 fn omit(change: &Change, callers: &[Caller], cause: &str, span: Span) -> Result<Diags, Diags> {
     const SUMMARY: &str = "Orphaned action failed to plan";
     let detail = format!(

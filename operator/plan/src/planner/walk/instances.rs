@@ -86,9 +86,12 @@ impl<'a> PlanWalk<'_, 'a> {
             records.push(Record::Pending(resource.clone()));
         }
 
-        let importing = context.imports.of(address);
         let may_import = self.options.mode == Mode::Normal && self.state.instance(address).is_none();
-        let importing = importing.filter(|_| may_import);
+        let importing = if may_import {
+            context.imports.of(address)
+        } else {
+            None
+        };
         let importing = importing.as_ref();
 
         let outcome = if self.refresh.scope == RefreshScope::All {
@@ -163,7 +166,8 @@ impl<'a> PlanWalk<'_, 'a> {
 
         let read_failed = outcome.diags.has_errors() && object.is_none() && outcome.change.is_none();
         if !read_failed && !self.engine.is_deferred(address) {
-            // No resource can depend on the data source of a check.
+            // A data source that waits keeps the destruction of its dependencies from being deferred. That of a `check`
+            // block need not, because no resource can depend on it.
             if must_wait && instance.config.check.is_none() {
                 records.push(Record::Waiting(address.resource.clone()));
             }

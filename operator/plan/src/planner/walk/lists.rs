@@ -1,5 +1,17 @@
 //! Runs the `list` blocks of a query, which ask providers for existing objects. The results are not stored in a plan.
 //!
+//! ```text
+//! list "aws_instance" "all" {
+//!   provider         = aws
+//!   limit            = 50      # The meta-arguments become `ListOptions`.
+//!   include_resource = true
+//!   config { region = "..." }  # The provider's arguments.
+//! }
+//! ```
+//!
+//! Each instance has two results: a [`Listing`] for the user, and the value `{ config, data }`, to which other `list`
+//! blocks can refer.
+//!
 //! Behavior reference: Terraform `internal/terraform/node_resource_plan_instance_query.go`, `eval_query.go`,
 //! `transform_query.go`.
 
@@ -27,6 +39,7 @@ use crate::{
     },
 };
 
+/// The maximum number of objects to list if the block sets no `limit`.
 const DEFAULT_LIMIT: u64 = 100;
 
 impl<'a> PlanWalk<'_, 'a> {
@@ -55,11 +68,13 @@ impl<'a> PlanWalk<'_, 'a> {
         let visits = join_all(visits).await;
 
         let (values, result) = merge_instances(keys, visits, records);
-        let new_diags = result?;
+        let warnings = result?;
         module.set_resource(&address.resource, combine(&expansion, values));
-        Ok(new_diags)
+        Ok(warnings)
     }
 
+    /// Asks the provider for the objects of one instance, and records its [`Listing`]. Returns the instance's value and
+    /// any warnings.
     async fn list_instance(
         &self,
         module: &Arc<ModuleValues<'a>>,
@@ -72,14 +87,15 @@ impl<'a> PlanWalk<'_, 'a> {
         let provider_config = engine.provider_of(config, module, &address, &repetition)?;
         let provider = engine.provider(&provider_config)?;
         let resource = &address.resource.resource;
-        let schema = engine.block_schema(resource, config)?;
+        let config_schema = engine.block_schema(resource, config)?;
 
+        // Evaluate the nested `config` block, which `config.body` holds.
         let scope = module.instance_scope(repetition, None);
-        let (marked, mut diags) = decode_block(&config.body, &schema.block, &scope);
+        let (decoded, mut diags) = decode_block(&config.body, &config_schema.block, &scope);
         fail_on_errors(&mut diags)?;
-        let marked = mark_sensitive(&schema.block, marked);
-        let plain = unmarked(&marked);
-        if !plain.is_wholly_known() {
+        let marked_config = mark_sensitive(&config_schema.block, decoded);
+        let plain_config = unmarked(&marked_config);
+        if !plain_config.is_wholly_known() {
             let detail = format!(
                 "Cannot list {address} because its config block is unknown until apply. Use a value that \
                  is known during planning, or apply its dependencies first."
@@ -88,44 +104,47 @@ impl<'a> PlanWalk<'_, 'a> {
             return Err(diags);
         }
 
-        let arguments = config.list.as_ref();
-        let ListOptions { limit, with_objects } = ListOptions::evaluate(arguments, module)?;
+        let meta_arguments = config.list.as_ref();
+        let ListOptions { limit, with_objects } = ListOptions::evaluate(meta_arguments, module)?;
 
+        // The listed objects have the schema of the managed resource type with the same name.
         let kind = &*resource.kind;
         let provider_schema = engine.schemas.get(&provider_config.provider);
         let object_schema = provider_schema.and_then(|schemas| schemas.resources.get(kind));
-        let identity = object_schema.and_then(|schema| schema.identity.as_ref());
-        let has_config = arguments.is_some_and(|list| list.has_config);
+        let identity_schema = object_schema.and_then(|schema| schema.identity.as_ref());
+
+        // Record a listing without objects first, so that a failed call is reported too. After a successful call, a
+        // second record with the same address replaces this one.
+        let has_config = meta_arguments.is_some_and(|list| list.has_config);
         let mut listing = Listing {
             address: address.clone(),
-            config: has_config.then(|| marked.clone()),
-            identity_version: identity.map_or(0, |identity| identity.version),
+            config: has_config.then(|| marked_config.clone()),
+            identity_version: identity_schema.map_or(0, |identity| identity.version),
             objects: None,
         };
-        // This record reports a failed listing, unless the one below replaces it.
         records.push(Record::Listing(Box::new(listing.clone())));
 
-        let locate_diags = |new_diags| locate_diags(new_diags, config, arguments, &address);
+        let located = |reported| locate_diags(reported, config, meta_arguments, &address);
         let response = {
             let _permit = engine.permit().await;
-            let reported = provider.validate_list(kind, &plain).await;
-            extend_or_fail(&mut diags, locate_diags(reported))?;
+            let reported = provider.validate_list(kind, &plain_config).await;
+            extend_or_fail(&mut diags, located(reported))?;
             let request = ListRequest {
                 kind,
-                config: &plain,
+                config: &plain_config,
                 with_objects,
                 limit,
             };
             provider.list(request).await
         };
-        extend_or_fail(&mut diags, locate_diags(response.diags))?;
+        extend_or_fail(&mut diags, located(response.diags))?;
 
         let data = response
             .value
             .iter()
             .map(|listed| listed_value(listed, object_schema))
             .collect();
-        let value = Value::object([("config", marked), ("data", Value::tuple(data))]);
+        let value = Value::object([("config", marked_config), ("data", Value::tuple(data))]);
         listing.objects = Some(response.value);
         records.push(Record::Listing(Box::new(listing)));
         Ok((value, diags))
@@ -134,8 +153,9 @@ impl<'a> PlanWalk<'_, 'a> {
 
 /// The evaluated meta-arguments of a `list` block.
 struct ListOptions {
+    /// The maximum number of objects to return.
     limit: u64,
-    /// The value of `include_resource`.
+    /// The value of `include_resource`: whether the provider returns whole objects, and not only their identities.
     with_objects: bool,
 }
 
@@ -147,6 +167,7 @@ impl ListOptions {
         };
         if let Some(expr) = arguments.and_then(|list| list.limit.as_ref()) {
             let limit = evaluate_argument(expr, "limit", &Type::Number, &module.scope())?;
+            // `RULES` have already rejected numbers that are negative or not integers, so this only changes the type.
             options.limit = limit.integer().map_or(DEFAULT_LIMIT, i64::unsigned_abs);
         }
         if let Some(expr) = arguments.and_then(|list| list.include_resource.as_ref()) {
@@ -157,7 +178,7 @@ impl ListOptions {
     }
 }
 
-/// The value of a listed object in expressions.
+/// The element of `data` for one listed object. Its `state` is null unless the provider returned the whole object.
 fn listed_value(listed: &ListedObject, schema: Option<&Schema>) -> Value {
     let object = match (&listed.object, schema) {
         (Some(object), Some(schema)) => mark_sensitive(&schema.block, object.clone()),
@@ -171,19 +192,22 @@ fn listed_value(listed: &ListedObject, schema: Option<&Schema>) -> Value {
     ])
 }
 
-/// Locates provider diagnostics. As in Terraform, those without an attribute path point at the `list` block.
+/// Adds source ranges to a provider's diagnostics. As in Terraform, a diagnostic without an attribute path points at the
+/// `list` block instead of its `config` block. So does one that would otherwise have no range.
 fn locate_diags(
-    new_diags: Vec<ProviderDiag>,
+    provider_diags: Vec<ProviderDiag>,
     config: &ResourceConfig,
     arguments: Option<&ListArguments>,
     address: &ResourceInstance,
 ) -> Diags {
     let mut diags = Diags::new();
-    for reported in new_diags {
-        let is_about_block =
-            reported.fault.is_none() && reported.path.as_ref().is_none_or(|path| path.is_root());
-        let new_diags = locate_all(vec![reported], &config.body, address);
-        diags.extend(new_diags.map(|mut diag| {
+    for reported in provider_diags {
+        let is_failed_call = reported.fault.is_some();
+        let names_no_attribute = reported.path.as_ref().is_none_or(|path| path.is_root());
+        let is_about_block = !is_failed_call && names_no_attribute;
+
+        let located = locate_all(vec![reported], &config.body, address);
+        diags.extend(located.map(|mut diag| {
             if let Some(list) = arguments
                 && (is_about_block || diag.subject.is_none())
             {
@@ -195,7 +219,8 @@ fn locate_diags(
     diags
 }
 
-/// Rules for `limit` and `include_resource`. `{name}` and `{type}` are replaced with the argument's name and type.
+/// Rules for `limit` and `include_resource`. [`evaluate_argument`] replaces `{name}` and `{type}` with the argument's
+/// name and expected type, and [`Argument::violation`] replaces `{}` with the conversion error.
 const RULES: &[Rule] = &[
     (
         Defect::Inconvertible,
@@ -220,6 +245,7 @@ const RULES: &[Rule] = &[
 /// Evaluates a meta-argument of a list block and checks it against [`RULES`].
 fn evaluate_argument(expr: &Expr, name: &str, ty: &Type, scope: &dyn Scope) -> Result<Argument, Diags> {
     let argument = Argument::evaluate(expr, scope, Some(ty))?;
+    // The summaries follow Terraform's, so the name is quoted in some of them and not in others.
     let (summary, detail) = match argument.violation(RULES) {
         None => return Ok(argument),
         Some((Defect::Inconvertible, detail)) => ("Incorrect value type".to_owned(), detail),

@@ -2,6 +2,23 @@
 //!
 //! Visits are concurrent futures on one task. Each receives the [`Upstream`] results that it needs and returns its own
 //! [`Record`]s, which [`PlanWalk::run`] merges. Evaluated values and deferrals are in the [`Engine`].
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `resources`, `instances` | Visits a managed resource or data source, and each of its instances |
+//! | `removals` | Plans the removal of orphaned and deposed objects |
+//! | `placeholder` | Visits blocks whose instance keys are unknown |
+//! | `undeclared` | Imports into an undeclared resource, and generates its configuration |
+//! | `lists` | Runs the `list` blocks of a query |
+//! | `refresh` | Decides which objects a minimal refresh reads |
+//! | `replace_triggers` | Evaluates `replace_triggered_by` |
+//! | `action_triggers`, `destroy_triggers`, `action_requests` | Selects the actions that changes trigger or the user requests |
+//! | `invocations` | Has providers plan those actions |
+//! | `results`, `collector` | The results of visits, and their merging |
+//! | `upstream`, `observed` | The earlier results that a visit receives, and from which resources |
+//! | `static_traversal`, `concurrent` | Helpers for references with instance keys, and for bounded concurrency |
+//!
+//! The provider calls for one instance are in `runtime/instance`, and `prevent_destroy` is in `runtime/engine`.
 
 pub(super) mod action_requests;
 mod action_triggers;
@@ -156,7 +173,8 @@ impl PlanWalk<'_, '_> {
                 Box::pin(self.engine.open(resource, &on_check)).await
             }
             Node::Resource(resource) if is_list(resource) => Box::pin(self.list(resource, records)).await,
-            // The reads after the walk may need a provider's ephemeral credentials, so those are closed with the engine.
+            // A minimal refresh reads more objects after the walk, and the providers may still need their ephemeral
+            // credentials then. Ephemeral resources therefore stay open until the engine is closed.
             Node::Release(_) if self.refresh.scope == RefreshScope::Referenced => Ok(Diags::new()),
             Node::Release(resource) => Box::pin(self.engine.release(resource)).await,
             Node::Resource(resource) => self.visit_resource(resource, upstream, records).await,
@@ -164,7 +182,7 @@ impl PlanWalk<'_, '_> {
                 let visit = self.visit_removals(resource, Configured::NoResource).await;
                 visit.merge_into(records)
             }
-            // A read-only plan skips root outputs, which may be valid only after the changes that it omits.
+            // A read-only plan skips root outputs. It plans no changes, and an output may be invalid without them.
             Node::Output(module, _) if module.is_root() && self.engine.hooks.only_reads() => Ok(Diags::new()),
             Node::Output(module, name) => self.visit_output(module, name, records),
             Node::Close(_) => Ok(Diags::new()),
@@ -220,6 +238,7 @@ impl PlanWalk<'_, '_> {
         })
     }
 
+    /// Whether the resource is outside the walk's scope, so that it takes its value from the state.
     fn uses_stored_value(&self, resource: &ConfigResource) -> bool {
         match self.scope {
             PlanScope::All => false,
@@ -247,6 +266,7 @@ impl PlanWalk<'_, '_> {
         })
     }
 
+    /// Announces a check in each instance of the module. It is reported as unknown unless it gets a result.
     fn expected_checks(&self, module: &ModuleAddr, keyword: &str, name: &str) -> Vec<Record> {
         let instances = self.engine.values.known_instances(module).into_iter();
         let addresses = instances.map(|instance| check_address(&instance.address, keyword, name));

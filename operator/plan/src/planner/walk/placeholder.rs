@@ -1,7 +1,7 @@
 //! Visits resources and modules whose instance keys are unknown. Their current objects are refreshed but not removed,
 //! because any of them may still be configured.
-//! A *placeholder* is the one instance, with a wildcard key, that represents all the unknown instances of a block.
 //!
+//! A *placeholder* is the one instance, with a wildcard key, that represents all the unknown instances of a block.
 //!
 //! Behavior reference: Terraform `node_resource_partial_plan.go`, `node_resource_plan_partialexp.go`.
 
@@ -36,11 +36,11 @@ impl<'a> PlanWalk<'_, 'a> {
 
         let mut deferrals = engine.deferrals.lock();
         if self.options.mode == Mode::RefreshOnly {
-            // A refresh-only apply changes nothing, so the keys would still be unknown.
+            // A refresh-only apply changes nothing, so it could not expand the call either and must skip it.
             deferrals.defer_node(&Node::Call(module.clone()));
         } else if self.has_objects(module) {
-            // Another plan is needed anyway. Deferring the outputs avoids replacing their dependents because of unknown
-            // values.
+            // The module's resources are deferred, so another plan is needed anyway. Its outputs are unknown until
+            // then, and deferring them keeps their dependents from being replaced because of those unknown values.
             let member = engine.tree.members.get(module);
             let outputs = member.into_iter().flat_map(|member| member.module.outputs.keys());
             for name in outputs {

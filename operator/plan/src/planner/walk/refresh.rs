@@ -30,7 +30,7 @@ use crate::{
 pub(crate) struct RefreshPolicy {
     /// The requested scope, or `All` if it does not apply to this plan.
     pub(crate) scope: RefreshScope,
-    /// The [outdated](super::results::Reads::outdated) objects of the earlier walks, which are read even if they need no change.
+    /// The objects whose stored values an earlier walk found to be outdated. They are read even if they need no change.
     pub(crate) outdated: HashSet<ResourceInstance>,
     /// The options of the plan, with refreshing turned off.
     without_refresh: Options,
@@ -85,6 +85,7 @@ impl PlanWalk<'_, '_> {
         {
             // Other resources routinely change the computed attributes of an object, such as the policies of a role. A
             // difference therefore counts only if the object needed a change before or after the read.
+            // If `plans_first` is true, the first plan had a change, or the function would have returned.
             let needed_change = plans_first || has_change(&outcome);
             let has_drifted =
                 needed_change && differs(previous, outcome.refreshed.as_ref(), instance.schema)?;
@@ -109,7 +110,8 @@ impl PlanWalk<'_, '_> {
             resource.is_some_and(|resource| resource.provider_of(&address.key) != instance.provider)
         };
         self.refresh.outdated.contains(address)
-            // An archive notices new source files, and a rotation its time, only when it is read.
+// A local provider detects changes only during a read: for example, new source files of an archive, or that a
+// rotation is due.
 || instance.provider.provider.is_local()
 || self.moves.from.contains_key(address)
 || has_new_provider()

@@ -72,10 +72,12 @@ impl PlanWalk<'_, '_> {
     /// configured provider takes precedence over the one in the state.
     pub(super) async fn visit_removals(&self, address: &AbsResource, configured: Configured<'_>) -> Visit {
         let mut records = Vec::new();
-        let stored = self.state.resources.get(address);
-        let Some(state) = stored.filter(|_| !self.engine.hooks.only_reads()) else {
+        let Some(state) = self.state.resources.get(address) else {
             return Visit::new(Ok(Diags::new()), records);
         };
+        if self.engine.hooks.only_reads() {
+            return Visit::new(Ok(Diags::new()), records);
+        }
 
         let provider = configured
             .config()
@@ -136,7 +138,8 @@ impl PlanWalk<'_, '_> {
         Visit::new(merge_visits(visits, &mut records), records)
     }
 
-    /// Whether a target depends on the whole module of an orphan, which selects all instances of the orphan.
+    /// Whether a target depends on the whole module that contains the orphan. All instances of the orphan are then
+    /// selected.
     fn is_module_required(&self, orphan: &AbsResource) -> bool {
         self.options.selection.excludes.is_empty()
             && self
@@ -211,6 +214,7 @@ impl PlanWalk<'_, '_> {
         }
     }
 
+    /// The provider configuration that refreshes and removes an object. `stored` is the one that the state records.
     fn provider_of_removed(
         &self,
         address: &ResourceInstance,
@@ -228,9 +232,13 @@ impl PlanWalk<'_, '_> {
 
         let module = engine.values.instance(&address.resource.module);
         let repetition = expansion.repetition(&address.key);
-        let declared_in = module.as_deref().filter(|_| expansion.contains(&address.key));
-        let configured = declared_in.map(|module| (module, &repetition));
-        engine.provider_of_orphan(config, address, deposed, stored, configured)
+        // A provider key can be evaluated only for an instance that is still configured, such as that of a deposed
+        // object.
+        let scope = match module.as_deref() {
+            Some(module) if expansion.contains(&address.key) => Some((module, &repetition)),
+            _ => None,
+        };
+        engine.provider_of_orphan(config, address, deposed, stored, scope)
     }
 
     /// Refreshes one object and, if this walk plans changes for it, plans its removal.

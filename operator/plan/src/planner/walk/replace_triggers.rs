@@ -55,9 +55,10 @@ pub(crate) fn deferral_warning(address: &ResourceInstance) -> Diag {
     Diag::warning("Triggered replacement is deferred", detail)
 }
 
-/// The planned outcome for the subject of a trigger.
+/// The planned outcome for the subject of a trigger, which is the resource, instance or attribute that it names.
 enum SubjectChange {
     Unaltered,
+    /// The subject is updated or replaced.
     Altered,
     /// The instance is altered, but the trigger watches a part of it. `differs` includes differences in marks.
     Part {
@@ -65,6 +66,7 @@ enum SubjectChange {
     },
 }
 
+/// Looks up the change of a trigger's subject, which `key` and the attribute path `steps` select within `resource`.
 /// Returns `None` if the plan has no entry for the subject.
 fn subject_change(
     upstream: &Upstream,
@@ -95,6 +97,7 @@ fn subject_change(
     Some(SubjectChange::Part { differs })
 }
 
+/// Whether one entry of `replace_triggered_by` requires the replacement of `instance`.
 fn fires(upstream: &Upstream, instance: &Instance<'_, '_>, expr: &Expr) -> Result<bool, Diags> {
     let traversal = static_traversal(expr, &instance.repetition, syntax_error)?;
     let reference = Reference::parse(&traversal)?.ok_or_else(|| syntax_error(expr))?;

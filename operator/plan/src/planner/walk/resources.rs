@@ -95,6 +95,7 @@ impl<'a> PlanWalk<'_, 'a> {
         Ok(warnings)
     }
 
+    /// Whether this walk evaluates the `import` blocks that target the resource.
     fn evaluates_imports(&self, resource: &ConfigResource) -> bool {
         match self.options.mode {
             Mode::Normal => {

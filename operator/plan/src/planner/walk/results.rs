@@ -27,9 +27,11 @@ pub(crate) struct WalkResults {
     pub(crate) changes: Vec<Change>,
     /// The differences that the refresh found, and the moves.
     pub(crate) drift: Vec<Change>,
+    /// The objects that a minimal refresh has read.
     pub(crate) reads: Reads,
     /// The resources whose pending changes postpone the read of a data source.
     pub(crate) awaited: HashSet<ConfigResource>,
+    /// The instances of each resource that the walk has expanded.
     pub(crate) expansions: HashMap<AbsResource, Expansion>,
     pub(crate) outputs: BTreeMap<Arc<str>, OutputChange>,
     /// The non-null outputs of child modules.
@@ -50,7 +52,8 @@ pub(crate) struct Reads {
     pub(crate) objects: HashSet<(ResourceInstance, Option<DeposedKey>)>,
     /// The objects whose stored values the walk has used, although a read would have changed them.
     pub(crate) outdated: Vec<ResourceInstance>,
-    /// See [`RefreshReport::needs_full_plan`](crate::RefreshReport::needs_full_plan).
+    /// Whether the results must be discarded for a plan that reads every object. See
+    /// [`RefreshReport::needs_full_plan`](crate::RefreshReport::needs_full_plan).
     pub(crate) needs_full_plan: bool,
 }
 
@@ -77,7 +80,8 @@ pub(super) enum Record {
     Expansion(AbsResource, Expansion),
     /// The new object of a replacement, as `replace_triggered_by` compares it.
     TriggerValue(Box<(ResourceInstance, Value)>),
-    /// A resource that data sources must wait for, although it has no change.
+    /// A resource that data sources must wait for, although it has no change. A read-only plan reports its missing
+    /// objects this way.
     Pending(AbsResource),
     /// A data source that waits for the pending changes of its dependencies.
     Waiting(AbsResource),
@@ -109,6 +113,7 @@ impl Record {
     }
 }
 
+/// A change to the refreshed state. See [`Record::state`].
 pub(super) struct StateUpdate {
     address: ResourceInstance,
     deposed: Option<DeposedKey>,

@@ -46,12 +46,14 @@ impl PlanWalk<'_, '_> {
             return Err(imports::undeclared_error(import).into());
         }
 
+        // An undeclared resource with objects in the state is an orphan, and is not visited here.
+        let is_managed = |_: &ResourceInstance| false;
         let targets = imports::targets(
             self.engine,
             resource,
             &provider_config,
             &self.options.selection,
-            |_| false,
+            is_managed,
         )?;
         let mut diags = Diags::new();
         for (address, importing) in &targets.known {

@@ -1,6 +1,6 @@
 //! Compares the changes of two plans in the format of `terraform show -json`, without revealing sensitive values.
 //!
-//! An array of two items holds Terraform's item, and then Ashlar's.
+//! Throughout this module, an array of two items holds Terraform's item first, and Ashlar's second.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -10,7 +10,7 @@ use std::{
 use serde_json::{Map, Value as Json};
 
 const MAX_VALUE_CHARS: usize = 200;
-/// A shorter string occurs in too many unrelated values to count as a copy.
+/// The minimum length of a sensitive string that is searched for in other values. A shorter one would match by chance.
 const MIN_SECRET_BYTES: usize = 4;
 const SENSITIVE: &str = "(sensitive value)";
 
@@ -89,7 +89,8 @@ fn elements(list: &Json) -> impl Iterator<Item = &Json> {
     list.as_array().into_iter().flatten()
 }
 
-/// The strings that are marked in any resource. Providers copy such strings to attributes that are not marked.
+/// The strings that are marked as sensitive in any resource. Providers copy such strings to attributes that are not
+/// marked, so a value that contains one is hidden too.
 fn sensitive_strings(plan: &Json) -> Vec<&str> {
     let mut nodes = Vec::new();
     for change in elements(&plan["resource_changes"]).map(|resource| &resource["change"]) {
@@ -206,7 +207,8 @@ fn change<'a>(change: &'a Json, moved_from: Option<&str>) -> Option<SubjectChang
 
     Some(SubjectChange {
         summary,
-        // The later steps of a path can contain values.
+        // Only the first step of each path is used, because later ones can be map keys or set elements, which may be
+        // sensitive.
         replace_attributes: elements(&change["replace_paths"])
             .filter_map(|path| path[0].as_str())
             .collect(),
@@ -280,7 +282,8 @@ impl<'a> ValueNode<'a> {
         }
     }
 
-    /// An object omits its unknown attributes, so those are taken from the other tree.
+    /// The steps to the children of this value. A JSON object omits its unknown attributes, so their names are taken
+    /// from the `unknown` tree.
     fn steps(self) -> Vec<Step<'a>> {
         match self.value {
             Some(Json::Array(list)) => (0..list.len()).map(Step::Index).collect(),
@@ -304,6 +307,7 @@ impl<'a> ValueNode<'a> {
     }
 }
 
+/// Collects the differences of one subject.
 struct Comparison<'a> {
     subject: &'a str,
     secrets: &'a BTreeSet<&'a str>,
@@ -394,7 +398,8 @@ impl Comparison<'_> {
         }
     }
 
-    /// Skips a repetition, which occurs because all parts of a masked value have the same path.
+    /// Adds a difference, unless it repeats the previous one. That happens because all parts of a masked value are
+    /// reported with the same path.
     fn add(&mut self, difference: Difference) {
         if self.differences.last() != Some(&difference) {
             self.differences.push(difference);

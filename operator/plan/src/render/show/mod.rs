@@ -4,6 +4,16 @@
 //! must never reach a status, an event or a log. [`redacted_changes`] and [`summary`] contain only addresses, actions,
 //! attribute names and counts, and are safe to publish.
 //!
+//! | Module | Contents |
+//! |---|---|
+//! | `plan`, `state` | The two whole documents |
+//! | `change`, `checks`, `invocations`, `configuration` | Their sections for changes, checks, actions and declared blocks |
+//! | `relevant` | The attributes that the changes refer to |
+//! | `modules` | The nesting of resources in modules |
+//! | `tree` | The known, unknown and sensitive parts of a value |
+//! | `redacted`, `counts` | The forms without values |
+//! | `compare` | The differences between a JSON plan of Terraform and one of Ashlar |
+//!
 //! Behavior reference: Terraform `internal/command/jsonplan`, `jsonstate`, `jsonchecks`.
 
 mod change;

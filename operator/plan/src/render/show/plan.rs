@@ -72,7 +72,8 @@ pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
 /// An element of `resource_changes`.
 fn planned_change(plan: &Plan, change: &Change, schemas: &Schemas) -> Json {
     let mut out = change::resource_change(change, schemas);
-    // Both orders are applied alike: the new object takes the place of the old one in the state.
+    // With `create_before_destroy`, Terraform lists the two actions in reverse order. Ashlar needs no separate action
+    // for that, because in both orders the new object simply takes the place of the old one in the state.
     if change.action == Action::ForgetThenCreate
         && change.create_before_destroy
         && plan.options.dialect == ashlar_value::Dialect::Terraform
@@ -87,6 +88,8 @@ fn planned_change(plan: &Plan, change: &Change, schemas: &Schemas) -> Json {
     out
 }
 
+/// The `applyable` field, as Terraform computes it.
+///
 /// Terraform compares the encoded states before and after a refresh, and rewrites a data source whenever it reads it.
 /// It therefore reports every refresh-only plan with a data source as applyable.
 fn is_applyable(plan: &Plan) -> bool {
@@ -99,7 +102,7 @@ fn is_applyable(plan: &Plan) -> bool {
     plan.is_applyable() || (rewrites_data && (has_data(&plan.previous_state) || has_data(&plan.prior_state)))
 }
 
-/// Terraform lists the changes of shallower modules first, and omits the removals of data sources.
+/// The changes as Terraform lists them: those of shallower modules first, and without the removals of data sources.
 fn listed_changes(changes: &[Change]) -> impl Iterator<Item = &Change> {
     let mut changes: Vec<&Change> = changes.iter().collect();
     changes.sort_by_key(|change| change.address.resource.module.0.len());

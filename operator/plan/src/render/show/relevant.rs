@@ -132,7 +132,7 @@ impl<'a> Search<'a> {
         for reference in results {
             self.record_attribute(module, &reference);
             let repeats = matches!(reference.subject, Subject::Each(_) | Subject::Count(_));
-            let enclosing = enclosing.filter(|_| repeats);
+            let enclosing = if repeats { enclosing } else { None };
             let key = format!("{module}|{enclosing:?}|{}", reference_key(&reference));
             if self.seen.insert(key) {
                 self.pending.push(ScopedReference {
@@ -182,6 +182,7 @@ impl<'a> Search<'a> {
             reference,
         } = scoped;
         match (reference.subject, enclosing) {
+            // Only a reference to `each` or `count` has an enclosing resource.
             (_, Some(resource)) => self.visit_symbol(&module, Symbol::Repetition(resource)),
             (Subject::Resource(resource), _) => self.visit_resource(&module, &resource, reference.remaining),
             (Subject::Module { call, output }, _) => {

@@ -5,6 +5,7 @@
 use ashlar_value::{Data, Mark, Number, Path, PathStep, Type, Value};
 use serde_json::{Value as Json, json};
 
+/// Which of the three trees to build.
 #[derive(Clone, Copy, PartialEq)]
 enum View {
     Known,
@@ -13,7 +14,7 @@ enum View {
 }
 
 impl View {
-    /// Returns `None` for a value that an object omits.
+    /// Converts a value for this tree. Returns `None` if an enclosing object would omit it.
     fn member(self, value: &Value) -> Option<Json> {
         Some(match (self, value.data()) {
             (Self::Sensitive, _) if value.marks().contains(Mark::Sensitive) => true.into(),

@@ -26,6 +26,7 @@ const MAX_DEPTH: usize = 48;
 /// The old and the new value, if present.
 type Sides<'a> = [Option<&'a Value>; 2];
 
+/// Compares the two sides of a change. A forgotten object is shown as unchanged, because it continues to exist.
 pub(super) fn change(change: &Change, schema: &Block) -> Node {
     let after = if change.action == Action::Forget {
         &change.before
@@ -37,8 +38,8 @@ pub(super) fn change(change: &Change, schema: &Block) -> Node {
 
 /// Compares objects of a schema, and hides the attributes that it declares sensitive.
 pub(super) fn objects(sides: Sides<'_>, schema: &Block, replace_paths: &[Path]) -> Node {
-    // Any mark hides a value. Reducing the display mask to `Ephemeral` makes `Sensitive` mean that the value is sensitive
-    // in the state.
+    // The display mask is `Sensitive` together with `Ephemeral`. Any mark hides a value, so `Ephemeral` alone suffices
+    // here. After this, `Sensitive` appears only on values that are sensitive in the state.
     let mut reduce_display_mask = |marks: Marks| {
         if marks == display_mask() {
             Marks::EPHEMERAL
@@ -82,6 +83,7 @@ fn is_legacy_attribute(attribute: &Attribute) -> bool {
         innermost = element;
         enclosing_collections += 1;
     }
+    // For example, `string` has no enclosing collection, and `list(map(string))` has two.
     match enclosing_collections {
         0 | 2 => innermost.is_primitive(),
         1 => !innermost.has_dynamic(),
@@ -275,6 +277,7 @@ impl Position<'_> {
 
     /// The node of a container. It is shown as added, removed or unchanged unless a child changes in another way.
     fn container(&self, sides: Sides<'_>, kind: Kind, mut children: Vec<Node>) -> Node {
+        // The sign from which sides exist, regardless of their contents.
         let presence = Sign::of(sides, |_, _| true);
         if children
             .iter()
@@ -371,8 +374,8 @@ impl Position<'_> {
         Some(unknown.into_iter().chain(children).collect())
     }
 
-    /// One hidden block for each element of a marked collection. Labels are hidden too, and so is a side without
-    /// marks, because it often has the same secret.
+    /// Returns one hidden block for each element of a marked collection. The labels are hidden too. So is a side without
+    /// marks, because it often contains the same secret.
     fn sensitive_blocks(&self, sides: Sides<'_>, shape: Shape<'_>, kind: Kind) -> Vec<Node> {
         let [old, new] = sides;
         let inherit_marks = |block: Option<&Value>, collection: Option<&Value>| {
@@ -394,7 +397,8 @@ impl Position<'_> {
         } else if !nodes.iter().any(warns)
             && let Some(last) = nodes.last_mut()
         {
-            // The sensitivity can change although no block is on both sides.
+            // No block has a warning, but the collection's sensitivity can change even if no block is on both sides.
+            // The last block then carries the warning.
             last.form = whole.form;
         }
         nodes

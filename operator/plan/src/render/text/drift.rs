@@ -31,7 +31,7 @@ pub(super) fn write(
     painter: Painter,
     out: &mut Writer<'_>,
 ) -> bool {
-    // Avoids the analysis of references in `select`.
+    // Return early, because `select` would analyze all references even without any drift.
     if plan.drift.is_empty() {
         return false;
     }
@@ -87,7 +87,8 @@ fn select<'p>(
                 action != Action::NoOp || change.previous_address.is_some()
             }
             Action::NoOp => false,
-            // No planned change mentions that the object leaves the state.
+            // A deleted object without a planned change is shown, because nothing else would mention that it leaves the
+            // state.
             Action::Delete if !plan.errored && !planned.contains(&(&change.address, change.deposed)) => true,
             _ if plan_is_empty => false,
             _ if config.is_none() => true,

@@ -20,9 +20,11 @@ const IDENTIFYING_ATTRIBUTES: [&str; 3] = ["id", "name", "tags"];
 /// What the root of a comparison is shown as.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum View {
+    /// The change of an object, in which unchanged parts are hidden.
     Change,
     /// A change, with all unchanged parts.
     Import,
+    /// The change of an output.
     Output,
     /// All parts, without signs, starting at this level of indentation.
     Plain(usize),

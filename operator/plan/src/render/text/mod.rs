@@ -2,6 +2,14 @@
 //!
 //! `compare` turns two values into a tree of `node`s, which `layout` prints. Sensitive values never appear,
 //! and control characters are escaped. Behavior reference, for the layout: Terraform `internal/command/jsonformat`.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `resource`, `action`, `drift` | The text for one change, for action invocations, and for the drift section |
+//! | `stored` | The text of a state |
+//! | `compare`, `pairing` | Compares two values, and pairs the elements of their collections |
+//! | `node`, `layout` | The result of a comparison, and its printed form |
+//! | `painter`, `writer` | Colors and signs, and buffered output |
 
 mod action;
 mod compare;
@@ -30,8 +38,10 @@ use crate::{
     render::show::{Counts, is_visible},
 };
 
-/// The marks that hide a value for display, although it is not sensitive in the state. They never cause a warning about a
-/// change of sensitivity. No planned value is ephemeral, so that mark distinguishes them.
+/// The marks that hide a value in the text, although it is not sensitive in the state.
+///
+/// Unlike a plain sensitive mark, they never cause the warning that a value becomes or stops being sensitive. They are
+/// recognized by the ephemeral mark, which no planned value has.
 pub fn display_mask() -> Marks {
     Marks::SENSITIVE.union(Marks::EPHEMERAL)
 }

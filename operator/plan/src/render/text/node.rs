@@ -30,9 +30,11 @@ pub(super) enum Key {
 
 /// How the old and the new value are shown.
 pub(super) enum Form {
+    /// A write-only attribute, which has no value to show.
     WriteOnly {
         sensitive: bool,
     },
+    /// A hidden value, or a hidden nested block if `block` is set.
     Sensitive {
         block: bool,
         warning: Option<Warning>,
@@ -45,7 +47,7 @@ pub(super) enum Form {
     Swap(Box<[Node; 2]>),
     /// A string that contains JSON, compared by its decoded value.
     Json(Box<Node>),
-    /// The old and the new text.
+    /// A string of several lines: the old and the new text.
     Heredoc([Option<Arc<str>>; 2]),
     Scalar(Value),
     Container(Kind, Vec<Node>),

@@ -52,7 +52,8 @@ fn fingerprint(value: &Value) -> u64 {
     match value.data() {
         Data::Null(_) | Data::Unknown(..) => {}
         Data::Bool(value) => value.hash(&mut hasher),
-        // Equal integers can differ in their text, and equal fractions in their value.
+        // The hash must agree with the equality of numbers: integers are equal if their values are, whatever their text,
+        // and fractions are equal if their texts are.
         Data::Number(number) if number.is_integer() => {
             (number.to_i64(), number.to_f64().abs().to_bits()).hash(&mut hasher);
         }
@@ -82,7 +83,8 @@ pub(super) fn by_content(old: &[Value], new: &[Value]) -> Vec<Pair> {
     align(old, new, |item| matches!(item.data(), Data::Object(_)))
 }
 
-/// Pairs a common subsequence. In its gaps, leading additions pair with removals if both are `editable`.
+/// Pairs the elements of a common subsequence. Between those, a removed element is paired with the next added one if
+/// both are `editable`, so that they appear as one changed element.
 pub(super) fn align<T: PartialEq>(old: &[T], new: &[T], editable: fn(&T) -> bool) -> Vec<Pair> {
     let matches = common_subsequence(old, new);
     let mut pairs = Vec::new();

@@ -52,7 +52,8 @@ pub(crate) fn evaluate_in(
         };
         let expansion = match expand_block(block, arguments, module, engine.may_defer) {
             Ok(Expansion::Unknown) => {
-                // Nothing can trigger an action in a placeholder module.
+                // An action with unknown instances is deferred. That is unnecessary in a placeholder for unknown module
+                // instances, where nothing can trigger the action.
                 if !module.address.is_placeholder() {
                     engine.deferrals.lock().defer_node(&Node::Action(action.clone()));
                 }
@@ -121,6 +122,7 @@ pub fn config_for_caller(
         .with_caller(mark_sensitive(&object_schema.block, object.clone()));
     let (value, diags) = evaluate_config(config, schema, &scope, &action.to_string());
     engine.report_arguments(schema, &value);
+    // Only errors are reported. Warnings are discarded.
     into_result(diags.map(|diag| diag.or_address(caller)))?;
 
     let name = format!("action.{}.{}", action.kind, action.name);

@@ -24,7 +24,7 @@ pub(crate) struct Deferrals {
     partial_nodes: HashSet<Node>,
     /// The nodes that apply skips entirely.
     whole_nodes: HashSet<Node>,
-    /// The deferred nodes whose provider configuration is also deferred.
+    /// The deferred nodes whose provider configuration is also deferred. See [`Self::is_unreadable`].
     unreadable_nodes: HashSet<Node>,
 }
 
@@ -68,8 +68,8 @@ impl Deferrals {
         self.covers(node) || self.partial_nodes.contains(node)
     }
 
-    /// Whether the instance's provider is configured from preview values. It must not read the instance, because it
-    /// might query the wrong endpoint and report the object as deleted.
+    /// Whether the instance must not be read, because its provider's configuration is deferred. Such a provider has only
+    /// previewed values as its arguments, so it might query the wrong endpoint and report the object as deleted.
     pub(crate) fn is_unreadable(&self, address: &ResourceInstance) -> bool {
         !self.unreadable_nodes.is_empty()
             && nodes_of(address)
@@ -90,7 +90,7 @@ impl Deferrals {
     }
 }
 
-/// The two nodes that an instance can belong to.
+/// The two nodes that an instance can belong to, depending on whether its resource is still declared.
 fn nodes_of(address: &ResourceInstance) -> [Node; 2] {
     [
         Node::Resource(address.resource.config()),

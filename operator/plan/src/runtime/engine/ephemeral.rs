@@ -1,8 +1,8 @@
 //! Opens, renews and closes ephemeral resources.
 //!
-//! They are never stored, so planning and applying each open their own. Renewals run concurrently with the walk, so
-//! that a slow one blocks no step. Each opened instance is closed exactly once. Unlike in Terraform, that includes
-//! failed and canceled walks.
+//! Ephemeral resources are never stored, so a plan and its apply each open them. Renewals run concurrently with the
+//! walk, so that a slow renewal blocks no step. Each opened instance is closed exactly once. Unlike in Terraform, that
+//! includes failed and canceled walks.
 //!
 //! Behavior reference: Terraform `internal/resources/ephemeral`, `transform_ephemeral_resource_close.go`.
 
@@ -37,13 +37,14 @@ const MIN_RENEWAL_INTERVAL_MS: u64 = 100;
 
 /// The open ephemeral resources of a walk.
 pub(crate) struct Ephemerals<'a> {
-    /// In the order they were opened.
+    /// The open instances, in the order in which they were opened.
     open: Mutex<Vec<Arc<OpenInstance<'a>>>>,
     /// Sends each instance that needs renewal to the renewal loop.
     renewal_sender: UnboundedSender<FirstRenewal<'a>>,
     renewal_receiver: async_lock::Mutex<UnboundedReceiver<FirstRenewal<'a>>>,
 }
 
+/// An instance that needs renewal, and when to renew it for the first time.
 struct FirstRenewal<'a> {
     open: Arc<OpenInstance<'a>>,
     /// A Unix time in milliseconds.

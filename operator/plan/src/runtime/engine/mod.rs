@@ -1,4 +1,16 @@
 //! The context of one plan or apply walk: the configuration, its evaluated values and the running providers.
+//!
+//! The submodules add to the [`Engine`]:
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `providers` | Starts, configures and closes providers |
+//! | `provider_key` | Selects an instance of a provider block that uses `for_each` |
+//! | `unconfigured` | Replaces a provider whose arguments may depend on an unknown variable |
+//! | `ephemeral` | Opens, renews and closes ephemeral resources |
+//! | `deferral` | Tracks the instances and nodes that are left to a later plan |
+//! | `prevent_destroy` | Enforces `lifecycle.prevent_destroy` |
+//! | `progress` | Reports the start and the outcome of slow operations |
 
 pub(crate) mod deferral;
 mod ephemeral;
@@ -37,7 +49,8 @@ use crate::{
     objchange::mark_sensitive,
 };
 
-/// The futures that may be started for each permit. Most of them wait for a permit, or evaluate expressions.
+/// How many futures may be started for each *permit*, which allows one provider call at a time. There are more futures
+/// than permits, because most of them are waiting for a permit or evaluating expressions.
 const STARTED_PER_PERMIT: usize = 4;
 /// The lowest value of [`Engine::max_started`].
 const MIN_STARTED: usize = 64;
@@ -56,9 +69,11 @@ pub struct Engine<'a> {
     pub progress: &'a dyn Progress,
     /// The planning mode.
     pub mode: Mode,
+    /// The open ephemeral resources.
     pub(crate) ephemerals: Arc<Ephemerals<'a>>,
     /// Whether this walk may defer changes.
     pub(crate) may_defer: bool,
+    /// The instances and nodes that this walk has deferred so far.
     pub(crate) deferrals: Mutex<Deferrals>,
     /// The deferral capability that providers are configured with. It is the same in all walks of a plan and its apply.
     allow_deferral: bool,
@@ -75,7 +90,7 @@ pub struct Engine<'a> {
     /// Limits the number of concurrent provider calls to `parallelism`.
     permits: Arc<Semaphore>,
     parallelism: usize,
-    /// See [`Engine::record_rejection`].
+    /// Whether a provider has rejected a block without references. See [`Engine::record_rejection`].
     rejected: AtomicBool,
 }
 

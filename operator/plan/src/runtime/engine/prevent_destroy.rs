@@ -1,7 +1,7 @@
 //! Enforces `prevent_destroy`.
 //!
-//! OpenTofu allows an expression. It has one value for all instances of a resource, because it also applies to
-//! instances that are no longer configured.
+//! Terraform allows only a constant, but OpenTofu also allows an expression. The expression cannot use `each` or
+//! `count`, because it also applies to instances that are no longer configured and have no such values.
 
 use ashlar_addr::ResourceInstance;
 use ashlar_config::ResourceConfig;
@@ -15,7 +15,7 @@ use crate::runtime::{Argument, Defect, Rule};
 
 const INVALID_SUMMARY: &str = "Invalid value for prevent_destroy";
 
-/// Rules that apply whatever is planned.
+/// The rules that the expression must always satisfy, even if nothing is destroyed.
 const GENERAL_RULES: &[Rule] = &[
     (Defect::Inconvertible, "must be true or false: {}"),
     (
@@ -38,8 +38,8 @@ const DESTROY_RULES: &[Rule] = &[
 ];
 
 impl Engine<'_> {
-    /// Reports a forbidden destruction. If `is_destroyed` is false, it only reports invalid `prevent_destroy`
-    /// expressions.
+    /// Returns an error if the plan destroys the instance (`is_destroyed`) although `prevent_destroy` forbids that. An
+    /// invalid `prevent_destroy` expression is reported even if the instance is not destroyed.
     pub(crate) fn check_prevent_destroy(
         &self,
         address: &ResourceInstance,
@@ -68,6 +68,7 @@ impl Engine<'_> {
         Diag::error(summary, detail).at(config.header).into()
     }
 
+    /// Evaluates the expression, and returns whether it forbids a destruction that is planned.
     fn evaluate_prevent_destroy(
         &self,
         address: &ResourceInstance,

@@ -14,7 +14,9 @@ use super::Engine;
 use crate::runtime::{Argument, Defect, ModuleValues, Repetition, Rule};
 
 impl Engine<'_> {
-    /// The provider configuration of an instance that is configured.
+    /// The provider configuration, including its key, of a resource instance that is in the configuration.
+    ///
+    /// The key comes from the resource's `provider` argument, or else from the `providers` argument of a module call.
     pub fn provider_of(
         &self,
         config: &ResourceConfig,
@@ -37,7 +39,7 @@ impl Engine<'_> {
     }
 
     /// The provider configuration for an orphaned or deposed object of a declared resource. Falls back to `stored` if
-    /// the key can no longer be evaluated.
+    /// the key can no longer be evaluated. `scope` is `None` if the object's instance is not in the configuration.
     pub(crate) fn provider_of_orphan(
         &self,
         config: &ResourceConfig,
@@ -158,6 +160,7 @@ fn check_exists(
     Err(Diag::error("Provider instance not present", detail).into())
 }
 
+/// The error for an object whose provider key can neither be evaluated nor be taken from the state.
 fn fallback_error(
     config: &ResourceConfig,
     stored: Option<&ProviderConfig>,

@@ -119,8 +119,9 @@ impl Engine<'_> {
         self.report_arguments(&schema.provider.block, &value);
 
         let (value, marks) = value.unmark_deep();
-        // With deferral, the next plan must see the results of this apply, but a process may cache earlier ones. For
-        // example, the Kubernetes provider caches the cluster's resource kinds.
+        // An apply that allows deferral is followed by another plan, which must see the results of the apply. A process
+        // may have cached older data, so it is not reused. For example, the Kubernetes provider caches the cluster's
+        // resource kinds. `unknown_allowed` is false only during an apply.
         let precedes_next_plan = self.allow_deferral && !unknown_allowed;
         let is_single_use = marks.contains(Mark::Ephemeral) || precedes_next_plan;
 
@@ -159,7 +160,8 @@ impl Engine<'_> {
         Ok((provider, diags))
     }
 
-    /// Whether a later plan can have the values of the unknown root variables. In a destroy, they are lost.
+    /// Whether some root variables are unknown, and the work that depends on them can be deferred to a later plan that
+    /// has their values. A destroy cannot wait for such a plan.
     fn awaits_variables(&self) -> bool {
         self.may_defer && self.mode != Mode::Destroy && !self.values.unknown_variables().is_empty()
     }
@@ -172,7 +174,8 @@ impl Engine<'_> {
         value: &Value,
         unknown_allowed: bool,
     ) -> Result<(), Diags> {
-        // An unknown root variable never becomes known: its value is no longer available.
+        // Unknown arguments are accepted during planning, because the apply will know them. That does not hold for an
+        // unknown root variable, whose value is no longer available.
         let unknown_variables = self.values.unknown_variables();
         if value.is_wholly_known() || (unknown_allowed && unknown_variables.is_empty()) {
             return Ok(());
@@ -225,7 +228,8 @@ impl Engine<'_> {
             return Ok(Some(known.clone()));
         }
 
-        // The block has no references, and the module instance may no longer exist.
+        // A `provider_meta` block cannot contain references, so an empty module suffices. The real module instance may
+        // no longer exist.
         let module = self.values.empty_module(member, resource.module.clone());
         let (value, diags) = decode_block(&meta.body, &schema.block, &module.scope());
         if diags.has_errors() {

@@ -83,7 +83,8 @@ impl Provider for Unconfigured {
         self.provider.validate_action(kind, config).await
     }
 
-    /// An action cannot be deferred apart from its trigger, and planning it changes no value.
+    /// Accepts the action without calling the provider. An action cannot be deferred separately from the resource that
+    /// triggers it, and planning an action produces no value.
     async fn plan_action(&self, _: &str, _: &Value) -> ProviderResponse<Option<Deferred>> {
         ProviderResponse::ok(None)
     }
@@ -92,7 +93,8 @@ impl Provider for Unconfigured {
         rejection()
     }
 
-    /// Some providers contact their API even for an object that has the current schema.
+    /// Decodes an object that already has the current schema without calling the provider, because some providers
+    /// contact their API even for such an object.
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
         let schema = self.schema.resources.get(request.kind);
         let current = schema.filter(|schema| schema.version == request.version && !request.is_flat);

@@ -26,9 +26,10 @@ pub struct PlannedInstance {
     pub change: Change,
     /// The configuration the provider was given, unmarked.
     pub config: Value,
-    /// For a replacement, the new object as `replace_triggered_by` compares it, with only the configuration's marks.
-    /// Terraform omits the schema's marks there, so a trigger on a sensitive attribute fires even if its value is
-    /// unchanged.
+    /// If the object is replaced, the new object in the form that `replace_triggered_by` compares with the old one.
+    ///
+    /// It has the marks from the configuration, but not those from the schema, as in Terraform. The old object has both,
+    /// so a trigger on a sensitive attribute fires even if the attribute's value is unchanged.
     pub watched: Option<Value>,
     /// Warnings.
     pub diags: Diags,
@@ -50,13 +51,15 @@ struct PriorObject<'a> {
     identity: Option<&'a Value>,
 }
 
-/// One plan request and its response. The values are unmarked; `marks` holds the marks of the configuration.
+/// One plan request and its response. Only `arguments` has marks.
 struct ProviderPlan {
-    /// `config` with all of its marks.
+    /// The same value as `config`, with all of its marks.
     arguments: Value,
     /// The object that the request started from.
     prior: Value,
+    /// The configuration that was sent, in which ignored attributes have their prior values.
     config: Value,
+    /// The marks of the configuration, except ephemeral ones.
     marks: Vec<(Path, Marks)>,
     /// The planned object, which has been taken out of `response`.
     state: Value,
@@ -88,6 +91,7 @@ impl Instance<'_, '_> {
             .verify(&mut draft)
             .map_err(|problems| self.invalid_plan(&problems))?;
 
+        // The reason to replace the object, or `None` if it is not replaced.
         let reason = if before.is_null() {
             None
         } else if updatable.is_none() {
@@ -188,7 +192,8 @@ impl Instance<'_, '_> {
         let _permit = self.engine.permit().await;
         let response = provider.validate_resource(self.kind(), &unmarked(&config)).await;
         self.add_diags(&mut diags, response).inspect_err(|_| {
-            // Invalid generated configuration still needs a plan, which carries it to the user.
+            // A block that is not declared was generated for an import. Its rejection is not recorded, because that
+            // would discard the plan, which carries the generated text to the user.
             let declared = self.engine.tree.resource(&self.address.resource.config());
             if declared.is_some() {
                 self.engine
@@ -258,8 +263,10 @@ impl Instance<'_, '_> {
         })
     }
 
-    /// Enforces the provider contract and returns the paths that force replacement. Legacy SDK providers cannot
-    /// meet the contract, so only their changes to ignored attributes are reverted.
+    /// Checks that the planned object agrees with the configuration, and returns the paths that force replacement.
+    ///
+    /// Providers that use the legacy SDK cannot pass that check. For them, this only reverts changes to ignored
+    /// attributes.
     fn verify(&self, draft: &mut ProviderPlan) -> Result<Vec<Path>, Vec<Problem>> {
         if draft.response.legacy_type_system {
             let ignored = self.ignored_paths(&draft.prior);

@@ -28,8 +28,10 @@ pub fn check_postconditions(instance: &Instance<'_, '_>, value: &Value) -> (Chec
     instance.postconditions(&instance.scope(Some(value)), instance.engine.condition_severity())
 }
 
-/// For an instance without an object, whether `self` is invalid rather than unknown. It is unknown if the instance has
-/// no key, or if its index does not exceed the `last` existing one.
+/// Decides what `self` is in the postconditions of an instance that has no object: an error (`true`) or unknown
+/// (`false`). `last` is the highest key that the resource has in the state.
+///
+/// `self` is unknown if the instance has no key, or if its index does not exceed `last`.
 pub fn is_absent(key: &InstanceKey, last: Option<&InstanceKey>) -> bool {
     match key {
         InstanceKey::None | InstanceKey::Wildcard => false,
@@ -83,7 +85,8 @@ pub fn check(
         diags.extend(rule_diags);
         if outcome.status == CheckStatus::Fail {
             let detail = outcome.problems.first().map_or(NO_MESSAGE, String::as_str);
-            // Each instance stores a copy of the message. If that exceeds the budget, the run reports it.
+            // Each instance stores a copy of the message, so it is charged to the budget. The result is ignored here,
+            // because the run reports an exceeded budget later.
             scope.caps().grant(detail.len());
             let diag = Diag {
                 severity,
@@ -97,7 +100,8 @@ pub fn check(
     (total, diags)
 }
 
-/// Names the object whose condition did not pass, because its source position is the same for every instance.
+/// Adds the address of the checked object to the results of conditions. Their source position does not identify the
+/// object, because it is the same for every instance.
 pub(crate) fn with_address(diags: Diags, address: &dyn Display) -> Diags {
     diags.map(|diag| {
         if is_condition_result(&diag) {
@@ -108,7 +112,7 @@ pub(crate) fn with_address(diags: Diags, address: &dyn Display) -> Diags {
     })
 }
 
-/// The address that Terraform reports for a diagnostic. It reports none for the result of a condition.
+/// The address that Terraform would report for a diagnostic. Terraform omits it from the result of a condition.
 pub fn terraform_address(diag: &Diag) -> Option<&String> {
     diag.address.as_ref().filter(|_| !is_condition_result(diag))
 }

@@ -88,6 +88,7 @@ impl Instance<'_, '_> {
                 .transpose()
         };
 
+        // The reason to read the data source during apply, if there is one.
         let is_in_check = self.config.check.is_some();
         let reason = match read_result {
             None if is_known => Some(Reason::ReadBecauseDependencyPending),

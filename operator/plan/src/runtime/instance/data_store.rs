@@ -8,8 +8,10 @@ fn input_path() -> Path {
     Path::root().attr("store").attr("input")
 }
 
-/// If changes to the input are ignored, returns `config` with the saved value as its input. The null input of `prior`
-/// would cause an update in every plan. Neither value has marks.
+/// If `ignore_changes` covers the input, returns `config` with the saved output as its input. Neither value has marks.
+///
+/// An ignored argument normally takes its value from `prior`. The input is always null there, and that would cause an
+/// update in every plan.
 pub(super) fn with_ignored_input(config: &Value, prior: &Value, ignore: Ignore<'_>) -> Option<Value> {
     let stored = prior.attr("store")?;
     let is_ignored = match ignore {
@@ -31,15 +33,16 @@ pub(super) fn with_ignored_input(config: &Value, prior: &Value, ignore: Ignore<'
     Some(Value::object_of(attributes))
 }
 
-/// Marks the input if `planned` saves a secret in its unmarked `output`, so that later runs redact that output.
-/// `prior` and `config` have their marks.
+/// Returns a sensitive mark for the input if `planned` saves a secret in its unmarked `output`. The state records that
+/// mark, so that later runs redact the output. `prior` and `config` have their marks.
 pub(super) fn input_mark(prior: &Value, config: &Value, planned: &Value) -> Option<(Path, Marks)> {
     let output = planned
         .attr("store")?
         .attr("output")
         .filter(|output| !output.is_null())?;
 
-    // A known output was saved by an earlier apply.
+    // A known output was saved by an earlier apply, so it came from the prior input. An unknown one will come from the
+    // configured input.
     let source = if output.is_known() { prior } else { config };
     let marks = source.attr("store")?.attr("input")?.marks_deep();
     let is_secret = marks.contains(Mark::Sensitive) || marks.contains(Mark::Ephemeral);

@@ -63,8 +63,11 @@ impl Outcome {
 impl Instance<'_, '_> {
     /// Plans this instance of a managed resource.
     ///
-    /// `imported` is the result of `importing`, if the caller has already fetched it. Errors in `triggered` are reported
-    /// after the refresh, so that drift is still detected. For `absent`, see [`super::conditions::is_absent`].
+    /// - `stored` is the instance's current object in the state.
+    /// - `importing` identifies the object to import, and `imported` is that object if the caller has already fetched it.
+    /// - `triggered` is the result of `replace_triggered_by`. Its errors are reported after the refresh, so that drift is
+    ///   still detected.
+    /// - `absent` is the result of [`super::conditions::is_absent`]. Only a refresh-only plan uses it.
     pub async fn plan_managed(
         &self,
         stored: Option<&Object>,
@@ -191,7 +194,8 @@ impl Instance<'_, '_> {
         Ok(())
     }
 
-    /// Whether the state records `destroy = false`, so that it outlasts the resource block. Only OpenTofu does that.
+    /// Whether to record `destroy = false` in the state, where it still applies after the resource block is removed.
+    /// Only OpenTofu does that.
     pub fn stores_skip_destroy(&self) -> bool {
         self.config.lifecycle.skips_destroy() && self.engine.tree.root().dialect == Dialect::OpenTofu
     }
@@ -312,8 +316,8 @@ impl Instance<'_, '_> {
             .map(|check| check.and(self.skipped_postconditions()));
     }
 
-    /// The value for references to a deferred change. A provider may simply return the proposed object, so computed
-    /// attributes that are null become unknown.
+    /// The value that references to a deferred change get. A provider that defers may return the proposed object
+    /// unchanged, with null for the attributes that it would compute. This makes those attributes unknown.
     fn preview_value(&self, after: &Value) -> Value {
         let (plain, marks) = after.clone().unmark_deep_with_paths();
         if !plain.is_known() {

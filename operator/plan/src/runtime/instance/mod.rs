@@ -1,5 +1,20 @@
 //! The provider calls for one resource instance, and the validation of their responses.
 //!
+//! | Module | Contents |
+//! |---|---|
+//! | [`managed`] | Plans a managed instance, using the next five modules |
+//! | [`stored`] | Upgrades and decodes a stored object, and encodes a new one |
+//! | `import` | Imports a remote object |
+//! | [`refresh`] | Reads an object's current attributes |
+//! | [`change`] | Has the provider plan the change, applies `ignore_changes`, and chooses the action |
+//! | [`conditions`] | Preconditions and postconditions |
+//! | [`removal`] | Plans to destroy or forget an object |
+//! | [`data`], `open` | Reads a data source, and opens an ephemeral resource |
+//! | `response` | The rules for the objects that providers return |
+//! | `data_store` | A special case for `terraform_data` |
+//!
+//! `prevent_destroy` is implemented in `runtime/engine/prevent_destroy.rs`.
+//!
 //! Behavior reference: Terraform `internal/terraform/node_resource_abstract_instance.go`.
 
 pub mod change;

@@ -71,6 +71,7 @@ pub async fn refresh(
         let deleted = DecodedObject {
             value: state,
             private,
+            // An unknown identity is no error for a deleted object. It is dropped.
             identity: identity.filter(|_| is_identity_known),
             ..object.clone()
         };

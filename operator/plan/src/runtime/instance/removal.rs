@@ -110,7 +110,7 @@ impl Removal<'_, '_> {
         })
     }
 
-    /// Terraform does not refresh an object that it plans to forget.
+    /// Whether to read the object. Terraform does not refresh an object that it plans to forget, but OpenTofu does.
     pub(crate) fn needs_refresh(&self, plans_removal: bool) -> bool {
         let plans_to_forget = self.forgets && plans_removal;
         !plans_to_forget || self.engine.tree.root().dialect == Dialect::OpenTofu

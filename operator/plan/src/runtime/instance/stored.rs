@@ -173,7 +173,7 @@ pub fn to_object(decoded: &DecodedObject, schema: &Schema) -> Result<Arc<Object>
     }))
 }
 
-/// Returns the JSON without the attributes that `ty` does not declare. If there are none, the bytes are unchanged.
+/// Returns the JSON without the attributes that `ty` does not declare. If it declares all, the bytes are unchanged.
 fn declared_only<'a>(bytes: &'a [u8], ty: &Type) -> Cow<'a, [u8]> {
     if is_declared(bytes, ty) {
         return Cow::Borrowed(bytes);
@@ -207,6 +207,7 @@ fn is_declared(json: &[u8], ty: &Type) -> bool {
         }
         Type::List(element) | Type::Set(element) => serde_json::from_slice::<Vec<&RawValue>>(json)
             .is_ok_and(|items| items.iter().all(|item| check(item, element))),
+        // Tuples are left to the complete comparison in `declared_only`.
         Type::Tuple(_) => false,
         Type::Dynamic | Type::Bool | Type::Number | Type::String => true,
     }

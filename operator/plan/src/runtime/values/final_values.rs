@@ -8,8 +8,8 @@ use parking_lot::Mutex;
 
 use super::{Expansion, combine, expansion::by_name};
 
-/// The final values of instances during apply. A reference with a key reads them without waiting for the rest of the
-/// resource.
+/// The final values of instances during apply. A reference with a key, such as `aws_instance.a[0].id`, reads them
+/// without waiting for the other instances of the resource.
 #[derive(Default)]
 pub struct FinalValues(Mutex<HashMap<AbsResource, FinalInstances>>);
 
@@ -45,10 +45,10 @@ impl FinalValues {
         self.0.lock().remove(resource);
     }
 
-    /// The resource's value for a reference to the instance `key`.
+    /// The value of the whole resource, for evaluating a reference to its instance `key`.
     ///
-    /// An unfinished instance is unknown if a higher index is final, and absent otherwise. Instances other than `key`
-    /// can be out of date, which avoids rebuilding the value after every change.
+    /// Only that instance is certain to be current, which avoids rebuilding the value after every change. An unfinished
+    /// instance is unknown if one with a higher index is final, and absent otherwise.
     pub(super) fn combined(&self, resource: &AbsResource, key: &InstanceKey) -> Option<Value> {
         let mut all = self.0.lock();
         let instances = all.get_mut(resource)?;

@@ -2,6 +2,14 @@
 //!
 //! Each module instance has its own table, created when its call is expanded. A value is set once and is cheap to
 //! clone. The graph ensures that it is set before any expression that refers to it is evaluated.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `module` | The table of one module instance |
+//! | `scope` | Resolves the references of an expression in such a table |
+//! | `expansion` | The instances of a block, and their `each` and `count` values |
+//! | `stored` | A resource's value according to the state |
+//! | `final_values` | The instances that an apply has completed |
 
 mod expansion;
 mod final_values;
@@ -145,7 +153,8 @@ impl<'a> Values<'a> {
         expanded.get(module).cloned().unwrap_or_else(|| Arc::new([]))
     }
 
-    /// The instances of a module, excluding placeholders, whose conditions are not checked.
+    /// The instances of a module, without placeholders. A *placeholder* stands for the instances of a call whose keys
+    /// are unknown, and its conditions are not checked.
     pub(crate) fn known_instances(&self, module: &ModuleAddr) -> Vec<Arc<ModuleValues<'a>>> {
         let all = self.instances(module);
         all.iter()
@@ -154,7 +163,7 @@ impl<'a> Values<'a> {
             .collect()
     }
 
-    /// Whether it is unknown if the module instance exists, because a call on its path has unknown instances.
+    /// Whether the existence of the module instance is undecided, because a call on its path has unknown keys.
     pub(crate) fn has_unknown_keys(&self, address: &ModuleInstance) -> bool {
         let mut module = &self.root;
         for (name, key) in &*address.0 {

@@ -29,7 +29,7 @@ pub struct ModuleValues<'a> {
     resources: HashMap<Resource, OnceLock<Value>, RandomState>,
     actions: HashMap<ActionKey, OnceLock<ExpandedAction>>,
     outputs: BTreeMap<Arc<str>, OnceLock<Value>>,
-    /// Shared with [`ExpandedCall::outputs_set`] of the module's call.
+    /// Counts the outputs that are set. All instances of the call share it, as [`ExpandedCall::outputs_set`].
     outputs_set: Arc<AtomicUsize>,
     pub(super) calls: HashMap<Arc<str>, OnceLock<ExpandedCall<'a>>>,
 }
@@ -37,16 +37,19 @@ pub struct ModuleValues<'a> {
 /// Type and name of an action.
 type ActionKey = (Arc<str>, Arc<str>);
 
+/// The instances of an `action` block, and the evaluated configuration of each.
 struct ExpandedAction {
     expansion: Expansion,
     configs: BTreeMap<InstanceKey, Value>,
 }
 
+/// The module instances that one call has created.
 pub(super) struct ExpandedCall<'a> {
     pub(super) expansion: Expansion,
     pub(super) instances: BTreeMap<InstanceKey, Arc<ModuleValues<'a>>>,
     /// The number of outputs that are set, in all instances together.
     pub(super) outputs_set: Arc<AtomicUsize>,
+    /// Caches the value of `module.NAME`.
     pub(super) combined: Mutex<Option<CachedCallValue>>,
 }
 
@@ -166,8 +169,8 @@ impl<'a> ModuleValues<'a> {
         }
     }
 
-    /// The configurations of an action's instances, once they are set, with an unknown `caller`. Expressions cannot
-    /// refer to them.
+    /// The configurations of an action's instances, once they are set. They were evaluated with an unknown `caller`.
+    /// Expressions cannot refer to them.
     pub fn action(&self, kind: &Arc<str>, name: &Arc<str>) -> Option<&BTreeMap<InstanceKey, Value>> {
         Some(&self.actions.get(&(kind.clone(), name.clone()))?.get()?.configs)
     }
@@ -191,8 +194,10 @@ impl<'a> ModuleValues<'a> {
         self.resources.get(resource)?.get()
     }
 
-    /// During apply, the value of a resource that is not complete yet. A repeated resource is empty if this module
-    /// instance has none of the awaited instances.
+    /// During apply, the value of a resource that is not complete yet, for a reference to its instance `key`.
+    ///
+    /// A reference waits for the instances with that key in all module instances. If none has been completed in this
+    /// module instance, a resource with `count` or `for_each` is an empty collection.
     pub(super) fn partial_value(&self, resource: &Resource, key: &InstanceKey) -> Option<Value> {
         let address = resource.within(self.address.clone());
         if let Some(value) = self.shared.final_values?.combined(&address, key) {

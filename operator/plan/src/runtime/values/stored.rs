@@ -28,7 +28,7 @@ pub fn stored_value(
     let schema = resource_schema(schemas, &config.provider_config.provider, &resource.resource)?;
     let instances = decode_instances(state, resource, schema, |_| true)?;
     if instances.is_empty() && mode == Mode::Destroy {
-        // The number of instances that it used to have is unknown.
+        // In a destroy, the instances may have been removed already, so their number is unknown.
         return Ok(Value::dynamic());
     }
     Ok(assemble(config, instances, &schema.block.ty()))
@@ -78,7 +78,8 @@ fn decode_instances(
         .collect()
 }
 
-/// Limits the size of a tuple, because states are untrusted.
+/// The highest index for which a resource's tuple is built. A state is untrusted, and one large index in it would
+/// otherwise allocate a huge tuple. With a higher index, the resource's value is unknown.
 const MAX_INDEX: i64 = 1_000_000;
 
 /// Builds a tuple for `count`, an object for `for_each`, or else the single instance. A missing single instance has an

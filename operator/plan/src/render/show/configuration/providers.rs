@@ -123,6 +123,7 @@ impl Providers {
 }
 
 impl Binding<'_> {
+    /// The element of `provider_config` for a binding that is not inherited.
     fn entry(
         &self,
         path: &ModuleAddr,
