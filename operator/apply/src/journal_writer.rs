@@ -6,8 +6,9 @@
 //! Each step queues its record, and the step that acquires the write lock writes the whole queue. After a failed write,
 //! all intents are rejected, so no new change starts. Records of completed changes stay queued and are retried.
 //!
-//! No step waits for the outcome of a change without external effects. It is encoded only when a batch includes it, and is
-//! discarded if a saved state includes it first.
+//! A change *without external effects*, such as one of the built-in provider, affects only the state, so a crash can
+//! lose it without harm. No step waits for its outcome to be written. The outcome is encoded only when a batch includes
+//! it, and is discarded if a saved state includes it first.
 
 use std::sync::Arc;
 
@@ -17,9 +18,11 @@ use ashlar_port::{Intent, Outcome, Record, RunStore, Subject};
 use ashlar_state::{Object, encode_journal_object};
 use parking_lot::Mutex;
 
+/// Queues journal records and writes them to the store.
 pub(crate) struct JournalWriter<'a> {
     store: &'a dyn RunStore,
     queue: Mutex<Queue>,
+    /// Held during a write, so that only one runs at a time.
     write_lock: async_lock::Mutex<()>,
 }
 
@@ -43,6 +46,7 @@ impl ObjectOutcome {
 
 enum QueuedRecord {
     Encoded(Record),
+    /// The outcome of a change without external effects.
     WithoutEffects(ObjectOutcome),
 }
 
@@ -57,11 +61,13 @@ impl QueuedRecord {
 
 #[derive(Default)]
 struct Queue {
+    /// The records that are neither written nor being written, in order.
     records: Vec<QueuedRecord>,
     /// The sequence number of the last queued record. Numbers start at 1.
     last_sequence: usize,
     /// Every record up to this sequence number is durable or was discarded.
     processed: usize,
+    /// The number of records that were written successfully.
     durable_count: usize,
     failure: Option<WriteFailure>,
 }
@@ -129,11 +135,12 @@ impl<'a> JournalWriter<'a> {
         self.queue.lock().push(QueuedRecord::WithoutEffects(outcome));
     }
 
-    /// Returns the sequence number up to which a save that starts now can replace the queued records: see
-    /// [`Self::discard_saved`]. Returns `None` unless all unwritten records are outcomes without external effects.
+    /// Checks whether a save that starts now makes the queued records unnecessary, which is the case if all unwritten
+    /// records are outcomes without external effects. If so, returns the sequence number of the last one, for
+    /// [`Self::discard_saved`].
     ///
-    /// Crash safety: if a later record causes them to be written after all, they can be replayed over the saved state,
-    /// because each only sets an object.
+    /// Crash safety: a later record can cause these outcomes to be written after all. Replaying them over the saved
+    /// state is harmless, because each only sets an object.
     pub(crate) fn replaceable_by_save(&self) -> Option<usize> {
         let queue = self.queue.lock();
         let has_no_effects = |record: &QueuedRecord| matches!(record, QueuedRecord::WithoutEffects(_));
@@ -141,7 +148,8 @@ impl<'a> JournalWriter<'a> {
         is_replaceable.then_some(queue.last_sequence)
     }
 
-    /// Discards the records up to a result of [`Self::replaceable_by_save`], unless a write has taken them since.
+    /// After a successful save, discards the records up to the `sequence` that [`Self::replaceable_by_save`] returned.
+    /// Does nothing if a write has taken them since.
     pub(crate) fn discard_saved(&self, sequence: usize) {
         let mut queue = self.queue.lock();
         if queue.is_idle() && queue.processed < sequence {

@@ -44,16 +44,17 @@ pub struct Inputs<'a> {
 
 /// Supervises the apply of a plan that may have waited for longer than its credentials last.
 ///
-/// Unlike Terraform, such an apply first reads the data sources again on which providers depend. The results reach only
-/// provider configurations. It also opens the ephemeral resources and configures the providers that depend on no
-/// change.
+/// Unlike in Terraform, such an apply first reads again the data sources on which providers depend. The results are used
+/// only in provider configurations. Before the first change, the apply also opens the ephemeral resources and configures
+/// the providers that depend on no change.
 #[async_trait]
 pub trait Preflight: Sync {
     /// Returns the arguments with which to configure a provider, or an error if the provider must not be used.
     ///
-    /// `renewed` is evaluated with the data sources that were read again, and `planned` with those of the plan. A
-    /// provider that depends on a change can also be passed before that change, without `planned` and with unknown
-    /// values.
+    /// `renewed` is evaluated with the data sources that were read again, and `planned` with those of the plan.
+    ///
+    /// For a provider that depends on a change, this can also be called before that change, so that the caller can
+    /// reject the arguments early. `planned` is then `None`, and `renewed` can contain unknown values.
     fn select_arguments(
         &self,
         config: &ProviderConfig,

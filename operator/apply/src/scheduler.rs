@@ -42,8 +42,8 @@ pub async fn apply_with_preflight(
     boxed_apply(inputs, hooks, Some(preflight)).await
 }
 
-/// An `async fn` is compiled in the crate that polls it, which may be optimized for size. Boxing compiles the apply in
-/// this crate instead.
+/// Boxes the apply's future, so that its code is compiled in this crate. Otherwise it would be compiled in the crate
+/// that polls it, which may be optimized for size.
 #[inline(never)]
 fn boxed_apply<'a>(
     inputs: Inputs<'a>,
@@ -79,7 +79,8 @@ async fn apply_and_save(
     }
 
     let instances = FinalValues::default();
-    // This table stays empty. Its presence makes `terraform.applying` true in the renewal.
+    // The renewal of credentials runs before any instance is applied, so its table of instances stays empty. It needs
+    // one because `terraform.applying` is true only if there is such a table.
     let no_instances = FinalValues::default();
     let context = ApplyContext::new(&inputs, &instances, hooks);
 
@@ -139,7 +140,7 @@ fn not_started(state: &State, diags: Diags) -> ApplyResult {
     }
 }
 
-/// Like [`run_steps`], after a preflight.
+/// Like [`run_steps`], but runs the preflight first, and has a [`Supervisor`] configure the providers.
 async fn run_supervised<'a>(
     inputs: &Inputs<'a>,
     context: &ApplyContext<'a>,
@@ -159,6 +160,7 @@ async fn run_supervised<'a>(
         );
         engine.with_values(values)
     };
+    // The two tables of the renewal, which are described in `renewal/mod.rs`.
     let first = engine_with(no_instances);
     let late = engine_with(context.instances);
 
@@ -238,6 +240,7 @@ async fn run_steps(
                 });
                 continue;
             }
+            // The step is skipped, either because a dependency failed or because the apply is halted.
             if is_runnable {
                 completion = Completion::Interrupted;
             }

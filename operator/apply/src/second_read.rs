@@ -42,6 +42,7 @@ pub async fn read_again(engine: &Engine<'_>, plan: &Plan, also: &[ConfigResource
         let is_known = arguments.values().all(Value::is_wholly_known);
         providers.lock().extend(arguments);
 
+        // A provider is configured only if its arguments are known and one of the reads needs it.
         let is_used = inputs.users(&node).next().is_some();
         if !is_known || !is_used {
             return Ok(Diags::new());

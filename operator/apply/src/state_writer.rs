@@ -53,7 +53,7 @@ pub(crate) struct StateWriter<'a> {
 
 #[derive(Default)]
 struct Inner {
-    /// Shared with a save while it is encoded.
+    /// The current state. A save shares it while encoding it, so a change during that time makes a copy.
     state: Arc<State>,
     /// Whether the state has changes that no save includes.
     dirty: bool,
@@ -66,7 +66,7 @@ struct Inner {
 }
 
 impl<'a> StateWriter<'a> {
-    /// `dirty` means that `state` must be saved even if no step changes it.
+    /// Creates a writer that starts from `state`. `dirty` means that it must be saved even if no step changes it.
     pub(crate) fn new(
         store: &'a dyn RunStore,
         host: &'a dyn HostServices,
@@ -183,15 +183,18 @@ impl<'a> StateWriter<'a> {
             .then(|| inner.not_before.saturating_sub(self.host.monotonic_ms()))
     }
 
-    /// Saves the current state. Each queued record is then in the saved state or the journal, unless that write fails too.
+    /// Saves the current state. Afterwards, each record that was queued is in the saved state or in the journal, unless
+    /// the journal cannot be written either.
     pub(crate) async fn save(&self) {
+        // Queued records are written first, unless this save makes them unnecessary.
         let replaced = self.journal.replaceable_by_save();
         if replaced.is_none() {
             self.journal.flush().await;
         }
 
         let started = self.host.monotonic_ms();
-        // Crash safety: count the durable records before taking the state, so that it contains all that it covers.
+        // Crash safety: the store may drop the first `covered` records once the state is saved. They are counted before
+        // the state is taken, so that it contains all of their changes.
         let covered = self.journal.durable_count();
         let encoder = self.start_save();
         let result = self.store.save_streamed(encoder, covered).await;

@@ -14,7 +14,9 @@ pub(crate) struct StopDeadlines<'a> {
     /// The periods that apply unless the stop request has its own.
     default_grace: GracePeriods,
     is_stopping: bool,
+    /// When to ask the providers to cancel their calls. `None` before a stop request, and once that is done or obsolete.
     cancel_at: Option<u64>,
+    /// When to kill the providers next, if ever.
     kill_at: Option<u64>,
     has_killed: bool,
 }

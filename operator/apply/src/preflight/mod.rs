@@ -2,6 +2,9 @@
 //!
 //! A failure in this phase leaves no trace, so the caller can try the same plan again.
 //! Steps that run in this phase are *early*. The others, which change something or wait for a change, are *late*.
+//!
+//! Providers are configured with *renewed* values, which come from reading data sources again. `renewal` holds those in
+//! a *first table* for early steps and a *late table* for late ones. `schedule` decides which steps are early.
 
 mod schedule;
 
@@ -72,7 +75,7 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         Ok(warnings)
     }
 
-    /// Executes one step after [`Self::prepare`].
+    /// Executes one step after [`Self::prepare`]. An early step has already run, and succeeds immediately.
     pub(crate) async fn run_step(&self, id: StepId) -> StepResult {
         if self.schedule.is_early(id) {
             return Ok(Diags::new());
@@ -93,6 +96,7 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         }
     }
 
+    /// Executes one task of [`Self::prepare`].
     async fn run_early(&self, task: Task) -> StepResult {
         let id = match task {
             Task::Step(id) => id,
@@ -115,8 +119,10 @@ impl<'r, 'a> Supervisor<'r, 'a> {
     /// Gives a node its value in the first table of the renewal.
     async fn renew(&self, node: &Node) -> StepResult {
         match (node, self.schedule.timing(node)) {
+            // The provider's early step has configured it.
             (Node::Provider(_), Timing::Early(_)) => {}
             (Node::Provider(config), _) => self.configure_for_reads(config).await?,
+            // The early step of an ephemeral resource has opened it, so its value is only copied.
             (Node::Resource(resource), Timing::Early(_)) => {
                 copy_value(resource, &self.context.engine, self.renewal.engine)
             }
@@ -144,8 +150,8 @@ impl<'r, 'a> Supervisor<'r, 'a> {
             .await
     }
 
-    /// Has the caller check the arguments of a provider without an early step, as far as they are known. Configures the
-    /// provider if a read needs it.
+    /// Handles a provider that has no early step. Has the caller check its arguments, as far as they are known, and
+    /// configures it now if the renewal needs it to read a data source or open an ephemeral resource.
     async fn configure_for_reads(&self, config: &ProviderConfig) -> Result<(), Diags> {
         let mut is_known = true;
         for (instance, arguments) in self.renewal.arguments(config).await? {
@@ -174,6 +180,7 @@ impl<'r, 'a> Supervisor<'r, 'a> {
         Ok(warnings)
     }
 
+    /// Fills the late table with the values that `node` refers to.
     fn prepare_late(&self, node: &Node) -> Result<(), Diags> {
         self.context
             .state_writer

@@ -30,10 +30,12 @@ pub(super) enum Timing {
 /// The tasks of the preflight, and the decisions that the later steps need.
 pub(super) struct Schedule {
     pub(super) tasks: Graph<Task>,
+    /// The timing of each provider and ephemeral resource that has a step.
     timings: HashMap<Node, Timing>,
     /// The ephemeral resources that are opened with renewed values. Their results reach only providers.
     renewed_opens: HashSet<Node>,
-    /// The ephemeral resources that stay open until the end, because closing one could revoke what a data source has read.
+    /// The nodes that the renewed data sources depend on. The ephemeral resources among them stay open until the end,
+    /// because closing one could revoke a credential that a data source has read with it.
     lasting: HashSet<Node>,
 }
 

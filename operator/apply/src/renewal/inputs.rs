@@ -13,6 +13,7 @@ use ashlar_plan::{
 /// The nodes that must be evaluated to compute the arguments of some providers.
 #[derive(Default)]
 pub(crate) struct ProviderInputs {
+    /// The nodes, with only the edges along which values flow.
     pub(crate) graph: Graph<Node>,
     /// The data sources that are read again, and the nodes that depend on them.
     renewed: HashSet<Node>,

@@ -39,7 +39,8 @@ impl<'r, 'a> LateValues<'r, 'a> {
         }
     }
 
-    /// Evaluates the values that `node` refers to. Its step must be ready, and `state` must have the deferred reads.
+    /// Evaluates the values that `node` refers to. The node's step must be ready to start, and `state` must contain the
+    /// data sources that this apply has read.
     pub(crate) fn prepare(&self, node: &Node, state: &State) -> Result<(), Diags> {
         let graph = &self.renewal.inputs.graph;
         let mut evaluated = self.evaluated.lock();
@@ -79,6 +80,8 @@ impl<'r, 'a> LateValues<'r, 'a> {
         nodes::arguments(self.engine, config).await
     }
 
+    /// Gives a resource its applied value, in which renewed instances replace the planned ones.
+    ///
     /// A resource that is only partly applied gets no value. References to its finished instances resolve without one.
     fn set_resource(&self, resource: &ConfigResource, state: &State) -> Result<(), Diags> {
         let Some(config) = self.engine.tree.resource(resource) else {

@@ -58,6 +58,7 @@ impl<'a> Renewal<'_, 'a> {
         engine.open(resource, &|_, _| {}).await
     }
 
+    /// Sets the value of a managed resource or data source in each module instance, after reading it again if necessary.
     async fn set_resource(&self, resource: &ConfigResource) -> Result<(), Diags> {
         let Some(config) = self.engine.tree.resource(resource) else {
             return Ok(());
@@ -84,7 +85,11 @@ impl<'a> Renewal<'_, 'a> {
 
         let mut known = self.renewed(address);
         // As in the apply itself, only a normal plan uses the values of its changes.
-        let changes = self.changes.get(address).filter(|_| mode == Mode::Normal);
+        let changes = if mode == Mode::Normal {
+            self.changes.get(address)
+        } else {
+            None
+        };
         if changes.is_none() && known.is_empty() {
             return stored_value(schemas, mode, state, address, config);
         }
@@ -111,7 +116,8 @@ impl<'a> Renewal<'_, 'a> {
         address: &AbsResource,
         config: &ResourceConfig,
     ) -> Result<(), Diags> {
-        // In a destroy, the repetition can refer to objects that an earlier attempt has deleted.
+        // In a destroy, `count` or `for_each` can refer to objects that an earlier attempt has deleted. If the expansion
+        // fails, nothing is read again.
         let may_defer = false;
         let Ok(expansion) = expand_resource(config, module, may_defer) else {
             return Ok(());
@@ -126,6 +132,7 @@ impl<'a> Renewal<'_, 'a> {
         join_all(reads).await.into_iter().collect()
     }
 
+    /// Reads one instance again and records the result. Does nothing if the plan has not read it.
     async fn read(
         &self,
         module: &Arc<ModuleValues<'a>>,
@@ -142,7 +149,7 @@ impl<'a> Renewal<'_, 'a> {
         };
         let provider = stored.provider_of(&address.key);
 
-        // A provider whose arguments are still unknown has not been configured.
+        // The provider is missing if it was not configured because its arguments are still unknown.
         let was_read = state.current(&address).is_some();
         if !was_read || engine.provider(&provider).is_err() {
             return Ok(());

@@ -15,7 +15,8 @@ use super::{
 use crate::state_writer::Effects;
 
 impl ApplyContext<'_> {
-    /// Evaluates an action's configuration. `caller` is the planned object before a change, and otherwise the stored one.
+    /// Evaluates an action's configuration. In it, the symbol `caller` is the planned object if the action runs before
+    /// the change, and otherwise the stored object.
     pub(super) async fn config_for_caller(
         &self,
         module: &ModuleValues<'_>,
@@ -31,7 +32,7 @@ impl ApplyContext<'_> {
 
         let instance = self.instance(address)?;
         let change = self.change_of(address)?;
-        // A change that its preconditions forbid has no actions either.
+        // If the preconditions forbid the change, its `before` actions must not run either.
         let (check, diags) = check_preconditions(&instance);
         if diags.has_errors() {
             self.record_check(address, check);

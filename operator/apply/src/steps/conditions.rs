@@ -33,8 +33,9 @@ impl ApplyContext<'_> {
 
     /// Whether the assertions saw the null attributes of a data source that a refresh-only plan could not read.
     ///
-    /// Such an apply does not repeat the read, and the stored plan does not record why a check failed. Failed assertions
-    /// fail again on the same state, so a planned failure that `result` lacks came from the read.
+    /// A refresh-only apply does not repeat the read, and the stored plan does not record why a check failed. The cause
+    /// can be inferred: an assertion that failed in the plan fails again on the same state, so a planned failure that
+    /// `result` lacks must have come from the read.
     fn is_based_on_failed_read(&self, address: &str, result: &Check) -> bool {
         let is_missing = |problem: &String| !result.problems.contains(problem);
         let planned = self.plan.checks.get(address);
@@ -73,7 +74,8 @@ impl ApplyContext<'_> {
         let (object, last) = self.state_writer.read(|state| {
             let resource = state.resources.get(&address.resource);
             let last = resource.and_then(|resource| resource.instances.last_key_value());
-            // The deposed object is about to be restored.
+            // If a replacement with `create_before_destroy` failed, the old object is still deposed, but is about to
+            // become current again.
             let restored = change.depose_as.and_then(|key| state.object(address, Some(key)));
             let object = state.current(address).or(restored);
             (object.cloned(), last.map(|(key, _)| key.clone()))

@@ -41,13 +41,16 @@ pub(crate) struct ApplyContext<'a> {
     pub(crate) stop: &'a StopFlag,
     /// Whether a running step abandoned its change because the apply was halted.
     pub(crate) has_abandoned_change: AtomicBool,
+    /// The dependencies and `create_before_destroy` flags to record in the state.
     pub(crate) order: DependencyOrder,
     pub(crate) counts: Mutex<Counts>,
+    /// The results of conditions so far, by address.
     pub(crate) checks: Mutex<BTreeMap<String, Check>>,
     /// The values of finished instances, until they are combined into the value of their resource.
     pub(crate) instances: &'a FinalValues,
     /// The indexes into `plan.changes` for each resource.
     pub(crate) changes: HashMap<AbsResource, Vec<usize>>,
+    /// Caches the instances of each resource.
     pub(super) expansions: Mutex<HashMap<AbsResource, Arc<Expansion>>>,
     /// Whether the initial state differs from the stored one, for example after a refresh, move or import.
     pub(crate) needs_initial_save: bool,
@@ -127,8 +130,8 @@ impl<'a> ApplyContext<'a> {
 
     /// Fails with empty diagnostics if the apply is halted.
     ///
-    /// Many steps can be waiting for a permit, so each must call this after it acquires one and before it writes its
-    /// intent.
+    /// A step can wait for a provider permit for a long time, and the apply may be halted meanwhile. Each step must
+    /// therefore call this after it acquires its permit, and before it writes its intent to the journal.
     pub(super) fn check_may_start(&self) -> Result<(), Diags> {
         if !self.is_halted() {
             return Ok(());
@@ -187,7 +190,7 @@ fn initial_checks(plan: &Plan) -> BTreeMap<String, Check> {
     checks
 }
 
-/// The prior state, with the output changes that have no step.
+/// The state from which the apply starts: the plan's refreshed state, with the output changes that have no step.
 fn initial_state(plan: &Plan, tree: &Tree) -> State {
     let mut state = plan.prior_state.clone();
     for (name, output) in &plan.outputs {

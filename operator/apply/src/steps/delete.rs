@@ -149,6 +149,7 @@ fn remaining_object(
             Ok(Some(object.clone()))
         }
         Some(value) if value.is_null() && !diags.has_errors() => Ok(None),
+        // The call failed, or returned an object that cannot be stored, so the old object remains as it was.
         Some(value) if value.is_null() || !value.is_wholly_known() => Ok(Some(object.clone())),
         Some(value) => {
             if !diags.has_errors() {

@@ -17,7 +17,7 @@ impl ApplyContext<'_> {
         let caller = invocation.caller();
         let span = self.trigger_span(caller.as_ref())?;
 
-        // The plan has the final configuration of a destroy action.
+        // A destroy action is not evaluated again, because the plan has its final configuration.
         let config = if caller.as_ref().is_some_and(Caller::is_destroyed) {
             self.engine
                 .report_arguments(self.action_schema(invocation)?, &invocation.config);
@@ -43,7 +43,7 @@ impl ApplyContext<'_> {
 
         let Some(caller) = caller else { return Err(diags) };
         match caller.on_failure {
-            // An action that was interrupted, or that may still be running, has not simply failed.
+            // `continue` tolerates only a definite failure, not an action that was interrupted or may still be running.
             Some(OnFailure::Continue) if is_outcome_known(&provider_diags) && !self.stop.is_set() => {
                 return Ok(diags.map(|diag| Diag {
                     severity: Severity::Warning,
@@ -87,7 +87,9 @@ impl ApplyContext<'_> {
 
         if let Some(caller) = caller {
             self.recheck_condition(caller, &module)?;
-            // Only an instance action, which has an `on_failure` setting, or a requested action can refer to `caller`.
+            // The configuration is evaluated for this caller only if it can refer to `caller`. That is the case for an
+            // action that is part of an object's change, which always has an `on_failure` setting, and for a requested
+            // action.
             if caller.on_failure.is_some() || caller.event.is_none() {
                 config = self
                     .config_for_caller(&module, action, caller)

@@ -1,4 +1,16 @@
 //! Executes each kind of plan step.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `context` | The [`ApplyContext`] that all steps share |
+//! | `write`, `response` | Creates or updates an object, and validates and records the provider's response |
+//! | `delete` | Destroys or forgets an object |
+//! | `instance` | The lookups and the provider call that writes and deletes share |
+//! | `provision` | Runs provisioners |
+//! | `resource_value` | Reads data sources, and combines the instances of a resource |
+//! | `conditions` | `check` blocks, and the conditions of unchanged or failed instances |
+//! | `output` | Evaluates and stores outputs |
+//! | `invoke`, `caller` | Invokes an action, and reads or taints the object that calls it |
 
 mod caller;
 mod conditions;

@@ -17,7 +17,11 @@ impl ApplyContext<'_> {
     /// Evaluates an output in all instances of its module.
     pub(super) fn evaluate_output(&self, module: &Module, name: &Arc<str>) -> StepResult {
         // A root output that was known during planning retains its planned value.
-        let planned = self.plan.outputs.get(name).filter(|_| module.is_root());
+        let planned = if module.is_root() {
+            self.plan.outputs.get(name)
+        } else {
+            None
+        };
         let known = planned
             .map(|change| &change.after)
             .filter(|after| after.is_wholly_known());

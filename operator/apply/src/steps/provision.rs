@@ -143,7 +143,7 @@ impl ApplyContext<'_> {
     }
 
     /// Runs a provisioner under a permit and reports its progress. The values must be wholly known and retain their
-    /// marks. A stop request skips only destroy-time provisioners.
+    /// marks. After a stop request, a destroy-time provisioner is skipped, but a creation-time one still runs.
     async fn run_provisioner(
         &self,
         address: &ResourceInstance,

@@ -38,7 +38,11 @@ impl ApplyContext<'_> {
         let relocate =
             |from, to| writer.relocate(address, from, to, &change.provider, Effects::of(&*provider));
 
-        let deposed = change.depose_as.filter(|_| has_current());
+        let deposed = if change.depose_as.is_some() && has_current() {
+            change.depose_as
+        } else {
+            None
+        };
         if deposed.is_some() {
             relocate(None, deposed).await?;
         }
@@ -87,6 +91,7 @@ impl ApplyContext<'_> {
             unmarked(&change.before)
         };
         let after = unmarked(&write.actual.after);
+        // With its final values, an update can turn out to change only marks (`is_unchanged`), or nothing (`is_no_op`).
         let is_unchanged = !creates && ops::equal(&before, &after).as_bool() == Some(true);
         let is_no_op = write.actual.action == Action::NoOp;
 
