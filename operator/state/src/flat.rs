@@ -11,7 +11,8 @@ use serde_json::Value as Json;
 
 type Attributes = BTreeMap<String, String>;
 
-/// The remainder of each key that starts with `prefix`, except for lengths directly under it.
+/// The remainder of each key that starts with `prefix`, except for lengths directly under it. For example, the prefix
+/// `rule.` selects `0.port` from the keys `rule.#` and `rule.0.port`.
 pub(crate) fn members<'a>(attributes: &'a Attributes, prefix: &str) -> Vec<&'a str> {
     let keys = attributes
         .range(prefix.to_owned()..)
@@ -33,7 +34,7 @@ pub(crate) fn unflatten(flat: &[u8], ty: &Type) -> Vec<u8> {
     decode_value(&attributes, "", ty).to_string().into_bytes()
 }
 
-/// `prefix` is the key of the value followed by a dot, or empty for the whole object.
+/// Builds the JSON of one value. `prefix` is the key of the value followed by a dot, or empty for the whole object.
 fn decode_value(attributes: &Attributes, prefix: &str, ty: &Type) -> Json {
     let member = |name: &str, ty: &Type| decode_value(attributes, &format!("{prefix}{name}."), ty);
     let has_length = |marker: char| attributes.contains_key(&format!("{prefix}{marker}"));

@@ -1,11 +1,22 @@
 //! The journal of changes since the state was last saved, and recovery from it. `ashlar-store` stores the bytes.
 //!
-//! A journal consists of JSON lines, each with a sequence number and a checksum. A *basis* line gives the digest of a
-//! state and the last record that this state *covers*, or already contains. An intent is *pending* until an outcome
-//! with the same subject follows it. A later run resolves a pending intent by appending that outcome.
+//! A journal consists of JSON lines, each with a sequence number and a checksum. An *intent* is written before a
+//! provider call, and an *outcome* after it. An intent is *pending* until an outcome with the same subject follows it.
 //!
-//! After a crash, [`replay`] rebuilds the state, and each pending intent is reported as an *uncertain change*. A
-//! journal is replayed only over a state that it names as a basis.
+//! The records are meaningful only on top of the right state. A *basis* line therefore gives the digest of a state, and
+//! the number of the last record that this state *covers*, or already contains. A journal is replayed only over a state
+//! that it names as a basis.
+//!
+//! ```text
+//! 0  basis    state A, covers 0
+//! 1  intent   create x
+//! 2  outcome  x
+//! 2  basis    state B, covers 2    written before state B is saved
+//! 3  intent   create y             pending
+//! ```
+//!
+//! After a crash, [`replay`] rebuilds the state from A or B, whichever was saved. Each pending intent is reported as an
+//! *uncertain change*, which a later run resolves by appending its outcome.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,8 +48,8 @@ pub fn replay(mut state: State, records: &[Record]) -> Result<(State, Vec<Intent
                     state.set(address, *deposed, &provider, None);
                 }
             }
-            // Crash safety: a state that was saved while this record was being written contains the move without
-            // covering it. Restoring the source would duplicate the object.
+            // Crash safety: if the state was saved while this record was being written, it already contains the move,
+            // although its basis does not cover the record. Replaying the move would then duplicate the object.
             Record::Moved(moved) if state.object(&moved.address, moved.to).is_some() => {}
             Record::Moved(moved) => {
                 // Use the recorded object, because the saved state may lack the result of a refresh.
@@ -87,8 +98,8 @@ pub fn outcome_from_state(state: &State, subject: &Subject) -> Result<Outcome, D
 
 /// Returns the intents that are pending, or whose result differs from `state`.
 ///
-/// This replaces [`replay`] if `state` is not a basis of the journal. Each such change may since have been undone or
-/// repeated, so it is reported instead of applied.
+/// Use this instead of [`replay`] if `state` is not a basis of the journal. Any recorded change may then have been
+/// undone or repeated since, so it is reported instead of applied.
 pub fn uncertain_changes(state: &State, records: &[Record]) -> Result<Vec<Intent>, Diags> {
     let (replayed, pending) = replay(state.clone(), records)?;
 
@@ -177,6 +188,7 @@ impl Journal {
         Ok((journal, valid_length))
     }
 
+    /// Adds one line to the journal. An error completes a sentence that starts with "line N".
     fn read_line(&mut self, bytes: &[u8], is_first: bool) -> Result<(), &'static str> {
         let (number, entry) = line::read(bytes)?;
 
@@ -199,6 +211,7 @@ impl Journal {
         Ok(())
     }
 
+    /// Removes the line that [`Self::read_line`] has just added.
     fn undo_line(&mut self, bytes: &[u8]) {
         if matches!(line::read(bytes), Ok((_, Entry::Basis(..)))) {
             self.bases.pop();

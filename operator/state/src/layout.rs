@@ -180,6 +180,8 @@ fn plain_length(text: &[u8]) -> usize {
 
 /// Whether an output with this value stays within the nesting limit of a state file.
 pub fn is_within_nesting_limit(value: &Value) -> bool {
+    // The type is checked in place of the value, because its JSON nests at least as deeply. The added levels leave room
+    // for the parts of the file that enclose an output.
     const ENCLOSING_LEVELS: usize = 8;
     let ty = json::type_to_json(&value.ty()).to_string();
     let wrapped = format!(

@@ -9,8 +9,17 @@
 //!   lists the operations whose outcome is unknown.
 //! - [`edit`] implements commands such as `state mv` and `taint`.
 //!
-//! Modules import only those later in this list: `edit`, `select`, `journal`, `file`, `object`, `sensitive`, `flat`,
-//! `layout`, `model`.
+//! | Module (imports only those below it) | Responsibility |
+//! |---|---|
+//! | [`edit`] | Moves, removes, taints and replaces parts of a state |
+//! | `select` | Finds the instances that match the arguments of a command |
+//! | `journal` | The journal, and recovery from it |
+//! | `file` | Reads and writes the state file |
+//! | `object` | Converts between stored attributes and typed values |
+//! | `sensitive` | Finds the sensitive attributes of an object without its schema |
+//! | `flat` | Decodes the attributes of Terraform 0.11 and earlier |
+//! | `layout` | Compacts and indents JSON as Terraform does |
+//! | `model` | The [`State`] and its parts |
 //!
 //! # Invariants
 //!
@@ -19,7 +28,7 @@
 //! - Attributes stay encoded until a caller supplies a schema, so untouched objects are written back unchanged.
 //! - Input is untrusted. A damaged file produces diagnostics that locate the error without quoting attribute values.
 //! - An unreadable file is never treated as an empty state.
-//! - A journal is replayed only over a state that it names.
+//! - A journal is replayed only over a state whose digest it has recorded.
 //! - A state is encoded and decoded one resource at a time, and objects with the same dependencies share one list.
 
 mod compat;

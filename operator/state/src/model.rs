@@ -307,7 +307,8 @@ impl State {
         })
     }
 
-    /// Replaces each object by the one at its address in `other`, if they are equal. This only saves memory.
+    /// Makes each instance share its objects with the instance at the same address in `other`, if the two are equal.
+    /// This only saves memory.
     pub fn share_objects(&mut self, other: &State) {
         for (address, resource) in &mut self.resources {
             let Some(others) = other.resources.get(address) else {

@@ -35,7 +35,8 @@ pub fn sensitive_texts(object: &Object) -> Vec<String> {
     texts
 }
 
-/// The state stores a value of dynamic type as `{"value": …, "type": …}`, and paths do not include that wrapper.
+/// Removes the wrappers of dynamic values. The state stores such a value as `{"value": …, "type": …}`, but sensitive
+/// paths do not include that wrapper.
 fn unwrap_dynamic(json: &mut Json) {
     match json {
         Json::Object(members) => {
@@ -105,6 +106,7 @@ fn mark(flags: &mut Json, value: &Json, path: &[PathStep]) {
     }
 }
 
+/// Adds the strings and numbers in `value` that `flags` marks as sensitive.
 fn collect(value: &Json, flags: &Json, texts: &mut Vec<String>) {
     if flags.is_null() {
         return;

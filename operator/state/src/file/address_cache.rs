@@ -52,7 +52,7 @@ impl<'a> AddressCache<'a> {
         Ok(addresses)
     }
 
-    /// Module keys are allowed and dropped, because old releases wrote them.
+    /// Parses the address of a dependency. Module keys are allowed and dropped, because old releases wrote them.
     fn resource(&mut self, text: String) -> Option<ConfigResource> {
         if let Some(known) = self.resources.get(&text) {
             return Some(known.clone());

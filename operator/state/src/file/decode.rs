@@ -330,7 +330,7 @@ impl<'a> InstanceReader<'_, 'a> {
     }
 }
 
-/// A number, which may be written as a float (`1.0`), or a string.
+/// Parses an instance key: a string, or a whole number, which may be written as a float (`1.0`).
 fn read_key(json: &str) -> Option<InstanceKey> {
     /// 2^53, from which floats no longer represent every integer.
     const EXACT_LIMIT: f64 = 9_007_199_254_740_992.0;

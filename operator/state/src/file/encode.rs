@@ -18,7 +18,7 @@ pub(crate) fn to_wire<'a>(
     stored: &'a ResourceState,
 ) -> Result<wire::Resource<'a>, Diags> {
     let mut instances = Vec::with_capacity(stored.instances.len());
-    // If any instance has a provider key, each instance stores its provider instead of the resource.
+    // If any instance has a provider key, the provider's address is stored in each instance, and not in the resource.
     let keyed = stored
         .instances
         .values()
@@ -52,6 +52,7 @@ fn resource_to_wire<'a>(
     }
 }
 
+/// Converts one object. Returns `None` if the file cannot represent it.
 fn instance_to_wire<'a>(
     key: &InstanceKey,
     deposed: Option<DeposedKey>,

@@ -152,8 +152,8 @@ fn upgrade_object(mut old: Object, index: Option<i64>, deposed: &str, version: u
     })
 }
 
-/// Before format 3, the length of a map had the key `#` like that of a list, instead of `%`. An empty collection could
-/// be either, so its length is removed.
+/// Renames the length keys of maps from `#` to `%`. Before format 3, maps used `#` as lists do, so a map is recognized
+/// by a key that is not an index. An empty collection could be either, so its length is removed.
 fn mark_maps(attributes: &mut BTreeMap<String, String>) {
     let is_index = |rest: &str| {
         rest.split('.')
@@ -186,7 +186,7 @@ fn mark_maps(attributes: &mut BTreeMap<String, String>) {
     }
 }
 
-/// Format 1 stores only the value of an output. No old format stores its exact type.
+/// Converts an output. Format 1 stores only its value. No old format stores its exact type, so the type is inferred.
 fn upgrade_output(old: Json, version: u64) -> Json {
     let (value, sensitive) = match version {
         1 => (&old, false),

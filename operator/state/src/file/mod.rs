@@ -2,6 +2,16 @@
 //!
 //! The output matches Terraform 1.15 byte for byte, including order, indentation and escapes. Input is untrusted, and
 //! reading reports as many errors as it can. Behavior reference: Terraform `internal/states/statefile`.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `wire` | The serde types that define the file's fields |
+//! | `decode`, `encode` | Converts one resource from and to those types |
+//! | `resource_list` | Streams the list of resources |
+//! | `address_cache` | Shares the addresses that a file repeats |
+//! | `legacy` | Upgrades formats 1 to 3 |
+//! | `portable` | Omits the parts that earlier releases of Terraform reject |
+//! | `error` | Describes a parse error without quoting values |
 
 mod address_cache;
 pub(crate) mod decode;
@@ -76,7 +86,8 @@ fn decode(file: File<'_, DecodedResources>, bytes: &[u8]) -> Result<State, Diags
     if diags.has_errors() { Err(diags) } else { Ok(state) }
 }
 
-/// Identifies a file that has no lineage by its content. An empty lineage would mean that no state was ever saved.
+/// Derives a lineage, in the form of a UUID, from the content of a file that has none. The lineage cannot be left empty,
+/// because that would mean that no state was ever saved.
 fn derived_lineage(bytes: &[u8]) -> String {
     let mut lineage = String::new();
     for (index, byte) in Sha256::digest(bytes).iter().take(16).enumerate() {
@@ -208,7 +219,8 @@ pub fn same_content(a: &State, b: &State) -> bool {
         return true;
     }
 
-    // Each resource is encoded on its own, so those that are equal in both states cannot make a difference.
+    // States that differ in memory can still have the same encoding. Each resource is encoded independently, so only the
+    // resources that differ need to be encoded and compared.
     let hash = |state: &State, other: &State| {
         let resources = state.resources.iter();
         let differing = resources.filter(|(address, stored)| other.resources.get(*address) != Some(*stored));

@@ -1,10 +1,11 @@
 //! Omits the parts of a state that make earlier releases of Terraform 1.x reject the whole file.
 //!
-//! Those releases skip unknown fields, but not unknown kinds of checks or the addresses of ephemeral resources. The
-//! next apply records both again. The order of destruction is unaffected, because dependencies are recorded
-//! transitively.
+//! Those releases skip unknown fields, but reject unknown kinds of checks and the addresses of ephemeral resources.
+//! Omitting both is harmless: the next apply records them again, and the order of destruction is unaffected because
+//! dependencies are recorded transitively.
 //!
-//! A state's replica in a Terraform backend has this portable form, and states are compared with it in that form.
+//! Ashlar can keep a copy of a state in a Terraform backend. That copy has this portable form, so a state is converted
+//! to the same form before it is compared with the copy.
 
 use std::{borrow::Cow, sync::Arc};
 

@@ -73,7 +73,8 @@ impl<'a> VersionFields<'a> {
     }
 }
 
-/// `R` converts a sequence of [`Resource`]s one at a time, so that they are never all in memory in this form.
+/// A whole state file. `R` converts the sequence of [`Resource`]s one at a time, so that they are never all in memory in
+/// this form.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct File<'a, R> {
     pub(crate) version: u64,

@@ -1,4 +1,8 @@
 //! Lines of a journal: JSON, each with its number and a checksum.
+//!
+//! ```text
+//! {"n":1,"sum":"...","line":{"intent":{"address":"random_pet.name","action":"create"}}}
+//! ```
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
