@@ -14,7 +14,9 @@ use petgraph::{
 /// Each node has an *index*, its position in [`Graph::nodes`]. The methods that take indexes avoid hashing nodes.
 #[derive(Clone, Debug)]
 pub struct Graph<N> {
+    /// The nodes, by index.
     nodes: Arc<IndexSet<N, RandomState>>,
+    /// The edges between those indexes, from each node to its dependencies.
     edges: Arc<DiGraph<(), ()>>,
 }
 
@@ -206,6 +208,7 @@ impl<N: Clone + Eq + Hash + Ord> Graph<N> {
 #[derive(Clone, Debug)]
 pub struct Walk<N> {
     graph: Graph<N>,
+    /// For each node, by index, the number of its edges to dependencies that have not finished.
     pending_dependencies: Vec<usize>,
     has_failed_dependency: Vec<bool>,
     /// A stack of the nodes whose dependencies have all finished.

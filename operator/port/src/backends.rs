@@ -1,4 +1,6 @@
-//! The arguments of the `s3` and `http` backends that affect reading a state. Environment variables are not applied yet.
+//! The arguments of the `s3` and `http` backends that affect reading a state.
+//!
+//! These types hold the arguments as configured. The code that uses them adds the defaults from environment variables.
 
 use std::{collections::BTreeMap, fmt};
 

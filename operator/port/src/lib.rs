@@ -11,8 +11,17 @@
 //! | [`HostServices`] | Supply time and randomness |
 //! | [`Progress`] | Receive progress events |
 //!
-//! Modules in import order: `provisioner`, `provider`, `messages`, `store`, `progress`, `remote_state`,
-//! `hcp`, `object_backend`, `backends`, `host`, `spawn`, `stop`.
+//! | Module (imports only those below it) | Contents |
+//! |---|---|
+//! | `provisioner`, `provider` | The traits for provisioners and providers |
+//! | `messages` | The requests and responses of provider calls |
+//! | `store` | The journal's records, and [`RunStore`] |
+//! | `progress` | Progress events |
+//! | `remote_state` | The location of another state, and its reader |
+//! | `hcp`, `object_backend`, `backends` | The arguments of Terraform's backends |
+//! | `host` | Time and randomness |
+//! | `spawn` | The hint for a process or thread that cannot be created |
+//! | `stop` | The [`StopFlag`] |
 //!
 //! # Invariants
 //!

@@ -1,4 +1,6 @@
-//! The arguments of the backends that store a state as one object. Environment variables are not applied yet.
+//! The arguments of the backends that store a state as one object.
+//!
+//! These types hold the arguments as configured. The code that uses them adds the defaults from environment variables.
 
 use std::collections::BTreeMap;
 

@@ -130,7 +130,7 @@ pub trait Provider: Send + Sync {
     async fn close(&self);
 }
 
-/// The summary matches Terraform's.
+/// The error of a provider that supports no `list` blocks. The summary matches Terraform's.
 fn unknown_list_type(kind: &str) -> ProviderDiag {
     ProviderDiag {
         severity: Severity::Error,

@@ -72,7 +72,8 @@ pub trait RemoteStateReader: Send + Sync {
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String>;
 
-    /// Like [`Self::outputs`], for a state in object storage. The default passes `s3` to that method.
+    /// Like [`Self::outputs`], for a state in object storage. The default implementation supports only `s3`, through
+    /// [`Self::outputs`].
     async fn object_outputs(
         &self,
         backend: &ObjectBackend,

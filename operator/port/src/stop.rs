@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 pub struct StopFlag {
     /// The strongest request so far: none, [`STOP`] or [`KILL`].
     level: Arc<AtomicU8>,
-    /// See [`Self::set_with_grace`].
+    /// The grace periods from [`Self::set_with_grace`]: `[ask_after_ms, end_after_ms]`.
     grace: Arc<OnceLock<[u64; 2]>>,
 }
 
@@ -38,7 +38,7 @@ impl StopFlag {
         self.set();
     }
 
-    /// The periods from [`Self::set_with_grace`].
+    /// The periods from [`Self::set_with_grace`], as `[ask_after_ms, end_after_ms]`.
     pub fn grace(&self) -> Option<[u64; 2]> {
         self.grace.get().copied()
     }

@@ -73,7 +73,7 @@ pub enum Record {
     Intent(Intent),
     /// Written after a provider call.
     Outcome(Outcome),
-    /// Written before any call that depends on the move. The move itself involves no provider.
+    /// Written when an object is deposed or restored, before any call that depends on that. It involves no provider.
     Moved(DeposedKeyChange),
 }
 
