@@ -9,10 +9,10 @@ use crate::{
 
 /// The minimum length of a credential that is searched for in other text. A shorter one would match by chance.
 const MIN_SEARCHED_BYTES: usize = 6;
-/// A run of lowercase letters below this length is probably a word, so it is not searched for either.
+/// A text of lowercase letters that is shorter than this is probably an ordinary word, so it is not searched for either.
 const MIN_WORD_BYTES: usize = 12;
-/// The maximum length of a key in a path. Every value below a key repeats it, so the members of a longer key are
-/// treated like those of a set.
+/// The maximum length of a key in a path. The limit is needed because the path of every value below a key repeats it.
+/// The values below a longer key have no path of their own, like the elements of a set.
 const MAX_KEY_BYTES: usize = 256;
 
 /// A string, number or bool in a `provider` block, or an unknown value of any type.
@@ -75,7 +75,7 @@ struct Place {
 }
 
 impl Place {
-    /// `path` is the member's own path, which is not used inside a set.
+    /// The place of the member `key`. `path` is the member's own path, which is not used inside a set.
     fn child(&self, key: &str, path: Path) -> Self {
         match &self.member {
             Some(member) => Self {
@@ -155,7 +155,8 @@ fn collect_entries(value: &Value, place: &Place, arguments: &mut Vec<Argument>) 
     }
 }
 
-/// In the arguments of a command, a flag describes the value that follows it.
+/// Collects the elements of a list. The list may hold the arguments of a command, so an element that follows a flag is
+/// classified by that flag: in `["--token", "abc"]`, `abc` is a credential.
 fn collect_items(items: &[Value], place: &Place, arguments: &mut Vec<Argument>) {
     let mut previous_flag = None;
     for (item, index) in items.iter().zip(0_i64..) {
@@ -172,6 +173,7 @@ fn collect_items(items: &[Value], place: &Place, arguments: &mut Vec<Argument>) 
     }
 }
 
+/// Splits the value of `--name=value`, and starts the position of each part with the flag's name.
 fn split_flag(name: &str, value: &str) -> Vec<Part> {
     let mut parts = text::of_text(name, value);
     for part in &mut parts {

@@ -2,13 +2,14 @@
 
 use std::borrow::Cow;
 
-/// The characters that start an escape, in each combination.
+/// The decodings to try, each given by the characters that start an escape: percent-encoding, backslashes, or both.
 const ESCAPES: [&[u8]; 3] = [b"%", b"\\", b"%\\"];
 
 /// Applies `redact` to a text, and also to each line as it reads without percent-encoding and backslash escapes.
 ///
-/// Libraries disagree on the characters that they escape. A line that reveals more of a secret that way is returned
-/// decoded, so `redact` must also know the [`decoded_forms`] of its secrets.
+/// Libraries disagree on the characters that they escape, so a secret such as `a/b` can appear as `a%2Fb` or `a\/b`. If
+/// `redact` finds more in the decoded line, the result has that line in decoded form. `redact` must therefore also know
+/// the [`decoded_forms`] of its secrets.
 pub fn redact_escaped(text: &str, mut redact: impl FnMut(&str) -> String) -> String {
     if !text.contains(['%', '\\']) {
         return redact(text);
@@ -106,7 +107,8 @@ pub fn mask_url_passwords<'t>(text: &'t str, mask: &str) -> Cow<'t, str> {
     masked.into()
 }
 
-/// Returns the user, and the text that starts at the `@` after the password.
+/// Splits the text after a URL's `://` around its password. Returns the user, and the text that starts at the `@` after
+/// the password, or `None` if there is no password.
 ///
 /// The password can contain any character, because messages also quote URLs that failed to parse.
 fn split_password<'t>(after_scheme: &'t str, mask: &str) -> Option<(&'t str, &'t str)> {

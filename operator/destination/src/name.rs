@@ -45,9 +45,9 @@ const LOCATIONS: &str = "account addr address addresses broker brokers catalog c
 const ROLES: &str = "profile role";
 /// The last words of the arguments that [`is_selector`] accepts.
 const SELECTORS: &str = "backend mount name path";
-/// After these words, `key` names a key instead of containing one.
+/// After these words, `key` names a key instead of containing one, as in `kms_key`.
 const KEY_REFERENCES: &str = "host kms label partition public tag";
-/// After these words, the ID of a key is issued with the key.
+/// After these words, the ID of a key is issued with the key and changes with it, as in `access_key_id`.
 const ISSUED_KEYS: &str = "access api private";
 
 impl Kind {
@@ -94,7 +94,7 @@ impl Kind {
             "account" if follows("service") => Self::Role,
             "url" if follows("impersonation") => Self::Role,
             "tags" | "labels" => Self::Tag,
-            // The path of such a URL is the credential, or names its owner.
+            // The path of a webhook's URL is itself the credential, and that of a certificate's URL names its owner.
             "url" | "uri" if follows("cert webhook") => Self::Credential,
             _ if is_in(CREDENTIALS) || has_suffix => Self::Credential,
             _ if is_in(LOCATIONS) => Self::Location,
@@ -113,8 +113,9 @@ pub fn is_selector(name: &str) -> bool {
 
 /// The name that describes the member `key` of a block or map.
 ///
-/// The key `value` says nothing. It is described by `label`, the value of its sibling `name` as in a list of headers,
-/// or else by the name of its container.
+/// This is normally the key itself. The key `value` says nothing, so it takes `label`, which is the value of its sibling
+/// `name`, as in the header `{ name = "Authorization", value = "..." }`. Without a label, it takes the name of its
+/// container.
 pub(crate) fn describing_name<'n>(key: &'n str, label: Option<&'n str>, container: &'n str) -> &'n str {
     match key {
         "value" => label.unwrap_or(container),
@@ -129,7 +130,8 @@ pub(crate) enum Parent {
     Neutral,
     /// Its members are credentials unless their names say otherwise.
     Credentials,
-    /// Its keys are chosen freely, so they say nothing about the members.
+    /// All its members have this kind. Its keys are chosen freely, like those of tags, so they say nothing about the
+    /// members.
     Uniform(Kind),
 }
 
@@ -145,6 +147,7 @@ impl Parent {
         }
     }
 
+    /// The kind of the member `name`.
     pub(crate) fn classify(self, name: &str) -> Kind {
         match (self, Kind::of_name(name)) {
             (Self::Uniform(kind), _) => kind,
@@ -171,7 +174,8 @@ fn is_among(list: &str, word: &str) -> bool {
     list.split(' ').any(|entry| entry == word)
 }
 
-/// Splits at separators and, as in `accessToken`, before a capital letter.
+/// Splits a name into lowercase words, at separators and, as in `accessToken`, before a capital letter. Words that
+/// consist of digits are dropped.
 fn words(name: &str) -> Vec<String> {
     let mut spaced = String::with_capacity(name.len());
     let mut is_after_lowercase = false;

@@ -6,6 +6,7 @@ use crate::name::{Kind, Parent, describing_name};
 
 /// How deeply documents and URLs are split inside each other.
 const MAX_DEPTH: usize = 4;
+/// The maximum length of the name of a flag or of a setting in a text.
 const MAX_NAME_BYTES: usize = 64;
 /// The bytes that splitting one text may parse and produce. A text that needs more is one part.
 const MAX_WORK_BYTES: usize = 1 << 20;
@@ -28,6 +29,7 @@ pub fn of_text(name: &str, text: &str) -> Vec<Part> {
     split(Kind::of_name(name), text)
 }
 
+/// Splits a text whose own name has this `kind`.
 pub(crate) fn split(kind: Kind, text: &str) -> Vec<Part> {
     let mut splitter = Splitter::default();
     splitter.text(String::new(), kind, text);
@@ -60,7 +62,8 @@ pub(crate) fn flag(text: &str) -> Option<Flag<'_>> {
     is_flag_name(name).then_some(Flag { name, value })
 }
 
-/// A random token can start with a hyphen too, but has more capitals and digits than a name.
+/// Whether the text after the hyphens looks like the name of a flag. A random token can start with a hyphen too, but has
+/// more capitals and digits than a name.
 fn is_flag_name(name: &str) -> bool {
     const MAX_CAPITALS_AND_DIGITS: usize = 2;
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
@@ -95,6 +98,7 @@ impl Splitter {
         }
     }
 
+    /// Detects the format of a text and adds its parts. A text without a known format is one part of this `kind`.
     fn text(&mut self, field: String, kind: Kind, text: &str) {
         if kind == Kind::Tag || self.depth >= MAX_DEPTH || !self.charge(text.len()) {
             return self.push(field, kind, text);
@@ -125,7 +129,7 @@ impl Splitter {
         self.depth -= 1;
     }
 
-    /// A flag describes the word that follows it.
+    /// Adds each word of a command line. A word that follows a flag is classified by the flag's name.
     fn command_line(&mut self, field: &str, text: &str) {
         let mut pending_name = "";
         for (index, word) in text.split_whitespace().enumerate() {
@@ -171,7 +175,8 @@ impl Splitter {
             }
         }
 
-        // The path names a database, but on the web it can also be a secret.
+        // In a connection string, the path names a database, which is a location. The path of a web URL can be a secret,
+        // so it takes the kind of the whole setting.
         let path_kind = if url.is_web() { kind } else { Kind::Location };
         if !url.path.is_empty() {
             self.push(format!("{field}/path"), path_kind, url.path);
@@ -185,7 +190,7 @@ impl Splitter {
         }
     }
 
-    /// The elements of a list have the `name` of the list.
+    /// Adds the primitive values of a document. `name` classifies the value, and the elements of a list inherit it.
     fn json(&mut self, field: String, name: &str, parent: Parent, json: &Json) {
         match json {
             Json::Null => {}
@@ -268,7 +273,8 @@ fn authority_length(text: &str) -> usize {
     let end = end_from(0);
     let authority = &text[..end];
 
-    // Text after a colon that is not a port must be the start of a password with an unescaped separator.
+    // A password can contain an unescaped `/` or `?`, as in `user:pa/ss@host`. The authority then seems to end in a
+    // colon and text that is not a port, and it really extends past the `@`.
     let is_cut_in_password = !authority.contains('@')
         && authority
             .rsplit_once(':')

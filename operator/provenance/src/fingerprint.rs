@@ -27,6 +27,7 @@ use crate::{
 
 /// The evaluated arguments of one instance.
 pub(crate) struct Arguments {
+    /// A keyed hash of the arguments, without ephemeral values.
     pub(crate) hash: String,
     /// The names of the arguments and blocks whose final values the hash does not determine.
     undetermined: Vec<Arc<str>>,
@@ -35,7 +36,8 @@ pub(crate) struct Arguments {
 impl Arguments {
     pub(crate) fn new(key: &[u8], value: &Value) -> Self {
         let entries = value.as_entries().into_iter().flatten();
-        let undetermined = entries.filter(|(_, entry)| !is_final(entry) || !is_final_itself(value));
+        let is_block_final = is_final_itself(value);
+        let undetermined = entries.filter(|(_, entry)| !is_final(entry) || !is_block_final);
         Self {
             hash: keyed_hash(key, &without_ephemeral(value)),
             undetermined: undetermined.map(|(name, _)| name.clone()).collect(),
@@ -113,7 +115,8 @@ fn add_changes<'t>(
             trace.add_body(&context, &config.body, &[Some(name.to_string())]);
         }
 
-        // Provisioners that run at a destroy can refer only to their own object.
+        // Only a change that creates an object adds its provisioners. Those that run for a deletion can refer only to
+        // their own object.
         if block.may_provision {
             for (body, _) in config.provisioner_bodies() {
                 trace.add_body(&context, body, &[]);
@@ -151,7 +154,8 @@ fn add_outputs<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
     );
 }
 
-/// Adds the conditions that the plan could not decide. They can stop the apply.
+/// Adds the conditions that the plan could not decide, because they can stop the apply. The assertions of `check` blocks
+/// cannot, and are skipped.
 fn add_conditions<'t>(trace: &mut Trace<'t>, walk: &FinishedWalk<'t, '_>) {
     let undecided = walk
         .checks
@@ -217,7 +221,8 @@ fn add_values(
         Subject::Var(name) => (format!("var.{name}"), false),
         Subject::Local(name) => (format!("local.{name}"), false),
         Subject::Module { call, .. } => (format!("module.{call}"), false),
-        // The unknown attributes of a resource or data source result from a change, which is covered already.
+        // The unknown attributes of a managed resource or data source result from its own change, whose arguments are
+        // hashed already. There is no need to follow them further.
         Subject::Resource(resource) => (resource.to_string(), resource.mode != Mode::Ephemeral),
         _ => return true,
     };

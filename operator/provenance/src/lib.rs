@@ -7,6 +7,10 @@
 //! A [`Recorder`] receives the evaluated arguments through the engine's hooks during a plan, and returns its
 //! [`Provenance`]. The analysis follows the references of those arguments without evaluating their expressions.
 //!
+//! A *read* is a data source or an ephemeral resource. It *supplies* a provider whose arguments refer to it. A
+//! *selector* is the path to the part of a value that is used, such as `["data", "token"]` for
+//! `data.vault_secret.a.data["token"]`.
+//!
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|
 //! | `recorder` | Collects the evaluated arguments, and analyzes the finished walk |

@@ -56,18 +56,21 @@ impl fmt::Display for Block {
 /// The origins of the arguments of all provider configurations, and of the reads that supply them.
 #[derive(Clone, Debug, Default)]
 pub struct Origins {
+    /// For each block, the path and the origin of each argument that is not a constant.
     arguments: BTreeMap<Block, Vec<(Path, Origin)>>,
     /// The provider of each data source and ephemeral resource that any argument refers to.
     providers: BTreeMap<ConfigResource, ProviderConfig>,
 }
 
 impl Origins {
-    /// `tree` must be the one with which `arguments` were evaluated.
+    /// Traces the arguments of all providers, and of the reads that supply them. `tree` must be the one with which
+    /// `arguments` were evaluated.
     pub fn find(tree: &Tree, arguments: &BlockArguments) -> Self {
         let mut origins = Self::default();
         let mut applying = BTreeMap::new();
 
-        // Providers sort first, so their suppliers are known when the reads follow.
+        // `Block::Provider` sorts before `Block::Read`, so the reads that providers refer to are known when the reads
+        // follow.
         for (block, value) in arguments {
             if let Block::Read(address) = block
                 && !origins.is_supplier(&address.resource.config())

@@ -19,7 +19,8 @@ use crate::{
     trace::{Context, Trace},
 };
 
-/// The selectors that a plan uses, by the address of a resource in the configuration. A stored format.
+/// The parts of resources that a plan uses, as selectors by the address of the resource in the configuration. This type
+/// is stored, so its serialized form must not change.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Reads(BTreeMap<String, BTreeSet<Selector>>);
 
@@ -169,7 +170,8 @@ fn within<'s>(key: &InstanceKey, selector: &'s [Key]) -> Option<&'s [Key]> {
 
 /// Adds the selected primitive values in `json`, which is at the path of `attribute`, to `observed`.
 ///
-/// A document in a string is split too, because a login's response can have both a token and stable settings.
+/// A string that contains a JSON object is split too. For example, the response of a login can contain both a token,
+/// which differs at every read, and settings that do not.
 fn collect(json: &Json, selector: &[Key], attribute: &mut Attribute, observed: &mut Observed) {
     let parts: Vec<(String, &Json)> = match json {
         Json::Null => return,

@@ -17,7 +17,8 @@ pub(crate) fn of_steps(steps: &[Step]) -> Selector {
     steps.iter().map(key).collect()
 }
 
-/// A number such as `1.0` selects every element, because its text differs from that of the index.
+/// The key for a literal index. A number in an unusual form, such as `1.0`, would not match the text of the index `1`,
+/// so it selects every element.
 fn of_literal(key: &Literal) -> Key {
     match key {
         Literal::String(text) => Some(text.to_string()),

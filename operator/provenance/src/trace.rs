@@ -13,7 +13,8 @@ use ashlar_syntax::{Body, Expr, ExprKind, Literal, ObjectItem, Traversal};
 
 use crate::selector::{self, Key, Selector};
 
-/// Bounds the search. Further references to the same subject select all of it.
+/// The maximum number of distinct selectors for one subject, which bounds the search. Further references to the subject
+/// select all of it.
 const MAX_SELECTORS: usize = 256;
 
 /// The place where an expression is evaluated.
@@ -44,7 +45,8 @@ impl<'t> Context<'t> {
 pub(crate) struct Use<'t> {
     pub(crate) module: Module,
     pub(crate) reference: Reference<'t>,
-    /// Starts at the subject, so it includes an instance key and the name of a module's output.
+    /// The part of the subject that is used. It starts at the whole resource or module call, so it includes an instance
+    /// key and the name of a module's output.
     pub(crate) selector: Selector,
 }
 
@@ -55,13 +57,15 @@ struct Pending<'t> {
     selector: Selector,
 }
 
-/// Yields each [`Use`] once. The caller decides which ones to follow.
+/// A search through references. The caller adds expressions, takes each [`Use`] that they lead to from
+/// [`Trace::next_use`], and decides whether to [follow](Trace::follow) it. Each is returned once.
 pub(crate) struct Trace<'t> {
     tree: &'t Tree,
     /// The expressions that are not visited yet.
     pending: Vec<Pending<'t>>,
     /// The uses that are not yielded yet.
     found: Vec<Use<'t>>,
+    /// The selectors with which each subject has been reached.
     seen: HashMap<(Module, Subject), BTreeSet<Selector>>,
     /// Caches the arguments of the call of each module.
     call_arguments: HashMap<Module, BTreeMap<Arc<str>, &'t Expr>>,
@@ -78,6 +82,7 @@ impl<'t> Trace<'t> {
         }
     }
 
+    /// Adds expressions whose whole values are used.
     pub(crate) fn add_all(&mut self, context: &Context<'t>, exprs: impl IntoIterator<Item = &'t Expr>) {
         for expr in exprs {
             self.add(context, expr, Selector::new());
@@ -198,6 +203,8 @@ impl<'t> Trace<'t> {
 
     /// Passes the selector on to the operands of an expression. An operand is used as a whole unless the syntax shows
     /// which of its parts reach the result.
+    ///
+    /// For example, if only `x` is used of `c ? a : b`, then `a.x` and `b.x` are used, and all of `c`.
     fn visit(&mut self, context: &Context<'t>, expr: &'t Expr, selector: Selector) {
         let after = |prefix: Selector| [prefix, selector.clone()].concat();
         match &expr.kind {
@@ -286,6 +293,7 @@ impl<'t> Trace<'t> {
             .resource(&resource.within_config(context.module.clone()))
     }
 
+    /// Records the use of a reference. `rest` selects the used part of the reference's value.
     fn visit_traversal(&mut self, context: &Context<'t>, traversal: &'t Traversal, rest: &[Key]) {
         let Ok(Some(reference)) = Reference::parse(traversal) else {
             return;
