@@ -229,6 +229,7 @@ fn remote(text: &str) -> Result<RemotePackage, SourceError> {
             (None, location.to_owned())
         }
         [host, owner, name, ref inside @ ..] if GIT_HOSTS.contains(&host) && !segments.contains(&"") => {
+            // In `HOST/OWNER/NAME/a//b`, both `a` and `b` are parts of the subdirectory.
             subdirectory = match (inside, &*subdirectory) {
                 ([], _) => subdirectory,
                 (_, "") => inside.join("/"),

@@ -94,7 +94,8 @@ pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
         header: block.header,
     };
 
-    // `ActionTrigger::actions` also stores the keywords of the destroy events and of `on_failure`.
+    // `ActionTrigger` is a released type that has no fields for destroy events or `on_failure`. Their keywords are
+    // appended to `actions` instead, where the methods of the type find them.
     for (event, keyword) in events {
         match event.as_trigger_event() {
             Some(event) => trigger.events.push(event),
@@ -103,7 +104,9 @@ pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
     }
     trigger.actions.extend(block.read("on_failure", on_failure));
 
-    if let Some((event, condition)) = trigger.destroy_events().next().zip(trigger.condition.as_ref()) {
+    if let Some(event) = trigger.destroy_events().next()
+        && let Some(condition) = &trigger.condition
+    {
         let detail = format!(
             "An action_trigger block with {} cannot have a condition. Remove the condition, or move the \
              event to a separate block.",
@@ -117,6 +120,7 @@ pub(super) fn trigger(mut block: Reader<'_>) -> ActionTrigger {
     trigger
 }
 
+/// Returns the expression if it is a valid `on_failure` keyword, and otherwise reports an error.
 fn on_failure(keyword: &Expr, diags: &mut Diags) -> Option<Expr> {
     if OnFailure::parse(keyword).is_none() {
         let detail = "Set on_failure to halt, taint or continue, without quotes.";

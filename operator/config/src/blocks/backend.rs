@@ -79,7 +79,8 @@ impl ModuleBuilder {
     }
 }
 
-/// Ashlar does not use most backends, but rejects the types that Terraform does not have.
+/// Returns the error for a backend type that does not exist in the dialect. Ashlar stores the state itself, but a
+/// misspelled type is still an invalid configuration.
 fn unsupported_backend(block: &Block, dialect: Dialect) -> Option<Diag> {
     let mut types = vec![
         "azurerm",

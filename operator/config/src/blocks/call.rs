@@ -75,6 +75,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
 
 const IGNORE_DEPRECATIONS: &str = "ignore_nested_deprecations";
 
+/// Decodes the `ignore_nested_deprecations` argument, which must be a constant bool.
 fn ignores_deprecations(expr: &Expr) -> Result<bool, Diags> {
     let (value, diags) = evaluate_constant(expr);
 

@@ -41,6 +41,7 @@ pub(super) fn decode(block: &mut Reader<'_>) {
             config.check = Some(name.clone());
             resource::register(candidate, resource.clone(), config);
             data = Some(resource);
+            // The block had no errors before it was registered, so an error now means that its name is taken.
             is_duplicate_data = candidate.has_errors();
             break;
         }

@@ -31,7 +31,8 @@ pub(super) fn constant_string(expr: &Expr, diags: &mut Diags) -> Option<Arc<str>
     decode_constant(expr, &Type::String, diags)?.as_str().cloned()
 }
 
-/// A placeholder address, which is replaced once the whole tree is loaded.
+/// Returns a placeholder for the absolute address of a provider configuration. The real address depends on the calling
+/// modules, so `providers::resolve` sets it once the whole tree is loaded.
 pub(super) fn unresolved_provider(local: &LocalProvider) -> ProviderConfig {
     ProviderConfig {
         module: ModuleAddr::root(),
@@ -41,6 +42,7 @@ pub(super) fn unresolved_provider(local: &LocalProvider) -> ProviderConfig {
     }
 }
 
+/// Returns an error unless the expression is the keyword of the `supported` language edition.
 pub(super) fn check_edition(expr: &Expr, supported: &str) -> Option<Diag> {
     let (summary, detail) = match expr.keyword() {
         Some(edition) if edition == supported => return None,

@@ -47,6 +47,8 @@ pub(super) fn shape(parent: &Reader<'_>) -> &'static Shape {
     parent.builder.by_dialect(&SHAPE, &OPENTOFU_SHAPE)
 }
 
+/// Decodes the `lifecycle` block of `resource`. For any mode but a managed resource, only conditions and `enabled` are
+/// allowed.
 pub(super) fn decode(mut block: Reader<'_>, resource: &Resource) -> Lifecycle {
     let inspect = |rule: &Block, diags: &mut Diags| check_self_references(rule, resource, diags);
     let mut lifecycle = Lifecycle {
@@ -87,6 +89,8 @@ pub(super) fn decode(mut block: Reader<'_>, resource: &Resource) -> Lifecycle {
         }
     }
 
+    // `TRIGGERS.read` also returns the first invalid entry. Drop it if its reference is malformed, which has been
+    // reported already.
     lifecycle
         .replace_triggered_by
         .retain(|entry| !references(entry).1.has_errors());
@@ -120,6 +124,7 @@ fn reject_remaining(mut block: Reader<'_>, mode: Mode) {
     }
 }
 
+/// Reports a precondition or postcondition that refers to its own resource by name.
 fn check_self_references(rule: &Block, resource: &Resource, diags: &mut Diags) {
     for name in CONDITION_SHAPE.required {
         if let Some(argument) = rule.body.decoded().attribute(name)
@@ -161,7 +166,8 @@ impl Lifecycle {
         }
     }
 
-    /// In OpenTofu, `prevent_destroy` can be any expression. A constant is evaluated immediately.
+    /// Stores OpenTofu's `prevent_destroy`, which can be any expression. A constant that converts to a bool is stored as
+    /// its value. Any other expression is stored in `prevent_destroy_when`, for planning to evaluate.
     fn set_prevent_destroy(&mut self, expr: Expr) {
         let (value, errors) = evaluate_constant(&expr);
         match convert(&value, &Type::Bool) {
@@ -171,7 +177,7 @@ impl Lifecycle {
     }
 }
 
-/// The path of a relative reference.
+/// Converts an entry of `ignore_changes`, such as `tags["Name"]`, to a path within the resource's object.
 pub(crate) fn path(traversal: &Traversal) -> Path {
     let step = |step: &Step| match step {
         Step::Attr { name, .. } => PathStep::Attr(name.clone()),

@@ -2,6 +2,24 @@
 //!
 //! [`ModuleBuilder`] passes each block to the submodule for its type. A [`Shape`] lists the arguments and nested
 //! blocks that a type accepts.
+//!
+//! | Module | Decodes |
+//! |---|---|
+//! | `resource`, `lifecycle`, `provisioner` | `resource`, `data` and `ephemeral` blocks, and their nested blocks |
+//! | `call` | `module` blocks |
+//! | `output` | `output` and `locals` blocks |
+//! | `provider`, `action`, `check` | The blocks with these names; `action` also decodes `action_trigger` |
+//! | `refactor` | `moved`, `removed` and `import` blocks |
+//! | `terraform`, `backend`, `required_provider` | The `terraform` block, and its nested blocks |
+//! | `opentofu` | OpenTofu's `language` and `encryption` blocks |
+//! | `query` | The `list` blocks of query files |
+//!
+//! `ashlar-eval` decodes `variable` blocks. The remaining modules support the decoders:
+//!
+//! - `reader`: reads the items of a block by name, and reports their errors
+//! - `common`, `references`: the names, constants and meta-arguments that several block types share
+//! - `overrides`: merges a block of an override file, such as `override.tf`, into the block that it overrides
+//! - `catalog`: lists every shape, for the language reference
 
 mod action;
 pub(crate) mod backend;
@@ -34,6 +52,8 @@ use ashlar_value::Dialect;
 use self::{common::declared_twice, overrides::override_not_allowed, reader::Reader};
 use crate::model::Module;
 
+/// The top-level blocks of a configuration file in the Terraform dialect. `required_providers` is listed only so that a
+/// misplaced block gets a specific error.
 pub(crate) const FILE: Shape = Shape {
     required: &[],
     optional: &[],
@@ -56,6 +76,7 @@ pub(crate) const FILE: Shape = Shape {
     ],
 };
 
+/// Like [`FILE`], for the OpenTofu dialect.
 pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
     required: &[],
     optional: &[],
@@ -85,7 +106,9 @@ pub(crate) struct ModuleBuilder {
     pub(crate) diags: Diags,
     /// The type and body of the last `backend` block.
     pub(crate) backend: Option<(String, Body)>,
+    /// Whether a `required_providers` block has been decoded. The regular files can contain only one.
     has_required_providers: bool,
+    /// The arguments in `required_providers` that the loader must still evaluate.
     pub(crate) dynamic_requirements: required_provider::DynamicRequirements,
     /// Whether the current file has a `.tofu` or `.tofu.json` extension.
     pub(crate) is_tofu_file: bool,
@@ -96,7 +119,8 @@ pub(crate) struct ModuleBuilder {
     pub(crate) imported: BTreeSet<ResourceInstance>,
 }
 
-/// The settings that the current override file has already replaced.
+/// The settings that the current override file has already replaced. The first such block in an override file replaces
+/// the module's setting, so the module alone cannot show whether a block is the file's second one.
 #[derive(Default)]
 pub(crate) struct OverriddenSettings {
     pub(crate) version: bool,
@@ -131,7 +155,7 @@ impl ModuleBuilder {
     }
 
     fn decode(&mut self, block: Block) {
-        let (decode, shape): (fn(&mut Reader<'_>), _) = match &*block.kind.name {
+        let (decode_block, shape): (fn(&mut Reader<'_>), _) = match &*block.kind.name {
             "check" if self.overriding => return self.diags.push(override_not_allowed(&block)),
             "language" if self.overriding => {
                 let detail = "An override file cannot contain a language block. Move it to a regular \
@@ -150,6 +174,7 @@ impl ModuleBuilder {
             "data" => (|block| resource::decode(block, Mode::Data), resource::DATA),
             "ephemeral" => (
                 |block| resource::decode(block, Mode::Ephemeral),
+                // In OpenTofu, the shape accepts provisioners, so that `resource::decode` gives them a specific error.
                 self.by_dialect(resource::DATA, resource::RESOURCE),
             ),
             "import" => (refactor::import, refactor::IMPORT),
@@ -169,7 +194,7 @@ impl ModuleBuilder {
             "resource" => (|block| resource::decode(block, Mode::Managed), resource::RESOURCE),
             _ => return,
         };
-        decode(&mut Reader::new(self, block, &shape));
+        decode_block(&mut Reader::new(self, block, &shape));
     }
 
     pub(crate) fn variable_block(&mut self, block: &Block) {

@@ -17,7 +17,7 @@ pub(crate) const LANGUAGE: Shape = Shape {
     blocks: &[("compatible_with", &[])],
 };
 
-/// Other arguments are for other tools, and are ignored.
+/// The `compatible_with` block. Arguments other than `opentofu` name other tools, and are ignored.
 pub(crate) const COMPATIBLE_WITH: Shape = Shape {
     required: &[],
     optional: &["opentofu"],
@@ -38,6 +38,7 @@ pub(crate) const ENCRYPTION: Shape = Shape {
 
 /// The first OpenTofu release that supports `compatible_with`.
 const FIRST_SUPPORTED: &str = "1.12.0";
+/// A release without `language` blocks. A constraint that allows it is ineffective, because it cannot parse the block.
 const LAST_UNSUPPORTED: &str = "1.11.0";
 
 pub(super) fn language(block: &mut Reader<'_>) {
@@ -97,7 +98,8 @@ fn experiment_error(entry: &Expr) -> Diag {
 }
 
 impl ModuleBuilder {
-    /// Checks only the structure of the block, because Ashlar stores state and plans itself.
+    /// Records that the module has an `encryption` block. Only its structure is checked, because Ashlar stores states
+    /// and plans itself.
     pub(crate) fn encryption_block(&mut self, block: Block) {
         let header = block.header();
         let mut diags = Diags::new();

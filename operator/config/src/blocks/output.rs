@@ -37,6 +37,7 @@ pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
 
 pub(super) fn decode(block: &mut Reader<'_>) {
     let [name] = block.names(["output name"]);
+    // An override replaces only the arguments that it sets. Reading an argument removes it, so note the names first.
     let overridden = block.builder.overriding.then(|| block.content.names());
     block.forbid(
         "postcondition",

@@ -26,7 +26,10 @@ pub(crate) fn override_not_allowed(block: &Block) -> Diag {
     Diag::error(format!("Can't override {kind} blocks"), detail).at(block.header())
 }
 
-/// A field whose value shows whether the override sets it.
+/// Merges one field of an override, the `patch`, into the same field of the original block.
+///
+/// It is implemented for the types that have a value for "not set": `None`, an empty list, or a `Broken` expression. A
+/// patch with that value changes nothing.
 trait Overlay {
     fn overlay(&mut self, patch: Self);
 }

@@ -59,6 +59,7 @@ pub(super) fn list(block: &mut Reader<'_>) {
 
     let is_valid = !block.has_errors();
     let earlier = block.builder.module.resources.get(&resource);
+    // A duplicate in the same file gets this error in addition to the general one from `register`.
     if earlier.is_some_and(|earlier| earlier.header.file == block.header.file) {
         let detail =
             format!("{resource} is declared twice in this file. Rename or remove one of the blocks.");

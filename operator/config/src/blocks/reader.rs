@@ -20,10 +20,13 @@ pub(super) struct Reader<'m> {
     pub(super) builder: &'m mut ModuleBuilder,
     /// The dialect whose rules apply to this block.
     pub(super) dialect: Dialect,
+    /// The source range of the block's type and labels.
     pub(super) header: Span,
+    /// The opening brace, where a missing argument is reported.
     pub(super) open: Span,
     /// The items that have not been read yet.
     pub(super) content: ShapeContent,
+    /// The block's type, such as `resource`.
     keyword: Ident,
     labels: Vec<Ident>,
     /// The index of this block's first diagnostic in the builder.
@@ -31,7 +34,10 @@ pub(super) struct Reader<'m> {
 }
 
 impl<'m> Reader<'m> {
-    /// Starts reading a block. A shape that has the escaping block `_` also accepts items that it does not list.
+    /// Starts reading a block, and reports its missing and unsupported items.
+    ///
+    /// A shape that lists the escaping block `_` belongs to a block whose other items are defined elsewhere, for example
+    /// by a provider's schema. Those items are not errors, and [`Self::body`] returns them.
     pub(super) fn new(builder: &'m mut ModuleBuilder, block: Block, shape: &Shape) -> Self {
         let header = block.header();
         let first_diag = builder.diags.len();
@@ -197,8 +203,10 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// Returns the items that the shape does not list, and the escaped ones. Call this after reading the nested blocks,
-    /// because it reports those that remain as reserved.
+    /// Returns the items that the shape does not list, together with those in the escaping block `_`.
+    ///
+    /// Call this after reading the nested blocks. A listed block type that is still unread then counts as reserved, and
+    /// is reported.
     pub(super) fn body(&mut self) -> Body {
         let body = std::mem::take(&mut self.content.rest);
         if self.content.blocks.is_empty() {

@@ -1,4 +1,7 @@
-//! `moved`, `removed` and `import` blocks.
+//! Decodes the blocks that change which object in the state an address refers to.
+//!
+//! `moved` gives an object a new address, `removed` destroys or forgets an object whose block was deleted, and `import`
+//! adopts an existing object. Each block is appended to a list in the module, and planning acts on it later.
 //!
 //! Behavior reference: Terraform `configs/moved.go`, `removed.go`, `import.go`.
 
@@ -49,32 +52,36 @@ pub(crate) const IMPORT: Shape = Shape {
     blocks: &[],
 };
 
+/// Decodes a `moved` block. Its two addresses must be of the same kind: both resources, or both modules.
 pub(super) fn moved(block: &mut Reader<'_>) {
-    let endpoint = |expr: &Expr| address::parse_endpoint(&static_expr::traversal(expr)?);
-    let [Some(from), Some(to)] = ["from", "to"].map(|name| block.parse(name, endpoint)) else {
+    let parse_address = |expr: &Expr| address::parse_endpoint(&static_expr::traversal(expr)?);
+    let [Some(from), Some(to)] = ["from", "to"].map(|name| block.parse(name, parse_address)) else {
         return;
     };
 
-    let header = block.header;
     let is_same_kind = from.resource.is_some() == to.resource.is_some();
-    if is_same_kind && block.builder.overriding {
-        return reject_override(block, "moved");
-    }
-    if block.has_errors() {
+    if !is_same_kind {
+        // The mismatch is reported only if the block has no other error.
+        if !block.has_errors() {
+            block.error(
+                "Invalid \"moved\" addresses",
+                "A resource cannot move to a module address, or a module to a resource address. Use the same \
+                 kind of address in from and to.",
+            );
+        }
         return;
     }
 
-    if is_same_kind {
+    if block.builder.overriding {
+        return reject_override(block, "moved");
+    }
+    if !block.has_errors() {
+        let header = block.header;
         block.builder.module.moved.push(Moved { from, to, header });
-    } else {
-        block.error(
-            "Invalid \"moved\" addresses",
-            "A resource cannot move to a module address, or a module to a resource address. Use the same \
-             kind of address in from and to.",
-        );
     }
 }
 
+/// Reports that an override file cannot contain a block of the type `kind`.
 fn reject_override(block: &mut Reader<'_>, kind: &str) {
     let detail = format!(
         "An override file cannot contain {kind} blocks. Move this block to a regular configuration file."
@@ -82,9 +89,10 @@ fn reject_override(block: &mut Reader<'_>, kind: &str) {
     block.error(format!("Cannot override '{kind}' blocks"), detail);
 }
 
+/// Decodes a `removed` block. Its `from` argument names a managed resource or a whole module.
 pub(super) fn removed(block: &mut Reader<'_>) {
     let from = block.parse("from", |expr| address::removed(&static_expr::traversal(expr)?));
-    let names_resource = matches!(from, Some((_, Some(_))));
+    let names_resource = from.as_ref().is_some_and(|(_, resource)| resource.is_some());
     if !names_resource {
         reject_provisioners(block);
     }
@@ -101,6 +109,9 @@ pub(super) fn removed(block: &mut Reader<'_>) {
     }
 
     let destroy = read_destroy(block, &provisioners);
+
+    // In an override file, the block is checked for errors and then dropped. Unlike `moved` and `import`, it is not
+    // rejected.
     if !block.builder.overriding
         && let Some((module, resource)) = from
     {
@@ -140,6 +151,8 @@ fn read_destroy(block: &mut Reader<'_>, provisioners: &[Provisioner]) -> bool {
     }
 }
 
+/// Reports and removes the `connection` and `provisioner` blocks of a `removed` block that does not name a resource.
+/// Terraform reports each error at the nested block, and OpenTofu at the `removed` block.
 fn reject_provisioners(block: &mut Reader<'_>) {
     for kind in ["connection", "provisioner"] {
         if block.dialect == Dialect::Terraform {
@@ -172,16 +185,19 @@ fn retention_warning(destroy: Option<bool>, provisioners: &[Provisioner]) -> Opt
     }
 }
 
+/// Decodes an `import` block, and reports it if an earlier one in the module has the same target.
 pub(super) fn import(block: &mut Reader<'_>) {
+    // The block is read first, so that its own errors are reported in an override file too.
     let decoded = read_import(block);
     if block.builder.overriding {
         return reject_override(block, "import");
     }
     let Some((target, import)) = decoded else { return };
 
-    // Targets with computed keys can be compared only during planning.
-    let is_constant = operand(&import.to).is_none();
-    if is_constant && !block.builder.imported.insert(target.clone()) {
+    // A target with a computed key, such as `a.b[each.key]`, can be compared only during planning. The parser
+    // stores such a key as a suffix on another expression, which `operand` returns.
+    let has_computed_key = operand(&import.to).is_some();
+    if !has_computed_key && !block.builder.imported.insert(target.clone()) {
         let config = target.resource.config();
         let summary = format!("Duplicate import configuration for \"{config}\"");
         let detail = "Another import block has the same target. Remove one of the blocks.";
@@ -190,8 +206,10 @@ pub(super) fn import(block: &mut Reader<'_>) {
     block.builder.module.imports.push(import);
 }
 
-/// Returns the static target of an import, and the decoded block.
+/// Returns the address that [`static_target`] finds in `to`, and the decoded block. Returns `None` if `to` is missing or
+/// is not the address of a resource, or if the block has an unsupported item.
 fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
+    // If `to` is missing or names no resource, `target` stays `None`, and the other arguments are still checked.
     let mut target = None;
     if let Some(argument) = block.content.take("to") {
         let to = block
@@ -202,7 +220,8 @@ fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
         }
 
         let instance = block.diags().take(static_target(&to));
-        if instance.as_ref().map(|instance| instance.resource.resource.mode) != Some(Mode::Managed) {
+        let mode = instance.as_ref().map(|instance| instance.resource.resource.mode);
+        if mode != Some(Mode::Managed) {
             let detail = "The to argument must be the address of a managed resource.";
             block
                 .builder
@@ -221,9 +240,10 @@ fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
         block.error("Invalid import block", detail);
     }
 
-    let argument = block.content.take("provider");
-    let provider_span = argument.as_ref().map(|argument| argument.span);
-    let provider = argument.and_then(|argument| provider_ref(block, &argument.expr));
+    let provider_argument = block.content.take("provider");
+    let provider_span = provider_argument.as_ref().map(|argument| argument.span);
+    let provider = provider_argument.and_then(|argument| provider_ref(block, &argument.expr));
+
     let (target, to) = target?;
     let config = target.resource.config();
     if !config.module.is_root()
@@ -249,7 +269,8 @@ fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
     Some((target, import))
 }
 
-/// The address in a `to` argument, without its computed keys.
+/// Returns the address in a `to` argument without its computed keys. For example, `module.a[each.key].b.c["x"]` yields
+/// `module.a.b.c["x"]`.
 fn static_target(to: &Expr) -> Result<ResourceInstance, Diags> {
     // The suffixes are listed from right to left, and the last item is the traversal that they follow.
     let mut suffixes: Vec<_> = successors(Some(to), |expr| operand(expr)).collect();

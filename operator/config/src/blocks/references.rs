@@ -101,6 +101,7 @@ fn split(expr: &Expr, dialect: Dialect, diags: &mut Diags) -> Result<(Ident, Vec
         Diag::error(INVALID_PROVIDER, detail).at(reference.span)
     };
 
+    // If the reference is malformed, that one error replaces the diagnostics from parsing it.
     let mut pending = Diags::new();
     let traversal = static_expr::reference(reference, &mut pending).ok_or_else(malformed)?;
     let whole = traversal.span();

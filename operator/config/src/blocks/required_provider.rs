@@ -1,4 +1,7 @@
 //! One entry of a `required_providers` block: an object, or only a version constraint.
+//!
+//! In Terraform, `source` and `version` can use variables, locals and functions. Such an argument is *dynamic*. It is
+//! set aside here, and `load::early` evaluates it later.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -120,7 +123,8 @@ struct EntryArguments {
 /// The fields of an entry in source order. As in Terraform, fields after an unsupported key are ignored.
 struct RequirementObject<'e>(Vec<Field<'e>>);
 
-/// Each field stores its own diagnostics, so that their order does not depend on the order of lookups.
+/// One `KEY = VALUE` item of an entry. It stores its own diagnostics, so that they are reported in source order,
+/// whichever key is looked up first.
 struct Field<'e> {
     key: Option<Arc<str>>,
     item: Item<'e>,
@@ -190,6 +194,7 @@ fn is_dynamic(expr: &Expr) -> bool {
     !errors.has_errors() && evaluate_constant(expr).1.has_errors()
 }
 
+/// Evaluates a `source` or `version` that must be a constant string. `summary` is that of the error.
 fn string(expr: &Expr, summary: &'static str) -> Result<Arc<str>, Diag> {
     if is_dynamic(expr) {
         let detail = "Expressions in required_providers are a feature of Terraform 1.17, which OpenTofu does not have. \
@@ -198,10 +203,14 @@ fn string(expr: &Expr, summary: &'static str) -> Result<Arc<str>, Diag> {
     }
 
     let (value, errors) = evaluate_constant(expr);
-    let text = value.as_str().filter(|_| !errors.has_errors()).cloned();
-    text.ok_or_else(|| Diag::error(summary, "The value must be a quoted string.").at(expr.span))
+    match value.as_str() {
+        Some(text) if !errors.has_errors() => Ok(text.clone()),
+        _ => Err(Diag::error(summary, "The value must be a quoted string.").at(expr.span)),
+    }
 }
 
+/// Decodes the `configuration_aliases` of the provider with the local name `name`. The entry `aws.west` yields
+/// `Some("west")`, and a plain `aws` yields `None`, which is the default configuration.
 fn aliases(name: &str, list: &Expr, diags: &mut Diags) -> Option<Vec<Option<Arc<str>>>> {
     let alias = |item| -> Result<_, Diags> {
         let traversal = static_expr::traversal(item)?;

@@ -83,7 +83,7 @@ impl ModuleBuilder {
 
     fn provider_meta(&mut self, block: Block) {
         let arguments = self.accept(only_arguments(block.body.clone()));
-        let Some((arguments, label)) = arguments.zip(block.labels.first()) else {
+        let (Some(arguments), Some(label)) = (arguments, block.labels.first()) else {
             return;
         };
         for argument in &arguments {
@@ -98,6 +98,8 @@ impl ModuleBuilder {
             provider: label.span,
             header,
         };
+
+        // In an override file, the block is only checked. It does not replace the module's block.
         if let Some(error) = check_local_name(name, header) {
             self.diags.push(error);
         } else if !self.overriding && self.module.provider_metas.insert(name.clone(), meta).is_some() {

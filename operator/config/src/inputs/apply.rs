@@ -66,26 +66,24 @@ pub fn variables_at_apply(
         let supplied = supplied
             .map(|(supplied, _)| supplied)
             .filter(|supplied| !supplied.value.is_null());
-        match (&supplied, required.contains(name)) {
-            (None, true) => {
-                let detail = format!(
-                    "Supply {name:?} again for the apply. The plan was created with a value for this \
-                     ephemeral variable, but holds no copy of it."
-                );
-                diags.push(Diag::error("No value for required variable", detail));
-                continue;
-            }
-            (Some(supplied), false) => {
-                let detail = format!(
-                    "Leave out {name:?}, or plan again with it. An apply accepts only the ephemeral \
-                     variables that the plan was created with."
-                );
-                let mut diag = Diag::error("Ephemeral variable was not set during planning", detail);
-                diag.subject = supplied.place;
-                diags.push(diag);
-                continue;
-            }
-            (Some(_), true) | (None, false) => {}
+        let was_set_in_plan = required.contains(name);
+        if was_set_in_plan && supplied.is_none() {
+            let detail = format!(
+                "Supply {name:?} again for the apply. The plan was created with a value for this \
+                 ephemeral variable, but holds no copy of it."
+            );
+            diags.push(Diag::error("No value for required variable", detail));
+            continue;
+        }
+        if !was_set_in_plan && let Some(supplied) = &supplied {
+            let detail = format!(
+                "Leave out {name:?}, or plan again with it. An apply accepts only the ephemeral \
+                 variables that the plan was created with."
+            );
+            let mut diag = Diag::error("Ephemeral variable was not set during planning", detail);
+            diag.subject = supplied.place;
+            diags.push(diag);
+            continue;
         }
 
         let (value, errors) = variable.value(supplied.as_ref());
@@ -95,7 +93,8 @@ pub fn variables_at_apply(
     (values, diags)
 }
 
-/// Reports an input that differs from the planned value. Variable files apply to every plan, so they are ignored.
+/// Reports an input that differs from the planned value. A different value in a variable file is not reported, because
+/// such a file is not specific to this apply.
 fn check_unchanged(
     variable: &Variable,
     planned: Option<&Value>,

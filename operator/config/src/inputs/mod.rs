@@ -13,7 +13,7 @@ use ashlar_value::{Dialect, Value};
 
 use crate::model::Module;
 
-/// The number of undeclared names in files that get their own warning. The rest share one.
+/// The number of undeclared names in variable files that get their own warning. One more warning counts the rest.
 const MAX_UNDECLARED_WARNINGS: usize = 2;
 
 /// A value for a variable.
@@ -94,6 +94,7 @@ pub fn parse_values_file(
     let is_well_formed = !diags.has_errors();
     let inputs = arguments.into_iter().map(|argument| {
         let (value, errors) = evaluate_constant(&argument.expr);
+        // After a syntax error, evaluation errors are likely to be its consequences, so they are dropped.
         if is_well_formed {
             diags.extend(errors);
         }
@@ -198,6 +199,8 @@ pub fn resolve_variables(
     (resolved, diags)
 }
 
+/// Reports the inputs for which the module declares no variable. The number of warnings is limited, but that of errors
+/// is not.
 fn check_undeclared(module: &Module, inputs: &BTreeMap<Arc<str>, Input>) -> Diags {
     let unknown = inputs
         .iter()

@@ -1,4 +1,5 @@
-//! Evaluates the root module's `backend` or `cloud` block together with its partial configuration.
+//! Evaluates the root module's `backend` or `cloud` block together with its *partial configuration*, which is the
+//! arguments that are supplied separately, as with `-backend-config`.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -100,7 +101,8 @@ impl BackendBlock {
     fn add_body(&mut self, mut body: Body) -> Diags {
         let mut diags = Diags::new();
         match &*self.kind {
-            // The `exec` block describes how a workstation connects.
+            // The `exec` block names a credential command for a user's machine. It is dropped, so that it is not
+            // reported as an unexpected block.
             "kubernetes" => body.blocks.retain(|block| &*block.kind.name != "exec"),
             "cloud" | "remote" => body = self.add_workspaces(body, &mut diags),
             _ => {}

@@ -21,7 +21,8 @@ pub enum VersionCheck {
     Warn,
 }
 
-/// An older series still receives fixes, so its last patch number is not known.
+/// Stands for the last patch number of an older series. Such a series still receives fixes, so the real number is not
+/// known.
 const ANY_PATCH: u8 = 99;
 
 /// The implemented releases, oldest first.

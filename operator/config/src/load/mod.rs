@@ -2,6 +2,11 @@
 //!
 //! The caller's [`ModuleResolver`] fetches the modules.
 //!
+//! - `options`, `resolver`: the settings and result of loading, and the trait that supplies child modules
+//! - `early`: evaluates the values that loading needs, such as the `source` of a module call
+//! - `core_version`: checks `required_version`
+//! - `backend`: evaluates the root module's `backend` or `cloud` block, for callers that need its settings
+//!
 //! Behavior reference: Terraform `configs/config_build.go`, `terraform/node_module_install.go`.
 
 pub(crate) mod backend;
@@ -35,7 +40,8 @@ use crate::rules::dialect::explain_missing_features;
 /// Limits the size of the tree, which can grow exponentially when modules call each other repeatedly.
 const MAX_MODULES: usize = 20_000;
 
-/// Stops recursion that comparing directories cannot detect.
+/// Limits the nesting of module calls. A module that calls itself is normally detected by its directory, but that check
+/// fails if the resolver returns a new directory for each call.
 const MAX_DEPTH: usize = 64;
 
 /// Loads the root module from `files`, and its descendants through `resolver`. `inputs` supplies the root module's
@@ -248,6 +254,7 @@ impl TreeLoader<'_> {
         constants: &ConstantValues,
         dynamic: DynamicRequirements,
     ) {
+        // The scope borrows the whole module, so the entries are moved out while they are updated.
         let mut entries = std::mem::take(&mut member.module.required_providers);
         let early = EarlyScope::new(&member.module, constants, &member.folder, self.resolver.files());
         for (name, arguments) in &dynamic {
@@ -291,7 +298,8 @@ impl TreeLoader<'_> {
         for (name, call) in &caller.module.calls {
             let path = path.child(name.clone());
             let Some(expr) = &call.source else { continue };
-            // Errors in locals are reported once, after the loop.
+            // Errors in locals are reported once, after the loop. OpenTofu still loads the module, because the failed
+            // local may affect only a variable that loading does not need.
             if early.prepare(call).is_err() && caller.module.dialect == Dialect::Terraform {
                 continue;
             }
@@ -391,6 +399,8 @@ impl TreeLoader<'_> {
         let mut constants = ConstantValues::new();
         for (name, variable) in early_variables(&module) {
             let (value, errors) = early.variable_value(variable, arguments.get(name).copied());
+            // A variable with `const = true` must have a value now. Any other variable, which occurs only in OpenTofu,
+            // may depend on resources. It is then omitted without an error, and is unknown during loading.
             if variable.constant {
                 self.diags.extend(errors);
                 constants.insert(name.clone(), value);

@@ -34,7 +34,7 @@ impl LoadOptions {
 /// The result of [`load_with`](crate::load_with).
 #[non_exhaustive]
 pub struct LoadOutcome {
-    /// After an error, the tree is incomplete and must not be planned.
+    /// The loaded modules. After an error, the tree is incomplete and must not be planned.
     pub tree: Tree,
     /// Errors and warnings.
     pub diags: Diags,

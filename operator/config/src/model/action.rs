@@ -256,6 +256,7 @@ impl ActionTrigger {
         &self.actions[self.entry_count()..]
     }
 
+    /// The number of references at the start of `actions`. All items after the last reference are keywords.
     fn entry_count(&self) -> usize {
         let last_entry = self.actions.iter().rposition(|expr| expr.keyword().is_none());
         last_entry.map_or(0, |index| index + 1)

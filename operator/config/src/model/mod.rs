@@ -1,4 +1,15 @@
 //! The decoded configuration. Its structure has been checked, and its expressions are still unevaluated.
+//!
+//! This file defines [`Module`], the declarations in one directory. The submodules define the other types:
+//!
+//! - `tree`: all modules of a configuration, and lookups across them
+//! - `resource`: resources of every mode, with their `lifecycle` and `provisioner` blocks
+//! - `provisioner`: the schemas of the built-in provisioners and of `connection`
+//! - `call`: `module` blocks
+//! - `provider`: `provider` and `provider_meta` blocks, and the entries of `required_providers`
+//! - `values`: `locals`, `output` and `check` blocks
+//! - `action`: `action` and `action_trigger` blocks
+//! - `refactor`: `moved`, `removed` and `import` blocks
 
 mod action;
 mod call;

@@ -137,7 +137,8 @@ impl ResourceConfig {
 }
 
 impl Provisioner {
-    /// Merges this provisioner's `connection` block over `outer`, the one of the enclosing block.
+    /// Returns the connection that the provisioner uses. `outer` is the `connection` block of the enclosing resource or
+    /// `removed` block, and the arguments of the provisioner's own block override its arguments.
     pub fn effective_connection(&self, outer: Option<&Body>) -> Option<Body> {
         match (&self.connection, outer) {
             (Some(inner), Some(outer)) => {

@@ -55,7 +55,7 @@ impl Encryption {
         let ignored = &mut Diags::new();
         let root_files = files.iter().filter(|(name, _)| !name.contains('/'));
         for (name, text) in select_files(root_files.cloned().collect(), Dialect::OpenTofu) {
-            // In JSON, an escape can hide the word.
+            // Skip parsing a file that cannot contain the block. In JSON, a `\u` escape can spell the word differently.
             if !text.contains("encryption") && !text.contains("\\u") {
                 continue;
             }
@@ -87,7 +87,8 @@ impl Encryption {
         encryption
     }
 
-    /// A later method replaces an earlier one, but nothing revokes `enforced`.
+    /// Adds the settings of one `encryption` block. `origin` names its file or variable. A later `method` replaces an
+    /// earlier one, but `enforced = false` does not undo an earlier `enforced = true`.
     fn merge(&mut self, body: Body, origin: &str, diags: &mut Diags) {
         for block in ENCRYPTION.content(body, None, diags).blocks {
             let target = match &*block.kind.name {

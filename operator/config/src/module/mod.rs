@@ -138,7 +138,7 @@ pub fn is_query(name: &str) -> bool {
     has_suffix(name, [".tfquery.hcl", ".tfquery.json"])
 }
 
-/// Hidden files never match.
+/// Whether the file name ends with one of the suffixes. A hidden file never matches.
 fn has_suffix(name: &str, suffixes: [&str; 2]) -> bool {
     !name.starts_with('.') && suffixes.iter().any(|suffix| name.ends_with(suffix))
 }
@@ -152,6 +152,7 @@ fn shadowed_name(name: &str) -> Option<Arc<str>> {
     Some(format!("{}.tf{json}", stem.strip_suffix(".tofu")?).into())
 }
 
+/// Whether this is an override file, such as `override.tf` or `db_override.tf.json`.
 fn is_override(name: &str) -> bool {
     let name = name.rsplit('/').next().unwrap_or(name);
     let stem = name.strip_suffix(".json").unwrap_or(name);

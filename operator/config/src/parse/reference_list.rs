@@ -15,12 +15,17 @@ pub(crate) struct ReferenceList {
     pub(crate) is_target: fn(&Subject) -> bool,
     /// Returns the error for an object that an entry must not refer to.
     pub(crate) forbidden: fn(&Subject) -> Option<Message>,
+    /// The error for an entry that refers to no object of the required kind.
     pub(crate) no_target: Message,
+    /// The error for an entry that refers to more than one such object.
     pub(crate) several_targets: Message,
 }
 
 impl ReferenceList {
-    /// Returns the entries up to the first invalid one. As in Terraform, later entries report only syntax errors.
+    /// Returns the entries of a list, and reports their errors.
+    ///
+    /// The result ends before the first entry that has a syntax error, or with the first entry that breaks the rules. As
+    /// in Terraform, only syntax errors are reported for the entries after that.
     pub(crate) fn read(&self, list: &Expr, diags: &mut Diags) -> Vec<Expr> {
         let items = static_expr::list_items(list, diags);
         let parsed: Vec<_> = items.iter().map(static_expr::parse_json_string).collect();

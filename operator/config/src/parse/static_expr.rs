@@ -88,14 +88,20 @@ pub(crate) fn text(expr: &Expr) -> Option<Arc<str>> {
         return None;
     }
     let (value, diags) = evaluate_constant(expr);
-    value.as_str().filter(|_| !diags.has_errors()).cloned()
+    if diags.has_errors() {
+        return None;
+    }
+    value.as_str().cloned()
 }
 
 fn quoted_text(expr: &Expr) -> Option<Arc<str>> {
     if is_quoted(expr) { text(expr) } else { None }
 }
 
-/// Parses the text of the string at `quotes`, and moves all ranges into that string.
+/// Parses a reference or keyword in quotes, such as `"aws.west"`, and warns that this form is deprecated.
+///
+/// `text` is parsed as a file of its own, so the resulting source ranges are shifted into `quotes`, the range of the
+/// string in the real file.
 fn parse_quoted(text: &str, quotes: Span, noun: &str, diags: &mut Diags) -> Option<Traversal> {
     let mut sources = Sources::new();
     let file = sources.add("", text);

@@ -1,5 +1,8 @@
 //! Checks where each provider configuration of a module comes from.
 //!
+//! A module can get a configuration from its own `provider` block, or *receive* it through the `providers` argument of
+//! the `module` block that calls it. It *forwards* a configuration by naming it in a `providers` argument of its own.
+//!
 //! All facts about a name such as `aws.west` are collected in one [`Binding`], which is then checked in isolation.
 
 use std::collections::BTreeMap;
@@ -31,6 +34,7 @@ struct Binding<'t> {
     forwarded: Vec<Span>,
 }
 
+/// Checks every configuration name of `module`, which is at `path`.
 pub(super) fn check(tree: &Tree, path: &ModuleAddr, module: &Module) -> Diags {
     let caller = tree.call(path).map(|(_, call)| call.header);
     let bindings: Vec<_> = collect(tree, path, module).into_iter().collect();
@@ -92,7 +96,8 @@ fn collect<'t>(tree: &'t Tree, path: &ModuleAddr, module: &Module) -> BTreeMap<L
         && let Some(parent) = tree.members.get(&parent)
     {
         for passed in &call.providers {
-            // If the caller also declares the child's name for the provider, Terraform checks that entry instead.
+            // For `providers = { aws = other }`, the supplied provider is normally the caller's `other`. If the caller
+            // also has `aws` in its `required_providers`, Terraform takes the provider from that entry instead.
             let child = &passed.child.local;
             let is_shadowed = module.dialect == Dialect::Terraform
                 && child.alias.is_none()
@@ -106,7 +111,8 @@ fn collect<'t>(tree: &'t Tree, path: &ModuleAddr, module: &Module) -> BTreeMap<L
 }
 
 impl Binding<'_> {
-    /// A configuration has at most one supplier, and a mandatory one has exactly one.
+    /// Reports a configuration that the module both defines and receives, or a mandatory one that has no origin.
+    /// `caller` is the header of the calling `module` block, or `None` in the root module.
     fn check_supply(
         &self,
         path: &ModuleAddr,
@@ -134,7 +140,8 @@ impl Binding<'_> {
         }
     }
 
-    /// A forwarded configuration should have an explicit origin.
+    /// Warns if the module forwards a default configuration that it does not declare, or that it only inherits. `span`
+    /// is the reference that forwards it.
     fn check_forward(
         &self,
         path: &ModuleAddr,
@@ -165,7 +172,8 @@ impl Binding<'_> {
         }
     }
 
-    /// A received configuration must match a declaration of the same provider.
+    /// Reports a received configuration that the module does not declare, or that belongs to a provider other than
+    /// `expected`.
     fn check_received(&self, path: &ModuleAddr, module: &Module, expected: &Provider) -> Diags {
         let Some((PassedProvider { child, parent }, actual)) = &self.received else {
             return Diags::new();

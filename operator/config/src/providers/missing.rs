@@ -7,7 +7,10 @@ use ashlar_diag::{Diag, Diags};
 
 use crate::model::{Module, PassedProvider, Tree};
 
-/// Reports the first configuration that is passed to a module without existing, or else every use of a missing one.
+/// Reports references to provider configurations that do not exist.
+///
+/// If a `providers` argument passes such a configuration, only the first such entry is reported. Otherwise, there is an
+/// error for each resource, action and import that uses one.
 pub fn missing_configurations(tree: &Tree) -> Diags {
     if let Some(error) = missing_provider(tree) {
         return error.into();

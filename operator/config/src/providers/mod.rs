@@ -1,7 +1,9 @@
 //! Determines the provider configuration of each resource, following inheritance and `providers` arguments.
 //!
-//! `bindings` checks each configuration name, `names` checks local provider names, `resolve` follows the calls, and
-//! `missing` reports the configurations that it did not find.
+//! - `resolve`: finds the configuration that each resource and action uses, by following module calls toward the root
+//! - `bindings`: checks where each configuration name in a module, such as `aws.west`, comes from
+//! - `names`: warns about a provider that has more than one local name
+//! - `missing`: reports references to configurations and providers that do not exist
 
 mod bindings;
 pub(crate) mod missing;
@@ -43,7 +45,8 @@ pub(crate) fn check(tree: &Tree) -> Diags {
     diags
 }
 
-/// Whether the block is empty. In legacy modules, such a block declared that the caller passes a configuration.
+/// Whether the block is empty. Before `configuration_aliases` existed, a module used such a *proxy* block to declare
+/// that its caller passes the configuration.
 fn is_proxy(block: &ProviderBlock) -> bool {
     block.body.is_empty() && block.version.is_none() && block.for_each.is_none()
 }

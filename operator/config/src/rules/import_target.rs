@@ -161,7 +161,8 @@ pub fn resolve_traversal(
     Ok(path)
 }
 
-/// The expression to the left of an attribute or index suffix.
+/// Returns the expression to the left of the last suffix, such as `a.b` for `a.b[each.key]`. Returns `None` for a plain
+/// traversal, because it stores its attributes and literal keys as steps and not as suffixes.
 pub(crate) fn operand(expr: &Expr) -> Option<&Expr> {
     match &expr.kind {
         ExprKind::Relative { source, .. } => Some(source),

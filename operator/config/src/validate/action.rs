@@ -37,7 +37,8 @@ impl<'t> Validator<'t> {
                 callers = self.caller_types(&scope.member.module, key);
             }
 
-            // The configuration must be valid for every type of caller. One of them is enough for the diagnostics.
+            // `caller` is the resource that triggers the action, so the configuration must be valid for the type of
+            // every such resource. Report the diagnostics for the first type that fails, or else for the first type.
             let with_caller = |ty: &Type| scope.clone().with_caller(ty.clone());
             let invalid = callers
                 .iter()

@@ -12,7 +12,7 @@ use super::node::{Node, NodeKind, Schemas};
 use crate::model::{DependsOn, LoadedModule, Module, Tree, resource::rule_expressions};
 use crate::rules::reference::schema_of;
 
-/// Finds the position of a node in the graph.
+/// Maps each node to its position in the graph, and finds the nodes that it depends on.
 pub(super) struct NodeIndex<'f, 't> {
     pub(super) tree: &'t Tree,
     pub(super) schemas: &'f Schemas,
@@ -20,6 +20,7 @@ pub(super) struct NodeIndex<'f, 't> {
 }
 
 impl<'t> NodeIndex<'_, 't> {
+    /// Returns the positions of the nodes that `node` depends on. They can repeat, and can include `node` itself.
     pub(super) fn dependencies(&self, node: Node<'t>) -> Vec<usize> {
         let Node { path, member, kind } = node;
         let module = &member.module;
@@ -158,6 +159,8 @@ impl<'t> Collector<'_, 't> {
         }
     }
 
+    /// Adds a dependency on the object that a reference names. An undeclared object is skipped, and is reported when the
+    /// expression is evaluated.
     fn subject(&mut self, subject: &Subject) {
         let path = self.path;
         let module = self.module;
@@ -210,6 +213,7 @@ impl<'t> Collector<'_, 't> {
         self.provider(&config.provider_config);
     }
 
+    /// Adds a dependency on each variable, local, resource, output and module call of a child module.
     fn whole_module(&mut self, path: &'t ModuleAddr, member: &'t LoadedModule) {
         let module = &member.module;
         let kinds = module

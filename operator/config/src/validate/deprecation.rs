@@ -1,4 +1,8 @@
 //! Warns about values that derive from deprecated attributes, resource types and module outputs.
+//!
+//! The scope puts [`Mark::Deprecated`] on the placeholders for those items, and evaluation carries the mark to every
+//! value that is computed from them. Where a marked value is used, this module warns and removes the mark, so that the
+//! value causes no second warning.
 
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
 use ashlar_eval::{Reference, Scope, Subject, block_references, decode_block, locate, references};
@@ -24,9 +28,11 @@ impl StaticScope<'_, '_> {
         calls.any(|call| call.ignore_nested_deprecations)
     }
 
-    /// Warns about a deprecated value, quoting the messages of the referenced objects. Only direct references are
-    /// checked, because locals and module arguments drop the deprecation mark of their value as a whole. A mark on a
-    /// nested part does pass through them, and gets a generic message.
+    /// Warns about the deprecated value at `span`, and quotes the deprecation messages of the objects in `references`.
+    ///
+    /// References are not followed through locals or module arguments. If such a value is deprecated as a whole, it has
+    /// already caused a warning and lost its mark. If only a nested part is deprecated, the mark arrives here without a
+    /// direct reference to its origin, and the warning has a generic text.
     fn report_deprecation(&self, span: Option<Span>, references: &[Reference<'_>], diags: &mut Diags) {
         if self.ignores_deprecations() {
             return;

@@ -38,7 +38,8 @@ pub(super) fn check_import_targets(tree: &Tree) -> Diags {
 fn check_target(tree: &Tree, module: &ModuleAddr, import: &Import) -> Option<Diag> {
     let target = import.target_from(module);
     let Some(config) = tree.resource(&target) else {
-        // The graph has a node for each other undeclared target.
+        // An import of the root module into an existing module has an `Import` node in the graph, and
+        // `import_without_target` checks it. Any other undeclared target must be reported here.
         let has_node = module.is_root() && tree.members.contains_key(&target.module);
         return (!has_node).then(|| undeclared_target(module, import));
     };
@@ -74,8 +75,8 @@ impl<'t> Validator<'t> {
             .unwrap_or_default()
     }
 
-    /// Validates an import whose target is not declared. Configuration can be generated only for a single resource in
-    /// the root module.
+    /// Validates an import whose target has no `resource` block. Such a block can be generated, but only for a resource
+    /// without instance keys in the root module. Any other target is an error.
     pub(super) fn import_without_target(&self, import: &Import) -> Diags {
         let has_constant_key = constant_key(&import.to).is_ok_and(|key| key != InstanceKey::None);
         let has_computed_key =
@@ -90,6 +91,8 @@ impl<'t> Validator<'t> {
             .unwrap_or_default()
     }
 
+    /// Checks the `to`, `id` and `identity` arguments of an import that `module` declares, for each element of its
+    /// `for_each`. Stops at the first failure.
     fn check_import(&self, module: &ModuleAddr, import: &Import) -> Result<(), Diags> {
         let Some((module, member)) = self.tree.members.get_key_value(module) else {
             return Ok(());
@@ -131,6 +134,7 @@ impl<'t> Validator<'t> {
     }
 }
 
+/// Returns the resource's instance key in a `to` argument. Fails if the address is invalid or has a computed key.
 fn constant_key(to: &Expr) -> Result<InstanceKey, Diag> {
     let target = address::parse_endpoint(&static_expr::traversal(to)?)?;
     Ok(target.resource.map_or(InstanceKey::None, |(_, key)| key))
@@ -190,7 +194,8 @@ fn invalid_argument(name: &str, noun: &str, problem: &str, expr: &Expr) -> Diags
         .into()
 }
 
-/// Returns how to fix the address of the import, and the property of the target that requires the fix.
+/// Checks that the kind of key suits the target's `count` or `for_each`. If it does not, returns two phrases for the
+/// message: how to write the address, and what the target has.
 fn key_mismatch(key: &InstanceKey, target: &ResourceConfig) -> Option<(&'static str, &'static str)> {
     Some(match (key, &target.count, &target.for_each) {
         (InstanceKey::Int(_), None, _) => ("without [INDEX]", "no count"),

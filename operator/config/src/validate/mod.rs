@@ -4,6 +4,15 @@
 //! The dependents of a failed block are skipped, so that each mistake is reported once. If there are dependency cycles,
 //! only they are reported.
 //!
+//! | Module | Responsibility |
+//! |---|---|
+//! | `node`, `dependencies`, `graph` | The objects to validate, their dependencies, and the order of the walk |
+//! | `scope` | The placeholder values that references resolve to |
+//! | `resource`, `action`, `call`, `output`, `import`, `provisioner` | The checks for each type of block |
+//! | `repetition` | The checks of `count` and `for_each` |
+//! | `deprecation` | Warnings about values that derive from deprecated attributes and outputs |
+//! | `unsupported` | Valid features that Ashlar does not support; callers run this check separately |
+//!
 //! Behavior reference: Terraform `node_resource_validate.go`, `node_output.go`, `eval_count.go`, `eval_for_each.go`.
 
 mod action;
@@ -146,6 +155,7 @@ struct Validator<'t> {
     tree: &'t Tree,
     schemas: Schemas,
     caps: &'t dyn FunctionContext,
+    /// The values of the locals that have been visited, by module and name.
     locals: BTreeMap<&'t ModuleAddr, HashMap<&'t Arc<str>, Value>>,
     /// The values that module calls pass to variables.
     arguments: BTreeMap<&'t ModuleAddr, HashMap<&'t Arc<str>, Value>>,
@@ -156,6 +166,7 @@ struct Validator<'t> {
 #[derive(Default)]
 struct NodeOutcome<'t> {
     diags: Diags,
+    /// The request for the provider to validate the block. It is sent only if `diags` has no errors.
     request: Option<ValidationRequest<'t>>,
     /// The value of a local or a variable.
     value: Option<Value>,
@@ -181,6 +192,7 @@ impl<'t> Validator<'t> {
         let mut failed = vec![false; graph.nodes.len()];
         for level in graph.levels(order) {
             let mut requests = Vec::new();
+            // The index of the node that made each request.
             let mut requested = Vec::new();
             for index in level {
                 if graph.dependencies[index].iter().any(|other| failed[*other]) {
@@ -219,6 +231,7 @@ impl<'t> Validator<'t> {
         }
     }
 
+    /// Validates one node. Returns `None` if there is nothing to check.
     fn visit(&self, node: Node<'t>) -> Option<NodeOutcome<'t>> {
         let Node { path, member, kind } = node;
         let scope = StaticScope::new(self, path, member);
@@ -267,7 +280,8 @@ impl<'t> Validator<'t> {
         })
     }
 
-    /// Returns `None` if the block is absent or empty, or if its schema is unavailable.
+    /// Decodes a `provider` block for its provider to validate. Returns `None` if the block is absent or empty, or if
+    /// its schema is unavailable.
     fn provider(&self, config: &'t ProviderConfig, scope: StaticScope<'_, 't>) -> Option<NodeOutcome<'t>> {
         let block = scope.member.module.provider_block(config)?;
         if block.body.is_empty() {

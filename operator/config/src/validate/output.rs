@@ -1,6 +1,7 @@
 //! Validation of output blocks.
 //!
-//! Diagnostics are grouped in tiers. An error hides all later tiers.
+//! All checks run, but their diagnostics are collected in five ordered groups, the *tiers*. The tiers after the first
+//! one that has an error are not reported. For example, an invalid precondition hides an error in the value.
 
 use ashlar_addr::Module as ModuleAddr;
 use ashlar_diag::{Diag, Diags};

@@ -21,18 +21,20 @@ impl<'t> Validator<'t> {
     pub(super) fn resource(
         &self,
         resource: &'t Resource,
-        plain: StaticScope<'_, 't>,
+        block_scope: StaticScope<'_, 't>,
     ) -> Option<NodeOutcome<'t>> {
-        let path = plain.path;
-        let config = plain.member.module.resources.get(resource)?;
+        let path = block_scope.path;
+        let config = block_scope.member.module.resources.get(resource)?;
         let repetition = Repetition::of(config.count.as_ref(), config.for_each.as_ref());
-        let instance = plain.clone().with_repetition(repetition);
+        // Unlike `count` and `for_each` themselves, the arguments of an instance can use `count.index` or `each`.
+        let instance_scope = block_scope.clone().with_repetition(repetition);
 
-        // The order matters: any earlier error suppresses redundancy warnings, and provisioners after the first.
-        let mut diags = check_meta_arguments(config, &plain);
+        // The order of the checks matters. Once `diags` has an error, `check_ignore_changes` no longer warns, and only
+        // the first provisioner is checked.
+        let mut diags = check_meta_arguments(config, &block_scope);
         let schema = diags.take(self.resource_schema(resource, config).map_err(Diags::from));
         let request = schema.and_then(|schema| {
-            let arguments = check_arguments(resource, &config.body, schema, &instance, &mut diags)?;
+            let arguments = check_arguments(resource, &config.body, schema, &instance_scope, &mut diags)?;
             check_ignore_changes(config, schema, &mut diags);
             Some(ValidationRequest {
                 provider: &config.provider_config,
@@ -48,15 +50,15 @@ impl<'t> Validator<'t> {
             diags.extend(check_prevent_destroy(expr));
         }
         for rule in &lifecycle.preconditions {
-            diags.extend(rule.validate_for_resource(&instance));
+            diags.extend(rule.validate_for_resource(&instance_scope));
         }
 
-        let created = instance.with_self(resource);
+        let self_scope = instance_scope.with_self(resource);
         for rule in &lifecycle.postconditions {
-            diags.extend(rule.validate_for_resource(&created));
+            diags.extend(rule.validate_for_resource(&self_scope));
         }
         for provisioner in &config.provisioners {
-            check_provisioner(provisioner, config.connection.as_ref(), &created, &mut diags);
+            check_provisioner(provisioner, config.connection.as_ref(), &self_scope, &mut diags);
             if diags.has_errors() {
                 break;
             }
@@ -198,6 +200,7 @@ pub fn check_ephemeral_values(value: &Value, schema: &Block, address: &str, body
     };
 
     let mut diags = Diags::new();
+    // The closure returns whether to descend into the part.
     value.walk(&mut |path, part| {
         let stores_ephemeral = part.marks_deep().contains(Mark::Ephemeral) && !is_write_only(path);
         if stores_ephemeral && part.marks().contains(Mark::Ephemeral) {

@@ -21,7 +21,7 @@ pub(super) enum Repetition {
     Single,
     Count,
     ForEach,
-    /// Both are accepted.
+    /// Both `count` and `each` are accepted. This applies to the arguments of a module call.
     Unknown,
 }
 
@@ -101,7 +101,8 @@ impl<'c, 't> StaticScope<'c, 't> {
         }
     }
 
-    /// The placeholder value of a resource.
+    /// The placeholder value of a resource: an object whose attributes are unknown. If the resource is ephemeral, has
+    /// `count` or `for_each`, or has no schema, even the type is unknown.
     fn resource_value(&self, resource: &Resource) -> Value {
         if resource.mode == Mode::Ephemeral {
             return Value::dynamic().with_marks(Marks::EPHEMERAL);
@@ -126,6 +127,7 @@ impl<'c, 't> StaticScope<'c, 't> {
         mark_deprecated(value, block.deprecated.is_some())
     }
 
+    /// The value that the calling module passes to a variable, if its node has been visited.
     pub(super) fn argument_value(&self, name: &Arc<str>) -> Option<Value> {
         self.validator.arguments.get(self.path)?.get(name).cloned()
     }
@@ -153,10 +155,11 @@ impl<'c, 't> StaticScope<'c, 't> {
         Some(Diag::error("Reference to scoped resource", detail).at(reference.span))
     }
 
-    /// The placeholder value of a module call.
+    /// The placeholder value of a module call: an object with an unknown value for each output. With `count` or
+    /// `for_each`, it is an unknown list or map of such objects.
     fn module_value(&self, name: &Arc<str>) -> Value {
         let child = self.validator.tree.members.get(&self.path.child(name.clone()));
-        let Some((call, child)) = self.member.module.calls.get(name).zip(child) else {
+        let (Some(call), Some(child)) = (self.member.module.calls.get(name), child) else {
             return Value::dynamic();
         };
 
@@ -173,6 +176,7 @@ impl<'c, 't> StaticScope<'c, 't> {
             (None, Some(_)) => Type::map,
         };
         let ty = instance.ty();
+        // If some outputs declare a type and a part of the object's type is still `any`, the whole type is unknown.
         if ty.has_dynamic() && outputs.values().any(|output| output.ty != Type::Dynamic) {
             return Value::dynamic();
         }

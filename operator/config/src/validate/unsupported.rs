@@ -78,7 +78,7 @@ fn ignored_in_children(tree: &Tree) -> impl Iterator<Item = Diag> {
         .map(move |(span, summary)| Diag::warning(summary, detail).at(span))
 }
 
-/// The instances of a provider configuration must be known before planning.
+/// Reports a `provider` block whose `for_each` was unknown during loading. Its instances must be known before planning.
 fn unknown_repetition(block: &ProviderBlock) -> Option<Diag> {
     let for_each = block.for_each.as_ref()?;
     if block.instances.is_some() {
@@ -134,7 +134,7 @@ fn unsupported_argument(argument: &Attribute) -> Option<(Span, Diag)> {
     Some((span, Diag::error("Unsupported connection", detail).at(span)))
 }
 
-/// The `destroy` argument of a `lifecycle` block must be a constant bool.
+/// Reports a `destroy` argument of a `lifecycle` block that is not a constant bool.
 fn check_destroy(expr: &Expr) -> Option<Diag> {
     let (value, errors) = evaluate_constant(expr);
     if !errors.has_errors() && value.as_bool().is_some() {

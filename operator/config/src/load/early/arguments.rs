@@ -40,8 +40,8 @@ impl<'e> Frame<'e> {
 }
 
 impl EarlyScope<'_> {
-    /// Evaluates a provider's `for_each` to its instances. It is not evaluated again, so an unknown value stays
-    /// unknown.
+    /// Evaluates a provider's `for_each`, and returns `each.value` by instance key. The map is `None` if the value is
+    /// invalid or unknown. Planning does not evaluate the expression again, so an unknown value stays unknown.
     pub(crate) fn for_each(&self, expr: &Expr) -> (Option<BTreeMap<Arc<str>, Value>>, Diags) {
         let mut diags = self.check_static_references(expr);
         if diags.has_errors() {
@@ -160,6 +160,7 @@ impl EarlyScope<'_> {
         Some(error)
     }
 
+    /// Evaluates the `version` argument of a module call. Null allows every version.
     pub(crate) fn version(&self, expr: &Expr) -> Result<Constraints, Diags> {
         self.check_call_references(expr, "version")?;
         match self.known_string(expr, "Unknown module version")?.as_str() {
@@ -168,11 +169,14 @@ impl EarlyScope<'_> {
         }
     }
 
+    /// Evaluates and parses the `source` argument of a module call. `versioned` is whether the call has a version
+    /// constraint.
     pub(crate) fn source(&self, expr: &Expr, versioned: bool) -> Result<ModuleSource, Diags> {
         self.check_call_references(expr, "source")?;
         let value = self.known_string(expr, "Unknown module source")?;
         let text = match (value.as_str(), self.dialect()) {
             (Some(text), _) => &**text,
+            // Terraform treats null like an empty source, which `parse_source` rejects.
             (None, Dialect::Terraform) => "",
             (None, Dialect::OpenTofu) => return Err(not_a_string(expr).into()),
         };
@@ -212,6 +216,7 @@ impl EarlyScope<'_> {
         let mut diags = Diags::new();
         let input = expr.map(|expr| {
             let (value, errors) = evaluate(expr, self);
+            // If a function needed files that are unavailable, its errors are dropped and the value is unknown.
             let value = if self.context.take_needed_files() {
                 Value::dynamic()
             } else {
@@ -254,6 +259,7 @@ impl EarlyScope<'_> {
             }
         };
 
+        // If a function needed files that are unavailable, its errors are dropped and the value is unknown.
         let (value, diags) = if self.context.take_needed_files() {
             (Value::dynamic(), Diags::new())
         } else {

@@ -11,6 +11,7 @@ use ashlar_funcs::{FileAccess, FileError, FileKind, FunctionContext};
 
 /// Delegates file access to the resolver, or records that it was unavailable.
 pub(crate) struct EarlyContext {
+    /// Whether a function tried to access a file while `files` was `None`.
     needed_files: AtomicBool,
     files: Option<Arc<dyn FunctionContext>>,
 }
@@ -33,6 +34,7 @@ impl EarlyContext {
         self.files.as_ref()?.original_cwd().ok()
     }
 
+    /// Returns the resolver's files. Without them, it sets `needed_files` and returns a context in which access fails.
     fn filesystem(&self) -> &dyn FunctionContext {
         match self.files.as_deref() {
             Some(files) => files,

@@ -1,7 +1,11 @@
 //! Early evaluation: the values that are needed while modules are still being loaded.
 //!
-//! The sources and versions of modules and providers, and a provider's `for_each`, can use constant variables and the
-//! locals derived from them.
+//! The sources and versions of modules and providers, and a provider's `for_each`, can use *constant variables* and the
+//! locals derived from them. In Terraform, a constant variable is one that sets `const = true`. In OpenTofu, it is any
+//! variable that does not set `const = false`.
+//!
+//! This file defines [`EarlyScope`] and evaluates locals. `arguments` evaluates the arguments of `module`, `provider`
+//! and `backend` blocks, `requirements` those of `required_providers`, and `context` gives functions access to files.
 //!
 //! Behavior reference: Terraform `terraform/node_module_install.go`, `evaluate.go` in its init walk.
 
@@ -40,6 +44,7 @@ pub(crate) type ConstantValues = BTreeMap<Arc<str>, Value>;
 pub(crate) struct EarlyScope<'m> {
     pub(crate) module: &'m Module,
     pub(crate) constants: &'m ConstantValues,
+    /// The module's directory, which is the value of `path.module`.
     pub(crate) directory: &'m str,
     /// The value of `terraform.workspace`, if it is known.
     pub(crate) workspace: Option<&'m str>,
@@ -91,9 +96,10 @@ impl Scope for EarlyScope<'_> {
                 }),
                 _ => Err(reference_errors::path(reference, name).into()),
             },
+            // The argument `true` declares `each` and `count` available, so only a wrong attribute name is an error.
             Subject::Each(name) => unknown_or_error(reference_errors::each(reference, name, true)),
             Subject::Count(name) => unknown_or_error(reference_errors::count(reference, name, true)),
-            Subject::SelfRef => unknown_or_error(Some(reference_errors::invalid_self(reference))),
+            Subject::SelfRef => Err(reference_errors::invalid_self(reference).into()),
             // The remaining objects have no value yet, so only their declarations are checked.
             Subject::Resource(resource) if module.resources.contains_key(resource) => {
                 let is_ephemeral = resource.mode == Mode::Ephemeral;
@@ -179,6 +185,7 @@ impl<'m> EarlyScope<'m> {
             }
         }
 
+        // Find the locals that `roots` need. Validation reports the cycles among the others.
         let mut reached = BTreeSet::new();
         let mut pending: Vec<NodeIndex> = roots
             .iter()
@@ -208,6 +215,7 @@ impl<'m> EarlyScope<'m> {
         self.prepare_locals(&locals_of_call(call))
     }
 
+    /// Evaluates the locals in `roots` and those that they depend on. Fails if any of `roots` has no value afterwards.
     fn prepare_locals(&self, roots: &[Arc<str>]) -> Result<(), LocalFailed> {
         let mut seen = BTreeSet::new();
         let mut pending: Vec<LocalStep> = roots.iter().cloned().map(LocalStep::Visit).collect();
@@ -239,6 +247,7 @@ impl<'m> EarlyScope<'m> {
         }
     }
 
+    /// Evaluates one local after its dependencies. Returns `None` if it has errors, or if a dependency failed.
     fn evaluate_local(&self, name: &str, local: &Local) -> Option<Value> {
         if self.any_failed(&referenced_locals(&local.expr)) {
             return None;

@@ -34,6 +34,8 @@ impl EarlyScope<'_> {
         Ok(())
     }
 
+    /// Evaluates a dynamic `source` or `version` to a string. `unknown_summary` is the summary of the error for a value
+    /// that is not known during loading, and `null_summary` that of the error for null.
     fn requirement_text(
         &self,
         path: &ModuleAddr,

@@ -6,11 +6,12 @@ use self::Symptom::{Experiment, Name, Value};
 
 /// A part of the language that only `owner` has.
 pub(super) struct Feature {
-    /// The enclosing block types and labels, and the item's name. `*` matches any label, and `|` separates alternatives.
+    /// Where the feature occurs: the enclosing block types and labels, and the item's name, joined by dots. `*` matches
+    /// any label, and `|` separates alternatives.
     pub(super) path: &'static str,
     pub(super) owner: Dialect,
     pub(super) symptom: Symptom,
-    /// The subject of a sentence.
+    /// Names the feature at the start of a message, as in "The action block is available only in Terraform".
     pub(super) description: &'static str,
 }
 

@@ -17,7 +17,8 @@ use ashlar_value::Dialect;
 use self::features::{FEATURES, Feature, Symptom};
 use self::position::path_to;
 
-/// Bounds the searches in a file that has very many errors. Far fewer are displayed.
+/// The maximum number of errors to examine. It limits the time for a file with very many errors, of which far fewer
+/// are displayed.
 const MAX_EXPLAINED: usize = 1000;
 
 /// States that only `owner` has a feature, and how to select that dialect.
