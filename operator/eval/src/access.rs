@@ -1,12 +1,14 @@
 //! Index and attribute access.
 //!
-//! Both forms share one lookup, which only reports whether the member exists. Errors are explained separately.
+//! `value[key]` and `value.name` share one lookup, [`member`], which returns `None` if it fails. Only then do
+//! [`index_error`] and [`attribute_error`] work out the reason.
 
 use ashlar_diag::{Diag, Span};
 use ashlar_syntax::{Literal, Step};
 use ashlar_value::{Data, Marks, Type, Value, convert, describe};
 
-/// The value of a constant at `span`. The parser accepts larger exponents than a number can have.
+/// Converts a literal to a value. This fails for a number that the parser accepts but whose exponent is too large for a
+/// value. The error is reported at `span`.
 pub(crate) fn literal(literal: &Literal, span: Span) -> Result<Value, Diag> {
     Ok(match literal {
         Literal::Null => Value::null(Type::Dynamic),
@@ -111,7 +113,10 @@ fn key_type(container: &Value) -> Option<Type> {
     }
 }
 
-/// Looks up a member. `key_marks` apply to elements that are known to exist, and never to attributes.
+/// Looks up an element or attribute. Returns `None` if it cannot exist.
+///
+/// The result has the marks of the container. It also gets `key_marks` if it is an element that is known to exist, but
+/// not if it is an attribute of an object.
 fn member(container: &Value, key: Key<'_>, key_marks: Marks) -> Option<Value> {
     let unknown = |ty: &Type| Value::unknown(ty.clone());
     let value = match (key, container.data()) {
@@ -143,12 +148,13 @@ fn index_error(container: &Value, key: &Value, inherited: Marks) -> Diag {
     };
 
     let mut usage = Usage::of(container);
-    // A splat over primitives of different types reports one error.
+    // Errors with equal text are merged. With one wording for all primitive types, a splat over a mix of them
+    // reports only one error.
     if !container.is_null() && key_type(container).is_none() && container.ty().is_primitive() {
         usage.subject = "A string, number or bool";
     }
 
-    // The key is irrelevant to these, and would produce a different error for each instance.
+    // A null or a set accepts no key at all. Naming the key would only produce a different error for each instance.
     let given = match container.data() {
         Data::Null(_) | Data::Set(..) | Data::Unknown(Type::Set(_), _) => "an index".to_owned(),
         _ => describe::value(key, inherited),
@@ -172,7 +178,7 @@ fn attribute_error(value: &Value, name: &str) -> Diag {
     Diag::error(summary, detail + visible_hint(value, name, Marks::NONE))
 }
 
-/// The byte order mark hint reveals a key, so it is omitted if the container or the name is hidden.
+/// Returns [`byte_order_mark_hint`], unless the container or the name is sensitive or ephemeral. The hint reveals a key.
 fn visible_hint(container: &Value, name: &str, name_marks: Marks) -> &'static str {
     match describe::placeholder(container.marks().union(name_marks)) {
         Some(_) => "",
@@ -182,7 +188,8 @@ fn visible_hint(container: &Value, name: &str, name_marks: Marks) -> &'static st
 
 /// How to select a member from one kind of value.
 ///
-/// The text never depends on the contents. They can be sensitive, and errors are deduplicated by their text.
+/// The three parts form the message in [`Usage::explain`]. They never depend on the value's contents, because those can
+/// be sensitive, and because errors are deduplicated by their text.
 struct Usage {
     subject: &'static str,
     accepts: &'static str,

@@ -1,6 +1,7 @@
 //! Custom conditions: `validation`, `precondition`, `postcondition`, `assert`.
 //!
-//! The condition and the message are classified independently; their combination determines the diagnostics.
+//! The condition and the error message are evaluated separately, because each can be invalid or unknown. The two
+//! outcomes together determine the diagnostics.
 
 use std::sync::LazyLock;
 
@@ -180,7 +181,7 @@ const INVALID_MESSAGE: &str = "Invalid error message";
 const REDACTED: &str = "The error message included a sensitive value, so it will not be displayed.";
 const UNAVAILABLE: &str = "Failed to evaluate condition error message.";
 
-/// A mark that hides a message.
+/// A mark that prevents an error message from being displayed, and the words for the error that explains this.
 struct HidingMark {
     mark: Mark,
     name: &'static str,

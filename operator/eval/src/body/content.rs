@@ -97,7 +97,8 @@ fn classify_properties<'b>(
             }
             match schema.blocks.get(name) {
                 Some(nested) => Some(PropertyKind::Blocks(label_names(nested.nesting))),
-                None => dynamic.filter(|_| name == "dynamic"),
+                None if name == "dynamic" => dynamic,
+                None => None,
             }
         });
 

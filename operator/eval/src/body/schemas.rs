@@ -1,4 +1,8 @@
 //! Derives the schemas of nested blocks, including attributes that can be written as blocks.
+//!
+//! For providers that use the legacy plugin SDK, Terraform accepts `rule { … }` blocks in place of an argument
+//! `rule = [{ … }]`. This is called *block syntax* here. A schema does not state its SDK, so any schema that the legacy
+//! SDK could have declared counts as a legacy one.
 
 use std::{borrow::Cow, sync::Arc};
 
@@ -48,7 +52,8 @@ pub(crate) fn rules_out_legacy_sdk(schema: &schema::Block) -> bool {
         || nested_blocks.any(|nested| rules_out_legacy_sdk(&nested.block))
 }
 
-/// The legacy SDK has no objects, tuples or maps of objects. A collection inside a collection contains only primitives.
+/// Whether the legacy SDK can declare an attribute of this type. It has no objects, tuples or maps of objects, and a
+/// collection inside a collection can contain only primitives.
 fn is_legacy_type(ty: &Type) -> bool {
     match (ty, ty.element()) {
         (Type::Tuple(_) | Type::Object(_), _) | (Type::Map(_), Some(Type::Object(_))) => false,

@@ -42,8 +42,10 @@ impl Decoder<'_> {
 
     /// Returns the context that the nested blocks of a body inherit.
     ///
-    /// If a marked `for_each` generated the body, but the body is not marked as a whole, the iterator receives the marks.
-    /// Terraform omits this, and so reveals the elements of a sensitive `for_each` that nested blocks use.
+    /// The iterator of a `dynamic` block holds an element without the marks of the `for_each` value. Those marks go to
+    /// the body's own arguments and, if [`Decoder::marks_whole_blocks`] is true, to the whole body. Otherwise nothing
+    /// would mark the nested blocks, so the iterator that they see receives the marks. Terraform omits this step, and
+    /// so reveals the elements of a sensitive `for_each` that nested blocks use.
     fn for_nested_blocks<'b>(&self, context: &BodyContext<'b>) -> BodyContext<'b> {
         let mut locals = context.locals.clone();
         if let Some((_, iterator)) = locals.last_mut()

@@ -3,6 +3,11 @@
 //! All references in the block are resolved first. Static validation uses the same decoder without an evaluator, so
 //! that every argument is unknown.
 //!
+//! - `expand`: collects the nested blocks of a body, and generates those of `dynamic` blocks
+//! - `nested`: combines the blocks of one type into a list, set, map or single object
+//! - `locate`: finds the source range for a path in the decoded value
+//! - `block_attributes`: describes the attributes that are written as blocks, for rendering a configuration
+//!
 //! Behavior reference: HCL `hcldec` and `ext/dynblock`, Terraform `configschema/decoder_spec.go`.
 
 pub(crate) mod block_attributes;
@@ -112,8 +117,8 @@ impl<'e> Decoder<'e> {
         value
     }
 
-    /// A marked `for_each` always marks the arguments that are set. Terraform also marks the generated block, unless the
-    /// schema could come from the legacy plugin SDK.
+    /// Whether a block that a marked `for_each` generates is marked as a whole. Its arguments are marked in either
+    /// case. As in Terraform, the block is marked only if the schema cannot come from the legacy plugin SDK.
     fn marks_whole_blocks(&self) -> bool {
         *self
             .marks_whole_blocks

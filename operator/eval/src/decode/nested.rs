@@ -75,7 +75,8 @@ impl Decoder<'_> {
         nested: &NestedBlock,
         diags: &mut Diags,
     ) -> Value {
-        // A repeated label equals that of another block, which can come from a sensitive `for_each`.
+        // The error for a repeated label quotes it. Either of the two blocks can come from a sensitive `for_each`, so
+        // the marks of all blocks decide whether the label is hidden.
         let marks = blocks
             .iter()
             .map(|block| block.context.marks)

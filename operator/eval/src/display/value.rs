@@ -80,7 +80,8 @@ fn delimiters(value: &Value, depth: usize) -> (String, Option<&'static str>) {
     (text, None)
 }
 
-/// The delimiter is `EOT` with the fewest trailing underscores that do not collide with a line of the text.
+/// Formats a multi-line string as a heredoc. Its delimiter is `EOT`, followed by as few underscores as are needed to
+/// differ from every line of the text.
 fn heredoc(text: &str, indented: bool) -> String {
     let used_suffixes: BTreeSet<_> = text
         .lines()

@@ -17,7 +17,7 @@ pub(crate) const CLOCK_INTERVAL: u64 = 4096;
 /// The approximate size of a diagnostic, excluding its detail.
 const DIAGNOSTIC_BYTES: usize = 512;
 
-/// Shared by an evaluation and the templates that it renders.
+/// The counters and the pending errors of an evaluation. The templates that it renders share them.
 #[derive(Default)]
 pub(super) struct Progress {
     /// The current nesting of expressions.

@@ -17,7 +17,7 @@ use crate::access;
 use crate::reference::find::traversals;
 use crate::scope::cache::{CachedResult, ExprCache, Inputs, ResultKind, cache_key};
 
-/// Less work than this is cheaper to repeat than to cache. See [`BYTES_PER_WORK_UNIT`].
+/// The least work for which a result is cached. Anything less is cheaper to repeat. See [`BYTES_PER_WORK_UNIT`].
 const MIN_WORK: u64 = 256;
 
 impl Evaluator<'_> {
@@ -45,6 +45,7 @@ impl Evaluator<'_> {
             // The syntax tree of a template is temporary, so it must not enter the scope's cache.
             RootNames::Plain { .. } | RootNames::Constant => self.template_cache,
         };
+        // Without a shared cache, caching pays off only where local names are bound, as in a loop or a `dynamic` block.
         let in_loop = frame.parent.is_some() || !matches!(frame.binding, Binding::List([]));
         shared.or(in_loop.then_some(&self.loop_cache))
     }
@@ -58,7 +59,8 @@ impl Evaluator<'_> {
         diags: &mut Diags,
     ) -> Option<Value> {
         let cached = cache.get(cache_key(expr, ResultKind::Value), || self.inputs(expr, frame))?;
-        // The reads up to the first changed one are those that a new evaluation would make.
+        // The result is valid only if its files are unchanged. Checking them accesses no additional file: up to the
+        // first changed one, a new evaluation would make the same reads in the same order.
         if !cached.reads.iter().all(|read| self.repeat_read(read)) {
             return None;
         }
@@ -74,8 +76,8 @@ impl Evaluator<'_> {
         Some(value)
     }
 
-    /// Records an evaluation that had no diagnostics. It took the given amount of `work`, and started at `position` in
-    /// the effects.
+    /// Offers the result of an evaluation that had no diagnostics to the cache. `work` is the work that it took, and
+    /// `position` is the length that the log of effects had when it started: see `call::effects`.
     pub(crate) fn cache_result(
         &self,
         cache: &ExprCache,
@@ -100,7 +102,8 @@ impl Evaluator<'_> {
         cache.record(self.budget(), key, is_cacheable, inputs, cached);
     }
 
-    /// Caches one step of an expression, if its `operands` are large. They alone must determine the result.
+    /// Runs `compute`, which is one step in the evaluation of `expr`, and caches its result if an operand is large. The
+    /// result must depend on nothing but the `operands`.
     pub(crate) fn reuse<E>(
         &self,
         expr: &Expr,
@@ -112,7 +115,12 @@ impl Evaluator<'_> {
         let is_large = operands
             .iter()
             .any(|operand| operand.weight() / BYTES_PER_WORK_UNIT >= MIN_WORK);
-        let Some(cache) = self.cache_for(expr, frame).filter(|_| is_large) else {
+        let cache = if is_large {
+            self.cache_for(expr, frame)
+        } else {
+            None
+        };
+        let Some(cache) = cache else {
             return compute();
         };
 
@@ -131,13 +139,15 @@ impl Evaluator<'_> {
         Ok(result)
     }
 
+    /// Returns the values that determine the result of `expr`: one for each traversal, and one for the context.
     fn inputs(&self, expr: &Expr, frame: &Frame<'_>) -> Inputs {
         let values = traversals(expr).into_iter().map(|traversal| {
             let (start, consumed) = self.root_value(traversal, frame)?;
             access::follow(start, traversal.steps.get(consumed..)?).ok()
         });
 
-        // The key includes `reads_skipped_files` and the inherited marks, because they affect how file reads are reported.
+        // `reads_skipped_files` and the inherited marks affect how file reads are reported, so a result is reused only
+        // if they are the same too. One marked bool holds both.
         let context = Value::bool(self.reads_skipped_files()).with_marks(self.inherited.get());
         Inputs(values.chain([Some(context)]).collect())
     }

@@ -57,7 +57,7 @@ impl<'a> Branches<'a> {
         if_false: Operand,
     ) -> Result<Self, Diag> {
         let values = [&if_true.value, &if_false.value];
-        // The cache stores values, so a null carries the type.
+        // The cache can store only values, so the common type is stored as a null of that type.
         let typed_null = || common_type(values).map(Value::null).ok_or(());
         if let Ok(null) = eval.reuse(expr, frame, ResultKind::CommonType, values, typed_null) {
             return Ok(Self {
@@ -127,7 +127,8 @@ impl<'a> Branches<'a> {
         }
     }
 
-    /// Returns a value that covers both branches.
+    /// Returns the result for an unknown condition: an unknown value with the refinements that hold for both branches,
+    /// such as the range of a number. If both branches are null, the result is null.
     fn join(self) -> Value {
         let values = [self.if_true, self.if_false].map(|branch| branch.value.unmark().0);
         if values.iter().all(Value::is_null) {

@@ -138,7 +138,8 @@ fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
     Some(format!("is {phrase}"))
 }
 
-/// A container is reduced to its kind and size, because its elements can have marks of their own.
+/// Describes a value that has no marks of its own. For a container, it gives only the kind and size, because the
+/// elements can be marked.
 fn describe_unmarked(value: &Value, cause: ErrorCause) -> Option<String> {
     match value.data() {
         Data::Unknown(ty, _) => match (type_phrase(ty), cause) {

@@ -29,6 +29,7 @@ pub(crate) enum FunctionSet {
 
 /// The state of one evaluation.
 pub(crate) struct Evaluator<'a> {
+    /// Resolves the names that no loop or `dynamic` block binds.
     pub(crate) root: RootNames<'a>,
     pub(crate) functions: FunctionSet,
     pub(super) progress: Rc<Progress>,
@@ -57,6 +58,7 @@ impl<'a> Evaluator<'a> {
             progress: Rc::default(),
             inherited: Cell::default(),
             timer: None,
+            // The first step reads the clock, so that even a short evaluation notices a time limit or a cancellation.
             work: Cell::new(CLOCK_INTERVAL),
             file_calls: Rc::default(),
             block_bytes: Cell::default(),
@@ -96,7 +98,8 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// Records an error that `try` and `can` must not catch, because their result would then differ from upstream's.
+    /// Records an error that `try` and `can` must not catch, because their result would then differ from that of
+    /// Terraform or OpenTofu. [`Evaluator::finish`] reports it.
     pub(crate) fn report_uncatchable(&self, diag: Diag) {
         self.progress.uncatchable_errors.borrow_mut().push(diag);
     }

@@ -44,6 +44,7 @@ impl Clause {
         null_summary: "Invalid 'for' condition",
     };
 
+    /// Converts the value of the clause to its type. Null is always an error.
     fn check(&self, eval: &Evaluator<'_>, value: &Value) -> Result<Value, Diag> {
         let Self {
             subject, expected, ..
@@ -148,6 +149,8 @@ impl Comprehension<'_, '_> {
         Some(self.output.into_value(self.syntax).with_marks(self.marks))
     }
 
+    /// Reads the files that the key and value clauses name, when those clauses are skipped. See
+    /// [`Evaluator::read_early`].
     fn read_files_early(&self, frame: &Frame<'_>) {
         for skipped in self.syntax.key.iter().chain([&self.syntax.value]) {
             self.eval.read_early(skipped, frame);
@@ -169,24 +172,28 @@ impl Comprehension<'_, '_> {
 
     /// Returns `None` unless the source is known to have an iterable type.
     fn require_iterable(&mut self, source: &Value) -> Option<()> {
-        // A known container needs no further check, which would build its type.
+        // Only a known container has a depth. It needs no further check, which would have to build its whole type.
         if source.depth() > 0 {
             return Some(());
         }
 
-        let error = match (source.is_null(), source.ty()) {
-            (false, ty) if !ty.is_primitive() => return (ty != Type::Dynamic).then_some(()),
-            (false, ty) => Diag::error(
+        let ty = source.ty();
+        let error = if source.is_null() {
+            Diag::error(
+                "Iteration over null value",
+                "A for expression cannot iterate over null. Use an empty collection instead.",
+            )
+        } else if ty.is_primitive() {
+            Diag::error(
                 "Iteration over non-iterable value",
                 format!(
                     "A for expression requires a collection, not a {}.",
                     ty.friendly_name()
                 ),
-            ),
-            (true, _) => Diag::error(
-                "Iteration over null value",
-                "A for expression cannot iterate over null. Use an empty collection instead.",
-            ),
+            )
+        } else {
+            // An unknown value of unknown type is not an error, but nothing is known about the result either.
+            return (ty != Type::Dynamic).then_some(());
         };
         self.report(error, &self.syntax.collection);
         None

@@ -1,4 +1,6 @@
 //! Enforces the limits on an evaluation: steps, time, cancellation, memory, and the size and nesting of values.
+//!
+//! A check that returns a bool returns `true` if the evaluation can continue.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -127,6 +129,7 @@ impl Evaluator<'_> {
         if self.is_exhausted() {
             return;
         }
+        // Using up all steps makes every later step fail, which ends the evaluation.
         self.progress.steps.set(MAX_STEPS);
 
         // The budget's error has the numbers and the name of the setting.
@@ -176,6 +179,7 @@ impl Evaluator<'_> {
         if !self.check_value(&value, span, diags) {
             return Value::dynamic();
         }
+        // A timer means that there is a budget, whose limit was just checked. Otherwise the context's limit applies.
         if self.timer.is_some() || value.weight() <= self.caps().largest() {
             return value;
         }
@@ -202,6 +206,7 @@ impl Evaluator<'_> {
 
     /// Applies the limits on one value and its type to the result of an expression.
     pub(super) fn enforce_result_limits(&self, value: Value, expr: &Expr, diags: &mut Diags) -> Value {
+        // These results can have a type that is much larger than the value, so the type is checked too.
         let derives_type = match expr.kind {
             ExprKind::Conditional { .. } => true,
             ExprKind::Call(_) => {

@@ -1,7 +1,17 @@
 //! The entry points of expression evaluation.
 //!
 //! Each resolves the references (`resolve`), and then walks the syntax tree once (`evaluator`), collecting diagnostics.
-//! Most kinds of expression have their own file.
+//!
+//! | Module | Responsibility |
+//! |---|---|
+//! | `evaluator` | The state of an evaluation, and the dispatch on the kind of expression |
+//! | `resolve` | The values of references and of local names, such as iterators |
+//! | `call`, `conditional`, `for_expr`, `object`, `operators`, `splat`, `template` | One kind of expression each |
+//! | `string_conversion` | Values that must be strings, such as object keys |
+//! | `accounting`, `limits` | Measuring steps, time and memory, and enforcing their limits |
+//! | `caching` | Reusing the results of expensive subexpressions |
+//! | `describe` | The values that are displayed with an error |
+//! | `redaction` | Keeping sensitive values out of errors |
 
 pub(crate) mod accounting;
 mod caching;
@@ -83,7 +93,8 @@ pub(crate) fn evaluate_tolerantly(expr: &Expr, related: &[&Expr], scope: &dyn Sc
                 Some(value) => {
                     resolved.insert(address(traversal), value);
                 }
-                // A misplaced `self` hides only itself. Any other static error hides all names.
+                // A misplaced `self` leaves only that reference unresolved. After any other static error, no reference
+                // is resolved, so each one that is evaluated gets an "Unknown variable" error.
                 None => is_resolvable &= errors.iter().any(is_misplaced_self),
             }
             if std::ptr::eq(owner, expr) {
@@ -107,7 +118,9 @@ fn resolve_tolerantly(
     errors: &mut Diags,
 ) -> Option<(Value, usize)> {
     let unknown = (Value::dynamic(), traversal.steps.len());
-    let Some(Some(reference)) = errors.take(Reference::parse(traversal).map_err(Diags::from)) else {
+    let parsed = errors.take(Reference::parse(traversal).map_err(Diags::from));
+    // A malformed reference and a type keyword, such as `string`, both have no reference to look up.
+    let Some(reference) = parsed.flatten() else {
         return Some(unknown);
     };
 

@@ -23,7 +23,8 @@ pub(crate) struct Operand {
 }
 
 impl Evaluator<'_> {
-    /// A chain of left operands is walked in a loop, so that long sums need no deep stack.
+    /// Evaluates a binary operator. In a chain such as `a + b + c`, each left operand is another operator. The chain is
+    /// walked in a loop, so that a long sum needs no deep stack.
     pub(crate) fn binary(&self, expr: &Expr, frame: &Frame<'_>, diags: &mut Diags) -> Value {
         let mut chain = Vec::new();
         let mut innermost = expr;
@@ -226,6 +227,8 @@ fn binary_result(op: BinaryOp, left: &Operand, right: &Operand) -> (Result<Value
     let unknown = || Value::unknown(result_type(op));
     let (result, relevant) = match left_influence.max(right_influence) {
         Influence::Absorbing(truth) => (Ok(Value::bool(truth)), stronger),
+        // The result is unknown, and only the stronger operand's diagnostics count. The exception is two unknown
+        // operands of which the left has errors: the next arm then reports the diagnostics of both.
         Influence::Unknown if left_influence != right_influence || !left.diags.has_errors() => {
             (Ok(ops::refine_not_null(unknown())), stronger)
         }

@@ -60,6 +60,7 @@ impl<'a> Scope<'a> {
     /// Declares `each`, or the iterator of a `dynamic` block.
     pub(super) fn with_iterator(&self, name: &str, collection: &Values) -> Self {
         let mut keys = collection.keys();
+        // The keys of a list are its positions, which are not tracked. A resource's `for_each` cannot be a list.
         if name != "each" && collection.can_be_list() {
             keys = keys.or(Values::unknown());
         }

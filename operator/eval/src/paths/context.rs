@@ -46,7 +46,8 @@ pub struct Uses {
 }
 
 impl Uses {
-    /// Beyond the limit, the whole directory counts as used.
+    /// Records an argument that could be a path inside the root module's directory. After [`MAX_LOCAL_ARGUMENTS`] of
+    /// them, it records `.` instead, so that the whole directory counts as used.
     pub(super) fn add_local_argument(&mut self, text: &Text) {
         if self.local_arguments.len() >= MAX_LOCAL_ARGUMENTS {
             self.local_arguments.insert(".".into());
@@ -72,7 +73,9 @@ pub(super) struct Context<'a> {
     files: &'a dyn FunctionContext,
     /// The directory of the root module, relative to the source.
     root: &'a str,
+    /// The bytes allocated so far. See [`MAX_CREATED_BYTES`].
     created: AtomicUsize,
+    /// The total size of the intermediate results so far. Above [`MAX_VISITED_BYTES`], the analysis is exhausted.
     visited: AtomicUsize,
     timer: Option<Timer>,
 }

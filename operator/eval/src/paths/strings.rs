@@ -8,10 +8,11 @@ use super::{
     values::{MAX_COMBINATIONS, TOP_NAME, Text, UNKNOWN, Values},
 };
 
-/// Each condition in a template doubles its variants. Above this total size, they are treated line by line.
+/// Limits the total size of a template's possible results, whose number doubles with each condition. Above this size,
+/// [`last_line`] shortens them.
 const MAX_VARIANT_BYTES: usize = 32 << 10;
-/// The placeholders are control characters, which decoders reject. They receive these
-/// private-use characters instead.
+/// Pairs each placeholder with a private-use character that stands in for it while a function such as `jsondecode` runs.
+/// The placeholders themselves are control characters, which those functions reject.
 const PLACEHOLDER_SUBSTITUTES: [(char, char); 2] = [(UNKNOWN, '\u{f7a1}'), (TOP_NAME, '\u{f7a2}')];
 
 /// The result of a function that does not access files.
@@ -163,7 +164,9 @@ fn evaluate_once(context: &Context<'_>, builtin: &Builtin, texts: &[Text]) -> Va
         values = values.map_texts(&|text| translate(text, restoration));
     }
 
-    // A result that was computed from unknown text, but has lost the placeholder, cannot be trusted.
+    // If an argument had unknown parts, the result is reliable only if it still contains the placeholder. Without it,
+    // a string such as a hash is simply wrong. The result of `dirname`, or a collection, can still hold real parts of
+    // the argument, so it remains one of the possible values.
     let retains_unknown = result.as_str().is_some() && !values.texts().iter().all(Text::is_known);
     if retains_unknown || texts.iter().all(Text::is_known) {
         values

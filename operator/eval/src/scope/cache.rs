@@ -21,7 +21,8 @@ use ashlar_value::Value;
 use self::files::{FileCache, FileRead};
 use self::store::{Contents, Store};
 
-/// How many sets of inputs are retained for one subexpression. Instances of different modules can alternate.
+/// How many sets of inputs are retained for one subexpression. One is not enough, because the instances of different
+/// modules can alternate.
 const MAX_RESULTS: usize = 8;
 
 /// The results of subexpressions of one configuration. See [`Scope::cache`](crate::Scope::cache).
@@ -34,6 +35,7 @@ pub struct ExprCache {
 #[derive(Default)]
 struct Entries {
     by_key: BTreeMap<Key, Entry>,
+    /// The approximate size of the entries in bytes, excluding their values.
     overhead: u64,
 }
 
@@ -73,7 +75,7 @@ struct Evaluation {
     result: Option<CachedResult>,
 }
 
-/// A result, which is valid as long as the reads are.
+/// A result, and the file reads that produced it. It is valid as long as each read returns the same value.
 #[derive(Clone)]
 pub(crate) struct CachedResult {
     pub(crate) value: Value,

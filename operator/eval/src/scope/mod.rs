@@ -31,7 +31,7 @@ pub trait Scope: Sync {
     /// evaluation silently, for a failure that was reported elsewhere.
     fn lookup(&self, reference: &Reference<'_>) -> Result<Value, Diags>;
 
-    /// Files, time and randomness for functions.
+    /// The context through which functions access files, time and randomness. The name is short for "capabilities".
     fn caps(&self) -> &dyn FunctionContext;
 
     /// Whether filesystem functions must return the same results during planning and apply.

@@ -228,7 +228,8 @@ struct AttributeConstraint {
 }
 
 impl AttributeConstraint {
-    /// An invalid modifier leaves the attribute required. Returns `None` if it names no type.
+    /// Parses the type of an attribute. If `optional` has an invalid default or extra arguments, the attribute stays
+    /// required. Returns `None` for `optional()`, which names no type.
     fn parse(expr: &Expr, depth: u32, evaluate: Evaluate, diags: &mut Diags) -> Option<Self> {
         let Some(modifier) = as_call(expr).filter(|call| &*call.name.name == "optional") else {
             return Some(Self::required(parse(expr, depth, evaluate, diags)));

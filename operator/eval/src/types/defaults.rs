@@ -113,7 +113,8 @@ impl Defaults {
     }
 }
 
-/// Replaces a null with the default. An unknown value therefore cannot end up null, unless the default can.
+/// Replaces a null attribute with its default. An unknown attribute is refined as not null, because the default would
+/// replace a null, unless the default itself can be null.
 fn fall_back(member: &mut Value, default: &Value) {
     match member.data() {
         Data::Null(_) => *member = default.clone(),

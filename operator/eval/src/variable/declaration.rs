@@ -108,6 +108,7 @@ impl Variable {
             description,
             sensitive: sensitive == Some(true),
             ephemeral: ephemeral == Some(true),
+            // The default is true, but an invalid `nullable` argument counts as false.
             nullable: nullable.unwrap_or(expr("nullable").is_none()),
             constant: constant == Some(true),
             never_constant: constant == Some(false),
@@ -165,6 +166,8 @@ fn name_error(Ident { name, span }: &Ident) -> Option<Diag> {
     Some(Diag::error("Invalid variable name", detail).at(*span))
 }
 
+/// Parses the `type` argument. Unlike other constraints, it accepts a bare `list` or `map`, whose elements have any
+/// type.
 fn declared_type(expr: &Expr) -> Result<(Type, Option<Defaults>), Diags> {
     match (expr.keyword(), &expr.kind) {
         (Some("list"), _) => Ok((Type::list(Type::Dynamic), None)),

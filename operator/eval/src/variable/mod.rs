@@ -95,11 +95,15 @@ pub fn module_call_arguments<'b, 'v>(
 }
 
 impl Variable {
+    /// Applies the defaults of optional attributes, and converts a value to the variable's type. If the variable is
+    /// sensitive or ephemeral, the error message reveals no part of the value.
     fn convert_input(&self, value: &Value) -> Result<Value, String> {
-        let redaction = match (self.sensitive, self.ephemeral) {
-            (true, _) => Marks::SENSITIVE,
-            (false, true) => Marks::EPHEMERAL,
-            (false, false) => Marks::NONE,
+        let redaction = if self.sensitive {
+            Marks::SENSITIVE
+        } else if self.ephemeral {
+            Marks::EPHEMERAL
+        } else {
+            Marks::NONE
         };
 
         let completed = self.defaults.as_ref().map(|defaults| defaults.apply(value));

@@ -15,6 +15,8 @@ use crate::scope::cache::files::FileRead;
 /// Limits the memory of the log. Expressions that read files more often are not cached.
 const MAX_READS: usize = 1 << 16;
 
+/// The log of effects. It stores only the reads since the last unrepeatable effect, because earlier ones are never
+/// needed again.
 #[derive(Default)]
 pub(crate) struct Effects {
     reads: RefCell<Vec<FileRead>>,
@@ -23,7 +25,7 @@ pub(crate) struct Effects {
 }
 
 impl Effects {
-    /// The position for [`Self::reads_since`].
+    /// The number of effects so far. Pass it to [`Self::is_repeatable_since`] and [`Self::reads_since`] later.
     pub(crate) fn position(&self) -> usize {
         self.start.get() + self.reads.borrow().len()
     }
@@ -45,7 +47,7 @@ impl Effects {
         position >= self.start.get()
     }
 
-    /// The distinct reads in their original order, given that they are repeatable.
+    /// The distinct reads from `position` on, in their original order. [`Self::is_repeatable_since`] must be true.
     pub(crate) fn reads_since(&self, position: usize) -> Arc<[FileRead]> {
         let mut seen = BTreeSet::new();
         let reads = self.reads.borrow();

@@ -8,15 +8,17 @@ use ashlar_funcs::{Builtin, Purity};
 use super::effects::Effects;
 use crate::scope::cache::files::FileCache;
 
-/// Shared by an evaluation and the templates that it renders.
+/// The state of the filesystem calls in an evaluation. The templates that it renders share it.
 #[derive(Default)]
 pub(crate) struct FileCalls {
-    /// The number of calls whose result had changed.
+    /// The number of calls whose result differed from that of an earlier call in the run or its plan.
     pub(crate) changed: Cell<usize>,
-    /// See [`ashlar_funcs::FileCall::is_early`].
+    /// Whether the current reads are *early*, that is, for an expression that an unknown value makes the evaluation
+    /// skip. See [`ashlar_funcs::FileCall::is_early`].
     pub(super) is_early: Cell<bool>,
-    /// See [`ashlar_funcs::FileCall::span`].
+    /// The outermost call in progress that can read files. See [`ashlar_funcs::FileCall::span`].
     pub(super) span: Cell<Option<Span>>,
+    /// The file reads and impure calls so far, for deciding what can be cached.
     pub(crate) effects: Effects,
     /// The cache for loops, if the scope has none.
     pub(super) cache: FileCache,

@@ -1,8 +1,11 @@
 //! Reports calls of filesystem functions to the run, so that apply cannot use a file that changed after planning.
 //!
-//! A changed result is an ordinary error, which an unused branch of a conditional discards. `try` and `can` do not
-//! catch it, because their fallback was not planned either. Where an unknown value makes planning skip an expression,
-//! the files that it names are read early.
+//! The run compares each result with the one from planning. A changed result is an ordinary error, which an unused
+//! branch of a conditional discards. `try` and `can` do not catch it, because their fallback was not planned either.
+//!
+//! Planning skips some expressions that apply evaluates, such as the body of a `for` over an unknown collection. There
+//! would then be no planned result to compare with. The files that a skipped expression names are therefore read
+//! anyway, as far as their paths are known. This is an *early* read.
 //!
 //! A repeated call reuses its result while its files are unchanged, and is then not reported again.
 
@@ -30,6 +33,7 @@ struct ReportedRead {
 }
 
 impl Evaluator<'_> {
+    /// Calls a filesystem function, and reports the call to the run.
     pub(super) fn call_file_function(&self, builtin: &Builtin, args: &[Value]) -> CallResult {
         let text = |arg: &Value| convert(arg, &Type::String).ok()?.unmark().0.as_str().cloned();
         let Some(texts) = args.iter().map(text).collect() else {
@@ -139,7 +143,8 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Asks the run whether the result matches the plan. It compares whole results, so a stored one is reported only once.
+    /// Asks the run whether the result matches the plan. That comparison examines the whole result, so a cached result
+    /// that the run has accepted is not reported again for the same kind of read.
     fn is_consistent(
         &self,
         call: &Call,
@@ -239,7 +244,8 @@ impl Evaluator<'_> {
             self.file_calls.leave(is_outermost);
         }
 
-        // This finds the paths that come from the variables of an inner `for` expression or of a template.
+        // A path can also come from the variables of an inner `for` expression or of a template. Only evaluating the
+        // whole expression binds those variables.
         if reads_files {
             self.expr(skipped, frame, &mut Diags::new());
         }

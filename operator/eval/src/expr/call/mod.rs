@@ -1,7 +1,13 @@
 //! Function calls.
 //!
-//! A call checks the number of arguments, evaluates them, and then runs the function. Functions that need unevaluated
-//! arguments, such as `try`, are in `special`.
+//! A call checks the number of arguments, evaluates them, and then runs the function.
+//!
+//! - `arguments`, `errors`: evaluating the arguments, and turning a function's error into a diagnostic
+//! - `special`: the functions that need unevaluated arguments, such as `try`
+//! - `templates`, `render`: the arguments of `templatefile` and `templatestring`, and the rendering of their text
+//! - `provider`: the functions of providers
+//! - `files`, `file_calls`: calling filesystem functions and reporting them to the run, and the state for this
+//! - `effects`: the log of file reads and impure calls, which decides what can be cached
 //!
 //! Behavior reference: HCL `FunctionCallExpr`.
 
@@ -58,7 +64,8 @@ impl Evaluator<'_> {
         };
 
         if result.is_none() && call.expand_last {
-            // An unknown expanded argument skips the other arguments.
+            // If the list before `...` is unknown, the other arguments were not evaluated. Read the files that they
+            // name.
             self.read_early(expr, frame);
         }
         diags.extend(errors);
@@ -115,7 +122,8 @@ impl Evaluator<'_> {
                 self.file_calls.effects.add_unrepeatable();
                 call()
             }
-            // A file is decoded once, even if the expression that names it differs between instances.
+            // A call such as `yamldecode(file(path))` decodes a cached file only once, even if the expression for the
+            // path differs between instances. For any other string, `derive` just makes the call.
             (Purity::Pure, [arg]) if let Some(text) = arg.as_str() => {
                 let derivation = (builtin.name, arg.marks());
                 self.file_cache()
@@ -134,7 +142,7 @@ impl Evaluator<'_> {
         }
     }
 
-    /// `type` is available only in a console, and `plantimestamp` only outside one.
+    /// Whether the function exists in this scope. `type` exists only in a console, and `plantimestamp` only outside one.
     fn is_available(&self, builtin: &Builtin) -> bool {
         let console = self.scope().is_some_and(|scope| scope.is_console());
         match builtin.name {

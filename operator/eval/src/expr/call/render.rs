@@ -43,8 +43,9 @@ impl Evaluator<'_> {
         text: &Arc<str>,
         marks: Marks,
     ) -> Result<Arc<Template>, String> {
-        // An early read, `templatestring` and `templatefile` differ in the name and in the functions that they allow, so
-        // they must not share results. For a file, the text and the marks determine the name.
+        // The `derivation` is the key under which the parsed template is cached for this text. An early read (which has
+        // no name), `templatestring` and `templatefile` name the template differently and allow different functions, so
+        // each has its own key. For a file, the text and the marks determine the name.
         let derivation = match name {
             "" => ("unnamed template", marks),
             STRING_TEMPLATE_NAME => ("string template", marks),

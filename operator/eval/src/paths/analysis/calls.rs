@@ -30,6 +30,7 @@ impl Analysis<'_> {
         }
 
         let Some(builtin) = ashlar_funcs::find(&call.name.name, scope.dialect) else {
+            // This can be a provider's function, which can read any path that it receives.
             let result = Values::transformed(&args);
             self.pass(&result);
             return result;
@@ -52,7 +53,8 @@ impl Analysis<'_> {
         }
     }
 
-    /// A call of `join` with a literal list, in which the order of the elements is known.
+    /// Evaluates a call of `join` with a literal list. [`Values`] does not track the order of elements, but here the
+    /// syntax shows it. Returns `None` for any other call.
     fn join(&mut self, call: &Call, scope: &Scope<'_>) -> Option<Values> {
         let ("join", [separator, list]) = (&*call.name.name, &call.args[..]) else {
             return None;
@@ -124,7 +126,8 @@ impl Analysis<'_> {
         let args = [Value::string(&*directory.text), Value::string(&*pattern.text)];
         let names = ashlar_funcs::find("fileset", Dialect::Terraform)
             .and_then(|fileset| ashlar_funcs::call(fileset, &args, &self.context).ok());
-        names.map_or_else(Values::unknown, |names| Values::of_value(&names, false))
+        let is_from_file = false;
+        names.map_or_else(Values::unknown, |names| Values::of_value(&names, is_from_file))
     }
 
     /// The possible results of rendering any of the templates.
@@ -156,7 +159,8 @@ impl Analysis<'_> {
         }))
     }
 
-    /// The paths that variables add to a rendered file, whose other words do not count as paths.
+    /// Returns the paths that template variables insert into a rendered file. The text of the file itself counts as a
+    /// document and not as a path, so these paths are returned as separate strings.
     ///
     /// A template can extend a path, as in `${top}/lambda`, so the result has the words that contain a variable. If there
     /// are none, it has the variable itself.

@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 
 use super::store::{Contents, Store};
 
-/// A result is stored from this call onward, so that the files that only one instance uses are not retained.
+/// The number of equal calls from which their result is stored. A file that only one instance uses is thus not retained.
 const MIN_CALLS: u32 = 4;
 
 /// The approximate size of an entry, excluding its arguments and its watch.
@@ -26,7 +26,8 @@ pub(crate) struct FileCache(Store<Files>);
 #[derive(Default)]
 struct Files {
     calls: BTreeMap<Call, Slot>,
-    /// What was computed from each stored string, by its address. The slot keeps that address in use.
+    /// The results that were computed from each stored string, such as its parsed template. The key is the string's
+    /// address in memory, which cannot be reused while `calls` holds the string.
     derived: BTreeMap<usize, Vec<Derived>>,
     overhead: u64,
 }
@@ -106,7 +107,8 @@ impl FileCache {
         })
     }
 
-    /// Stores a new result. If it equals the previous one, it retains that one's revision and memory.
+    /// Stores the latest result of a call. If the value is unchanged, the new entry shares the previous entry's revision
+    /// and memory.
     pub(crate) fn store(
         &self,
         budget: Option<&Budget>,

@@ -11,8 +11,10 @@ pub(super) trait Contents: Default + Send + 'static {
     fn overhead(&self) -> u64;
 }
 
-/// Allocates its contents on the first update. The closures that access them must not reserve memory, because that
-/// can empty the store.
+/// Holds the contents of a cache behind a lock. The first update allocates them and registers them with the budget.
+///
+/// The closures that access the contents run under the lock, and must not reserve memory: a reservation can make the
+/// budget measure or empty the store, which takes the same lock.
 #[derive(Default)]
 pub(super) struct Store<T>(OnceLock<Arc<Shared<T>>>);
 
