@@ -170,7 +170,7 @@ impl<'a> Args<'a> {
     }
 }
 
-/// Whether the value's type is not yet known.
+/// Whether the value has no concrete type: an unknown value of unknown type, or a plain `null`.
 pub(crate) fn is_dynamic(value: &Value) -> bool {
     matches!(
         value.data(),

@@ -1,4 +1,21 @@
 //! The definition of a built-in function: its signature, documentation and implementation.
+//!
+//! Each module in `families` has a table of these definitions. An entry sets the fields that are specific to its
+//! function, and takes the others from a constant such as [`PURE`]:
+//!
+//! ```text
+//! Builtin {
+//!     name: "trimspace",
+//!     doc: "Removes white space from both ends of a string.",
+//!     params: &[text("str")],
+//!     examples: &[r#"trimspace(" a ") == "a""#],
+//!     code: Code::Run(|args| Ok(Value::string(args.text(0)?.trim()))),
+//!     ..RETURNS_STRING
+//! }
+//! ```
+//!
+//! Three terms recur. A value is *unknown* if only the apply determines it. It is *dynamic* if not even its type is
+//! known, which also holds for a plain `null`. A *mark* flags a value as sensitive, ephemeral or deprecated.
 
 use ashlar_value::{Dialect, Marks, Type, Value};
 
@@ -34,12 +51,14 @@ impl Builtin {
         self.only.is_none_or(|only| only == dialect)
     }
 
-    /// The result type when all arguments are unknown. As in Terraform, it is dynamic if the function needs the
-    /// concrete type of an `any` argument.
+    /// Returns the type of the result when nothing is known about the arguments but their declared types.
     pub fn result_type(&self) -> Type {
         let params: Vec<&Param> = self.params.iter().chain(&self.variadic).collect();
-        let needs_type = params.iter().any(|param| param.ty == Ty::Any && !param.dynamic);
-        if needs_type && matches!(self.code, Code::Run(_)) {
+
+        // The argument for an `any` parameter is then dynamic. As in Terraform, a dynamic argument makes the result
+        // dynamic too, unless the parameter accepts it. The evaluator does not apply this rule to special forms.
+        let rejects_dynamic_argument = params.iter().any(|param| param.ty == Ty::Any && !param.dynamic);
+        if rejects_dynamic_argument && matches!(self.code, Code::Run(_)) {
             return Type::Dynamic;
         }
 
@@ -62,7 +81,10 @@ impl Builtin {
     }
 }
 
-/// Defaults for a pure function whose result is never null.
+/// The default fields for a table entry: a pure function of both dialects, whose result is never null.
+///
+/// An entry must set `name` and `doc`. It must also set `code`, unless it is a special form: the default is
+/// [`Code::Form`] only because that variant needs no implementation.
 pub(crate) const PURE: Builtin = Builtin {
     name: "",
     doc: "",
@@ -84,9 +106,17 @@ pub(crate) const RETURNS_STRING: Builtin = Builtin {
 
 /// A function parameter.
 ///
-/// By default, a null argument is an error, and an unknown value or type makes the result unknown without running the
-/// implementation. Marks, including nested ones, move from the argument to the result. Each flag disables one of these
-/// rules.
+/// The four flags state which special arguments the implementation handles itself. If a flag is false,
+/// [`call`](crate::call()) handles that case instead:
+///
+/// | Flag | Argument | Effect if the flag is false |
+/// |---|---|---|
+/// | `null` | Null | The call fails |
+/// | `unknown` | Unknown | The implementation does not run, and the result is unknown |
+/// | `dynamic` | Of unknown type | The implementation does not run, and the result is unknown and has no known type |
+/// | `marked` | Marked, at any depth | The marks are removed from the argument and added to the result |
+///
+/// A known collection that contains unknown elements counts as known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Param {
     /// The name used in diagnostics.
@@ -118,6 +148,7 @@ pub(crate) const fn number(name: &'static str) -> Param {
     param(name, Ty::Number)
 }
 
+/// A parameter whose flags are all false. The `allow_` methods set them.
 pub(crate) const fn param(name: &'static str, ty: Ty) -> Param {
     Param {
         name,
@@ -153,7 +184,8 @@ impl Param {
     }
 }
 
-/// A subset of [`Type`] that can be written in constants.
+/// The type of a parameter or result in a table. A [`Type`] allocates its element type, so a constant cannot contain a
+/// collection type. This enum uses static references instead, and has no objects or tuples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ty {
     /// `any`
@@ -187,13 +219,15 @@ impl Ty {
     }
 }
 
-/// Determines the type of a function's result.
+/// Determines the type of a function's result when the implementation does not run, because an argument is unknown.
 #[derive(Clone, Copy)]
 pub enum TypeRule {
     /// A fixed type.
     Is(Ty),
-    /// Computes the type from arguments that may be unknown, and rejects those that are already invalid. It is called
-    /// only if the implementation does not run, so the implementation must perform the same checks.
+    /// A function that computes the type from the arguments, and rejects those that are already known to be invalid.
+    ///
+    /// A call runs either this function or the implementation, never both. The implementation must therefore perform the
+    /// same checks itself.
     By(fn(&Args<'_>) -> Result<Type, FuncError>),
 }
 
@@ -202,11 +236,11 @@ pub enum TypeRule {
 pub enum Purity {
     /// The result depends only on the arguments.
     Pure,
-    /// Files, which must be the same when planning and applying.
+    /// The result depends on files, which must be the same when planning and applying.
     Files,
-    /// The time of the plan.
+    /// The result depends on the time at which the plan was created.
     PlanTime,
-    /// The clock or randomness: unknown while planning.
+    /// The result depends on the current time or on randomness, so it is unknown while planning.
     Impure,
 }
 
@@ -215,7 +249,7 @@ pub enum Purity {
 pub enum Code {
     /// A function of the evaluated arguments.
     Run(fn(&Args<'_>) -> Result<Value, FuncError>),
-    /// A special form, such as `try` or `templatefile`, which the evaluator implements because it evaluates
-    /// expressions.
+    /// A *special form*, such as `try` or `templatefile`. It evaluates expressions itself, so `ashlar-eval` implements
+    /// it, and the table holds only its signature and documentation.
     Form,
 }

@@ -10,6 +10,7 @@ use ashlar_value::{Data, Marks, Value, convert::convert_described, describe, ops
 
 use crate::{Args, Builtin, Code, FuncError, FuncErrorKind, FunctionContext, Ty, TypeRule, args::is_dynamic};
 
+/// An error message describes this many arguments, and also the invalid one if that comes later.
 const MAX_LISTED_ARGUMENTS: usize = 6;
 /// These functions take documents or credentials as their string arguments, which messages never repeat.
 const OPAQUE_INPUT: &[&str] = &[
@@ -80,10 +81,12 @@ fn signature(builtin: &Builtin) -> String {
     format!("{}({})", builtin.name, names.join(", "))
 }
 
-/// Keeps [`FuncError::arg`] below `count`. An implementation can name an argument that was not passed.
+/// Clears [`FuncError::arg`] unless it is below `count`, the number of arguments. An implementation can name an argument
+/// that was not passed.
 fn drop_invalid_index(mut error: FuncError, builtin: &Builtin, count: usize) -> FuncError {
     let dropped = error.arg.take_if(|index| *index >= count);
-    // Only a variadic function has a parameter at that index.
+    // A variadic function still has a parameter that the error can name. For any other function, the error becomes one
+    // about the whole call.
     if dropped.is_some() && builtin.variadic.is_none() {
         error.fault = FuncErrorKind::Call;
     }
@@ -113,6 +116,8 @@ fn convert_arguments(
     }
 }
 
+/// Handles the marked, null and unknown arguments as the flags of their parameters require, and runs the implementation
+/// if it can.
 fn call_converted(
     builtin: &Builtin,
     mut values: Vec<Value>,
@@ -120,6 +125,7 @@ fn call_converted(
     inherited: Marks,
 ) -> Result<Value, FuncError> {
     let params = || builtin.params.iter().chain(builtin.variadic.iter().cycle());
+    // Error messages need the original marks, to decide whether they can quote an argument.
     let redactions: Vec<Marks> = values
         .iter()
         .map(|value| value.marks_deep().union(inherited))
@@ -180,17 +186,20 @@ fn unknown_result(builtin: &Builtin, args: &Args<'_>) -> Result<Value, FuncError
     }
 }
 
-/// The outcome of the call, if this argument alone determines it.
+/// Returns the outcome of the call if this argument alone determines it, as a null that is not accepted does. Returns
+/// `None` if the call can continue.
 fn forced_outcome(builtin: &Builtin, index: usize, value: &Value) -> Option<Result<Value, FuncError>> {
     let param = builtin.param(index)?;
     Some(match (value.data(), param.ty) {
         (Data::Null(_), _) if !param.null => {
             Err(FuncError::argument(index, "this parameter does not accept null"))
         }
-        // The result of a predicate does not depend on the type of a null.
+        // A plain `null` has no type, so the next arm would make the result unknown. A function that returns a bool,
+        // such as `contains`, does not need the type.
         (Data::Null(_), _) if matches!(builtin.result, TypeRule::Is(Ty::Bool)) => return None,
         _ if is_dynamic(value) && !param.dynamic => Ok(Value::dynamic()),
-        // A set of unknown length converts to a list without a change of its element type.
+        // Converting a set of unknown length to a list leaves its element type unchanged, so a wrong element type shows
+        // only here.
         (Data::Unknown(ty, _), Ty::List(element))
             if *element != Ty::Any && ty.element() != Some(&element.to_type()) =>
         {
@@ -205,7 +214,8 @@ fn forced_outcome(builtin: &Builtin, index: usize, value: &Value) -> Option<Resu
     })
 }
 
-/// Appends the arguments that the message does not already quote.
+/// Appends a description of the arguments to the error's message. It omits the strings that the message already quotes,
+/// and all strings for the functions in [`OPAQUE_INPUT`].
 fn with_arguments(mut error: FuncError, builtin: &Builtin, args: &[Value], inherited: Marks) -> FuncError {
     let is_opaque = OPAQUE_INPUT.contains(&builtin.name);
     let mut listed = Vec::new();

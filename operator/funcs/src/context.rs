@@ -65,7 +65,8 @@ pub struct FileCall<'a> {
     pub args: &'a [Arc<str>],
     /// The result, or `None` if the call failed.
     pub result: Option<&'a Value>,
-    /// Whether the result is not needed until an unknown value is known.
+    /// Whether the result is not needed yet, because the expression that uses it depends on an unknown value. The file
+    /// is read now so that apply can detect a change.
     pub is_early: bool,
     /// Whether messages must omit the arguments.
     pub is_sensitive: bool,

@@ -39,7 +39,12 @@ impl FileWatch {
         let recorder = Recorder { context, watch };
 
         let result = call_redacted(builtin, args, &recorder, inherited);
-        let watch = recorder.watch.into_inner().filter(|_| result.is_ok());
+        // A failed call has no result to reuse.
+        let watch = if result.is_ok() {
+            recorder.watch.into_inner()
+        } else {
+            None
+        };
         (result, watch)
     }
 
@@ -92,6 +97,7 @@ impl FileWatch {
 /// Observes each path before it is accessed, so that a change during the call invalidates the watch.
 struct Recorder<'a> {
     context: &'a dyn FunctionContext,
+    /// `None` if the call cannot be watched, for example because a path has no version.
     watch: Mutex<Option<FileWatch>>,
 }
 

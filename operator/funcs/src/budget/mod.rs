@@ -52,7 +52,9 @@ pub struct Exhausted;
 pub struct Budget {
     limits: EvaluationLimits,
     monitor: Option<Box<dyn RunMonitor>>,
+    /// Whether `usage` has an error. It is separate, so that a check does not need the lock.
     failed: AtomicBool,
+    /// Whether the run has become large, so that [`RunMonitor::admit_large`] is called only once.
     is_large: AtomicBool,
     usage: Mutex<Usage>,
     memory: Memory,
@@ -200,6 +202,7 @@ impl Budget {
     pub fn exclude<T>(&self, wait: impl FnOnce() -> T) -> T {
         let before = self.now();
         let result = wait();
+        // Moving the start of the running timer forward leaves the wait out of its duration.
         self.usage.lock().started += self.now().saturating_sub(before);
         result
     }
@@ -252,6 +255,7 @@ impl Budget {
         total <= limit
     }
 
+    /// Ends the run with `error` unless `within_limit` is true. It also fails if an earlier check did.
     fn require(&self, within_limit: bool, error: impl FnOnce() -> Diag) -> Result<(), Exhausted> {
         if !within_limit {
             self.fail(error());

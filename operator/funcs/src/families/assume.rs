@@ -1,4 +1,7 @@
-//! OpenTofu's `assume…` functions, which refine an unknown value and check the same claim once it is known.
+//! OpenTofu's `assume…` functions, which state a fact about a value, such as its length.
+//!
+//! While the value is unknown, the fact is attached to it as a *refinement*, which other expressions can use. Once the
+//! value is known, the function fails if the fact is false.
 //!
 //! Behavior reference: the documentation and tests of OpenTofu 1.13. No results were recorded.
 
@@ -154,7 +157,7 @@ fn assume_equal(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(expected.clone().with_marks(marks))
 }
 
-/// [`Builtin::not_null`] adds the refinement.
+/// Rejects null. An unknown value is returned as it is, and the call then refines it because of [`Builtin::not_null`].
 fn assume_not_null(args: &Args<'_>) -> Result<Value, FuncError> {
     match args.get(0) {
         value if value.is_null() => Err(violation("the value is null")),
@@ -176,16 +179,21 @@ fn assume_prefix(args: &Args<'_>) -> Result<Value, FuncError> {
     }
 }
 
-/// `min` and `max` are the positions of the arguments that hold the bounds.
-fn assume_length(args: &Args<'_>, min: Option<usize>, max: Option<usize>) -> Result<Value, FuncError> {
+/// Assumes bounds on the length of a collection. `min_index` and `max_index` are the positions of the arguments that
+/// hold the bounds.
+fn assume_length(
+    args: &Args<'_>,
+    min_index: Option<usize>,
+    max_index: Option<usize>,
+) -> Result<Value, FuncError> {
     let bound = |index: usize| -> Result<u64, FuncError> {
         let length = args.int(index).map_err(|error| error.at(index))?;
         u64::try_from(length).map_err(|_| FuncError::argument(index, "a length cannot be negative"))
     };
 
     let refinement = Refinement {
-        length_min: min.map(bound).transpose()?,
-        length_max: max.map(bound).transpose()?,
+        length_min: min_index.map(bound).transpose()?,
+        length_max: max_index.map(bound).transpose()?,
         ..Refinement::default()
     };
     let min = refinement.length_min.unwrap_or(0);

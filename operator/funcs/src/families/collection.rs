@@ -235,7 +235,8 @@ enum Match {
     Undecided,
 }
 
-/// Yields the matches in order. Those after the first certain one may be omitted.
+/// Compares `needle` with each element, and yields a [`Match`] for those that are or may be equal, in order. The matches
+/// after the first certain one may be omitted.
 fn search(collection: &Value, needle: &Value) -> impl Iterator<Item = Match> {
     // A large collection of strings has an index, which makes the scan unnecessary.
     let (indexed, unindexed) = if let Some(text) = needle.as_str()

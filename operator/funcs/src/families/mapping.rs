@@ -171,7 +171,8 @@ fn not_mergeable(value: &Value) -> FuncError {
     ))
 }
 
-/// Requires maps or objects up to the first dynamically typed argument, and returns the arguments from that one on.
+/// Checks that the arguments of `merge` are maps or objects, but stops at the first one that has no known type, such as
+/// a plain `null`. Returns the unchecked arguments, starting with that one.
 fn unchecked_merge_arguments(values: &[Value]) -> Result<&[Value], FuncError> {
     let mappings = values
         .iter()
@@ -249,8 +250,9 @@ fn merge(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn transpose(args: &Args<'_>) -> Result<Value, FuncError> {
     let map = args.get(0);
-    let Some(entries) = map.as_entries().filter(|_| map.is_wholly_known()) else {
-        return Ok(Value::unknown(STRING_LISTS.to_type()));
+    let entries = match map.as_entries() {
+        Some(entries) if map.is_wholly_known() => entries,
+        _ => return Ok(Value::unknown(STRING_LISTS.to_type())),
     };
 
     let mut pairs = Vec::new();
@@ -294,7 +296,11 @@ fn zipmap(args: &Args<'_>) -> Result<Value, FuncError> {
         _ => return Err(FuncError::call("expected the values as a list or tuple")),
     };
 
-    let keys = args.get(0).as_items().filter(|_| args.get(0).is_wholly_known());
+    let keys = if args.get(0).is_wholly_known() {
+        args.get(0).as_items()
+    } else {
+        None
+    };
     let (Some(keys), Some(values)) = (keys, shape::items(args.get(1))) else {
         return Ok(Value::unknown(element.map_or(Type::Dynamic, Type::map)).with_marks(args.shallow_marks()));
     };

@@ -2,6 +2,26 @@
 //!
 //! Each module has a `TABLE` of [`Builtin`](crate::Builtin) entries that is sorted by name, followed by the
 //! implementations. The registry lists the tables.
+//!
+//! | Module | Functions, for example |
+//! |---|---|
+//! | `assume` | OpenTofu's `assumenotnull`, `assumeequal` |
+//! | `collection` | `length`, `contains`, `element`, `coalesce` |
+//! | `convert` | `tostring`, `tolist`; the signatures of `try`, `can` and `templatefile` |
+//! | `digest` | `sha256`, `bcrypt`, `uuid`, `rsadecrypt` |
+//! | `encoding` | `base64encode`, `jsondecode`, `csvdecode`, `urlencode` |
+//! | `files` | `file`, `fileset`, `filesha256`, `dirname` |
+//! | `format` | `format`, `formatlist` |
+//! | `mapping` | `keys`, `lookup`, `merge`, `zipmap` |
+//! | `marks` | `sensitive`, `nonsensitive`, `ephemeralasnull` |
+//! | `net` | `cidrhost`, `cidrsubnet` |
+//! | `numeric` | `max`, `pow`, `range`, `sum` |
+//! | `regex` | `regex`, `regexall` |
+//! | `sequence` | `concat`, `distinct`, `flatten`, `slice` |
+//! | `sets` | `setunion`, `setproduct` |
+//! | `text` | `join`, `replace`, `sort`, `substr` |
+//! | `time` | `timestamp`, `formatdate`, `timeadd` |
+//! | `yaml` | `yamlencode`, `yamldecode` |
 
 pub(crate) mod assume;
 pub(crate) mod collection;

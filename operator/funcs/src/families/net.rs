@@ -263,6 +263,8 @@ fn cidr_host(args: &Args<'_>) -> Result<Value, FuncError> {
     let network = network_argument(args)?;
 
     let size = IBig::from(network.host_mask()) + IBig::ONE;
+    // A number within the network's size selects a host, and a negative one counts from the end. A larger number is
+    // also accepted if its low 64 bits pass the check as a signed number: see `low_word`.
     let host = if (-&size..size.clone()).contains(&number) {
         number & IBig::from(network.host_mask())
     } else if number >= size && IBig::from(low_word(&number).cast_signed()) < size {

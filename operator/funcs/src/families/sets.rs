@@ -185,6 +185,7 @@ fn product(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(result.with_marks(args.shallow_marks()))
 }
 
+/// The type that the elements of one argument of `setproduct` have in the resulting tuples.
 fn component_type(factor: &Value) -> Result<Type, &'static str> {
     match (Shape::of(factor), shape::items(factor)) {
         (Shape::List(element) | Shape::Set(element), _) => Ok(element.clone()),
@@ -215,7 +216,8 @@ fn combinations(args: &Args<'_>, axes: &[Vec<Value>]) -> Result<Vec<Value>, Func
     Ok((0..rows).map(combination).collect())
 }
 
-/// As in Terraform, only a small product has bounds on its length.
+/// Returns the unknown result of `setproduct`. As in Terraform, it has bounds on its length only if the product is
+/// known to be small.
 fn unknown_product(ty: Type, factors: &[Value]) -> Value {
     const MAX_FACTOR_LENGTH: u64 = 1024;
     const MAX_PRODUCT_LENGTH: u64 = 2048;

@@ -27,8 +27,10 @@ struct Identity {
     references: usize,
 }
 
-/// Replaces `tracked` with the outermost parts that something else refers to, and returns their size. Shared parts
-/// count once.
+/// Returns the size of the tracked allocations that are still in use, including their parts. Shared parts count once.
+///
+/// An allocation is in use if something other than `tracked` refers to it. A list that is no longer in use can still
+/// have elements that are. Afterwards, `tracked` holds only the outermost allocations that are in use, the *roots*.
 pub(super) fn measure_live(tracked: &mut Vec<Allocation>) -> u64 {
     // First, drop each allocation that only this function refers to, and examine its parts instead.
     let mut pending = std::mem::take(tracked);

@@ -1,8 +1,13 @@
 //! Estimates the memory that a run's values use.
 //!
-//! Memory is first *reserved*, before it is allocated. When an expression ends, its reservations are assigned to its
-//! result, which is then *tracked*. From time to time, a *recount* measures the tracked values that are still in use,
-//! and releases the difference. Reservations that are never assigned last until the run ends.
+//! Adding up all allocations would stop a run that only creates many temporary values. The estimate therefore goes down
+//! again when values are dropped:
+//!
+//! 1. Memory is *reserved* before it is allocated.
+//! 2. When an expression ends, its reservations are *assigned* to its result, which is then *tracked*: this module holds
+//!    a reference to it. Reservations that are never assigned last until the run ends.
+//! 3. From time to time, a *recount* measures the tracked values that something else still refers to, and lowers the
+//!    estimate to their size. `allocation` does the measuring.
 //!
 //! The estimate depends only on the sequence of evaluations, not on the allocator or on other runs. The evaluations of
 //! one run must not overlap.
@@ -19,11 +24,14 @@ use parking_lot::Mutex;
 
 use self::allocation::{Allocation, measure_live};
 
-/// The estimate can be too high by twice this fraction of the limit. Values are tracked only once a run has reserved
-/// that much, so most runs never pay for tracking. Near the limit, it is also the distance between recounts.
+/// The limit divided by this number is the *tolerance*.
+///
+/// Values are tracked only once a run has reserved more than the tolerance, so most runs never pay for tracking. While
+/// the estimate exceeds the limit, a recount is due only after it has grown by the tolerance. Together, these rules can
+/// make the estimate too high by twice the tolerance.
 const TOLERANCE_DIVISOR: u64 = 32;
 
-/// The smallest distance between recounts, as a fraction of the limit.
+/// The limit divided by this number is the least growth, in bytes, between two recounts.
 const MIN_INTERVAL_DIVISOR: u64 = 1024;
 
 /// A cache that counts towards the memory limit, and is emptied before that limit ends a run.
@@ -35,6 +43,7 @@ pub trait Evictable: Send + Sync {
     fn evict(&self);
 }
 
+/// The memory estimate of one run, which is `reserved` plus the bytes in `tracked`.
 #[derive(Default)]
 pub(crate) struct Memory {
     /// The sum of all reservations so far.
@@ -63,7 +72,9 @@ struct Tracked {
 pub struct Reservations<'a> {
     memory: &'a Memory,
     limit: u64,
+    /// The value of [`Memory::cumulative`] at the start.
     cumulative: u64,
+    /// The value of [`Memory::reserved`] at the start.
     reserved: u64,
 }
 
@@ -76,7 +87,8 @@ impl Memory {
 
         let total = |tracked: &Tracked| reserved.saturating_add(tracked.bytes);
         let tolerance = limit / TOLERANCE_DIVISOR;
-        // A recount takes time in proportion to what it measures, so the distance grows with it.
+        // `interval` is the growth after which a recount is due. A recount takes time in proportion to what it measures,
+        // so the interval grows with the last measurement.
         let interval = if total(&tracked) > limit {
             tolerance
         } else {
@@ -86,7 +98,8 @@ impl Memory {
         tracked.growth = tracked.growth.saturating_add(bytes);
         if tracked.growth >= interval {
             tracked.recount();
-            // Otherwise, the run could reach the limit before the next recount is due.
+            // Empty the caches already within the tolerance of the limit. If they stayed full, the run could reach the
+            // limit before the next recount is due.
             if total(&tracked) > limit - tolerance {
                 tracked.evict();
             }
@@ -130,7 +143,8 @@ impl Tracked {
         let overhead: u64 = caches.map(|cache| cache.overhead()).sum();
         self.measured = overhead + measure_live(&mut self.values);
 
-        // The values can share parts that were never charged, such as the attributes of resources.
+        // A recount never raises the estimate. The measurement can be higher, because the values can share parts that
+        // were never charged, such as the attributes of resources.
         self.bytes = self.bytes.min(self.measured);
         self.growth = 0;
     }
@@ -148,7 +162,9 @@ impl Reservations<'_> {
     /// reserved, for memory that outlives the computation without being part of a value.
     pub fn assign(self, result: Option<&Value>, retained: u64) {
         let cumulative = self.memory.cumulative.load(Relaxed);
-        if cumulative == self.cumulative || cumulative <= self.limit / TOLERANCE_DIVISOR {
+        let has_new_reservations = cumulative != self.cumulative;
+        let is_tracking = cumulative > self.limit / TOLERANCE_DIVISOR;
+        if !has_new_reservations || !is_tracking {
             return;
         }
 

@@ -140,6 +140,7 @@ fn bcrypt_hash(args: &Args<'_>) -> Result<Value, FuncError> {
     let cost = match requested_cost {
         Some(32..) => return Err(FuncError::call("the cost must not be greater than 31")),
         Some(cost @ 4..) => cost as u32,
+        // A cost below bcrypt's minimum of 4 selects the default, like an absent one.
         _ => BCRYPT_DEFAULT_COST,
     };
     if password.len() > 72 {

@@ -1,4 +1,7 @@
 //! Functions that encode and decode base64, gzip, URLs, JSON, CSV and character encodings.
+//!
+//! `gzip` is the compressor of `base64gzip`, `csv` is the parser of `csvdecode`, and `charset` has the encodings of
+//! `textencodebase64` and `textdecodebase64`.
 
 mod charset;
 mod csv;

@@ -53,6 +53,8 @@ pub(super) fn matches(context: &dyn FunctionContext, pattern: &str) -> Result<Ve
         };
     }
 
+    // A path that has no kind is a broken link if its directory lists it, and otherwise does not exist. The paths from
+    // a final `Select` step are known to be listed.
     let listed = matches!(steps.last(), Some(Step::Select(..)));
     let skips_broken_links = pattern.ends_with("/**") || pattern == "**";
     // All kinds are read first, because a denied path takes precedence over a broken link.
@@ -128,7 +130,7 @@ fn select(
     Ok(selected)
 }
 
-/// A denied path fails the search. A missing or unreadable one is skipped.
+/// Turns a denied access into the error that fails the search. A missing or unreadable path yields `None`.
 fn fail_if_denied<T>(result: Result<T, FileError>) -> Result<Option<T>, GlobError> {
     match result {
         Err(FileError::Refused(reason)) => Err(GlobError::Denied(reason)),

@@ -1,6 +1,9 @@
 //! Functions on files and Unix paths.
 //!
 //! Files are accessed only through [`crate::FunctionContext`]. Errors never contain a sensitive path.
+//!
+//! `path` has the operations on path strings. For `fileset`, `glob` searches the directories, and `wildcard` matches one
+//! file name.
 
 mod glob;
 pub(crate) mod path;
@@ -149,12 +152,14 @@ pub(crate) const TABLE: &[Builtin] = &[
     },
 ];
 
+/// Defaults for a function that reads the file at a path and returns a string.
 const FILE: Builtin = Builtin {
     params: &[text("path")],
     purity: Purity::Files,
     ..RETURNS_STRING
 };
 
+/// The parameter of the functions that use [`Args::with_text`], which handles unknown and marked paths.
 const PATH: &[Param] = &[text("path").allow_unknown().allow_marked()];
 
 fn absolute_path(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -203,8 +208,8 @@ fn resolve(args: &Args<'_>, path: &str) -> Result<String, String> {
     Ok(path::clean(&expand_home(args, path)?))
 }
 
-/// Ends the run if it did not receive the files that an access needs. Any result would be a guess, including an error
-/// that `try` can catch.
+/// Ends the run if it received only a part of the source, and the access is outside that part. Any result would then be
+/// a guess. An ordinary error is not enough, because `try` could catch it.
 fn require_available(args: &Args<'_>, access: FileAccess<'_>) -> Result<(), String> {
     let Err(reason) = args.context().check_available(access) else {
         return Ok(());

@@ -64,7 +64,8 @@ fn format(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(ops::unknown_refined(Type::String, refinement))
 }
 
-/// The cells that one argument of `formatlist` supplies to the rows.
+/// One argument of `formatlist`. The function formats a table: each argument is a column, and each row yields one
+/// string. A list has one element for each row, and any other value is repeated in all rows.
 enum Column<'a> {
     Elements(Cow<'a, [Value]>),
     Repeated(&'a Value),
@@ -103,7 +104,8 @@ fn format_list(args: &Args<'_>) -> Result<Value, FuncError> {
 
     let mut positions = vec![0; columns.len()];
     let rows = (0..count).map(|row| {
-        // For compatibility, the columns to the right of an unknown cell do not advance.
+        // As in Terraform, a row stops at its first unknown cell. The columns to the right of it do not advance, so each
+        // column has its own position.
         let cells: Option<Vec<Value>> = columns
             .iter()
             .zip(&mut positions)

@@ -12,7 +12,7 @@ use super::syntax::Verb;
 const MAX_WIDTH: usize = 1_000_000;
 const DEFAULT_PRECISION: usize = 6;
 
-/// The sign and the base prefix that precede the digits of a number, and any zeros that pad them.
+/// The sign and the base prefix of a number, such as `-` and `0x`. They precede any zeros that pad its digits.
 #[derive(Clone, Copy)]
 struct Head {
     sign: &'static str,
@@ -178,8 +178,9 @@ fn magnitude(number: &Number, letter: char, precision: Option<usize>) -> String 
     };
 
     let exponent = if digits.is_empty() { 0 } else { point - 1 };
-    let moderate = (-4..count.max(1) as i64).contains(&exponent);
-    match (letter, moderate) {
+    // `%g` uses an exponent only for very small and very large numbers.
+    let is_moderate = (-4..count.max(1) as i64).contains(&exponent);
+    match (letter, is_moderate) {
         ('f', _) | ('g' | 'G', true) => place_point(&digits, exponent + 1, min_decimals),
         ('e' | 'g', _) => format!("{}e{exponent:+03}", place_point(&digits, 1, min_decimals)),
         _ => format!("{}E{exponent:+03}", place_point(&digits, 1, min_decimals)),

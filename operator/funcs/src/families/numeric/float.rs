@@ -38,7 +38,8 @@ impl WideFloat {
         Self::new(self.significand.recip(), -self.exponent)
     }
 
-    /// Rounds once: the first multiplication is exact.
+    /// Converts to the nearest `f64`. The power of two is applied in two halves, so that each is a normal number. The
+    /// first multiplication is exact, so the result is rounded only once.
     fn to_f64(self) -> f64 {
         let exponent = self.exponent.clamp(-2000, 2000);
         self.significand * power_of_two(exponent / 2) * power_of_two(exponent - exponent / 2)

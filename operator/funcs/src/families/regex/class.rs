@@ -25,8 +25,10 @@ pub(super) fn literal(c: char) -> String {
     }
 }
 
-/// Translates a class after its opening bracket. `names_end` is the length of the pattern from its last `:]`, which
-/// avoids a futile search for each later `[:`.
+/// Translates a class after its opening bracket.
+///
+/// `names_end` is the number of bytes from the pattern's last `:]` to its end, or `usize::MAX` if it has none. Once less
+/// input remains, no `[:` can start a name such as `[:alpha:]`, so the search for its end is skipped.
 pub(super) fn bracketed(input: &mut Scanner<'_>, names_end: usize) -> Result<String, String> {
     let negation = if input.skip("^") { "^" } else { "" };
     let mut members = String::new();
@@ -131,7 +133,8 @@ pub(super) fn character(input: &mut Scanner<'_>) -> Result<char, String> {
     }
 }
 
-/// A single digit other than 0 would be a backreference, which RE2 does not support.
+/// Reads the digits of an octal escape: two or three digits, or a single 0. Any other single digit would be a
+/// backreference, which RE2 does not support.
 fn octal(input: &mut Scanner<'_>) -> Option<char> {
     fixed_width(input, 3, 8)
         .or_else(|| fixed_width(input, 2, 8))

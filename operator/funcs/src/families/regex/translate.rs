@@ -130,7 +130,8 @@ fn token<'a>(input: &mut Scanner<'a>, names_end: usize) -> Result<(Role<'a>, Str
     Ok((Role::Operand, operand))
 }
 
-/// Reads a repetition operator and returns its written counts. An omitted count is replaced with a valid one.
+/// Reads a repetition operator, and returns its minimum and maximum counts. They are used only for validation, so a
+/// count that is not written, as in `*` or `{2,}`, is replaced with any valid one.
 fn repetition(input: &mut Scanner<'_>) -> Option<(usize, usize)> {
     match input.next_char()? {
         '*' | '+' | '?' => Some((0, 0)),

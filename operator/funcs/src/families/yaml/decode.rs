@@ -231,10 +231,11 @@ fn merge_sources(value: &Value, dialect: Dialect) -> Result<&[Value], String> {
     }
 }
 
+/// Whether the character can appear in a document. A byte order mark is allowed only at the start, where it is removed.
 fn is_allowed(c: char) -> bool {
-    let range =
+    let is_printable =
         matches!(c, '\t' | '\n' | '\r' | ' '..='~' | '\u{85}' | '\u{a0}'..='\u{fffd}' | '\u{10000}'..);
-    range && c != '\u{feff}'
+    is_printable && c != '\u{feff}'
 }
 
 /// Adapts YAML 1.1 input for the YAML 1.2 parser, and rejects input that is invalid only in 1.1.

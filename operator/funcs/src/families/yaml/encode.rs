@@ -128,7 +128,8 @@ fn write_quoted(out: &mut String, mut text: &str, margin: usize) {
     out.push('"');
 }
 
-/// Terraform also escapes tabs and all characters outside the Basic Multilingual Plane.
+/// Whether a character can be written without an escape. Unlike YAML itself, Terraform excludes tabs and all characters
+/// outside the Basic Multilingual Plane.
 fn is_printable(c: char) -> bool {
     c == '\n' || !(c.is_control() || c == '\u{feff}' || c > '\u{fffd}')
 }

@@ -1,4 +1,6 @@
 //! YAML: `yamlencode` writes exactly Terraform's text, `yamldecode` reads one document with YAML 1.1 scalars.
+//!
+//! `encode` and `decode` implement the two functions. `scalar` decides which value a scalar such as `yes` or `0x1F` has.
 
 mod decode;
 mod encode;

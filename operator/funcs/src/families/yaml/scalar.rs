@@ -59,7 +59,8 @@ pub(super) fn resolve(tag: Option<&str>, text: &str, style: ScalarStyle) -> Resu
     })
 }
 
-/// In Terraform, the appearance of a scalar overrides every declared tag except the two string tags.
+/// Returns the tag that applies to a scalar with a `declared` tag. In Terraform, the appearance of the text overrides
+/// every tag except `!!str` and `!!binary`. For example, `!!int true` is a bool, and `!!int "1"` is a string.
 fn effective_tag<'a>(declared: &'a str, text: &str, quoted: bool) -> &'a str {
     let starts_like_literal = text
         .chars()

@@ -77,6 +77,7 @@ impl BitStream {
     pub(super) fn write_smallest(&mut self, tokens: &[Token], input: &[u8]) {
         let symbols = symbols(tokens);
         let mut weights = histogram(&symbols, SYMBOLS);
+        // Go's rule for a block without matches: count one use of the first distance code, here and in the size below.
         let no_matches = tokens.len() == input.len();
         weights[FIRST_DISTANCE] += u32::from(no_matches);
 
@@ -126,7 +127,8 @@ impl Coding {
         let runs = run_length_symbols(&declared.concat());
         let run_lengths = lengths(&histogram(&runs, HEADER_ORDER.len()), 7);
         let reordered = HEADER_ORDER.map(|symbol| run_lengths[symbol]);
-        // Some code has a nonzero length, and those start at the fifth entry.
+        // The header must declare at least four entries. Trimming leaves them, because some symbol has a nonzero code
+        // length, and the entries for those lengths start at the fifth position of `HEADER_ORDER`.
         let reordered = trim_zeros(&reordered);
 
         let mut header = vec![
