@@ -10,7 +10,7 @@ use crate::{
 };
 
 const MASK: &str = "…";
-/// Shorter numbers are indexes, counts and ports.
+/// The length from which a number is masked. A shorter number is usually an index, a count or a port.
 const MIN_MASKED_DIGITS: usize = 4;
 
 /// Returns the 1-based `lines` of a file in native syntax, without comments. The text of strings and heredocs, and long
@@ -39,7 +39,11 @@ pub fn masked_lines(
         let header_length = block_header_length(line);
         for (index, token) in line.iter().enumerate() {
             let range = (token.start as usize).max(start)..(token.end as usize).min(end);
-            let Some(lexeme) = source.text.get(range.clone()).filter(|_| !range.is_empty()) else {
+            // The range is empty for a token outside the requested lines.
+            if range.is_empty() {
+                continue;
+            }
+            let Some(lexeme) = source.text.get(range.clone()) else {
                 continue;
             };
 

@@ -34,8 +34,10 @@ pub(crate) fn length(text: &str) -> usize {
 
 /// The byte length of the non-ASCII identifier character at `offset` in an identifier, or zero if there is none.
 ///
-/// HCL's scanner compares raw bytes with the bounds of each range, without validating UTF-8. A lead byte therefore
-/// consumes the following bytes even if they are not continuation bytes.
+/// In a source text, each byte that is not valid UTF-8 is represented by a placeholder character, from which
+/// `invalid_byte` recovers it. HCL's scanner compares raw bytes with the bounds of each range, without validating UTF-8.
+/// An invalid lead byte therefore forms a letter with the following bytes if the sequence falls within a range, even if
+/// they are not continuation bytes.
 fn letter_length(identifier: &str, offset: usize) -> usize {
     let text = identifier.get(offset..).unwrap_or("");
     let is_letter =

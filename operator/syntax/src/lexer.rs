@@ -21,7 +21,7 @@ pub(crate) enum StartMode {
 /// An unclosed construct. The innermost one selects the rules for the next token.
 #[derive(Clone, Copy)]
 enum Scope<'t> {
-    /// Code, with the kind of token that `}` is in it.
+    /// Code. The kind is that of a `}` in this scope: the end of a block or object, or the end of a template sequence.
     Code(Kind),
     Quoted,
     /// A heredoc with its delimiter, or a whole-input template.
@@ -85,7 +85,10 @@ pub(crate) fn tokens(text: &str, start: StartMode) -> Vec<Token> {
     tokens
 }
 
-/// Scans code. `comments_close` becomes false when no `*/` remains, because repeating that search would be quadratic.
+/// Scans one token of code. `brace` is the kind to return for `}`.
+///
+/// `comments_close` is set to false once a `/*` has no `*/` after it. Repeating that search for each later `/*` would
+/// take quadratic time.
 fn code(text: &str, brace: Kind, comments_close: &mut bool) -> Lexeme {
     match text.as_bytes() {
         [b'\n', ..] => (Kind::Newline, 1),
@@ -179,7 +182,7 @@ fn quoted(text: &str) -> Lexeme {
 
 /// Scans template text outside quotes. Returns `None` if the remaining input cannot be split further.
 ///
-/// The token boundaries are observable, because `~` trims only one token.
+/// The token boundaries must match HCL's, because a `~` strips whitespace from only the adjacent token.
 fn unquoted(text: &str) -> Option<Lexeme> {
     let bytes = text.as_bytes();
     let content = match (sequence_start(bytes, Kind::PlainText), bytes) {
@@ -223,7 +226,8 @@ fn sequence_start(bytes: &[u8], escaped: Kind) -> Option<Lexeme> {
     Some((kind, length + usize::from(bytes.get(length) == Some(&b'~'))))
 }
 
-/// The length of the template text before the next character that has its own rule.
+/// The length of the template text before the next character that has its own rule. `QUOTED` is whether the text is in
+/// quotes, where `"` and backslashes are special too.
 fn ordinary_length<const QUOTED: bool>(text: &str) -> usize {
     let is_escapable = |c| !matches!(c, '\r' | '\n') && !is_invalid_byte(c);
     let mut end = 0;

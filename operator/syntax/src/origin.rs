@@ -6,9 +6,11 @@ use ashlar_diag::{FileId, Span, json::Escape};
 #[derive(Clone, Copy)]
 pub(crate) struct Origin<'t> {
     file: FileId,
+    /// The offset of the text in the file.
     start: u32,
+    /// The escape sequences that were decoded in the text, in order.
     escapes: &'t [Escape],
-    /// The text, if its positions are shifted back by one character.
+    /// The parsed text, if every position in it is reported one character too early. See [`Self::counted_from_quote`].
     shifted_text: Option<&'t str>,
 }
 

@@ -50,6 +50,7 @@ pub struct JsonContent {
     pub rest: JsonBody,
     /// The decoding errors.
     pub faults: Vec<Diag>,
+    /// The names of `attributes`, for detecting duplicates.
     seen: HashSet<Arc<str>>,
 }
 

@@ -1,6 +1,13 @@
 //! The syntax tree shared by native and JSON syntax.
 //!
 //! Node kinds and ranges match HCL's `hclsyntax` package, because they determine the ranges of diagnostics.
+//!
+//! This file defines bodies, arguments and blocks.
+//!
+//! - `expr`: expressions
+//! - `json`: the strings and objects of JSON syntax
+//! - `json_body`: a JSON body, and its decoding into arguments and blocks
+//! - `overlay`: merges the body of an override file into the original body
 
 mod expr;
 mod json;
@@ -31,8 +38,8 @@ pub struct Body {
     pub faults: Vec<Diag>,
     /// Errors for the JSON properties that the schema does not declare.
     pub unwanted: Vec<Diag>,
-    /// If an override file was applied, the arguments that only the override sets. They do not satisfy a required
-    /// argument. In an overridden body, items that the schema does not declare are ignored.
+    /// `Some` if an override file was merged into this body. It lists the arguments that only the override sets, which
+    /// do not satisfy a required argument. In such a body, items that the schema does not declare are ignored.
     pub overridden: Option<Vec<Arc<str>>>,
     /// The undecoded contents of a JSON body. If set, `attributes` and `blocks` are empty.
     pub unread: Option<Box<JsonBody>>,

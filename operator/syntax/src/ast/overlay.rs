@@ -22,6 +22,7 @@ impl Body {
         self.unread = Some(Box::new(JsonBody::layered(vec![base, overrides])));
     }
 
+    /// Merges an override into this body, when both are in native syntax or already decoded.
     pub(crate) fn replace_items(&mut self, overrides: Body) {
         let added = self.overridden.get_or_insert_with(Vec::new);
         for attribute in overrides.attributes {

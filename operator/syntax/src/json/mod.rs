@@ -3,6 +3,9 @@
 //! Arrays become tuples. Scalars, strings and objects have their own node kinds. The root becomes a
 //! [`crate::JsonBody`], which the caller decodes with a schema. The order and ranges of errors match HCL's `json`
 //! package.
+//!
+//! `scan` splits the text into tokens, `parse` builds the tree, and `errors` has the diagnostics. `string` parses the
+//! native syntax inside strings, such as `"${var.a}"`.
 
 mod errors;
 mod parse;

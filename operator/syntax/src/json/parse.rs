@@ -187,6 +187,8 @@ impl Parser<'_> {
         }
     }
 
+    /// Reads the colon, comma or closing bracket that must follow a key, property or element, and returns the next
+    /// state.
     fn delimiter(&mut self, position: Position, container: &Container) -> State {
         let (found, span) = self.lookahead(0);
         let closer = container.closer();

@@ -57,7 +57,11 @@ impl Expr {
             ExprKind::JsonString(string) => {
                 let mut parser = static_parser(string, self.span);
                 let traversal = parser.standalone_traversal();
-                traversal.filter(|_| parser.finish().is_empty())
+                if parser.finish().is_empty() {
+                    traversal
+                } else {
+                    None
+                }
             }
             _ => self.keyword().map(|keyword| Traversal {
                 root: Ident {

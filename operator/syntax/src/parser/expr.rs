@@ -41,6 +41,7 @@ enum Pending {
     Else(Box<Expr>, Box<Expr>),
 }
 
+/// An entry of the parser's stack.
 struct Frame {
     pending: Pending,
     /// The number of diagnostics before the missing operand.
@@ -64,6 +65,7 @@ enum State {
     ExpectTerm,
     /// A term that attribute accesses and indexes can follow.
     Term(Expr),
+    /// A term with all its suffixes, or a completed operation.
     Operand(Expr),
     Done(Expr),
 }
@@ -135,6 +137,8 @@ impl Parser<'_> {
         State::ExpectTerm
     }
 
+    /// Continues after an operand. If the next token is an operator that binds more tightly than the top of the stack,
+    /// the operand becomes its left side. Otherwise the operand completes the top of the stack.
     fn shift_or_reduce(&mut self, stack: &mut Vec<Frame>, operand: Expr, start_mark: usize) -> State {
         let top = stack.last();
         if !self.failed_since(top.map_or(start_mark, |frame| frame.mark)) {
@@ -152,7 +156,8 @@ impl Parser<'_> {
         self.reduce(stack, operand)
     }
 
-    /// Gives `operand` to the top of the stack. An incomplete binary or conditional yields its first operand.
+    /// Completes the top of the stack with `operand`. A binary operation or conditional that an error leaves incomplete
+    /// is replaced with its first operand.
     fn reduce(&mut self, stack: &mut Vec<Frame>, operand: Expr) -> State {
         let Some(Frame {
             pending,

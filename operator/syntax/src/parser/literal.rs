@@ -22,6 +22,7 @@ pub(super) fn string(text: &str) -> Literal {
 /// Decodes a text token and reports its invalid escapes.
 pub(super) fn text<'t>(parser: &mut Parser<'t>, token: Token) -> Cow<'t, str> {
     let mut rest = parser.token_text(token);
+    // In quotes, the lexer makes each `$${` or `%%{` a token of its own, so only its first sign has to be dropped.
     match (token.kind, rest.as_bytes()) {
         (Kind::PlainText, _) => return unescape_sequences(rest),
         (_, [b'$', b'$', b'{', ..] | [b'%', b'%', b'{', ..]) => return rest[1..].into(),

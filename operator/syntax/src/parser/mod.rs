@@ -3,6 +3,23 @@
 //!
 //! Recovery follows `hclsyntax`: skip to the matching closing bracket, suppress likely follow-on errors, and continue
 //! with the next item of the body.
+//!
+//! Two measures limit nesting. The *depth* counts the constructs that are open, and bounds the parser's own recursion.
+//! The *height* is that of the tree being built, and bounds the recursion of the code that later walks it. They differ
+//! because a loop can build a tall tree, as for `a[b][c][d]`.
+//!
+//! | Module | Parses |
+//! |---|---|
+//! | `body` | Arguments and blocks |
+//! | `expr` | Operators, conditionals and parentheses |
+//! | `postfix` | Attribute accesses, indexes and splats |
+//! | `collection` | Tuples, objects and function calls |
+//! | `for_expr` | `for` expressions |
+//! | `template`, `template_text`, `directive` | Templates, their text and indentation, and `%{ if }` and `%{ for }` |
+//! | `literal`, `quoted` | Numbers and escapes, and strings that must be constant |
+//! | `traversal` | A reference that makes up the whole input |
+//!
+//! `cursor` and `expect` have the operations on tokens that these rules share.
 
 mod body;
 mod collection;
@@ -37,7 +54,8 @@ use crate::{
 /// needed to parse, walk and drop a tree. Parsing uses less than 1.5 MiB in an unoptimized build.
 pub(crate) const DEPTH_LIMIT: u32 = 400;
 
-/// Heights are measured in units. An operator that extends a chain adds one unit, because only dropping a chain recurses.
+/// The units of height in one level of a tree. Most nodes add a whole level. Each further operator in a chain such as
+/// `a + b + c` adds only one unit: a chain is walked in a loop, and only dropping it recurses.
 const UNITS_PER_LEVEL: u32 = 32;
 
 /// The state of one parse.

@@ -47,13 +47,17 @@ struct OpenSplat {
     source: Box<Expr>,
     source_height: u32,
     marker: Span,
+    /// The span of the star if this is a *legacy* splat, `.*`. It is `None` for `[*]`.
     legacy_star: Option<Span>,
 }
 
+/// A term, and the suffixes that have been applied to it so far.
 struct Chain {
+    /// The span of the term.
     term: Span,
     /// The expression that the next suffix applies to.
     current: Expr,
+    /// The splats that are still open, innermost last.
     splats: Vec<OpenSplat>,
 }
 

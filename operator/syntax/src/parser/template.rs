@@ -138,6 +138,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
         let open = self.parser.bump();
         let outer = self.parser.cursor.set_newlines(Newlines::Ignored);
 
+        // The keyword of a directive, such as `if`. An interpolation has none.
         let keyword = is_directive.then(|| self.next_text());
         let event = match keyword {
             None => Ok(Event::Output(self.parser.expr())),

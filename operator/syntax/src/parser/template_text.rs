@@ -18,7 +18,8 @@ pub(super) enum Indentation {
 /// The content of a template in source order.
 pub(super) struct Content<'t> {
     items: Vec<Item<'t>>,
-    /// For `<<-`, the least indentation so far, in grapheme clusters. Otherwise zero.
+    /// The indentation to remove from each line, in grapheme clusters. For `<<-`, it starts at `usize::MAX` and falls to
+    /// the least indentation so far. Otherwise it is zero.
     margin: usize,
 }
 
@@ -75,8 +76,10 @@ impl<'t> Content<'t> {
 
     /// Removes and returns an interpolation that is the whole content.
     pub(super) fn take_sole_interpolation(&mut self) -> Option<Expr> {
-        let is_sole = matches!(self.items[..], [Item::Sequence(Event::Output(_))]);
-        match self.items.pop_if(|_| is_sole)? {
+        if !matches!(self.items[..], [Item::Sequence(Event::Output(_))]) {
+            return None;
+        }
+        match self.items.pop()? {
             Item::Sequence(Event::Output(expr)) => Some(expr),
             _ => None,
         }
