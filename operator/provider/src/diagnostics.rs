@@ -22,7 +22,8 @@ pub(crate) fn not_sent(summary: impl Into<String>, detail: impl Into<String>) ->
     call_error(CallFailure::NotAsked, summary, detail)
 }
 
-/// Converts the failure of a prerequisite, such as the schema request, into that of a call that was never sent.
+/// Changes the `fault` of failed calls to "not sent". Use it when a prerequisite of a call, such as the schema request,
+/// has failed: whatever became of that request, the call itself never reached the plugin.
 pub(crate) fn mark_not_sent(mut diags: Vec<ProviderDiag>) -> Vec<ProviderDiag> {
     for diag in &mut diags {
         if diag.fault.is_some() {
@@ -32,6 +33,7 @@ pub(crate) fn mark_not_sent(mut diags: Vec<ProviderDiag>) -> Vec<ProviderDiag> {
     diags
 }
 
+/// Creates an error for a call that has no valid response. `fault` says whether the request may have been sent.
 pub(crate) fn call_error(
     fault: CallFailure,
     summary: impl Into<String>,

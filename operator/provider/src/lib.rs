@@ -8,6 +8,15 @@
 //! provider in another container. [`Program`] runs `local-exec` commands in the same sandbox. [`MemoryGate`] delays
 //! starts while the container lacks memory.
 //!
+//! # Terms
+//!
+//! - A *run* is one command, such as a plan or an apply. Each run has its own [`Plugins`].
+//! - A *tenant* owns processes in the pool. It is a Workspace, or a group of Workspaces in shared checks.
+//! - A *check* is a periodic plan that looks for drift. In a *shared check*, the Workspaces of a group use the same
+//!   processes concurrently. See [`Purpose`].
+//! - The *supervisor* is a process between the operator and a sandboxed program. It kills the program's descendants.
+//! - The *relay* runs in a sidecar's container. It starts the provider, and forwards connections to it. See [`relay()`].
+//!
 //! # Invariants
 //!
 //! - A crash, timeout or invalid response becomes an error that names the provider and the call.

@@ -12,6 +12,7 @@ use ashlar_value::{
 
 use super::common::{attribute, error, get, schema, with_attributes};
 
+/// The schema of `terraform_data` in Terraform 1.15 and OpenTofu, which has no `store` block.
 pub(super) fn data_schema() -> Schema {
     let identity = IdentitySchema {
         version: 0,
@@ -31,20 +32,22 @@ pub(super) fn data_schema() -> Schema {
     }
 }
 
-/// The schema of Terraform 1.16.
+/// The schema of `terraform_data` in Terraform 1.16, which adds the `store` block.
 pub(super) fn data_schema_with_store() -> Schema {
     let mut schema = data_schema();
     schema.block.blocks.insert("store".into(), store::block());
     schema
 }
 
+/// The type of a `terraform_data` object that has a `store` block.
 pub(super) static DATA_TYPE_WITH_STORE: LazyLock<Type> =
     LazyLock::new(|| data_schema_with_store().block.ty());
 
 /// The type of a `terraform_data` object.
 pub(super) static DATA_TYPE: LazyLock<Type> = LazyLock::new(|| data_schema().block.ty());
 
-/// The ID of a planned object. All objects share its refinement.
+/// The `id` of an object that is yet to be created: unknown, but not null. It is a static so that all planned objects
+/// share one allocation.
 static UNKNOWN_ID: LazyLock<Value> = LazyLock::new(|| ops::refine_not_null(Value::unknown(Type::String)));
 
 /// Returns an error for each computed attribute that `config` sets.
@@ -66,6 +69,7 @@ pub(super) fn with_null_store(object: &Value) -> Value {
     Value::object_of(attributes)
 }
 
+/// Plans the change from the `prior` object to the `proposed` one. A null `prior` means that the object is created.
 pub(super) fn plan(prior: &Value, proposed: &Value) -> Result<PlannedObject, ProviderDiag> {
     let (mut state, is_triggered) = plan_data(prior, proposed);
     let mut requires_replace = Vec::new();
@@ -73,6 +77,7 @@ pub(super) fn plan(prior: &Value, proposed: &Value) -> Result<PlannedObject, Pro
         requires_replace.push(Path::root().attr("triggers_replace"));
     }
 
+    // The object has this attribute only if the run uses the schema with the `store` block.
     if let Some(config) = proposed.attr("store") {
         let (block, replaces) = store::plan(&get(prior, "store"), &config)?;
         state = with_attributes(&state, [("store", Some(block))]);
@@ -88,6 +93,7 @@ pub(super) fn plan(prior: &Value, proposed: &Value) -> Result<PlannedObject, Pro
     })
 }
 
+/// Returns the `planned` object with its unknown attributes filled in.
 pub(super) fn apply(planned: &Value, config: &Value, uuids: &dyn Fn() -> String) -> Value {
     let block = planned
         .attr("store")
@@ -97,6 +103,7 @@ pub(super) fn apply(planned: &Value, config: &Value, uuids: &dyn Fn() -> String)
 
 /// Plans the top-level attributes. Also returns whether the instance must be replaced.
 fn plan_data(prior: &Value, proposed: &Value) -> (Value, bool) {
+    // The proposed object is null in a deletion.
     if proposed.as_entries().is_none() {
         return (proposed.clone(), false);
     }
@@ -119,6 +126,7 @@ fn plan_data(prior: &Value, proposed: &Value) -> (Value, bool) {
     (planned, replaced)
 }
 
+/// Fills in the unknown top-level attributes: `id` with a new UUID, and `output` with the value of `input`.
 fn apply_data(planned: &Value, uuids: &dyn Fn() -> String) -> Value {
     let is_unknown = |name| !get(planned, name).is_known();
     let id = is_unknown("id").then(|| Value::string(uuids()));

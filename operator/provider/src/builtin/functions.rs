@@ -59,6 +59,7 @@ pub(super) fn call(name: &str, args: &[Value]) -> Result<Value, ProviderFunction
     })
 }
 
+/// Returns an unknown string that is not null and starts with `prefix`.
 fn unknown_text(prefix: Option<&str>) -> Value {
     let refinement = Refinement {
         not_null: true,
@@ -68,7 +69,8 @@ fn unknown_text(prefix: Option<&str>) -> Value {
     ops::unknown_refined(Type::String, refinement)
 }
 
-/// The first character of the value's literal, if that is certain.
+/// Returns the first character of the value's HCL literal, such as `[` for a list. Returns `None` if the type does not
+/// determine it, or if the value may turn out to be null.
 fn opening_delimiter(value: &Value) -> Option<&'static str> {
     if !ops::range(value).not_null {
         return None;

@@ -78,6 +78,7 @@ pub(super) fn import(request: &ImportRequest<'_>) -> Result<ImportedObject, Prov
     })
 }
 
+/// Returns a `terraform_data` object whose `input` and `output` are null.
 fn object(id: Value, triggers_replace: Value) -> Value {
     let null = || Value::null(Type::Dynamic);
     Value::object([

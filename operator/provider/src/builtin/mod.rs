@@ -2,6 +2,12 @@
 //!
 //! The provider has no side effects. The caller supplies UUIDs and access to remote states.
 //!
+//! - `data`: the `terraform_data` resource
+//! - `import`: imports and moves into `terraform_data`
+//! - `remote_state`: the `terraform_remote_state` data source, and the arguments of each backend
+//! - `functions`: the provider's functions
+//! - `common`: helpers for schemas, values and errors
+//!
 //! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform`.
 
 mod common;
@@ -39,6 +45,7 @@ pub struct Builtin {
     uuids: UuidGenerator,
     states: Arc<dyn RemoteStateReader>,
     dialect: Dialect,
+    /// Whether `terraform_data` has the `store` block of Terraform 1.16.
     has_store: bool,
 }
 
@@ -63,7 +70,7 @@ impl Builtin {
         Self { has_store, ..self }
     }
 
-    /// Converts a moved or imported object to the selected schema.
+    /// Adds a null `store` attribute to a moved or imported object, if the selected schema has that block.
     fn complete(&self, state: &mut Option<Value>) {
         if self.has_store {
             *state = state.as_ref().map(data::with_null_store);
@@ -119,9 +126,10 @@ fn unknown_action(kind: &str) -> ProviderDiag {
 #[async_trait]
 impl Provider for Builtin {
     async fn schema(&self) -> Result<Arc<ProviderSchema>, Diags> {
-        Ok(match self.has_store {
-            true => Self::provider_schema_with_store(),
-            false => Self::provider_schema(),
+        Ok(if self.has_store {
+            Self::provider_schema_with_store()
+        } else {
+            Self::provider_schema()
         })
     }
 

@@ -1,7 +1,7 @@
 //! Kills the descendants of the supervisor, and waits until the kernel reports that none remains.
 //!
-//! Killing processes from a list is a race, because each can fork before its turn. A signal scope or a cgroup ends all
-//! forks in one step. Without either, rounds of listing and killing repeat for as long as a descendant exists.
+//! Killing processes from a list is a race, because each can fork before its turn. A [`SignalScope`] or a cgroup stops
+//! all forking in one step. Without either, rounds of listing and killing repeat for as long as a descendant exists.
 
 use std::time::{Duration, Instant};
 
@@ -18,8 +18,10 @@ const REPORT_AFTER: Duration = Duration::from_secs(10);
 const SHORT_PAUSE: Duration = Duration::from_millis(1);
 const LONG_PAUSE: Duration = Duration::from_millis(100);
 
-/// Returns only when this process, which must be a subreaper with one thread, has no children. If that takes long,
-/// calls `report` once and continues.
+/// Kills all descendants, and returns only when this process has no children left. If that takes longer than
+/// [`REPORT_AFTER`], calls `report` once and continues.
+///
+/// This process must have one thread and be a subreaper, which means that it becomes the parent of orphaned descendants.
 pub(super) fn kill_all(scope: Option<&SignalScope>, cgroup: &Cgroup, report: impl FnOnce()) {
     if let Some(scope) = scope {
         scope.kill_all();
@@ -47,8 +49,9 @@ pub(super) fn kill_all(scope: Option<&SignalScope>, cgroup: &Cgroup, report: imp
 /// their IDs, because only this thread reaps them. Their own children are adopted, and killed in the next round.
 fn kill_children() -> usize {
     let children = children(std::process::id());
-    // The newest come first: the others are mostly zombies, and a chain of forks moves on while they are signaled.
-    // As a group, the ID of init would mean all processes.
+    // Signal the newest children first. The older ones are mostly zombies, and a program that keeps forking and exiting
+    // would move on to a new process while they are signaled.
+    // Skip process ID 1: signaling it as a group is `kill(-1)`, which means all processes.
     for child in children.iter().rev().filter(|child| **child != Pid::INIT) {
         // The child may lead no group, or may have exited.
         let _ = kill_process_group(*child, Signal::KILL);

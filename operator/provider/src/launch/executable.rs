@@ -48,6 +48,7 @@ fn locate(program: &Path, search_path: Option<&OsStr>) -> Option<PathBuf> {
         .find(|path| path.exists())
 }
 
+/// Explains why executing the existing file at `path` failed with "Permission denied".
 fn denied(path: &Path) -> Option<String> {
     let metadata = path.metadata().ok()?;
     let cause = if !metadata.is_file() {
@@ -108,6 +109,7 @@ fn elf_architecture(header: &[u8]) -> Option<&'static str> {
     })
 }
 
+/// Describes the problem if the script's `#!` interpreter or the binary's ELF loader does not exist.
 fn missing_interpreter(path: &Path) -> Option<String> {
     let (file, header) = open(path)?;
     if let Some(script) = header.strip_prefix(b"#!") {
@@ -121,7 +123,7 @@ fn missing_interpreter(path: &Path) -> Option<String> {
     ))
 }
 
-/// `script` is the text after `#!`.
+/// Describes the problem if the interpreter of a script does not exist. `script` is the text after `#!`.
 fn missing_script_interpreter(script: &[u8]) -> Option<String> {
     let line = String::from_utf8_lossy(script.split(|byte| *byte == b'\n').next()?);
     let interpreter = line.split([' ', '\t']).find(|word| !word.is_empty())?;
@@ -166,6 +168,7 @@ fn elf_loader(file: &File, header: &[u8]) -> Option<String> {
     Some(String::from_utf8_lossy(name.split(|byte| *byte == 0).next()?).into_owned())
 }
 
+/// Returns the `N` bytes at `offset`, or `None` if `bytes` is too short.
 fn field<const N: usize>(bytes: &[u8], offset: usize) -> Option<[u8; N]> {
     bytes.get(offset..)?.first_chunk().copied()
 }

@@ -5,8 +5,14 @@
 //! token and the directories of other Workspaces are inaccessible. Unix and TCP connections are not restricted, because
 //! a provider must reach its API.
 //!
-//! A provider ends with its parent, together with its children. A sandboxed one runs under a supervisor, which exits only
-//! after all of them have.
+//! A provider and its children end when the process that launched them does. On Linux, a sandboxed program runs under a
+//! *supervisor*: a second launcher process that stays outside the sandbox, and exits only after the program and all of
+//! its descendants have.
+//!
+//! ```text
+//! operator --spawns--> ashlar launch --supervise --spawns--> ashlar launch --executes--> provider
+//!                      (the supervisor)                      (enters the sandbox)
+//! ```
 
 mod descendants;
 pub(crate) mod executable;
@@ -35,6 +41,8 @@ pub use crate::sandbox::{LaunchError, SandboxMode};
 /// working directory.
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> LaunchError {
     let arguments: Vec<OsString> = arguments.into_iter().collect();
+    // The number of words that precede `arguments` on the command line, such as `ashlar launch`. The supervisor repeats
+    // them to start the second launcher.
     let prefix_length = std::env::args_os().count().saturating_sub(arguments.len());
     let request = match LaunchRequest::parse(arguments) {
         Ok(request) => request,
@@ -73,7 +81,7 @@ fn prepare(request: &LaunchRequest) -> Result<(), LaunchError> {
     request.limits.apply().map_err(LaunchError::Bounds)?;
     os::exit_with_parent().map_err(LaunchError::Limit)?;
 
-    // The parent may have exited before the signal was set.
+    // If the parent exited before the signal was set, the signal never arrives. This process then has another parent.
     let parent = Pid::as_raw(rustix::process::getppid());
     if u32::try_from(parent) != Ok(request.parent) {
         return Err(LaunchError::Orphan);

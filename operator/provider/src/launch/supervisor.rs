@@ -62,7 +62,8 @@ fn start(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> Result<Ex
     let cgroup = Cgroup::create(&request.limits.cgroup).map_err(LaunchError::Cgroup)?;
     let events = Events::new().map_err(LaunchError::Limit)?;
     let scope = SignalScope::enter()?;
-    // A program cannot report its own OOM kill or its survivors, so keep a copy of standard error for those messages.
+    // `release_output` closes standard error, but the supervisor may later have to report an OOM kill or processes that
+    // survive SIGKILL. Keep a copy for those messages.
     let stderr = io::stderr().as_fd().try_clone_to_owned().ok().map(File::from);
 
     let inner = LaunchRequest {
@@ -94,7 +95,8 @@ fn start(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> Result<Ex
     Ok(status)
 }
 
-/// Releases the output pipes, so that the parent notices when the program closes them.
+/// Points this process's standard output and standard error to `/dev/null`. The program inherited the same pipes, and
+/// the parent must be able to notice when the program closes them.
 fn release_output() {
     if let Ok(discard) = OpenOptions::new().write(true).open("/dev/null") {
         // If this fails, the pipes close when the supervisor exits.
@@ -103,7 +105,8 @@ fn release_output() {
     }
 }
 
-/// The line starts like a crash report of the Go runtime, so that the parent includes it in the call's error.
+/// Reports that the program exceeded its cgroup's memory `limit`. The line starts like a crash report of the Go runtime,
+/// so that the parent includes it in the error of the failed call.
 fn report_out_of_memory(mut stderr: &File, limit: u64) {
     let _ = writeln!(
         stderr,
@@ -113,7 +116,8 @@ fn report_out_of_memory(mut stderr: &File, limit: u64) {
     );
 }
 
-/// Writes a line for a command's output, or an entry for a provider's log.
+/// Reports that processes have survived SIGKILL: as a plain line in the output of a `local-exec` command, or as a JSON
+/// entry in a provider's log.
 fn report_survivors(mut stderr: &File, is_user_command: bool) {
     // A full pipe must not stop the killing.
     let _ = rustix::io::ioctl_fionbio(stderr, true);
@@ -130,13 +134,14 @@ fn report_survivors(mut stderr: &File, is_user_command: bool) {
 
 /// Raises the signal that killed the program, so that the parent sees the same exit status.
 fn exit_by_signal(signal: Signal) {
-    // A handler of Rust's runtime may catch the first signal, and then uninstalls itself.
+    // Send the signal twice. Rust's runtime may catch the first one, with a handler that then uninstalls itself.
     for _ in 0..2 {
         let _ = rustix::process::kill_process(rustix::process::getpid(), signal);
     }
 }
 
-/// The exits of children, and the end of standard input. The runtime creates no thread.
+/// The two events that the supervisor waits for: the exit of a child, and the end of standard input. The runtime that
+/// delivers them creates no thread.
 struct Events {
     exits: unix::Signal,
     input: Receiver,
@@ -163,7 +168,7 @@ impl Events {
         self.runtime.block_on(async {
             tokio::select! {
                 biased;
-                // The parent never writes.
+                // The parent never writes, so this read completes only when the pipe closes.
                 _ = self.input.read_u8() => killed,
                 status = reap_until(child, &mut self.exits) => status.unwrap_or(killed),
             }

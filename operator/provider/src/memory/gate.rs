@@ -1,8 +1,11 @@
 //! Delays provider starts while the container lacks the memory for them.
 //!
-//! A start reserves the memory that recent processes of its binary used, because a new process needs time to grow.
-//! Waiting starts poll and hold no lock, so a start whose task is blocked by a provider function cannot block that
-//! function. [`super::rules`] decides which start proceeds. Without a cgroup memory limit, no start waits.
+//! A new process needs time to reach its full size, so the cgroup's usage alone would admit too many starts in a row.
+//! Each start therefore reserves the memory that recent processes of its binary used. [`super::rules`] decides which
+//! start proceeds. Without a cgroup memory limit, no start waits.
+//!
+//! A waiting start polls, and holds no lock. Its task can be blocked by a call to a provider function, which may have to
+//! start a provider too. If the waiting start held a lock, the two would deadlock.
 
 use std::{
     collections::{BTreeMap, BTreeSet, HashMap},
@@ -30,7 +33,8 @@ const RESERVATION_PERIOD: Duration = Duration::from_secs(30);
 /// The estimate for a binary that has not been measured. It suffices for the large cloud providers.
 const DEFAULT_ESTIMATE: u64 = 256 << 20;
 const MAX_ESTIMATES: usize = 256;
-/// The bit that ranks a run behind all runs without it.
+/// The bit that marks the [`RunId`] of a *deferred* run: a periodic check, which gets memory after the other runs. Lower
+/// IDs go first, so the highest bit ranks a run behind all runs without it.
 const DEFERRED: RunId = 1 << 63;
 
 fn is_deferred(run: RunId) -> bool {
@@ -41,15 +45,16 @@ fn is_deferred(run: RunId) -> bool {
 pub struct MemoryGate {
     cgroup: Option<MemoryCgroup>,
     max_wait: Duration,
+    /// The source of the IDs of both runs and admissions.
     next_id: AtomicU64,
     state: Mutex<State>,
 }
 
 #[derive(Default)]
 struct State {
-    /// The processes that runs are starting or using.
+    /// The processes that runs are starting or using, by the ID of their [`Admission`].
     active: BTreeMap<u64, ActiveProcess>,
-    /// The run of each waiting start.
+    /// The run of each waiting start, by the ID of the start's [`Admission`].
     waiting: BTreeMap<u64, RunId>,
     /// The namespace of each run, if it is known.
     namespaces: BTreeMap<RunId, String>,
@@ -60,6 +65,7 @@ struct State {
 struct ActiveProcess {
     run: RunId,
     pid: Option<u32>,
+    /// The bytes that the process is expected to use. It is zero for a process that was already running.
     reserved: u64,
     since: Instant,
 }
@@ -76,7 +82,9 @@ impl ActiveProcess {
 }
 
 impl State {
+    /// Collects the facts that decide whether `run` may start a process of `binary`.
     fn demand(&self, run: RunId, binary: &Path, usage: MemoryUsage) -> Demand {
+        // Cap the estimate, so that a start can fit into a small container.
         let estimate = match self.estimates.get(binary) {
             Some(measured) => (*measured).min(usage.limit / 2),
             None => DEFAULT_ESTIMATE.min(usage.limit / 4),
@@ -94,11 +102,12 @@ impl State {
         }
     }
 
-    /// The runs whose namespace has no process, provided that several runs of another namespace have one. Deferred runs
-    /// are left out.
+    /// Returns the runs whose namespace has less than its share of the memory: it has no process, while another namespace
+    /// has several runs with processes. Deferred runs are left out.
     fn below_share(&self, active: &BTreeSet<RunId>) -> BTreeSet<RunId> {
         let holders: Vec<&String> = active.iter().filter_map(|run| self.namespaces.get(run)).collect();
         let distinct: BTreeSet<&String> = holders.iter().copied().collect();
+        // No namespace has more than one run with processes.
         if distinct.len() == holders.len() {
             return BTreeSet::new();
         }
@@ -165,7 +174,8 @@ impl RunGate {
         self.run |= DEFERRED;
     }
 
-    /// Records the namespace of a tenant of the form `NAMESPACE/NAME`. Call this after [`Self::defer_to_other_runs`].
+    /// Records the run's namespace, if `tenant` has the form `NAMESPACE/NAME`. The entry is stored under the run's ID, so
+    /// call this after [`Self::defer_to_other_runs`], which changes that ID.
     pub(crate) fn set_tenant(&self, tenant: &str) {
         if let Some((namespace, _)) = tenant.split_once('/') {
             self.gate
@@ -176,7 +186,8 @@ impl RunGate {
         }
     }
 
-    /// Waits while a run that is not deferred waits for memory, which joining a shared process would keep in use.
+    /// Waits while a run that is not deferred is waiting for memory. A check calls this before it joins a shared process,
+    /// because joining would keep that process and its memory in use. A run that already has a process does not wait.
     pub(crate) async fn yield_to_other_runs(&self) {
         let must_wait = || {
             let state = self.gate.state.lock();
@@ -201,13 +212,15 @@ impl RunGate {
         let since = Instant::now();
         let mut is_logged = false;
         loop {
+            // Without a memory limit, every start proceeds and reserves nothing.
             let Some(usage) = self.gate.cgroup.as_ref().and_then(MemoryCgroup::usage) else {
                 admission.activate(&mut self.gate.state.lock(), 0);
                 return Ok(admission);
             };
             let is_overdue = self.timed_out.load(Ordering::Relaxed) || since.elapsed() >= self.gate.max_wait;
 
-            // The pool takes its own lock in `reclaim`, so the decision is made in two steps.
+            // `reclaim` takes the pool's lock, so the gate's lock is released for that call. The state can change meanwhile,
+            // so the demand is computed again for the decision.
             let demand = self.gate.state.lock().demand(self.run, binary, usage);
             let needs_memory = demand.needs_memory();
             let is_reclaiming = needs_memory && reclaim();
@@ -215,7 +228,8 @@ impl RunGate {
                 let mut state = self.gate.state.lock();
                 let demand = state.demand(self.run, binary, usage);
                 let wait = WaitState {
-                    // If another start took the memory in between, idle processes get their turn at the next poll.
+                    // If this start needed no memory above, `reclaim` was not called. Should another start have taken the
+                    // memory since, wait as if memory were being freed, so that the next poll calls `reclaim`.
                     is_reclaiming: is_reclaiming || !needs_memory,
                     is_overdue,
                 };
@@ -274,6 +288,7 @@ pub(crate) struct Admission {
 }
 
 impl Admission {
+    /// Moves this entry from the waiting starts to the active processes, with a reservation of `reserved` bytes.
     fn activate(&self, state: &mut State, reserved: u64) {
         let process = ActiveProcess {
             run: self.run,

@@ -1,4 +1,8 @@
 //! Measures memory use, and delays provider starts while the container lacks memory.
+//!
+//! - `gate`: makes starts wait, and tracks the memory that they reserve
+//! - `rules`: decides whether a start proceeds, waits or fails
+//! - `usage`: measures processes, the container and the host
 
 mod gate;
 mod rules;

@@ -1,7 +1,8 @@
 //! Decides, without I/O, whether a provider start proceeds, waits or fails.
 //!
-//! A run can hold processes while it waits for another. To prevent deadlock, a start waits only while a process that
-//! is stopping, or another run that is not waiting, can still free memory.
+//! A run can hold processes while it waits to start a further one, so runs could wait for each other forever. To prevent
+//! that, the next start in the queue waits only while memory can still be freed: by an idle process that is stopping, or
+//! by another run that is not waiting. Otherwise, it proceeds even if it does not fit.
 
 use std::collections::BTreeSet;
 
@@ -10,17 +11,20 @@ pub(super) type RunId = u64;
 
 /// A requested start and the state of the container. Sizes are in bytes.
 pub(super) struct Demand {
+    /// The run that requests the start.
     pub(super) run: RunId,
     /// The expected memory of the new process.
     pub(super) estimate: u64,
     /// Memory that is in use or reserved.
     pub(super) committed: u64,
+    /// The container's memory limit.
     pub(super) limit: u64,
     /// Runs that have processes.
     pub(super) active: BTreeSet<RunId>,
     /// Runs that have a waiting start.
     pub(super) waiting: BTreeSet<RunId>,
-    /// Runs whose namespace has no process while several runs of another have one. Those runs may never free any memory.
+    /// Runs whose namespace has no process, while another namespace has several runs with processes. They get priority,
+    /// because the runs of that other namespace may never free any memory.
     pub(super) below_share: BTreeSet<RunId>,
 }
 
@@ -62,14 +66,17 @@ impl Demand {
         }
     }
 
-    /// Runs that have processes come first, then those below their share, then older runs.
+    /// Whether no waiting run ranks before this one. Runs that have processes come first, then the runs in `below_share`,
+    /// and then older runs.
     fn is_next(&self) -> bool {
         let rank = |run: &RunId| (!self.active.contains(run), !self.below_share.contains(run), *run);
         self.waiting.iter().all(|other| rank(&self.run) <= rank(other))
     }
 
+    /// Whether the new process leaves a margin of the limit free.
     fn fits(&self) -> bool {
-        // An additional run leaves more memory free, because the active runs may need further processes.
+        // A run that has no process yet must leave a larger margin, because the active runs may need further processes.
+        // A run in `below_share` is exempt from that.
         let is_additional = !self.active.is_empty() && !self.active.contains(&self.run);
         let may_borrow = self.below_share.contains(&self.run);
         let margin = if is_additional && !may_borrow {

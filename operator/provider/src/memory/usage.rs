@@ -4,7 +4,8 @@ use std::fs;
 
 use crate::sandbox::{cgroup::MemoryCgroup, process_tree::children};
 
-/// Limits the search for descendants. Only a provider that deliberately hides its memory would exceed the limits.
+/// These two constants limit the search for descendants. Only a provider that deliberately hides its memory would exceed
+/// them.
 const MAX_DEPTH: usize = 8;
 const MAX_DESCENDANTS: usize = 256;
 

@@ -1,7 +1,8 @@
-//! Withholds the operator's default kubeconfig from provider configurations that select a cluster themselves.
+//! Removes the default kubeconfig from the environment of a provider whose configuration selects a cluster itself.
 //!
-//! Kubernetes providers merge their arguments with the file in `KUBE_CONFIG_PATH`, and some prefer that variable to `config_path`.
-//! They would send this cluster's token to another one, or manage the wrong cluster.
+//! The operator can set `KUBE_CONFIG_PATH` to a kubeconfig for its own cluster, as a default. Kubernetes providers merge
+//! their arguments with that file, and some prefer the variable to `config_path`. A provider that is configured for
+//! another cluster would then send this cluster's token there, or manage the wrong cluster.
 
 use std::ffi::OsString;
 
@@ -9,7 +10,8 @@ use ashlar_value::Value;
 
 use crate::process::Environment;
 
-/// If this variable has the same value as `KUBE_CONFIG_PATH`, that kubeconfig is only a default.
+/// The variable that marks a kubeconfig as a default. If it has the same value as `KUBE_CONFIG_PATH`, that kubeconfig is
+/// not passed to providers that select a cluster themselves.
 pub const DEFAULT_KUBECONFIG: &str = "ASHLAR_DEFAULT_KUBE_CONFIG_PATH";
 const VARIABLE: &str = "KUBE_CONFIG_PATH";
 const CLUSTER_VARIABLES: [&str; 2] = ["KUBE_HOST", "KUBE_CONFIG_PATHS"];
@@ -34,13 +36,15 @@ fn lookup<'a>(env: &'a [(OsString, OsString)], wanted: &str) -> Option<&'a OsStr
         .map(|(_, value)| value)
 }
 
-/// An unknown or empty argument counts, because it usually refers to a cluster that does not exist yet.
+/// Whether the provider configuration, or a block in it, names a cluster. An unknown or empty argument counts as naming
+/// one, because it usually refers to a cluster that does not exist yet.
 fn selects_cluster(config: &Value) -> bool {
     if let Some(blocks) = config.as_items() {
         return blocks.iter().any(selects_cluster);
     }
 
     let is_set = |name: &str| config.attr(name).is_some_and(|value| !value.is_null());
+    // Many other providers have a `host` argument too. `config_path` in the schema identifies a Kubernetes provider.
     let reads_kubeconfig = config.attr("config_path").is_some();
     if reads_kubeconfig && CLUSTER_ARGUMENTS.into_iter().any(is_set) {
         return true;

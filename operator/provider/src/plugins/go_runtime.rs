@@ -1,8 +1,11 @@
-//! Makes a provider's garbage collector run less often during a periodic check, most of which is the provider's start.
+//! Makes the Go garbage collector of a provider run less often during a periodic check.
+//!
+//! Starting the provider is most of the work of such a check. `GOGC=400` lets the heap grow to five times its live size
+//! between collections, instead of twice that size.
 
 use crate::process::{Environment, LaunchOptions};
 
-/// The heap may grow to five times its live size instead of two, but the collector keeps it below this if it can.
+/// The highest value for `GOMEMLIMIT`, in bytes. The collector keeps the heap below that limit if it can.
 const SOFT_LIMIT: u64 = 512 << 20;
 
 /// Adds `GOGC` and `GOMEMLIMIT`, unless the Workspace sets one of them or each provider has a hard memory limit.

@@ -1,7 +1,12 @@
 //! The providers of one run, which are started on demand.
 //!
-//! In the CLI, the process that returned a schema becomes the first instance, so a provider that is used once starts
-//! once. With a pool, processes are taken from it and returned to it.
+//! Without a pool, as in the CLI, the process that returned a schema is kept as a *spare*. The next start of that
+//! provider takes the spare, so a provider that is used once starts once. With a pool, processes are taken from the pool
+//! and returned to it.
+//!
+//! - `start`: attaches to a sidecar, starts a binary, or takes a process from the pool
+//! - `schemas`: obtains schemas from the cache or from a process
+//! - `default_kubeconfig`, `go_runtime` and `private_inputs`: adjust the environment of a process
 
 mod default_kubeconfig;
 mod go_runtime;
@@ -39,13 +44,16 @@ use crate::{
 use self::start::Configuration;
 pub use self::{default_kubeconfig::DEFAULT_KUBECONFIG, private_inputs::PrivateInputs};
 
-/// Matches no configuration, so that a process that was started for one configuration is not reused for another.
+/// A placeholder for the configuration digest in a [`PoolKey`], which matches no configuration. It is given to a process
+/// whose environment was adjusted for one configuration, so that the pool never hands it out as an unconfigured process.
 const UNMATCHED_DIGEST: [u8; 32] = [0; 32];
 
 /// The providers of one run.
 pub struct Plugins {
+    /// The state of each provider, except the built-in one.
     slots: BTreeMap<ashlar_addr::Provider, ProviderSlot>,
     options: PluginOptions,
+    /// The variables and files that only one provider receives.
     private: BTreeMap<ashlar_addr::Provider, PrivateInputs>,
     schemas: Arc<SchemaCache>,
     file_digest: FileDigest,
@@ -54,10 +62,11 @@ pub struct Plugins {
     dialect: ashlar_value::Dialect,
     /// Whether `terraform_data` has a `store` block in this run.
     has_data_store: AtomicBool,
+    /// The pool, or `None` if processes are not reused between runs.
     warm: Option<PoolAccess>,
     purpose: Purpose,
     memory: RunGate,
-    /// One for each shared process that the run has joined.
+    /// The run's entries in the memory gate, one for each shared process that it has joined. They last as long as the run.
     shared_admissions: parking_lot::Mutex<Vec<Admission>>,
     sidecar_locks: Arc<SidecarLocks>,
     /// The locks on all of the run's sidecars, acquired when the first one is needed.
@@ -68,6 +77,7 @@ pub struct Plugins {
 struct PoolAccess {
     pool: Arc<WarmPool>,
     tenant: Arc<str>,
+    /// The [`launch_digest`] of the run's options.
     launch: [u8; 32],
     keep_alive: KeepAlive,
 }
@@ -86,7 +96,7 @@ struct ProviderSlot {
     spare: tokio::sync::Mutex<Option<Arc<dyn Provider>>>,
     /// The first schema that this run obtained, which can come from a process with another environment.
     loaded: OnceLock<Arc<LoadedSchema>>,
-    /// The schema of a process with this run's environment. It takes precedence.
+    /// The schema from a process with this run's environment. It takes precedence over `loaded`.
     in_environment: OnceLock<Arc<LoadedSchema>>,
     /// Validation results, shared with the tenant's processes in the pool.
     validations: OnceLock<Arc<ValidationCache>>,
@@ -183,7 +193,7 @@ impl Plugins {
         self
     }
 
-    /// The run's options, with the provider's private inputs and the tuning for checks.
+    /// Returns the run's options, with the provider's private inputs. A check also gets the settings of [`go_runtime`].
     fn options_for(&self, provider: &ashlar_addr::Provider) -> PluginOptions {
         let mut options = self.options.clone();
         if let Some(private) = self.private.get(provider) {
@@ -209,10 +219,11 @@ impl Plugins {
         self
     }
 
-    /// Sets the run's purpose, which must precede [`Self::with_pool`]. Checks wait for memory behind other runs.
+    /// Sets the run's purpose. Call this before [`Self::with_pool`]. Checks wait for memory behind other runs.
     pub fn with_purpose(mut self, purpose: Purpose) -> Self {
         if let Purpose::SharedCheck { directory } = &purpose {
-            // No Workspace's files may be visible to a shared process.
+            // A shared process serves several Workspaces, so it must not see the files of any of them. An empty directory
+            // replaces the module's directory, both as the working directory and among the readable paths.
             let launch = &mut self.options.launch;
             let module = std::mem::replace(&mut launch.working_folder, directory.to_path_buf());
             launch.readable.retain(|path| !module.starts_with(path));
@@ -225,9 +236,11 @@ impl Plugins {
         self
     }
 
-    /// Reuses processes through `pool`. Except in shared checks, `tenant` must have no other run at the same
-    /// time. `keep_alive` is retained until all processes that this run starts have exited. Tenants of the form
-    /// `NAMESPACE/NAME` share scarce memory by namespace.
+    /// Reuses processes through `pool`.
+    ///
+    /// Except in shared checks, `tenant` must have no other run at the same time. If it has the form `NAMESPACE/NAME`, the
+    /// memory gate uses the namespace to divide scarce memory fairly. `keep_alive` is retained until all processes that this
+    /// run starts have exited.
     pub fn with_pool(mut self, pool: Arc<WarmPool>, tenant: Arc<str>, keep_alive: KeepAlive) -> Self {
         let launch = launch_digest(&self.options);
         pool.begin_run(&tenant, &launch);
@@ -246,7 +259,8 @@ impl Plugins {
         for slot in self.slots.values() {
             if let Some(spare) = slot.spare.lock().await.take() {
                 if slot.reused_configured.load(Ordering::Relaxed) {
-                    // The configured process holds the validation results, so the next run does not need this one.
+                    // The configured process carries the validation results to the next run, which therefore needs no
+                    // unconfigured process. Stop the spare instead of returning it to the pool.
                     spare.keep_apart();
                 }
                 spare.close().await;
@@ -284,6 +298,7 @@ impl Plugins {
         config: &Value,
         unconfigured: impl Future<Output = Result<Arc<dyn Provider>, Diags>>,
     ) -> Result<Vec<ProviderDiag>, Diags> {
+        // A shared check validates nothing: see `Purpose::SharedCheck`.
         if self.purpose.is_shared() {
             return Ok(Vec::new());
         }
@@ -306,7 +321,7 @@ impl Plugins {
         Ok(diags)
     }
 
-    /// Returns `None` if the provider's processes are not pooled.
+    /// Returns the cache of the provider's validation results, or `None` if its processes are not pooled.
     fn validations(&self, provider: &ashlar_addr::Provider) -> Option<&Arc<ValidationCache>> {
         let warm = self.warm.as_ref()?;
         let (slot, binary) = self.local(provider)?;
@@ -444,6 +459,8 @@ impl Providers for Plugins {
 }
 
 impl PoolAccess {
+    /// Returns the pool key for a process of `binary`. `config` is the digest of its configuration, or `None` for an
+    /// unconfigured process.
     fn key(&self, provider: &ashlar_addr::Provider, binary: &Binary, config: Option<[u8; 32]>) -> PoolKey {
         let digest = binary.digest.as_deref().unwrap_or_default();
         let address = provider.to_string();

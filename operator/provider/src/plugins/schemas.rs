@@ -31,7 +31,10 @@ impl Plugins {
         self.schema(provider).await
     }
 
-    /// A tenant can forge this schema, so it serves only the runs that could also reuse the process that returned it.
+    /// Returns the schema from a process that has this run's environment. A new process may be left in `spare`.
+    ///
+    /// A tenant can forge that schema through its variables. It is therefore cached only for the runs that could also reuse
+    /// the process: those with the same tenant, launch options and binary.
     async fn load_in_environment(
         &self,
         provider: &ashlar_addr::Provider,
@@ -52,7 +55,8 @@ impl Plugins {
                 let process = self.start_process(provider, binary, &options, None, None).await?;
                 let schema = process.schema().await?;
 
-                // A shared check uses only the processes of its group.
+                // Keep the process as the spare, unless there already is one. A shared check has no use for a spare, because
+                // it uses only the processes that its group shares.
                 if self.purpose.is_shared() || spare.is_some() {
                     process.close().await;
                 } else {
@@ -113,9 +117,10 @@ impl Plugins {
             return Ok(loaded);
         }
 
-        // After the timeout this run makes its own request, so that requests that hang do not add up.
+        // Wait for another run that is requesting the same schema, and then look in the cache. The wait has a timeout, after
+        // which this run sends its own request without the lock. Otherwise, each hanging request would delay all later runs.
         let lock = self.schemas.lock_request(binary, &id);
-        let request = tokio::time::timeout(self.options.timeouts.schema, lock).await;
+        let request_guard = tokio::time::timeout(self.options.timeouts.schema, lock).await;
         if let Some(loaded) = self.schemas.get(binary, &id).await {
             return Ok(loaded);
         }
@@ -133,10 +138,11 @@ impl Plugins {
         let fetched = plugin.fetch_schema().await;
         let (loaded, packed) = match fetched {
             Ok(fetched) => fetched,
-            // A provider that combines two SDKs reports an error if the empty environment makes their schemas differ.
+            // A provider that combines two SDKs reports an error if the empty environment makes their schemas differ. If the
+            // error came from the provider and not from a failed call, try again with the run's environment.
             Err(failed) if is_isolated && failed.iter().all(|diag| diag.fault.is_none()) => {
                 plugin.close().await;
-                drop((plugin, request));
+                drop((plugin, request_guard));
                 return self.load_in_environment(provider, slot, binary, spare).await;
             }
             Err(failed) => {
@@ -146,6 +152,7 @@ impl Plugins {
             }
         };
 
+        // An isolated process lacks the run's variables and files, so it cannot serve as the spare.
         if is_isolated {
             plugin.close().await;
         } else {

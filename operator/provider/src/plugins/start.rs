@@ -19,10 +19,11 @@ use crate::{
     sidecar::Sidecar,
 };
 
-/// The configuration of a shared process.
+/// The provider configuration that a shared process must have.
 #[derive(Clone, Copy)]
 pub(super) struct Configuration<'a> {
     pub(super) value: &'a Value,
+    /// The `config_digest` of the other two fields, under which the process is pooled.
     pub(super) digest: [u8; 32],
     pub(super) deferral_allowed: bool,
 }
@@ -68,7 +69,8 @@ impl Plugins {
         Ok(plugin)
     }
 
-    /// Starts a new process, which joins the pool if there is one. `pooled_as` is its configuration digest until it is configured.
+    /// Starts a new process, which joins the pool if there is one. Until the process is configured, `pooled_as` takes the
+    /// place of the configuration digest in its pool key.
     pub(super) async fn start_process(
         &self,
         provider: &ashlar_addr::Provider,
@@ -86,6 +88,7 @@ impl Plugins {
         Ok(Arc::new(lease.await?))
     }
 
+    /// Starts a new process that belongs to the pool, and returns this run's lease on it.
     async fn start_lease(
         &self,
         warm: &PoolAccess,
@@ -98,7 +101,8 @@ impl Plugins {
         let validations = self.validations(provider).cloned().unwrap_or_default();
         let redaction =
             RedactionHandle::new(self.options.launch.redact.clone(), self.options.secrets.clone());
-        // One check's redactor does not know the secrets of the others.
+        // Suppress the output of a shared process. It can contain the secrets of several checks, and the redactor of one
+        // check does not know the secrets of the others.
         if self.purpose.is_shared() {
             redaction.mute();
         }
@@ -133,16 +137,21 @@ impl Plugins {
         provider: &ashlar_addr::Provider,
         config: Option<Configuration<'_>>,
     ) -> Option<Arc<dyn Provider>> {
-        let warm = self.warm.as_ref().filter(|_| self.purpose.is_shared())?;
+        if !self.purpose.is_shared() {
+            return None;
+        }
+        let warm = self.warm.as_ref()?;
         let (slot, binary) = self.local(provider)?;
         let digest = config.map(|config| config.digest);
         let key = warm.key(provider, binary, digest);
+        // `join` awaits this future only if no other check has a usable process.
         let obtain = self.obtain_for_sharing(warm, provider, slot, binary, config);
 
         self.memory.yield_to_other_runs().await;
         let lease = warm.pool.shared.join(key, obtain).await?;
 
-        // The process can outlive this run, but the gate must know exactly which runs are active.
+        // The memory gate must know exactly which runs are active, but the process can outlive this run. The run therefore
+        // holds the admission, and the process does not.
         let admission = lease
             .take_admission()
             .unwrap_or_else(|| self.memory.admit_running(&binary.path));
@@ -187,7 +196,9 @@ impl Plugins {
         }
     }
 
-    /// Takes a matching process from the pool, and attaches it to this run's redactor and log span.
+    /// Takes a matching process from the pool, and attaches it to this run's redactor and log span. Also returns the
+    /// warnings from when the process was configured. `config` is a configuration digest, or `None` for an unconfigured
+    /// process.
     pub(super) fn take_pooled(
         &self,
         provider: &ashlar_addr::Provider,

@@ -34,9 +34,10 @@ impl Default for WarmLimits {
 }
 
 impl WarmLimits {
-    /// Lowers the default `memory` to half of the container's limit. Any other value is left unchanged.
+    /// If `memory` has its default value, limits it to half of the container's limit. Any other value is left unchanged.
     pub fn within(mut self, container_limit: Option<u64>) -> Self {
-        if let Some(limit) = container_limit.filter(|_| self.memory == Self::default().memory) {
+        let is_default = self.memory == Self::default().memory;
+        if is_default && let Some(limit) = container_limit {
             self.memory = self.memory.min(limit / 2);
         }
         self
@@ -161,10 +162,12 @@ pub(crate) fn select_evictions(
         *count <= limits.per_tenant
     });
 
-    // The latest tenant comes first, because an apply often follows its plan. Then the oldest processes stay: when
-    // more tenants run in turn than fit, evicting the least recently used would always remove the next one needed.
-    // The age limit lets other tenants take these places.
+    // Order the processes from most to least worth keeping. Those of the tenant that ran last come first, because an
+    // apply often follows its plan. The others follow, oldest first. Evicting the least recently used process would not
+    // work: if more tenants run in turn than fit into the pool, that process is always the next one needed. The age limit
+    // eventually frees the places of the oldest processes for other tenants.
     let latest = remaining.first().map(|process| process.tenant);
+    // The key of the latest tenant's processes is `None`, which sorts first.
     remaining.sort_by_key(|process| (Some(process.tenant) != latest).then_some(Reverse(process.age)));
 
     // Keep processes in that order while the pool's limits allow it.
@@ -172,9 +175,11 @@ pub(crate) fn select_evictions(
     let mut memory = 0;
     let total = remaining.len();
     for (index, process) in remaining.into_iter().enumerate() {
+        let exceeds_memory = memory + process.memory > limits.memory;
+        let is_shed_for_pressure = under_pressure && index >= total / 2;
         let reason = if count >= limits.all {
             StopReason::Count
-        } else if memory + process.memory > limits.memory || (under_pressure && index >= total / 2) {
+        } else if exceeds_memory || is_shed_for_pressure {
             StopReason::Memory
         } else {
             count += 1;

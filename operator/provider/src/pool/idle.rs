@@ -40,18 +40,20 @@ pub(crate) struct PooledProcess {
     pub(crate) diags: Vec<ProviderDiag>,
     pub(crate) started: Instant,
     pub(crate) keep_alive: KeepAlive,
-    /// Shared by the processes whose keys differ only in the configuration.
+    /// Cached validation results. Processes whose keys differ only in the configuration share one cache.
     pub(crate) validations: Arc<ValidationCache>,
     /// The address of the provider configuration that the process last served.
     pub(crate) config_address: Option<Arc<str>>,
-    /// Its soft memory limit could slow other runs down, so only checks use it.
+    /// Whether a periodic check started the process. It may then have a soft memory limit (`GOMEMLIMIT`) that could slow
+    /// other runs down, so only checks reuse it.
     pub(crate) is_for_checks: bool,
 }
 
 struct IdleEntry {
     id: u64,
+    /// When the process became idle.
     since: Instant,
-    /// When the process is no longer worth keeping, if that is before the idle limit.
+    /// The deadline from [`WarmPool::expire_after`], at which the process stops even if it is within the idle limit.
     expires: Option<Instant>,
     process: PooledProcess,
 }
@@ -72,7 +74,9 @@ pub struct WarmPool {
     /// The number of evicted processes that have not exited yet.
     stopping: Arc<AtomicUsize>,
     pub(crate) metrics: PoolMetrics,
+    /// The processes that shared checks are using at the moment.
     pub(crate) shared: SharedLeases,
+    /// The validation results of periodic checks, which outlive their processes.
     pub(crate) history: ValidationHistory,
 }
 
@@ -146,7 +150,8 @@ impl WarmPool {
     /// Adds a process whose calls all succeeded.
     pub(crate) fn put(self: &Arc<Self>, process: PooledProcess) {
         process.redaction.mute();
-        // Released once the process can be reclaimed, so that a waiting start does not conclude that nothing can.
+        // Hold the admission until this function returns, when the process is in the pool and can be reclaimed. If it were
+        // released earlier, a waiting start could conclude that no memory can be freed.
         let _admission = process.plugin.take_admission();
 
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
@@ -199,7 +204,8 @@ impl WarmPool {
         self.evict_where(StopReason::Age, |entry| &*entry.key.tenant == tenant);
     }
 
-    /// Stops the tenant's idle processes unless a run takes them within `period`. It extends no earlier period.
+    /// Stops the tenant's idle processes unless a run takes them within `period`. A process that already has such a
+    /// deadline keeps it.
     pub fn expire_after(self: &Arc<Self>, tenant: &str, period: Duration) {
         let expires = Instant::now().checked_add(period);
         for entry in self.entries.lock().iter_mut() {

@@ -36,7 +36,8 @@ pub(crate) fn launch_digest(options: &PluginOptions) -> [u8; 32] {
         bytes(&launch.working_folder),
     ];
 
-    // A process and its sandbox rules refer to the directory itself, not to a new one at the same path.
+    // Include the directory's inode. If the directory is deleted and created again at the same path, a running process and
+    // its sandbox rules still refer to the old directory.
     let inode = std::fs::metadata(&launch.working_folder).map_or(0, |metadata| metadata.ino());
     parts.push(inode.to_be_bytes().into());
 

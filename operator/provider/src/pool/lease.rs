@@ -38,9 +38,11 @@ pub(crate) struct Lease {
     /// The first reason found for not reusing the process.
     discard_reason: Mutex<Option<StopReason>>,
     active_calls: AtomicUsize,
+    /// The number of ephemeral resources that were opened and not closed. The process is reused only if it is zero.
     open_ephemerals: AtomicI64,
     /// Set if the process must not serve another run, although nothing has failed.
     is_single_use: AtomicBool,
+    /// Whether `close` has released the process, so that dropping the lease must not release it again.
     is_released: AtomicBool,
     /// The address of the provider configuration that the process serves.
     config_address: OnceLock<Arc<str>>,
@@ -67,7 +69,7 @@ impl Lease {
         self.plugin.take_admission()
     }
 
-    /// Returns whether another check may use this shared process, and counts it if so.
+    /// Returns whether another check may use this shared process. If so, counts a reuse in the metrics.
     pub(super) fn admit_user(&self) -> bool {
         if self.process.lock().started.elapsed() >= self.pool.limits.age {
             self.discard(StopReason::Age);
@@ -80,6 +82,7 @@ impl Lease {
         is_usable
     }
 
+    /// Marks the process as unfit for reuse. It keeps serving this run, and stops when the lease is released.
     fn discard(&self, reason: StopReason) {
         self.discard_reason.lock().get_or_insert(reason);
     }
@@ -102,7 +105,8 @@ impl Lease {
         self.track_as(StopReason::Failed, call).await
     }
 
-    /// A shared check validates nothing, because a plan with private processes has validated the same inputs.
+    /// Validates a block, except in a shared check. A plan with processes of its own has already validated the inputs of
+    /// such a check.
     async fn validate_block(&self, block: BlockType<'_>, config: &Value) -> Vec<ProviderDiag> {
         if self.purpose.is_shared() {
             return Vec::new();
@@ -110,9 +114,10 @@ impl Lease {
         self.track(validate(&*self.plugin, block, config)).await
     }
 
-    /// Validates the provider's configuration, unless this is a check and an earlier one has done so.
+    /// Validates the provider's configuration. A check uses the cached result of an earlier check, if there is one.
     async fn validate_config(&self, config: &Value) -> Vec<ProviderDiag> {
         let cache = self.process.lock().validations.clone();
+        // Without a digest, the cache is neither read nor written.
         let mut digest = None;
         if self.purpose.is_check()
             && !self.is_single_use.load(Ordering::SeqCst)
@@ -126,7 +131,9 @@ impl Lease {
 
         let call = self.plugin.validate_provider(config);
         let diags = self.track_as(StopReason::Unkept, call).await;
-        if let Some(digest) = digest.filter(|_| !has_errors(&diags)) {
+        if let Some(digest) = digest
+            && !has_errors(&diags)
+        {
             cache.insert(digest, &diags);
         }
         diags
@@ -155,7 +162,7 @@ impl Lease {
         }
     }
 
-    /// Returns `None` if the process can be reused.
+    /// Returns the reason why the process must stop, or `None` if it can be reused.
     fn stop_reason(&self) -> Option<StopReason> {
         let is_single_use = self.is_single_use.load(Ordering::SeqCst);
         if let Some(reason) = *self.discard_reason.lock() {
@@ -177,7 +184,7 @@ impl Drop for Lease {
         if *self.is_released.get_mut() {
             return;
         }
-        // A private lease is dropped without being closed only if its run was canceled.
+        // Shared checks release their lease by dropping it. Any other run closes its lease, unless the run was canceled.
         if !self.purpose.is_shared() {
             self.discard(self.stop_reason().unwrap_or(StopReason::Stopped));
         }
@@ -212,7 +219,8 @@ impl Provider for Lease {
     }
 
     fn stands_for(&self, configuration: &str) {
-        // The Workspaces of a group can use the same address for different configurations.
+        // The Workspaces that share a process can use the same address for different configurations, so one of them must
+        // not evict the processes of another.
         if self.purpose.is_shared() {
             return;
         }
@@ -236,6 +244,7 @@ impl Provider for Lease {
         let digest = schema
             .ok()
             .and_then(|schema| config_digest(&schema, config, deferral_allowed));
+        // A configuration without a digest has unknown or write-only values, so no later run may reuse it.
         if digest.is_none() {
             self.discard(StopReason::Unkept);
         }
@@ -306,8 +315,9 @@ impl Provider for Lease {
     }
 
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        // At the current version, both SDKs only normalize the object. If that matters, the result of the read differs
-        // from the stored object, and the check is repeated with a private process.
+        // A shared check skips the call if the object already has the current schema version, because both SDKs then only
+        // normalize it. If the normalization matters, the refreshed object differs from the stored one. The check then
+        // finds a change, and is repeated with a process of its own.
         if self.purpose.is_shared()
             && let Ok(loaded) = self.plugin.load_schema().await
             && let Some(object) = loaded.decode_current(&request)
@@ -369,7 +379,7 @@ impl Provider for Lease {
     }
 
     async fn stop(&self) {
-        // The request would cancel the calls of all users.
+        // A shared process is not stopped, because the request would also cancel the calls of the other checks.
         if !self.purpose.is_shared() {
             self.discard(StopReason::Stopped);
             self.plugin.stop().await;
@@ -378,6 +388,7 @@ impl Provider for Lease {
 
     /// Returns the process to the pool, or stops it if it cannot be reused. The caller must make no further calls.
     async fn close(&self) {
+        // Other checks may still use a shared process. It is released when the last of them drops the lease.
         if self.purpose.is_shared() {
             return;
         }

@@ -2,6 +2,17 @@
 //!
 //! A process serves one run at a time through a [`Lease`], except in a [`Purpose::SharedCheck`]. Its sandbox and
 //! environment are fixed when it starts, so it is reused only for an equal [`PoolKey`], and never by another tenant.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `idle` | [`WarmPool`], which holds the processes between runs |
+//! | `eviction` | The pool's limits, and the choice of idle processes to stop |
+//! | `key` | The key that determines which runs may reuse a process |
+//! | `lease`, `outcome` | One run's use of a process, and which responses make the process unfit for reuse |
+//! | `purpose`, `shared` | The kinds of runs, and the processes that concurrent checks use together |
+//! | `redaction` | Switches a process to the redactor of the run that uses it |
+//! | `validation`, `validation_history` | Cached validation results, which spare a run an unconfigured process |
+//! | `metrics` | Counters and gauges |
 
 mod eviction;
 mod idle;

@@ -7,6 +7,7 @@ use ashlar_value::Value;
 use super::StopReason;
 use crate::diagnostics::has_errors;
 
+/// The response to a provider call, which can make the process unfit for reuse.
 pub(super) trait CallOutcome {
     /// Returns `None` if the process remains reusable. `on_error` is the reason for an error that the provider reported.
     fn stop_reason(&self, on_error: StopReason) -> Option<StopReason>;
@@ -34,8 +35,8 @@ impl<T> CallOutcome for Result<T, Diags> {
 }
 
 impl CallOutcome for Result<Value, ProviderFunctionError> {
-    /// An error without an argument index could be a transport failure. An error with one concerns only that argument,
-    /// because functions are pure.
+    /// An error without an argument index could be a transport failure, so the process is discarded. An error with an
+    /// index concerns only that argument, and functions are pure, so the process remains reusable.
     fn stop_reason(&self, _: StopReason) -> Option<StopReason> {
         matches!(self, Err(error) if error.argument.is_none()).then_some(StopReason::Failed)
     }

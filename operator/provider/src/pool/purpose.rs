@@ -9,16 +9,18 @@ pub enum Purpose {
     /// Any plan or apply.
     #[default]
     Change,
-    /// A periodic check. It reuses the validation results of earlier checks, also after their processes have exited.
+    /// A periodic check for drift. It reuses the validation results of earlier checks, even after their processes have
+    /// exited.
     Check {
-        /// Changes whenever the tenant's files, variables or environment do.
+        /// Identifies the tenant's files, variables and environment. Validation results are reused only while it is equal.
         inputs: Arc<str>,
     },
-    /// A periodic check that uses processes concurrently with the tenant's other such checks. It validates nothing,
-    /// upgrades only objects of older schema versions, and withholds the providers' output. The caller may therefore
-    /// conclude from its plan only that nothing has changed.
+    /// A periodic check that uses the same processes as the tenant's other shared checks, at the same time.
+    ///
+    /// It validates nothing, upgrades only objects of older schema versions, and does not log the providers' output. Its
+    /// plan is therefore reliable only if it has no changes. Otherwise, the caller must plan again with another purpose.
     SharedCheck {
-        /// An empty directory, which replaces the module's as the working directory of providers.
+        /// An empty directory, which replaces the module's directory as the working directory of providers.
         directory: Arc<Path>,
     },
 }

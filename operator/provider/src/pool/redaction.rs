@@ -35,7 +35,8 @@ impl RedactionHandle {
         *self.0.lock() = RunRedaction { redact, secrets };
     }
 
-    /// Releases the last run's secrets. All output is then withheld, because it can no longer be redacted.
+    /// Drops the last run's redactor and the secrets that it holds. Output can then no longer be redacted, so each text is
+    /// replaced with a placeholder.
     pub(crate) fn mute(&self) {
         self.switch(Arc::new(|_| WITHHELD_OUTPUT.to_owned()), Arc::new(|_, _| {}));
     }

@@ -10,10 +10,11 @@ use parking_lot::Mutex;
 
 use super::{Lease, PoolKey};
 
-/// How long a check waits for another one to start their process.
+/// How long a check waits while another check starts the process that they will share.
 const MAX_WAIT: Duration = Duration::from_secs(60);
 
-/// Locked while a check obtains the process, so that checks which begin together start only one.
+/// The shared process for one key. It is locked while a check obtains the process, so that checks which begin together
+/// start only one process.
 type Slot = tokio::sync::Mutex<Weak<Lease>>;
 
 /// The shared processes that are in use. Each returns to the pool when its last user drops it.

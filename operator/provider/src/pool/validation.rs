@@ -1,8 +1,10 @@
 //! Validation requests for unconfigured providers, and a cache of their results.
 //!
-//! A configured process may validate differently, so it cannot replace an unconfigured one. Instead, the results are
-//! cached with the Workspace's processes. They serve only the same Workspace, files, environment and binary, and are
-//! dropped with the last of those processes, unless a periodic check has added them to the `ValidationHistory`.
+//! Blocks are validated by an unconfigured process, because a configured process may validate them differently. So that
+//! a run does not need such a process every time, the results are cached with the Workspace's pooled processes.
+//!
+//! A cache serves only the same Workspace, files, environment and binary. It is dropped with the last of those processes,
+//! unless a periodic check has added it to the `ValidationHistory`.
 
 use std::collections::HashMap;
 
@@ -20,6 +22,7 @@ const MAX_CACHE_SIZE: usize = 20_000;
 /// Results with more text than this are not cached.
 const MAX_RESULT_BYTES: usize = 2 << 10;
 
+/// Sends the validation request for this kind of block to `provider`.
 pub(crate) async fn validate(
     provider: &dyn Provider,
     block: BlockType<'_>,
@@ -60,6 +63,7 @@ pub(crate) struct ValidationCache(Mutex<Entries>);
 #[derive(Default)]
 struct Entries {
     results: HashMap<[u8; 32], Vec<ProviderDiag>>,
+    /// The number of results plus the number of their warnings.
     size: usize,
 }
 

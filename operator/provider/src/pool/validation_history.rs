@@ -10,18 +10,20 @@ use parking_lot::Mutex;
 
 use super::{PoolKey, ValidationCache};
 
-/// A validator can depend on the date, for example to warn of an expired certificate.
+/// How long results are kept. A validator can depend on the date, for example to warn of an expired certificate.
 const MAX_AGE: Duration = Duration::from_secs(24 * 3600);
-/// The total size of all caches. A result without warnings counts as one, and needs about 100 bytes.
+/// The maximum total size of all caches. A result without warnings counts as one, and needs about 100 bytes.
 const MAX_TOTAL_SIZE: usize = 200_000;
 
 /// A tenant and a program digest.
 type Owner = (Arc<str>, [u8; 32]);
 
+/// One cache of validation results for each tenant and provider binary.
 #[derive(Default)]
 pub(crate) struct ValidationHistory(Mutex<HashMap<Owner, Entry>>);
 
 struct Entry {
+    /// The `inputs` of the checks that filled the cache. A check with other inputs replaces the entry.
     inputs: Arc<str>,
     since: Instant,
     cache: Arc<ValidationCache>,

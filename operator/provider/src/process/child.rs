@@ -1,7 +1,7 @@
 //! Spawns a child process, and ensures that it is terminated.
 //!
-//! An unsupervised program is killed with its process group. A supervisor is asked to kill its descendants by closing
-//! its standard input, and is never killed itself, because its descendants would then keep running.
+//! A program without a supervisor (see [`crate::launch`]) is killed with its process group. A supervisor is never killed,
+//! because its descendants would then keep running. Instead, its standard input is closed, which asks it to kill them.
 
 use std::{io, process::Stdio, sync::mpsc, time::Duration};
 
@@ -59,7 +59,7 @@ impl ChildProcess {
         drop(self.input.take());
         let pid = self.child.id();
         if let Some(supervisor) = pid.and_then(|pid| Pid::from_raw(pid.cast_signed())) {
-            // Without a signal scope, the program can suspend its supervisor.
+            // Resume the supervisor. If the kernel cannot confine signals, the program may have suspended it with SIGSTOP.
             let _ = rustix::process::kill_process(supervisor, Signal::CONT);
         }
 

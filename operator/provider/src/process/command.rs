@@ -19,6 +19,7 @@ pub const DEFAULT_PATH: &str = "/usr/local/bin:/usr/bin:/bin";
 /// Go programs use this name if `/etc/passwd` lacks their user ID.
 const DEFAULT_USER: &str = "nonroot";
 
+/// Builds the command that launches a provider, with the variables of the plugin handshake and the SDK's log levels.
 pub(super) fn plugin_command(
     name: &str,
     binary: &Path,

@@ -23,8 +23,10 @@ const SYSTEM_DIRECTORIES: [&str; 3] = ["/etc/ssl", "/etc/pki", "/usr"];
 /// 48 bytes encode to a PEM line of 64 characters.
 const PEM_LINE_BYTES: usize = 48;
 
-/// Returns the variables to add to those that the Workspace sets, which are in `own`.
-/// No other process may have access to `private` yet.
+/// Returns the proxy and CA variables for a process. `lookup` reads the operator's environment. A variable that the
+/// Workspace sets itself, in `own`, is left out.
+///
+/// Certificates are copied into the directory `private`, which must not be accessible to another process yet.
 pub(crate) fn prepare(
     lookup: impl Fn(&str) -> Option<OsString>,
     own: &[(OsString, OsString)],

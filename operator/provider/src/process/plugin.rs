@@ -74,6 +74,7 @@ pub(crate) struct Process {
     exited: watch::Receiver<Option<Arc<str>>>,
     /// Dropping this sender makes the monitoring task kill the process.
     kill: Mutex<Option<oneshot::Sender<()>>>,
+    /// Set if this is a sidecar, which has no process ID and cannot be killed.
     sidecar: Option<SidecarState>,
 }
 
@@ -120,13 +121,13 @@ impl Process {
         let stderr_task =
             stderr.map(|stream| OutputTask(tokio::spawn(log.clone().follow_pipe(stream.into_owned_fd()))));
 
-        let (follow, stdout_task) = oneshot::channel();
+        let (send_stdout_task, stdout_task) = oneshot::channel();
         let (kill, killed) = oneshot::channel();
         let (report, exited) = watch::channel(None);
         let monitor = Monitor {
             spawned,
             killed,
-            // Only the CLI passes on its environment.
+            // The children survive only in the CLI, which is the only caller that passes on its environment.
             spares_children: matches!(options.environment, Environment::Inherited(_)),
             stderr_task,
             stdout_task,
@@ -149,7 +150,7 @@ impl Process {
             .await?;
 
         // If the process has already exited, the send fails and the task is aborted.
-        let _ = follow.send(OutputTask(tokio::spawn(log.clone().follow(stdout))));
+        let _ = send_stdout_task.send(OutputTask(tokio::spawn(log.clone().follow(stdout))));
         Ok((process, handshake, log))
     }
 
@@ -246,7 +247,8 @@ fn describe_early_exit(status: &str, binary: &Path, log: &PluginLog) -> String {
         Some(line) if !status.contains(&line) => format!("{status}. Last output: {line}"),
         _ => status.to_owned(),
     };
-    // The launcher may see no error: the C library passes a binary that the kernel rejects to /bin/sh.
+    // Check for a binary of another platform here, because the launcher may not notice one. If the kernel rejects a
+    // binary, the C library runs it as a script with /bin/sh, so `exec` succeeds.
     if let Some(cause) = executable::wrong_platform(binary).filter(|cause| !text.contains(cause)) {
         text = format!("{} cannot be run: {cause} ({text})", binary.display());
     }
@@ -275,6 +277,7 @@ struct Monitor {
     stdout_task: oneshot::Receiver<OutputTask>,
     private: PrivateDirectory,
     log: PluginLog,
+    /// Publishes the description of the exit to [`Process::exited`].
     report: watch::Sender<Option<Arc<str>>>,
 }
 

@@ -31,7 +31,8 @@ impl PrivateDirectory {
         self.path.join("tmp")
     }
 
-    /// Creates the directory, owned by the user that the process will run as.
+    /// Creates the directory, owned by the user that the process will run as. `extra_env` has the variables that the
+    /// process receives in addition to those in `options`.
     pub(crate) fn new(options: &LaunchOptions, extra_env: &[(OsString, OsString)]) -> io::Result<Self> {
         let scratch = &options.scratch;
         let owner = options.bounds.user.map(NonZeroU32::get);

@@ -83,6 +83,7 @@ impl Program {
         let mut exited: Option<(ExitStatus, Instant)> = None;
         let mut stop = std::pin::pin!(stop);
         loop {
+            // Until the program has exited, this value is unused, because the branch that waits for it is disabled.
             let end = exited.map_or_else(Instant::now, |(_, at)| at + OUTPUT_GRACE);
             tokio::select! {
                 read = output.read(&mut chunk) => match read {
@@ -103,6 +104,7 @@ impl Program {
                 () = &mut stop => return spawned.terminate().await.map(|_| ProgramOutcome::Stopped),
             },
         };
+        // The program has exited by itself, so dropping the group must not kill its background processes.
         spawned.group.release();
         Ok(ProgramOutcome::Exited(status))
     }

@@ -31,8 +31,10 @@ const MAX_SCHEMA_FIELDS: usize = 2_000_000;
 /// Equals prost's recursion limit.
 const MAX_DEPTH: usize = 100;
 
-/// The field numbers and shapes of the submessages whose fields must also be counted. The numbers are those of the
-/// files in `proto/`.
+/// Describes which fields of a message are submessages whose own fields must also be counted. Each pair is a field
+/// number from the files in `proto/`, and the shape of that submessage.
+///
+/// For example, `DIAGNOSTIC` says that field 4 of a diagnostic is an attribute path.
 pub(crate) struct Shape(&'static [(u32, &'static Shape)]);
 
 const LEAF: Shape = Shape(&[]);
@@ -134,10 +136,10 @@ fn fits_budget(message: &mut &[u8], shape: &Shape, budget: &mut usize, depth: us
         };
 
         // Any field can be repeated, and each occurrence counts.
-        let Some(fewer) = budget.checked_sub(1) else {
+        let Some(remaining) = budget.checked_sub(1) else {
             return false;
         };
-        *budget = fewer;
+        *budget = remaining;
 
         let inner = shape.0.iter().find(|(number, _)| *number == field);
         match (inner, wire) {
@@ -159,6 +161,7 @@ fn fits_budget(message: &mut &[u8], shape: &Shape, budget: &mut usize, depth: us
     true
 }
 
+/// Removes a length-prefixed submessage from the start of `message`, and returns it.
 fn submessage<'a>(message: &mut &'a [u8]) -> Option<&'a [u8]> {
     let length = usize::try_from(decode_varint(message).ok()?).ok()?;
     let (submessage, rest) = message.split_at_checked(length)?;

@@ -17,7 +17,8 @@ use super::tfplugin::{
     attribute_path::step::Selector, deferred::Reason, diagnostic,
 };
 
-/// Encodes a value as MessagePack, using the schema's type.
+/// Encodes a value as MessagePack, using the schema's type. The result is always `Some`, to match the optional fields of
+/// the request messages.
 pub(crate) fn encode(value: &Value, ty: &Type) -> Result<Option<DynamicValue>, WireError> {
     let msgpack = msgpack::encode(value, ty)?;
     Ok(Some(DynamicValue {
@@ -102,6 +103,7 @@ pub(crate) fn diags(mut raw: Vec<Diagnostic>) -> Vec<ProviderDiag> {
     if !rest.is_empty() {
         diags.push(ProviderDiag {
             fault: Some(CallFailure::NotHeard),
+            // `Error` sorts before `Warning`.
             severity: rest.iter().map(severity).min().unwrap_or(Severity::Error),
             summary: "Too many provider diagnostics".to_owned(),
             detail: format!(

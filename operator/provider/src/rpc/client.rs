@@ -63,14 +63,15 @@ pub(crate) struct Client {
     output_task: AbortHandle,
 }
 
-/// A sidecar outlives the client, and its later output belongs to the next run.
+/// Stops logging the stdio stream. A sidecar outlives the client, and its later output belongs to the next run.
 impl Drop for Client {
     fn drop(&mut self) {
         self.output_task.abort();
     }
 }
 
-/// Defines a method for each unary call: `method: messages = protocol 5 RPC | protocol 6 RPC, timeout;`.
+/// Defines a method for each unary call. Each line has the form
+/// `method: module of the messages = protocol 5 RPC | protocol 6 RPC, field of Timeouts;`.
 macro_rules! calls {
     ($($name:ident: $message:ident = $five:ident | $six:ident, $time:ident;)*) => {$(
         pub(crate) async fn $name(

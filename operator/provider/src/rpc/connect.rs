@@ -21,10 +21,14 @@ use tower::service_fn;
 
 use crate::proto::{ListenAddress, address::Stream};
 
-/// Large enough that a schema or a state does not wait for window updates.
+/// The HTTP/2 flow control window of one stream. It is large enough that a schema or a state does not wait for window
+/// updates.
 const STREAM_WINDOW: u32 = 4 << 20;
-/// h2 closes the connection if its unread frames, at 256 bytes each, exceed half of this. A stream of small messages must
-/// fill its own window first, so that a slow reader only delays the provider.
+/// The HTTP/2 flow control window of the whole connection.
+///
+/// The `h2` crate charges 256 bytes for each unread frame, and closes the connection if the total exceeds half of this
+/// window. The window is so large that a stream of small messages fills its own window first. A slow reader then only
+/// delays the provider.
 const CONNECTION_WINDOW: u32 = 1 << 30;
 
 /// Connects to a child process with mutual TLS.

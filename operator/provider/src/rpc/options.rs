@@ -41,7 +41,8 @@ pub struct Timeouts {
     pub read: Duration,
     /// The limit for applying a change or invoking an action, which may take hours.
     pub apply: Duration,
-    /// The limit for acquiring sidecars that another run has locked. It is short because a waiting run delays others.
+    /// How long a run waits for its turn on sidecars that another run has locked. The limit is short, because a waiting
+    /// run delays others.
     pub turn: Duration,
 }
 

@@ -31,6 +31,7 @@ use crate::{
 
 /// A running plugin.
 pub(crate) struct Plugin {
+    /// The provider's name, for messages.
     pub(crate) name: String,
     pub(crate) client: Client,
     pub(crate) log: PluginLog,
@@ -41,10 +42,11 @@ pub(crate) struct Plugin {
     pub(super) attached: Option<SidecarConnection>,
     /// The schema from an earlier process of the same binary.
     cached_schema: Option<Arc<LoadedSchema>>,
+    /// The schema that calls use. It is set once the process is ready for calls: see [`Self::load_schema`].
     loaded: OnceCell<Arc<LoadedSchema>>,
     /// The call during which the process exited or timed out.
     fatal_call: OnceLock<&'static str>,
-    /// Set while a run uses the process.
+    /// The process's entry in the memory gate, while a run uses the process.
     admission: Mutex<Option<Admission>>,
 }
 
@@ -194,10 +196,12 @@ impl Plugin {
         *self.admission.lock() = Some(admission);
     }
 
-    /// Records the process's memory for later starts, and returns its admission.
+    /// Removes and returns the process's admission. Also measures its memory, as an estimate for later starts.
     pub(crate) fn take_admission(&self) -> Option<Admission> {
         let admission = self.admission.lock().take()?;
-        if let Some(bytes) = self.pid().filter(|_| !self.has_exited()).and_then(private_memory) {
+        if !self.has_exited()
+            && let Some(bytes) = self.pid().and_then(private_memory)
+        {
             admission.record(bytes);
         }
         Some(admission)
@@ -255,6 +259,7 @@ impl Plugin {
 
         let request = tfplugin::get_resource_identity_schemas::Request {};
         let identities = match self.client.identity_schemas(request).await {
+            // Older providers do not have this call, and have no resource identities.
             Err(error) if error.is_unimplemented() => Default::default(),
             response => self.check_response("GetResourceIdentitySchemas", response)?,
         };
@@ -286,6 +291,8 @@ impl Plugin {
         response.map_err(|error| vec![self.failure(call, &error)])
     }
 
+    /// Converts a failure of `call` to a diagnostic. Remembers the first call during which the process exited or timed out,
+    /// so that the errors of later calls can name it.
     pub(super) fn failure(&self, call: &'static str, error: &CallError) -> ProviderDiag {
         if matches!(
             error,

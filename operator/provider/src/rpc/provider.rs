@@ -1,6 +1,7 @@
 //! Implements the engine's `Provider` trait for a plugin.
 //!
-//! In a response, `None` means that the call failed. A null value can mean that the provider sent none, as in Terraform.
+//! The object in a response is `None` if the call failed. If the call succeeded and the provider sent no object, it is a
+//! null value, as in Terraform.
 
 use std::sync::Arc;
 

@@ -143,7 +143,8 @@ impl ServerCertVerifier for PinnedVerifier {
     }
 }
 
-/// Plugins built with go-plugin sign with P-521, which ring lacks.
+/// The algorithms for verifying P-521 signatures. Plugins built with go-plugin sign with that curve, which the `ring`
+/// crate lacks.
 static P521_ALGORITHMS: WebPkiSupportedAlgorithms = WebPkiSupportedAlgorithms {
     all: &[&P521],
     mapping: &[(SignatureScheme::ECDSA_NISTP521_SHA512, &[&P521])],

@@ -18,7 +18,10 @@ use super::{LaunchRequest, Level, system_paths::SYSTEM};
 
 const DEVICES: [&str; 4] = ["/dev/null", "/dev/zero", "/dev/random", "/dev/full"];
 
-/// Strongest first. ABI 5 adds device ioctls, 3 truncation, and 2 renaming across directories, which ABI 1 always denies.
+/// The levels to try, strongest first.
+///
+/// ABI 5 adds control of device ioctls, ABI 3 of truncation, and ABI 2 of renaming across directories. ABI 1 always
+/// denies such renaming.
 const LEVELS: [Level; 7] = [
     Level {
         scopes_signals: true,
@@ -76,6 +79,7 @@ pub(super) fn restrict(request: &LaunchRequest) -> Result<Level, Failure> {
     strongest(|level| Ok(enforce(request, level)?))
 }
 
+/// Calls `attempt` with each level until one succeeds, and returns that level.
 fn strongest(attempt: impl Fn(Level) -> Result<(), Failure>) -> Result<Level, Failure> {
     let mut last = Failure::Unsupported;
     for level in LEVELS {
@@ -117,8 +121,9 @@ fn enforce(request: &LaunchRequest, level: Level) -> Result<(), RulesetError> {
     Ok(())
 }
 
-/// The directory of a plugin and, if a mirror uses symbolic links, that of their target. Only an administrator can create such
-/// links, because unpacked packages may not contain any.
+/// Returns the package directories that a plugin may read: the binary's directory and, if a mirror uses symbolic links,
+/// the directory of the link's target. Following a link is safe: unpacked packages may not contain any, so only an
+/// administrator can have created it.
 fn packages(binary: &Path) -> Vec<PathBuf> {
     let real = binary.canonicalize().ok();
     let binaries = std::iter::once(binary).chain(real.as_deref());

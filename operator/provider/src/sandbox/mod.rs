@@ -1,6 +1,14 @@
 //! Confines launched programs, and probes which parts of the sandbox work on this machine.
 //!
-//! The sandbox is Landlock plus a seccomp filter, so it exists only on Linux. `os` holds all platform-specific calls.
+//! The sandbox is Landlock, which restricts file access, plus a seccomp filter, which restricts system calls. It therefore
+//! exists only on Linux.
+//!
+//! - `request`: the command line of `ashlar launch`, which describes the sandbox of one program
+//! - `os`: enters the sandbox, and holds the other platform-specific calls. `unsupported` replaces it on other systems
+//! - `landlock`, `system_paths`: the file rules, and the paths that every program can read
+//! - `seccomp`: the system call filter
+//! - `limits`, `cgroup`: the user and resource limits of a process, and of a program with its descendants
+//! - `signal_scope`, `process_tree`: how the supervisor kills and lists its descendants
 
 pub(crate) mod cgroup;
 #[cfg(target_os = "linux")]
@@ -66,7 +74,9 @@ pub enum SandboxError {
 struct Level {
     /// The ABI version of the file access rights.
     file_abi: i32,
+    /// Whether the program can send signals only to processes inside its sandbox.
     scopes_signals: bool,
+    /// Whether the program can connect only to abstract Unix sockets that were created inside its sandbox.
     scopes_sockets: bool,
 }
 

@@ -32,9 +32,11 @@ pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
     let allows_truncation = restricted.as_ref().is_ok_and(|level| level.file_abi < 3);
     match restricted {
         Err(Failure::Exhausted(error)) => return Err(LaunchError::Fence(error)),
+        // This level has both scopes, so it suffices for any program.
         Ok(level) if level.confines_local_exec() => {}
-        // The command could otherwise kill its supervisor and outlive the run.
+        // Without the scopes, a `local-exec` command could kill its supervisor and outlive the run.
         _ if required && request.is_user_command => return Err(SandboxError::NoSignalScope.into()),
+        // A provider can run at any level.
         Ok(_) => {}
         Err(_) if required => return Err(LaunchError::NoLandlock),
         Err(failure) => warn(&format!(
@@ -55,7 +57,8 @@ pub(crate) fn enter(request: &LaunchRequest) -> Result<(), LaunchError> {
     Ok(())
 }
 
-/// The operator turns each line of a plugin's standard error into a log entry.
+/// Writes a warning to standard error, in the JSON format of a plugin's log. The operator reads that stream, and logs the
+/// entry as a warning.
 fn warn(message: &str) {
     let entry = serde_json::json!({ "@level": "warn", "@message": message });
     let _ = writeln!(io::stderr(), "{entry}");

@@ -82,13 +82,16 @@ pub(crate) struct LaunchRequest {
     pub(crate) limits: ProcessLimits,
     /// The ID of the parent process. The program is killed when that process exits.
     pub(crate) parent: u32,
+    /// The paths that the program may read, in addition to the system paths.
     pub(crate) read: Vec<PathBuf>,
+    /// The paths that the program may read and write.
     pub(crate) write: Vec<PathBuf>,
     /// The directories of the cgroup that the supervisor created for the program.
     pub(crate) join: Vec<PathBuf>,
     pub(crate) binary: PathBuf,
     pub(crate) arguments: Vec<OsString>,
-    /// Whether a configuration chose the binary. Its directory could then be any directory, so it is not made readable.
+    /// Whether the program is a `local-exec` command instead of a provider. A configuration can name a binary in any
+    /// directory, so the directory of such a command is not made readable.
     pub(crate) is_user_command: bool,
     /// Whether the program runs under a supervisor, which kills all of its descendants at the end.
     pub(crate) is_supervised: bool,

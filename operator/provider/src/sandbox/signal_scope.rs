@@ -22,7 +22,8 @@ pub(crate) struct SignalScope(PhantomData<*const ()>);
 impl SignalScope {
     /// Confines the signals of the calling thread permanently. Returns `None` if the kernel does not enforce that.
     pub(crate) fn enter() -> Result<Option<Self>, LaunchError> {
-        // The parent is outside the new domain, so a signal to it must be permitted before and denied afterwards.
+        // Test that the scope works, with a null signal to the parent. The parent is outside the new domain, so the signal
+        // must be permitted before the restriction and denied after it.
         let Some(parent) = getppid().filter(|parent| test_kill_process(*parent).is_ok()) else {
             return Ok(None);
         };
@@ -40,6 +41,7 @@ impl SignalScope {
     }
 }
 
+/// Puts the calling thread into a Landlock domain that confines its signals, but leaves its file access unchanged.
 fn restrict() -> Result<(), Failure> {
     let root = PathFd::new("/").map_err(|_| Failure::Unsupported)?;
     Ruleset::default()

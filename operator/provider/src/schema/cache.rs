@@ -26,7 +26,8 @@ use super::{
 /// Maximum number of schemas in memory.
 const MAX_LOADED: usize = 64;
 
-/// A cache of packed schemas in another process. `digest` is the hexadecimal SHA-256 of a provider's executable.
+/// A cache of packed schemas in another process, such as the operator's cache for a run in a Job. `digest` is the
+/// hexadecimal SHA-256 of a provider's executable.
 ///
 /// An implementation must authenticate what it returns. It ignores failures, because a schema can be requested again.
 #[async_trait]
@@ -41,6 +42,7 @@ pub trait UpstreamSchemas: Send + Sync {
 /// A cache of provider schemas, shared by all runs in this process.
 #[derive(Default)]
 pub struct SchemaCache {
+    /// The schemas in memory.
     loaded: Mutex<HashMap<BinaryId, Arc<LoadedSchema>>>,
     /// The schemas of processes with a tenant's environment. Each lasts only while a process or a run uses it.
     private: Mutex<HashMap<[u8; 32], Weak<ProviderSchema>>>,
@@ -67,7 +69,7 @@ impl SchemaCache {
         }
     }
 
-    /// Also exchanges the schemas of the directory with `upstream`. Only the first call has an effect.
+    /// Also asks `upstream` for schemas that the directory lacks, and offers it new ones. Only the first call has an effect.
     pub fn use_upstream(&self, upstream: Arc<dyn UpstreamSchemas>) {
         self.upstream.get_or_init(|| upstream);
     }
@@ -117,15 +119,15 @@ impl SchemaCache {
         }
 
         let file = self.file(binary, id)?;
-        let read = match tokio::task::spawn_blocking(move || read(&file)).await.ok()? {
-            Some(read) => read,
+        let schema = match tokio::task::spawn_blocking(move || read(&file)).await.ok()? {
+            Some(schema) => schema,
             None => {
                 let (upstream, digest) = self.upstream(binary, id)?;
                 unpack(upstream.get(digest).await?.into()).ok()?
             }
         };
 
-        let loaded = Arc::new(LoadedSchema::new(read).ok()?);
+        let loaded = Arc::new(LoadedSchema::new(schema).ok()?);
         // If another run loaded the schema first, share its copy and the types that it has decoded.
         Some(self.insert_loaded(id, loaded))
     }
@@ -140,7 +142,8 @@ impl SchemaCache {
         all.entry(id.clone()).or_insert(loaded).clone()
     }
 
-    /// Stores a schema in memory, and its packed form on disk.
+    /// Stores a schema in memory. Also writes its packed form to disk and offers it to the upstream cache, unless the binary
+    /// no longer has its expected digest.
     pub(crate) async fn put(
         &self,
         binary: &Binary,
@@ -176,13 +179,17 @@ impl SchemaCache {
         }
     }
 
-    /// The upstream cache and the key for it, unless the schema depends on more than the binary.
+    /// Returns the upstream cache, and the binary's digest as the key for it. Returns `None` if environment variables may
+    /// affect the schema, because that key does not cover them.
     fn upstream<'a>(
         &'a self,
         binary: &'a Binary,
         id: &BinaryId,
     ) -> Option<(&'a dyn UpstreamSchemas, &'a str)> {
-        let upstream = self.upstream.get().filter(|_| id.variables.is_empty())?;
+        if !id.variables.is_empty() {
+            return None;
+        }
+        let upstream = self.upstream.get()?;
         Some((&**upstream, hex_digest(binary)?))
     }
 

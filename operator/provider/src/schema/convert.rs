@@ -33,6 +33,7 @@ impl SchemaError {
         }
     }
 
+    /// Prepends `name` to the error's path.
     pub(crate) fn inside(mut self, name: &str) -> Self {
         self.path = if self.path.is_empty() {
             name.to_owned()

@@ -7,11 +7,11 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-/// The schema of a large provider takes about 1 MiB.
+/// The maximum total size of the schemas in a directory. The schema of a large provider takes about 1 MiB.
 const MAX_DIRECTORY_BYTES: u64 = 256 << 20;
-/// A larger file is truncated, and therefore treated as corrupt.
+/// The most bytes that are read from a file. A larger file is read incompletely, and therefore treated as corrupt.
 const MAX_FILE_BYTES: u64 = 256 << 20;
-/// Even a small file occupies one block.
+/// The minimum size that a file counts as, because even a small file occupies one block.
 const BLOCK_BYTES: u64 = 4096;
 /// A temporary file of this age is no longer being written.
 const STALE_TEMP_FILE_AGE: Duration = Duration::from_secs(600);

@@ -1,4 +1,11 @@
 //! Provider schemas: their conversion from protocol messages, their packed format and their cache.
+//!
+//! - `v5`, `convert`: convert schema messages from protocol 5 to 6, and from protocol 6 to the engine's types
+//! - `packed`: the stored format, in which each type is decoded on first use
+//! - `loaded`: a schema in memory, with the value types that calls need
+//! - `cache`, `directory`: the cache in memory and on disk, and its files
+//! - `binary`: identifies the binary that a cached schema belongs to
+//! - `scoped`: stores the unverified schemas that other processes offer
 
 mod binary;
 mod cache;

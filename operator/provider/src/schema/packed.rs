@@ -29,6 +29,7 @@ const TYPE_LIMIT: u32 = 256 << 20;
 #[error("the cached schema is corrupt or has an unsupported format")]
 pub(crate) struct CorruptSchema;
 
+/// The kind of a type in the schema. The numbers are part of the stored format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, prost::Enumeration)]
 #[repr(i32)]
 enum Kind {
@@ -49,6 +50,7 @@ struct Index {
     entries: Vec<Entry>,
 }
 
+/// The location of one compressed [`TypeRecord`].
 #[derive(Clone, PartialEq, Message)]
 struct Entry {
     #[prost(enumeration = "Kind", tag = "1")]
@@ -65,6 +67,7 @@ struct Entry {
     unpacked: u32,
 }
 
+/// The schema of one type, such as a resource type, in the form in which it is compressed.
 #[derive(Clone, PartialEq, Message)]
 struct TypeRecord {
     #[prost(message, optional, tag = "1")]
@@ -131,6 +134,7 @@ impl Packer {
             identity,
         };
         let bytes = record.encode_to_vec();
+        // The type is converted here only to validate it.
         record.convert().map_err(|error| error.inside(&name))?;
 
         let too_large = |_| SchemaError::new("the schema is too large").inside(&name);

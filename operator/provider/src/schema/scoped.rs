@@ -1,7 +1,7 @@
-//! Stores the packed schemas that other processes offer.
+//! Stores the packed schemas that other processes, such as the Jobs of runs, offer to this one.
 //!
 //! Nothing proves that such a schema came from its binary. It is therefore never decoded here, and is returned only within
-//! the scope that offered it.
+//! the *scope* that offered it. A scope is a name, chosen by the caller, for processes that may trust each other's schemas.
 
 use std::{fs, io};
 
@@ -13,14 +13,17 @@ use super::{
 };
 
 const SUBDIRECTORY: &str = "scoped";
-/// Prevents one scope from displacing the schemas of all others.
+/// The maximum total size of one scope's schemas. It prevents one scope from displacing the schemas of all others.
 const MAX_SCOPE_BYTES: u64 = 32 << 20;
 
 impl SchemaCache {
     /// Returns the schema that `scope` stored for the binary with this SHA-256, or else the one that this process
     /// obtained itself. This blocks.
     pub fn read_scoped(&self, scope: &str, digest: &str) -> Option<Vec<u8>> {
-        let directory = self.directory.as_ref().filter(|_| is_digest(digest))?;
+        if !is_digest(digest) {
+            return None;
+        }
+        let directory = self.directory.as_ref()?;
         let scoped = directory
             .join(SUBDIRECTORY)
             .join(format!("{digest}{}", suffix(scope)));
@@ -29,8 +32,11 @@ impl SchemaCache {
 
     /// Stores a schema for [`Self::read_scoped`] with the same scope. This blocks.
     pub fn write_scoped(&self, scope: &str, digest: &str, packed: &[u8]) -> io::Result<()> {
-        let directory = self.directory.as_ref().filter(|_| is_digest(digest));
-        let directory = directory.ok_or(io::ErrorKind::InvalidInput)?.join(SUBDIRECTORY);
+        if !is_digest(digest) {
+            return Err(io::ErrorKind::InvalidInput.into());
+        }
+        let directory = self.directory.as_ref().ok_or(io::ErrorKind::InvalidInput)?;
+        let directory = directory.join(SUBDIRECTORY);
 
         let retained = MAX_SCOPE_BYTES.checked_sub(packed.len() as u64);
         let suffix = suffix(scope);
@@ -40,6 +46,7 @@ impl SchemaCache {
     }
 }
 
+/// The end of the names of a scope's files. The scope is hashed, so that any text is safe in a file name.
 fn suffix(scope: &str) -> String {
     format!(".{}{SUFFIX}", hex::encode(Sha256::digest(scope)))
 }

@@ -35,7 +35,8 @@ impl Sidecar {
         self.version.as_ref()
     }
 
-    /// Returns the string that identifies the sidecar in a plan's provider pins.
+    /// Returns the string that a plan records for this sidecar in place of a binary's digest, such as
+    /// `sidecar:unix:/run/aws.sock#5`. The number is the protocol version.
     pub fn pin(&self) -> String {
         format!("sidecar:{self}#{}", self.protocol as u8)
     }

@@ -32,9 +32,12 @@ const RUNTIME_ERRORS: [&str; 10] = [
 pub(super) struct ExitReport {
     /// The kind of crash, if the provider has printed a crash report.
     crash: Option<&'static str>,
+    /// The formatted stack frames of the latest crash report.
     frames: Vec<String>,
+    /// The line before the current one. Go prints a frame as two lines: the call, and then its location.
     previous_line: String,
-    /// The last plain lines before the first debug or trace entry, whose continuation lines cannot be recognized.
+    /// The last plain lines of the output, which can explain a failed start. Collection ends at the first debug or trace
+    /// entry, because such an entry can continue on further lines that look like plain ones.
     startup: VecDeque<String>,
     saw_debug_entry: bool,
 }
@@ -60,6 +63,7 @@ impl ExitReport {
     }
 
     fn observe(&mut self, line: &str) {
+        // JSON log entries are never reported.
         if line.is_empty() || line.starts_with('{') {
             return;
         }

@@ -50,7 +50,8 @@ pub(super) fn bind(listen: &ListenAddress) -> io::Result<Listener> {
     }
 }
 
-/// Accepts up to `limit` concurrent connections until `stop` completes or a client requests a restart.
+/// Accepts up to `limit` concurrent connections, and forwards each to the provider at `address`. Returns `None` when
+/// `stop` completes, or the request of a client that asks for a restart.
 pub(super) async fn accept_connections(
     listener: &Listener,
     address: &ListenAddress,

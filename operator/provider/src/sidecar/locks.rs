@@ -11,6 +11,7 @@ use super::{Sidecar, restart};
 #[derive(Default)]
 pub struct SidecarLocks {
     locks: Arc<Mutex<BTreeMap<String, Arc<AsyncMutex<()>>>>>,
+    /// Whether locking a sidecar also asks its relay for a new provider process.
     restarts: bool,
 }
 

@@ -1,4 +1,20 @@
-//! Providers that run in another container. A run connects to a sidecar, and can ask its relay for a new process.
+//! Providers that run in another container, which are called *sidecars*.
+//!
+//! A provider chooses a new socket each time that it starts, so a run cannot know where to connect. The container
+//! therefore runs the *relay* (`ashlar sidecar`): a process that starts the provider, listens on a fixed address, and
+//! forwards each connection to the provider. A run can also ask the relay to replace the provider with a new process.
+//!
+//! ```text
+//!  operator's container |  sidecar's container
+//!                       |
+//!          run ---------|---> relay ---------------> provider
+//!                 fixed address       the provider's own socket
+//! ```
+//!
+//! - `config`, `locks`: the run's side. The address of each sidecar, and the locks that admit one run at a time
+//! - `relay`, `listener`: the relay's side. Starting the provider, and forwarding connections
+//! - `exit_report`: the part of the provider's output that the relay may log
+//! - `restart`: both sides of the request for a new process
 
 mod config;
 mod exit_report;

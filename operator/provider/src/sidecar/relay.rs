@@ -35,8 +35,8 @@ pub enum ProviderLog {
     Unredacted,
 }
 
-/// Further clients wait until a connection closes. Runs need few connections, and few runs share a sidecar
-/// concurrently.
+/// The maximum number of open connections. Further clients wait until one closes. Runs need few connections, and few runs
+/// share a sidecar concurrently.
 const MAX_CONNECTIONS: usize = 256;
 
 /// The reason why a relay returned.
@@ -102,7 +102,8 @@ async fn serve_with_restarts(
     }
 }
 
-/// Returns `None` if the provider was killed for a restart.
+/// Serves one provider process, and adds the [`ExitReport`] to the description of its exit or failed start. Returns `None`
+/// if the provider was killed for a restart.
 async fn serve_and_report(
     mut child: Child,
     listen: &ListenAddress,
@@ -112,13 +113,15 @@ async fn serve_and_report(
     let stderr = child.stderr.take();
     let mut has_served = false;
     let run = async {
-        // The launcher may see no error: the C library passes a binary that the kernel rejects to /bin/sh.
+        // Check for a binary of another platform here, because the launcher may not notice one. If the kernel rejects a
+        // binary, the C library runs it as a script with /bin/sh, so `exec` succeeds.
         let explain = |error: io::Error| executable::wrong_platform(program).map_or(error, io::Error::other);
         let (address, stdout) = read_handshake(&mut child).await.map_err(explain)?;
         let listener = bind(listen)?;
         has_served = true;
         serve(listen, listener, &address, child, stdout, stop).await
     };
+    // With `ProviderLog::Unredacted`, the provider writes to this process's standard error, and there is no report.
     let Some(stderr) = stderr else {
         return run.await;
     };
@@ -206,7 +209,8 @@ async fn serve(
     mut stdout: BufReader<ChildStdout>,
     stop: impl Future<Output = ()>,
 ) -> io::Result<Option<RelayOutcome>> {
-    let serve = async {
+    // Completes after a stop or a restart request, and returns whether it was a restart.
+    let accept = async {
         let mut connections = JoinSet::new();
         let request = accept_connections(&listener, address, MAX_CONNECTIONS, &mut connections, stop).await;
         // Close the listener, so that new clients fail instead of waiting.
@@ -228,7 +232,7 @@ async fn serve(
     };
 
     let restarts = tokio::select! {
-        restarts = serve => restarts,
+        restarts = accept => restarts,
         () = drain => false,
         status = child.wait() => return Ok(Some(RelayOutcome::Ended(status?.to_string()))),
     };
@@ -239,7 +243,8 @@ async fn serve(
     Ok(None)
 }
 
-/// Parses the address from a handshake that has no certificate, by adding a placeholder for it.
+/// Returns the address in a handshake line. The relay's provider uses no TLS and sends no certificate, but
+/// [`handshake::parse`] requires one, so a placeholder is added.
 fn parse_address(line: &str) -> Result<ListenAddress, String> {
     let fields: Vec<&str> = line.trim().split('|').take(5).collect();
     let padded = format!("{}|AAAA", fields.join("|"));

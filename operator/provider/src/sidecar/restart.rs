@@ -1,4 +1,7 @@
-//! Replaces the provider behind a relay, which empties the caches that outlast a new configuration.
+//! Replaces the provider behind a relay with a new process.
+//!
+//! Configuring a provider again does not empty all of its caches, but a restart does. A run calls [`request`], and the
+//! relay then calls [`kill`] and starts the provider again.
 
 use std::{io, time::Duration};
 
@@ -10,18 +13,21 @@ use tokio::{
 
 use crate::proto::ListenAddress;
 
-/// Takes the place of the HTTP/2 preface and has its length, so any other server closes the connection immediately.
+/// The bytes that request a restart. They are sent in place of the HTTP/2 preface and have the same length, so a server
+/// that is not a relay reads them as an invalid preface and closes the connection immediately.
 pub(super) const REQUEST: &[u8; 24] = b"ASHLAR RESTART PROVIDER\n";
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Returns when the relay closes the connection. Later connections can then reach only the new provider.
+/// Asks the relay at `address` for a restart, and returns when the relay closes the connection. Later connections can then
+/// reach only the new provider.
 pub(super) async fn request(address: &ListenAddress) {
     let exchange = async {
         let mut stream = address.connect().await?;
         stream.write_all(REQUEST).await?;
         copy(&mut stream, &mut sink()).await
     };
-    // A sidecar that is unreachable is either starting, or fails the run's own connection.
+    // Errors are ignored. An unreachable sidecar is either still starting, and so has a new provider anyway, or the run's
+    // own connection will fail and report the problem.
     let _ = tokio::time::timeout(TIMEOUT, exchange).await;
 }
 
@@ -30,7 +36,7 @@ pub(super) async fn kill(mut child: Child, address: &ListenAddress) -> io::Resul
     if let Some(group) = child.id().and_then(|id| Pid::from_raw(id.try_into().ok()?)) {
         kill_process_group(group, Signal::KILL)?;
         child.wait().await?;
-        // As the first process of its container, the relay inherits the rest of the group.
+        // The relay is the first process of its container, so it inherits the rest of the group and must reap them.
         tokio::task::spawn_blocking(move || while waitpgid(group, WaitOptions::empty()).is_ok() {}).await?;
     }
     if let ListenAddress::Unix(path) = address {

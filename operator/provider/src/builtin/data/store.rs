@@ -1,6 +1,6 @@
 //! The `store` block of `terraform_data`, which saves a write-only input in the state.
 //!
-//! Behavior reference: Terraform 1.16. No results were recorded.
+//! Behavior reference: Terraform 1.16. Its results were not recorded, so no test compares this block with them.
 
 use ashlar_port::ProviderDiag;
 use ashlar_value::{
@@ -10,9 +10,10 @@ use ashlar_value::{
 
 use crate::builtin::common::{attribute, error, get, schema, with_attributes};
 
-/// At most one of these attributes holds the saved value.
+/// The attributes that can hold the saved input. The `sensitive` argument selects one of them, and the other is null.
 pub(super) const OUTPUTS: [&str; 2] = ["output", "sensitive_output"];
 
+/// The schema of the `store` block.
 pub(super) fn block() -> NestedBlock {
     let argument = |ty| attribute(ty, |it| it.optional = true);
     let output = attribute(Type::Dynamic, |it| it.computed = true);
@@ -38,7 +39,10 @@ pub(super) fn block() -> NestedBlock {
     }
 }
 
-/// The planned block, and whether it forces a replacement. A new value stays unknown, so no plan contains the input.
+/// Returns the planned block, and whether it forces a replacement of the resource.
+///
+/// The input is write-only, so no plan may contain it. If the input is to be saved, the output is planned as unknown,
+/// and [`apply`] fills it in.
 pub(super) fn plan(prior: &Value, config: &Value) -> Result<(Value, bool), ProviderDiag> {
     if config.as_entries().is_none() {
         return Ok((config.clone(), false));
@@ -50,16 +54,19 @@ pub(super) fn plan(prior: &Value, config: &Value) -> Result<(Value, bool), Provi
     let forces_replacement = replaces && !value.is_known();
 
     let null = || Some(Value::null(Type::Dynamic));
-    let (used, unused) = match is_sensitive {
-        true => ("sensitive_output", "output"),
-        false => ("output", "sensitive_output"),
+    let (used, unused) = if is_sensitive {
+        ("sensitive_output", "output")
+    } else {
+        ("output", "sensitive_output")
     };
     let changes = [("input", null()), (used, Some(value)), (unused, null())];
     Ok((with_attributes(config, changes), forces_replacement))
 }
 
-/// The saved value if it stays, or else an unknown one. With a `version`, it stays until the version changes. Without
-/// one, it stays until the input changes.
+/// Returns the planned output: the saved value if it is retained, or an unknown value if the apply must save the input.
+///
+/// With a `version`, the saved value is retained until the version changes. Without a `version`, it is retained until
+/// the input changes.
 fn planned_value(prior: &Value, config: &Value) -> Value {
     let input = get(config, "input");
     let version = get(config, "version");
@@ -82,6 +89,7 @@ pub(super) fn apply(planned: &Value, config: &Value) -> Value {
     with_attributes(planned, OUTPUTS.map(|name| (name, input_for(name))))
 }
 
+/// Reads a boolean argument of the block. Null counts as false, and an unknown value is an error.
 fn flag(config: &Value, name: &str) -> Result<bool, ProviderDiag> {
     let value = get(config, name);
     if value.is_known() {

@@ -7,6 +7,7 @@ use ashlar_value::{Path, Type, Value, convert};
 
 use crate::builtin::common::error;
 
+/// The summary of errors in a backend's arguments.
 pub(super) const INVALID: &str = "Invalid backend configuration";
 
 /// An error about the argument `name` of the data source itself.
@@ -17,10 +18,13 @@ pub(super) fn attribute_error(name: &str, summary: &str, detail: impl Into<Strin
     }
 }
 
-/// The arguments that have not been read yet. A null argument counts as absent.
+/// The arguments of a backend that have not been read yet. A null argument counts as absent.
+///
+/// Reading an argument removes it, so that [`Self::finish`] can reject the remaining ones as unknown.
 pub(super) struct Arguments<'a> {
+    /// The backend's type, for error messages.
     backend: &'a str,
-    /// The path of a nested object, with a trailing dot.
+    /// Precedes argument names in error messages: empty at the top level, and `assume_role.` inside that object.
     prefix: String,
     remaining: BTreeMap<Arc<str>, Value>,
 }
@@ -63,7 +67,7 @@ impl<'a> Arguments<'a> {
         self.take(name, "a string", to_string)
     }
 
-    /// An empty string counts as absent.
+    /// Reads a string argument. An empty string counts as absent.
     pub(super) fn string(&mut self, name: &str) -> Result<Option<String>, ProviderDiag> {
         Ok(self.string_allowing_empty(name)?.filter(|text| !text.is_empty()))
     }
@@ -76,7 +80,7 @@ impl<'a> Arguments<'a> {
         Ok(self.string(name)?.map(SecretString))
     }
 
-    /// Those of these string arguments that are set, by name.
+    /// Reads each of the string arguments in `names`, and returns the values of those that are set, by name.
     pub(super) fn secrets(&mut self, names: &[&str]) -> Result<BTreeMap<String, SecretString>, ProviderDiag> {
         let mut secrets = BTreeMap::new();
         for name in names {
@@ -137,6 +141,7 @@ impl<'a> Arguments<'a> {
         nested.finish().map(|()| Some(decoded))
     }
 
+    /// Accepts these arguments without reading their values.
     pub(super) fn ignore(&mut self, names: &[&str]) {
         self.remaining.retain(|name, _| !names.contains(&&**name));
     }

@@ -5,8 +5,10 @@ use ashlar_value::Dialect;
 
 use super::arguments::Arguments;
 
-/// `endpoint` has no effect in Terraform. The others configure authentication methods that rank below the supported
-/// ones, so a block that was written for a pipeline also works with a Workspace's credentials.
+/// Arguments that are accepted and ignored. `endpoint` has no effect in Terraform either.
+///
+/// The others configure authentication methods that Ashlar does not support, and that have a lower precedence than the
+/// supported ones. Ignoring them lets a block that was written for a CI pipeline work with a Workspace's credentials.
 const IGNORED: [&str; 8] = [
     "ado_pipeline_service_connection_id",
     "client_certificate_password",
@@ -17,6 +19,7 @@ const IGNORED: [&str; 8] = [
     "use_cli",
     "use_msi",
 ];
+/// The string arguments that are passed on in `AzureBackend::settings`.
 const STRINGS: [&str; 14] = [
     "access_key",
     "client_certificate",
@@ -33,6 +36,7 @@ const STRINGS: [&str; 14] = [
     "subscription_id",
     "tenant_id",
 ];
+/// The boolean arguments that are passed on in `AzureBackend::settings`, as `"true"` or `"false"`.
 const BOOLS: [&str; 5] = [
     "lookup_blob_endpoint",
     "snapshot",

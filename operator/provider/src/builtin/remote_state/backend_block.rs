@@ -1,4 +1,5 @@
-//! Decodes the arguments of any backend. A `backend` block has the same ones as `terraform_remote_state`.
+//! Decodes the arguments of any backend. A `backend` block has the same arguments as the `config` object of
+//! `terraform_remote_state`, so both use this module.
 
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
@@ -11,7 +12,7 @@ use super::{
     azure, basic, gcs, hcp, http, s3,
 };
 
-/// The arguments of all backends whose type is a collection or an object.
+/// The arguments, across all backends, that take a collection or an object. A string in one of them is parsed as HCL.
 const COLLECTIONS: [&str; 16] = [
     "allowed_account_ids",
     "assume_role",
@@ -42,7 +43,9 @@ pub fn decode_backend(kind: &str, arguments: &Value, dialect: Dialect) -> Result
         if !value.is_wholly_known() {
             return Err(invalid("must be known before planning"));
         }
-        if let Some(text) = value.as_str().filter(|_| COLLECTIONS.contains(&&**name)) {
+        if COLLECTIONS.contains(&&**name)
+            && let Some(text) = value.as_str()
+        {
             *value = parse_constant(text)
                 .ok_or_else(|| invalid("must be an HCL constant, such as [\"a\"] or { name = \"a\" }"))?;
         }

@@ -72,7 +72,8 @@ pub(super) fn decode_kubernetes(arguments: &Value) -> Result<RemoteStateLocation
     })
 }
 
-/// Returns the name and text of an argument, which must be `supported` and a non-empty string. A null one is skipped.
+/// Returns the name and text of a string argument, or `None` if it is null. Fails if the name is not in `supported`, or
+/// if the value is not a string or is empty.
 fn string_argument<'a>(
     backend: &str,
     supported: &[&str],

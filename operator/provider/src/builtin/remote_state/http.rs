@@ -4,7 +4,7 @@ use ashlar_port::{HttpBackend, ProviderDiag, SecretString};
 
 use super::arguments::Arguments;
 
-/// These affect only writing, locking or the delay between retries.
+/// Arguments that are accepted and ignored. They affect only writing, locking or the delay between retries.
 const IGNORED: [&str; 7] = [
     "lock_address",
     "lock_method",

@@ -2,6 +2,10 @@
 //!
 //! The caller's [`RemoteStateReader`] decides which states are readable and which outputs are sensitive.
 //!
+//! - `backend_block`: selects the decoder for a backend type
+//! - `basic` (`local` and `kubernetes`), `http`, `s3`, `gcs`, `azure` and `hcp` (`remote` and `cloud`): those decoders
+//! - `arguments`: reads typed arguments for the decoders
+//!
 //! Behavior reference: Terraform 1.15.5 `internal/builtin/providers/terraform/data_source_state.go`,
 //! `internal/backend/local` and `internal/backend/remote-state/kubernetes`.
 

@@ -7,7 +7,7 @@ use ashlar_value::Dialect;
 
 use super::arguments::Arguments;
 
-/// These affect only checks and services that Ashlar does not use.
+/// Arguments that are accepted and ignored. They affect only checks and services that Ashlar does not use.
 const IGNORED: [&str; 8] = [
     "ec2_metadata_service_endpoint",
     "ec2_metadata_service_endpoint_mode",
@@ -68,7 +68,7 @@ fn endpoints(arguments: &mut Arguments<'_>) -> Result<Endpoints, ProviderDiag> {
     })
 }
 
-/// The arguments that locate the state and give access to it.
+/// Decodes the arguments that locate the state and give access to it.
 fn decode_location(arguments: &mut Arguments<'_>, endpoints: &Endpoints) -> Result<S3Backend, ProviderDiag> {
     let mut shared_credentials_files = arguments.list("shared_credentials_files")?;
     shared_credentials_files.extend(arguments.string("shared_credentials_file")?);
@@ -93,6 +93,7 @@ fn decode_location(arguments: &mut Arguments<'_>, endpoints: &Endpoints) -> Resu
         profile: arguments.string("profile")?,
         shared_config_files: arguments.list("shared_config_files")?,
         shared_credentials_files,
+        // The dialects differ in this argument, so `decode_terraform` and `decode_opentofu` read it.
         web_identity: None,
         assume_role: arguments.object("assume_role", assume_role)?,
         allowed_account_ids: arguments.list("allowed_account_ids")?,
@@ -111,7 +112,8 @@ fn check_paths(arguments: &Arguments<'_>, backend: &S3Backend, dialect: Dialect)
         ("workspace_key_prefix", &backend.workspace_key_prefix),
     ] {
         let may_repeat = name != "key" || dialect == Dialect::OpenTofu;
-        if path.starts_with('/') || path.ends_with('/') || (path.contains("//") && !may_repeat) {
+        let has_outer_slash = path.starts_with('/') || path.ends_with('/');
+        if has_outer_slash || (path.contains("//") && !may_repeat) {
             let problem = "has an empty path segment. Remove each leading, trailing or repeated \"/\"";
             return Err(ProviderDiag {
                 summary: "Invalid Value".to_owned(),
@@ -141,7 +143,7 @@ fn decode_opentofu(arguments: &mut Arguments<'_>, storage: &mut S3Storage) -> Re
     })?;
 
     // OpenTofu still accepts the arguments of `assume_role` at the top level.
-    let role = AssumeRole {
+    let top_level_role = AssumeRole {
         role_arn: arguments.string("role_arn")?.unwrap_or_default(),
         session_name: arguments.string("session_name")?,
         duration: arguments
@@ -154,12 +156,12 @@ fn decode_opentofu(arguments: &mut Arguments<'_>, storage: &mut S3Storage) -> Re
         tags: arguments.map("assume_role_tags")?,
         transitive_tag_keys: arguments.list("assume_role_transitive_tag_keys")?,
     };
-    if storage.backend.assume_role.is_some() && role != AssumeRole::default() {
+    if storage.backend.assume_role.is_some() && top_level_role != AssumeRole::default() {
         let problem = "conflicts with top-level role arguments such as role_arn. Move them into the object";
         return Err(arguments.error("assume_role", problem));
     }
-    if !role.role_arn.is_empty() {
-        storage.backend.assume_role = Some(role);
+    if !top_level_role.role_arn.is_empty() {
+        storage.backend.assume_role = Some(top_level_role);
     }
     Ok(())
 }
@@ -174,7 +176,7 @@ fn access_key(arguments: &mut Arguments<'_>) -> Result<Option<AccessKey>, Provid
     }
 }
 
-/// The arguments that both ways of assuming a role accept.
+/// Decodes the arguments that the `assume_role` and `assume_role_with_web_identity` objects have in common.
 fn role(role_arn: String, arguments: &mut Arguments<'_>) -> Result<AssumeRole, ProviderDiag> {
     Ok(AssumeRole {
         role_arn,

@@ -1,7 +1,7 @@
 //! Forwards a plugin's output to the log. Each line is redacted and becomes one event, at the plugin's level.
 //!
-//! Plugins write hclog JSON or plain text to standard error. The output is untrusted: lines are limited in length and
-//! rate, and the number of dropped lines is logged.
+//! Plugins write plain text or JSON entries of hclog, HashiCorp's logging library, to standard error. The output is
+//! untrusted: lines are limited in length and rate, and the number of dropped lines is logged.
 
 mod pipe;
 
@@ -35,8 +35,10 @@ pub(crate) struct PluginLog {
     redact: Redactor,
     /// The first lines of the most recent crash report.
     panic: Arc<Mutex<VecDeque<String>>>,
+    /// The last line that was not an hclog entry. It often explains why a plugin exited before its handshake.
     last_line: Arc<Mutex<Option<String>>>,
     limiter: Arc<Mutex<RateLimiter>>,
+    /// Whether entries above the debug level are lowered to it.
     debug_only: bool,
     /// The span of the run that last used the process. In the operator, it names the Workspace and the run.
     span: Arc<Mutex<tracing::Span>>,
@@ -111,6 +113,7 @@ impl PluginLog {
 
         let line = line.get(..line.floor_char_boundary(LINE_LIMIT)).unwrap_or(line);
         let line = line.trim_end();
+        // Skip an entry whose level is disabled before it is parsed or counts against the rate limit.
         if line.is_empty() || entry_level(line).is_some_and(|level| !is_enabled(self.level(level))) {
             return;
         }
@@ -146,6 +149,7 @@ impl PluginLog {
         }
     }
 
+    /// Logs an hclog entry, with its message and fields redacted.
     fn event(&self, entry: &Map<String, Value>) {
         let text = |key: &str| entry.get(key).and_then(Value::as_str).unwrap_or_default();
         let message = (self.redact)(text("@message"));
@@ -273,7 +277,8 @@ pub(crate) fn sdk_level() -> &'static str {
         .map_or("OFF", |level| level.as_str())
 }
 
-/// Finds the level of an hclog entry without parsing it. hclog sorts its keys, so the first match is not a nested one.
+/// Finds the level of an hclog entry without parsing it. hclog sorts its keys, so `@level` precedes any nested object
+/// that could have the same key.
 fn entry_level(line: &str) -> Option<&str> {
     let (_, rest) = line.strip_prefix('{')?.split_once(r#""@level":""#)?;
     Some(rest.split_once('"')?.0)

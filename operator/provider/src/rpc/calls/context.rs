@@ -19,6 +19,7 @@ type EncodedIdentity = Option<ResourceIdentityData>;
 /// One call to a plugin. An encoding error prevents the call, whereas a decoding error is added to `diags`.
 pub(super) struct Call<'a> {
     pub(super) plugin: &'a Plugin,
+    /// The name of the RPC, for error messages.
     name: &'static str,
     pub(super) diags: Vec<ProviderDiag>,
 }
@@ -29,12 +30,14 @@ impl<'a> Call<'a> {
         Self { plugin, name, diags }
     }
 
+    /// Returns the provider's schema, and the object and identity types of the resource type `kind`.
     pub(super) async fn resource_types(&self, kind: &str) -> CallResult<(&'a LoadedSchema, ResourceTypes)> {
         let loaded = self.plugin.load_schema().await.map_err(mark_not_sent)?;
         let unknown = || unknown_type(BlockType::Resource(kind).labels());
         Ok((loaded, loaded.resource(kind).ok_or_else(unknown)?))
     }
 
+    /// Returns the provider's schema, and the type of a block's configuration.
     pub(super) async fn config_type(&self, block: BlockType<'_>) -> CallResult<(&'a LoadedSchema, Type)> {
         let loaded = self.plugin.load_schema().await.map_err(mark_not_sent)?;
         let unknown = || unknown_type(block.labels());
@@ -62,6 +65,7 @@ impl<'a> Call<'a> {
         wire::encode_identity(identity, types.identity.as_ref()).map_err(|error| self.encode_error(&error))
     }
 
+    /// Returns the response, or the diagnostics for a call that has none.
     pub(super) fn check<T>(&self, response: Result<T, CallError>) -> CallResult<T> {
         self.plugin.check_response(self.name, response)
     }
@@ -108,7 +112,8 @@ impl<'a> Call<'a> {
     }
 }
 
-/// The summary matches Terraform's.
+/// Creates the error for a type that is not in the provider's schema, such as `unknown data source "x"`. The summary
+/// matches Terraform's.
 pub(super) fn unknown_type((kind, name): (&str, &str)) -> Vec<ProviderDiag> {
     vec![not_sent(format!("unknown {kind} {name:?}"), "")]
 }

@@ -23,6 +23,7 @@ fn json_state(json: &[u8]) -> RawState {
     }
 }
 
+/// Converts a state from Terraform 0.11 or earlier, which is stored as a flat JSON map of strings.
 fn flatmap_state(json: &[u8]) -> RawState {
     RawState {
         json: Vec::new(),

@@ -84,6 +84,7 @@ struct ListCollector<'a> {
 }
 
 impl ListCollector<'_> {
+    /// Adds the object and diagnostics of one event. Returns `Break` after an error, or once a limit is reached.
     fn add(&mut self, event: Event) -> ControlFlow<()> {
         self.bytes = self.bytes.saturating_add(event.encoded_len());
         if self.bytes > MAX_BYTES {
@@ -108,8 +109,8 @@ impl ListCollector<'_> {
         let capacity = MAX_DIAGNOSTICS.saturating_sub(self.diags.len());
         self.diags.extend(event.diagnostic.into_iter().take(capacity));
 
-        let identity = self.types.identity.as_ref();
-        let identity = match wire::decode_identity(event.identity, identity) {
+        let identity_type = self.types.identity.as_ref();
+        let identity = match wire::decode_identity(event.identity, identity_type) {
             Ok(Some(identity)) => identity,
             // As in Terraform, an event may carry diagnostics without an object.
             Ok(None) if !self.diags.is_empty() => return ControlFlow::Continue(()),
@@ -123,11 +124,14 @@ impl ListCollector<'_> {
             Err(error) => return self.fail(self.call.decode_error(&error)),
         };
 
-        let encoded = event.resource_object.filter(|_| self.input.with_objects);
-        let object = match encoded.map(|encoded| wire::decode(Some(encoded), &self.types.object)) {
-            None => None,
-            Some(Ok(object)) => self.call.plugin.report_secrets(self.block, Some(object)),
-            Some(Err(error)) => return self.fail(self.call.decode_error(&error)),
+        let is_requested = self.input.with_objects;
+        let object = match event.resource_object {
+            Some(encoded) if is_requested => match wire::decode(Some(encoded), &self.types.object) {
+                Ok(object) => self.call.plugin.report_secrets(self.block, Some(object)),
+                Err(error) => return self.fail(self.call.decode_error(&error)),
+            },
+            // An object that was not requested is ignored.
+            _ => None,
         };
 
         let display_name =

@@ -1,6 +1,13 @@
 //! Encodes the engine's requests as protocol messages, and decodes the responses.
 //!
-//! This file has the calls for validation, provider configuration, data sources and functions.
+//! This file has the calls for validation, provider configuration, data sources and functions. The other calls are in:
+//!
+//! - `managed`: reading, planning and applying managed resources
+//! - `existing`: state upgrades, moves, imports and configuration generation
+//! - `ephemeral`: ephemeral resources and actions
+//! - `list`: list resources
+//!
+//! All of them encode and decode their values through `context`.
 
 mod context;
 mod ephemeral;
@@ -27,6 +34,7 @@ pub(super) type DiagsResult = CallResult<Vec<Diagnostic>>;
 /// The result of a call that returns a value with diagnostics.
 pub(super) type ValueResult<T> = CallResult<ProviderResponse<T>>;
 
+/// The features that this client announces in a request. `deferral_allowed` lets the provider postpone a change.
 fn capabilities(deferral_allowed: bool) -> Option<ClientCapabilities> {
     Some(ClientCapabilities {
         deferral_allowed,
@@ -105,6 +113,7 @@ impl Plugin {
         call.finish((state, wire::deferred(response.deferred)))
     }
 
+    /// Calls a provider function. The outer error is a failure of the call, and the inner error comes from the function.
     pub(crate) async fn try_call_function(
         &self,
         name: &str,
@@ -115,6 +124,7 @@ impl Plugin {
         let signature = loaded.schema.functions.get(name);
         let signature = signature.ok_or_else(|| unknown_type(("function", name)))?;
 
+        // An argument without a parameter has no type to be encoded with, so it is not sent.
         let arguments = args.iter().enumerate().filter_map(|(index, value)| {
             let param = signature.param(index)?;
             call.encode(value, &param.ty).transpose()

@@ -98,7 +98,8 @@ impl CgroupLimits {
 
 /// Enables a controller for the children of `parent`.
 fn delegate(parent: &Path, controller: &str) -> io::Result<()> {
-    // Only the host's root cgroup, which has no type file, may keep its processes.
+    // A cgroup that enables controllers for its children must have no processes, so move them into a leaf first. The
+    // host's root cgroup is exempt from that rule, and is the only cgroup without a type file.
     if parent.join("cgroup.type").exists() {
         let leaf = parent.join(LEAF);
         create_directory(&leaf)?;
@@ -146,8 +147,8 @@ impl Cgroup {
         })
     }
 
-    /// Ends all forks in the cgroup, by killing its processes (version 2, Linux 5.14 or newer) or by lowering its task
-    /// limit. The caller must still kill the processes, because neither file may exist.
+    /// Prevents further forks in the cgroup, by killing its processes (version 2, Linux 5.14 or newer) or by lowering its
+    /// task limit. Both files can be missing, so the caller must still kill the processes.
     pub(crate) fn kill(&self) {
         for directory in &self.directories {
             for (file, value) in [("cgroup.kill", "1"), ("pids.max", "0")] {
@@ -168,6 +169,7 @@ impl Drop for Cgroup {
 
 /// Moves this process into the cgroup at `directory`.
 pub(crate) fn join(directory: &Path) -> io::Result<()> {
+    // The ID 0 means the process that writes it.
     write(&directory.join(PROCESSES), "0")
 }
 

@@ -49,7 +49,8 @@ impl MemoryCgroup {
     /// Returns the usage of the cgroup or visible ancestor with the lowest limit, or `None` if there is no limit.
     pub(crate) fn usage(&self) -> Option<MemoryUsage> {
         let limited = self.0.ancestors().filter_map(read_usage);
-        // Of equal limits the ancestor's is reached first, because its usage includes its children's.
+        // If the limits are equal, choose the higher usage. That is the ancestor, whose usage includes its children's, so
+        // it reaches the limit first.
         limited.min_by_key(|usage| (usage.limit, std::cmp::Reverse(usage.used)))
     }
 }
