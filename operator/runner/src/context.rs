@@ -45,12 +45,13 @@ pub(crate) struct RunContext<'a> {
     /// The context of function calls. It also holds the run's directory and evaluation budget.
     pub(crate) files: RunFiles,
     pub(crate) host: Arc<SystemHost>,
-    /// In RFC 3339 format.
+    /// When the run started, in RFC 3339 format.
     pub(crate) started_at: String,
     /// Additional environment variables for providers, provisioners and remote state backends.
     pub(crate) env: Vec<(OsString, OsString)>,
     pub(crate) extensions: Extensions<'a>,
-    /// Only a plan sets this, so an apply never uses a shared process.
+    /// Determines how much the run shares with other runs. Only a plan changes it from the default, so an apply never uses a
+    /// shared process.
     pub(crate) purpose: Purpose,
     redaction: Redaction,
     pub(crate) sources: &'a mut Sources,
@@ -71,9 +72,10 @@ pub(crate) enum LockFileUse {
 /// The providers of a run. Their processes start on demand, and run until [`RunProviders::close`].
 pub(crate) struct RunProviders {
     pub(crate) plugins: Arc<Plugins>,
-    /// `plugins`, as the engine uses them.
+    /// The providers that the engine calls: `plugins`, wrapped in [`ConfirmingProviders`] except in a shared check.
     pub(crate) for_engine: Arc<dyn Providers>,
     pub(crate) functions: Arc<ProviderFunctions>,
+    /// The version and digest of each provider, as a plan records them.
     pub(crate) pins: Vec<ProviderPin>,
     /// Protects the executables from cache eviction.
     _in_use: Vec<InUse>,
@@ -147,6 +149,8 @@ impl<'a> RunContext<'a> {
         self.ensure_no_errors()
     }
 
+    /// Computes the values of the root module's variables from `inputs`.
+    ///
     /// A value of the wrong type does not fail this step, because the planner can still plan everything that does not
     /// depend on it. Its errors are in [`ResolvedVariables::refused`].
     pub(crate) fn resolve_variables(
@@ -183,7 +187,8 @@ impl<'a> RunContext<'a> {
     ) -> Option<SelectedProviders> {
         let lock_file = self.read_lock_file();
         let (selected, existing) = if usage == LockFileUse::Upgrade {
-            // An upgrade discards the locked versions, but stays with their registry.
+            // An upgrade discards the locked versions, but keeps using the registry that the lock file was written for. It
+            // replaces an invalid lock file instead of failing.
             let existing = lock_file.unwrap_or_default();
             let mut settings = self.settings.clone();
             settings.installer = installer_for_upgrade(&settings.installer, tree.root().dialect, &existing);
@@ -219,7 +224,8 @@ impl<'a> RunContext<'a> {
         }
     }
 
-    /// Makes the providers and their functions available. A call that `planned` records must return the same result.
+    /// Makes the providers and their functions available. `planned` has the function results of the plan that is being
+    /// applied, if any. A call that is recorded there must return the same result again.
     pub(crate) fn open_providers(
         &mut self,
         mut selected: SelectedProviders,
@@ -231,7 +237,8 @@ impl<'a> RunContext<'a> {
         let functions = ProviderFunctions::new(plugins.clone(), planned);
         self.files.functions = Some(functions.clone());
 
-        // A shared check needs no confirmation: unless it finds no changes, it is repeated with private processes.
+        // A shared check does not confirm the errors of reused processes. Unless it finds no changes, the whole check is
+        // repeated with processes of its own.
         let for_engine: Arc<dyn Providers> = match self.purpose {
             Purpose::SharedCheck { .. } => plugins.clone(),
             _ => Arc::new(ConfirmingProviders {
@@ -316,9 +323,10 @@ impl<'a> RunContext<'a> {
             launcher: settings.launcher.clone(),
             fence: settings.fence,
             bounds: settings.bounds,
-            environment: match settings.inherit_environment {
-                true => Environment::Inherited(self.env.clone()),
-                false => Environment::Only(self.env.clone()),
+            environment: if settings.inherit_environment {
+                Environment::Inherited(self.env.clone())
+            } else {
+                Environment::Only(self.env.clone())
             },
             working_folder: self.files.folder.clone(),
             scratch: settings.scratch.clone(),

@@ -12,7 +12,7 @@ pub struct Extensions<'a> {
     pub(crate) secrets: &'a [String],
     pub(crate) hooks: &'a dyn Hooks,
     pub(crate) preflight: Option<&'a dyn Preflight>,
-    /// Whether the plan is only compared with another one, so that `plantimestamp()` is unknown.
+    /// Whether the plan is only compared with another plan, and never applied. `plantimestamp()` is then unknown.
     pub(crate) is_hypothetical: bool,
     pub(crate) purpose: Option<&'a Purpose>,
     pub(crate) version_check: VersionCheck,
@@ -62,7 +62,8 @@ impl<'a> Extensions<'a> {
         Self { preflight, ..self }
     }
 
-    /// Sets whether `plantimestamp()` is unknown. Such a plan is only for comparison with another one.
+    /// If `is_hypothetical` is set, `plantimestamp()` is unknown. Use this only for a plan that is compared with another plan
+    /// and never applied.
     pub fn with_unknown_time(self, is_hypothetical: bool) -> Self {
         Self {
             is_hypothetical,

@@ -29,7 +29,8 @@ impl HostServices for SystemHost {
         timestamp()
     }
 
-    /// The engine compares this time with a provider's, so it does not follow the operator's clock.
+    /// Returns the real time, and not that of `ashlar_clock`, which tests can advance. The engine compares this time with
+    /// times from providers, which use the real clock.
     fn unix_ms(&self) -> u64 {
         u64::try_from(jiff::Timestamp::now().as_millisecond()).unwrap_or_default()
     }

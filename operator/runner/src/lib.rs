@@ -22,7 +22,8 @@
 //! - A confined run reads remote states with only its own variables and files ([`BackendAccess`]).
 //! - Instances, planned values, memory, nesting and time are charged to the run's budget ([`EvaluationLimits`]). The
 //!   first exceeded limit ends the run.
-//! - If a reused provider process reports an error or a missing object, a new process must confirm it.
+//! - If a reused provider process reports an error or a missing object, the call is repeated with a new process, because
+//!   the session of the old one may have expired.
 //! - A confined run honors `.terraform.lock.hcl` but never writes it.
 //! - Providers can quote secrets, so callers must pass diagnostics through the outcome's redactor.
 //!

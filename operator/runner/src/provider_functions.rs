@@ -29,7 +29,8 @@ impl fmt::Debug for ProviderFunctions {
 }
 
 impl ProviderFunctions {
-    /// A call that is recorded in `expected` must return the same result again. Requires a Tokio runtime.
+    /// Creates the caller of functions for one run. A call that is recorded in `expected` must return the same result again.
+    /// Requires a Tokio runtime.
     pub(crate) fn new(providers: Arc<dyn Providers>, expected: FunctionResults) -> Arc<Self> {
         Arc::new(Self {
             providers,

@@ -112,6 +112,7 @@ pub async fn apply_decoded(
     decode_and_apply(settings, Some(plan), request, progress, extensions).await
 }
 
+/// Applies `decoded`, or the plan in the request if that is `None`.
 async fn decode_and_apply(
     settings: &Settings,
     decoded: Option<&Plan>,
@@ -148,6 +149,7 @@ async fn decode_and_apply(
 
     outcome.redact = context.redactor();
     let diags = context.finish();
+    // The diagnostic for a cancelled evaluation is not an error of the apply. It is reported as an interruption.
     outcome.interrupted |= diags.iter().any(is_cancellation);
     outcome.diags = diags.into_iter().filter(|diag| !is_cancellation(diag)).collect();
     outcome.sources = sources;
@@ -168,7 +170,7 @@ pub fn planned_inputs(plan: &Plan) -> BTreeMap<Arc<str>, Input> {
 pub fn check_apply_inputs(plan: &Plan, inputs: &BTreeMap<Arc<str>, Input>, sources: &mut Sources) -> Diags {
     let dialect = plan.options.dialect;
     let no_inputs = BTreeMap::new();
-    // The apply itself reports errors in the configuration.
+    // The diagnostics are ignored, because the apply itself reports errors in the configuration.
     let (root, _, _) = load_module(&plan.config, dialect, &no_inputs, &mut (), &mut Sources::new());
     let planned = &plan.variables;
     let ephemeral = &plan.given_again;
@@ -215,6 +217,7 @@ async fn run(
     context.files.results = Some(FileResults::for_apply(plan, &request.folder));
 
     // Installing and starting providers can be slow, and is safe to cancel because no change has started.
+    // An invalid lock file is ignored. It only selects the registry, and the plan's digests verify the executables.
     let locks = context.read_lock_file().unwrap_or_default();
     let selected = until_stopped(request.stop, select_planned(context.settings, plan, &locks)).await;
     outcome.interrupted = selected.is_none();

@@ -1,24 +1,27 @@
 //! Handles plans and configurations from the releases that ignored `import` blocks in child modules.
 //!
-//! Such a plan can create an object that it should import. A creation alone does not show that, because the `for_each`
-//! of the import may omit the instance. A new plan therefore records that it evaluated the blocks. The record is stored
-//! with the function results, and only if it is needed, so the format and all other digests are unchanged.
+//! A plan from such a release can create an object that it should import. The plan's changes do not reveal that: a
+//! creation can also be correct, because the `for_each` of the import may omit the instance. A new plan therefore has a
+//! marker which says that the blocks were evaluated, and an apply rejects a suspicious plan without the marker.
+//!
+//! The marker is stored among the function results, and only in plans that need it. The plan format and the digests of
+//! all other plans are therefore unchanged.
 
 use ashlar_config::{Import, Tree};
 use ashlar_diag::Diag;
 use ashlar_plan::{Action, Change, Plan};
 
-/// The key of the record. No function can have this name.
+/// The key of the marker among the function results. No function can have this name.
 const EVALUATED: &[&str] = &["<child imports>"];
 
-/// Records that a new plan evaluated the imports of child modules.
+/// Adds the marker to a new plan, if [`check_evaluated`] would reject the plan without it.
 pub(super) fn record_evaluation(plan: &mut Plan, tree: &Tree) {
     if created_target(plan, tree).is_some() {
         plan.functions.record_file(EVALUATED, None);
     }
 }
 
-/// Rejects a plan that may create a duplicate of an object.
+/// Returns an error if the plan has no marker and may create a duplicate of an object that it should import.
 pub(super) fn check_evaluated(plan: &Plan, tree: &Tree) -> Option<Diag> {
     let is_recorded = plan.functions.matches_file(EVALUATED, None).is_some();
     if is_recorded {
@@ -42,7 +45,8 @@ pub(super) fn discard(tree: &mut Tree) {
     }
 }
 
-/// The first creation in a resource that a child module imports into.
+/// Finds the first planned creation in a resource that is the target of a child module's `import` block. Returns the
+/// change and that block.
 fn created_target<'a>(plan: &'a Plan, tree: &'a Tree) -> Option<(&'a Change, &'a Import)> {
     let is_candidate =
         |change: &&Change| change.action == Action::Create && !change.address.resource.module.is_root();

@@ -39,10 +39,12 @@ pub async fn schemas_of_state(
         load_with(files.clone(), options, &inputs, &mut *resolver, context.sources)
     });
 
-    // Without variable values, a dynamic requirement could select a provider that the configuration does not use.
-    let tree = match loaded.provider_expressions.is_empty() {
-        true => loaded.tree,
-        false => Tree::default(),
+    // There are no variable values here. A provider requirement that is an expression could therefore select a provider
+    // that the configuration does not use, so such a configuration is ignored.
+    let tree = if loaded.provider_expressions.is_empty() {
+        loaded.tree
+    } else {
+        Tree::default()
     };
 
     let locks = context.read_lock_file().unwrap_or_default();

@@ -34,7 +34,8 @@ pub enum LockChange {
     Nothing,
 }
 
-/// Records the configuration's providers in the lock file in `directory`. A non-empty `only` restricts them.
+/// Records the configuration's providers in the lock file in `directory`. If `only` is not empty, records only the
+/// providers in it.
 pub async fn lock_providers(
     installer: &Installer,
     directory: &Path,
@@ -66,6 +67,7 @@ pub async fn lock_providers(
                 Some(_) => LockChange::Nothing,
             };
 
+            // Keep the checksums that the entry already has, including those of the platforms locked so far.
             if let Some(earlier) = after.0.remove(&installed.provider)
                 && earlier.version == version
             {
@@ -92,7 +94,8 @@ pub async fn lock_providers(
     Ok(packages)
 }
 
-/// The installable providers of the configuration, with their constraints. A non-empty `only` restricts them.
+/// Returns the installable providers of the configuration, with their constraints. If `only` is not empty, returns only
+/// the providers in it, and fails if the configuration does not require one of them.
 fn providers_to_lock(tree: &Tree, only: &[Provider]) -> Result<BTreeMap<Provider, Constraints>, Diags> {
     let mut required = tree.requirements();
     required.retain(|provider, _| !provider.is_builtin());
@@ -136,7 +139,8 @@ pub async fn provider_versions(
     Ok(versions)
 }
 
-/// The locked version, which must satisfy `constraints`, or else the newest allowed version.
+/// Returns the locked version, which must satisfy `constraints`, or else the newest allowed version. `requirements`
+/// describes where each constraint is declared, for the error message.
 async fn select_version(
     origin: &PackageOrigin,
     constraints: &Constraints,

@@ -161,7 +161,8 @@ pub async fn plan_for(
         context.files.plan_timestamp.clear();
     }
 
-    // Holding the budget keeps a large plan's memory admission until it has been encoded.
+    // A large plan holds a permit that makes other large plans wait, and the budget owns that permit. Keep the budget
+    // beyond the end of `context`, so that the permit lasts until the plan has been encoded.
     let budget = context.files.budget.clone();
     let (plan, schemas) = run(&mut context, request, progress, usage)
         .await
@@ -169,8 +170,9 @@ pub async fn plan_for(
     let redact = context.redactor();
     let mut diags = context.finish();
 
-    // A partial plan that reached a limit is too large to be worth encoding and showing.
-    let plan = plan.filter(|_| budget.check().is_ok()).and_then(|plan| {
+    // Drop the partial plan of a run that exceeded a limit. It is too large to be worth encoding and showing.
+    let plan = plan.and_then(|plan| {
+        budget.check().ok()?;
         let bytes = diags.take(stored_form(&plan, usage))?;
         Some((plan, bytes))
     });
@@ -193,7 +195,8 @@ fn stored_form(plan: &Plan, usage: PlanUsage) -> Result<Vec<u8>, Diags> {
     }
 }
 
-/// Returns `None` if the run failed before the planner started.
+/// Runs all steps of a plan. Returns `None` if the run failed before the planner started. Otherwise, returns the planner's
+/// plan, if it produced one, and the schemas.
 async fn run(
     context: &mut RunContext<'_>,
     request: PlanRequest,
@@ -217,9 +220,10 @@ async fn run(
     let mut variables = context.resolve_variables(&tree, &request.inputs, MissingValuePolicy::Refused)?;
     let supplied_values = mem::take(&mut variables.given);
 
-    let lock_file_use = match request.upgrade {
-        true => LockFileUse::Upgrade,
-        false => LockFileUse::Update,
+    let lock_file_use = if request.upgrade {
+        LockFileUse::Upgrade
+    } else {
+        LockFileUse::Update
     };
     let selected = context.select_providers(&tree, &state, lock_file_use).await?;
     context.register_secrets(&variables.values, &state);

@@ -1,4 +1,4 @@
-//! Reads the inputs of a plan again, without applying it.
+//! Reads the data sources and ephemeral resources that a plan's providers depend on again, without applying the plan.
 
 use std::{collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
 
@@ -38,7 +38,7 @@ pub struct ReadAgainRequest<'a> {
 /// The result of [`read_again`].
 #[non_exhaustive]
 pub struct ReadAgainOutcome {
-    /// `None` after an error.
+    /// The result of the reads, or `None` after an error.
     pub reading: Option<Reading>,
     /// The source files that the diagnostics refer to.
     pub sources: Sources,
@@ -76,6 +76,7 @@ pub async fn read_again(
 async fn run(context: &mut RunContext<'_>, plan: &Plan, request: &ReadAgainRequest<'_>) -> Option<Reading> {
     let (tree, variables) = load_planned(context, plan, &request.inputs)?;
 
+    // An invalid lock file is ignored. It only selects the registry, and the plan's digests verify the executables.
     let locks = context.read_lock_file().unwrap_or_default();
     let selected = select_planned(context.settings, plan, &locks).await;
     let selected = context.diags.take(selected)?;

@@ -1,12 +1,18 @@
 //! Prevents a file that was edited after planning from being applied.
 //!
+//! A plan stores hashes of the results of filesystem functions, such as `file` and `fileset`. There are two kinds:
+//!
+//! - The *final* result of a call is the one at the end of planning, after data sources have written their files. Every
+//!   call has one.
+//! - The *exact* result of a call is the one that an expression received. It is stored only where Terraform checks it. It
+//!   is not stored for a failed call, for an *early* call (whose result is not needed until an unknown value is known), or
+//!   in the OpenTofu dialect.
+//!
 //! There are three checks:
 //!
-//! - [`check_files`] repeats every call of the plan before the apply starts, and compares the *final* results: those at
-//!   the end of planning, after data sources have written their files.
-//! - An *exact* result must not change during the apply either. These are the results that Terraform checks: not those of
-//!   failed calls, early reads or the OpenTofu dialect.
-//! - A call that was not evaluated during planning fails if its file changed between the plan and the apply.
+//! - Before the apply starts, [`check_files`] repeats every call of the plan, and compares it with the final result.
+//! - During the plan and the apply, a call that has an exact result must return that result again.
+//! - During the apply, a call that the plan never evaluated fails if its file changed between the plan and the apply.
 
 use std::{
     collections::BTreeMap,
@@ -28,7 +34,7 @@ use parking_lot::Mutex;
 use super::{mode::RunMode, run_files::RunFiles};
 use crate::settings::Settings;
 
-// These are hashed into stored plans.
+// The labels of the two kinds of results. They are hashed into stored plans, so they must not change.
 const EXACT: &str = "exact";
 const FINAL: &str = "final";
 
@@ -53,8 +59,8 @@ pub struct FileResults {
 enum Phase {
     /// Holds each distinct call so far.
     Plan(Mutex<BTreeMap<Call, CallUsage>>),
-    /// Holds the time between the plan and the apply, in Unix nanoseconds. `None` if the apply runs in a copy, whose
-    /// files are all new.
+    /// Holds the interval between the plan and the apply, in Unix nanoseconds. A file with a timestamp in it was edited.
+    /// `None` if timestamps say nothing, because the apply runs in a copy of the directory, whose files are all new.
     Apply(Option<Range<i64>>),
 }
 
@@ -124,7 +130,7 @@ impl FileResults {
         true
     }
 
-    /// Returns the results to store in the plan.
+    /// Repeats each call to obtain its final result, and returns all results to store in the plan.
     pub(crate) fn finish(
         &self,
         files: &RunFiles,
@@ -180,7 +186,8 @@ pub fn check_files(settings: &Settings, plan: &Plan, directory: &Path) -> Result
         ..RunFiles::new(directory, &RunMode::Local)
     };
 
-    // In a copy, an expression such as `abspath("../x")` no longer refers to the path that was planned.
+    // Ignore an absolute path that does not exist if `directory` is a copy. In a copy, an expression such as
+    // `abspath("../x")` no longer refers to the path that was planned.
     let is_copy = local.directory_id != directory_id(directory);
     let has_moved = |path: &Path| is_copy && path.is_absolute() && !path.exists();
     let changed = local.calls.iter().filter(|(call, _)| {
@@ -232,7 +239,8 @@ fn repeat((function, args): &Call, dialect: Dialect, files: &RunFiles) -> Option
     result.as_ref().map(comparable)
 }
 
-/// The call's path, relative to the root module if it is inside. A plan can be applied in a copy of its directory.
+/// Normalizes a call's path, and makes it relative to the root module if it is inside. The call then has the same key if
+/// the plan is applied in a copy of its directory.
 fn relative_path(files: &RunFiles, path: &str) -> String {
     let path = clean_path(path);
     if !path.starts_with('/') {
@@ -247,7 +255,8 @@ fn relative_path(files: &RunFiles, path: &str) -> String {
     clean_path(inner.and_then(Path::to_str).unwrap_or(&path))
 }
 
-/// Removes marks, and removes from a `fileset` the files that the run itself maintains.
+/// Returns a result in the form that is hashed. It has no marks, and a `fileset` result omits the files that the run
+/// itself maintains: the `.ashlar` directory and the local state files.
 fn comparable(result: &Value) -> Value {
     let is_own =
         |part: &str| part == ".ashlar" || part.trim_start_matches('.').starts_with("terraform.tfstate");
@@ -269,7 +278,8 @@ fn was_edited(files: &RunFiles, path: &str, result: Option<&Value>, interval: &R
         _ => files.folder.join(path),
     };
 
-    // `mv` and `cp -p` retain the modification time, and a later `chmod` replaces the change time.
+    // Check both timestamps, because either can miss an edit. `mv` and `cp -p` retain the modification time, and a later
+    // `chmod` moves the change time past the interval. For a symbolic link, check both the link and its target.
     let is_edited = |path: &Path| {
         let entries = [fs::metadata(path), fs::symlink_metadata(path)];
         entries.iter().flatten().any(|entry| {
@@ -289,13 +299,15 @@ fn was_edited(files: &RunFiles, path: &str, result: Option<&Value>, interval: &R
     }
 }
 
-/// Stays the same if the directory is renamed. The creation time is included because inode numbers are reused.
+/// Returns an ID that distinguishes a directory from its copies, and stays the same if the directory is renamed. It
+/// includes the creation time, because inode numbers are reused.
 fn directory_id(directory: &Path) -> String {
     let id = |entry: fs::Metadata| format!("{}-{}", entry.ino(), entry.created().map_or(0, nanoseconds));
     fs::metadata(directory).map(id).unwrap_or_default()
 }
 
-/// Returns a time that separates the timestamps of earlier writes from those of writes after this call.
+/// Returns a time that separates the timestamps of earlier writes from those of writes after this call. File timestamps
+/// lag behind the system time, so this sleeps until they have caught up.
 fn file_time_boundary() -> i64 {
     let now = nanoseconds(SystemTime::now());
     std::thread::sleep(FILE_TIME_LAG);

@@ -1,4 +1,12 @@
 //! File access during a run: confinement to the source, and detection of files that changed after planning.
+//!
+//! - `run_files`: [`RunFiles`], through which functions read files
+//! - `mode`: whether a run is local or confined to its source
+//! - `beneath`: opens files without following symbolic links
+//! - `source_view`: which parts of the source a confined run received
+//! - `file_results`: detects files that were edited between a plan and its apply
+//! - `version`: detects whether a file has changed since it was last read
+//! - `paths`: spells `path.cwd` and `path.module` as Terraform does
 
 mod beneath;
 mod file_results;

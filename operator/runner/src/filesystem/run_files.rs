@@ -3,8 +3,9 @@
 //! A confined run reads nothing outside its source: each path is resolved and checked before it is opened, so neither
 //! `..` nor a symbolic link can escape. A local run can read any file, as in Terraform.
 //!
-//! A function reports a file as absent only if the source lacks it and the run's [`SourceView`] covers that path.
-//! Otherwise the run ends, because it may only have been left out.
+//! A confined run may receive only a part of its source, which its [`SourceView`] describes. A missing file may therefore
+//! exist in the source and only have been left out. A function reports a file as absent only if the view covers its path.
+//! For any other missing file, the run ends with an error.
 
 use std::{
     fs::File,
@@ -104,7 +105,7 @@ impl RunFiles {
         stays_inside(source_root, &full).then(|| clean_path(inner))
     }
 
-    /// Whether `held` is a list of directories, none of which contains `path`.
+    /// Whether `held` is a plain list of directories, and not an encoded [`SourceView`], and none of them contains `path`.
     fn is_outside_directories(&self, path: &str) -> bool {
         let is_listed = |inner: String| {
             let contains = |directory: &PathBuf| Path::new(&inner).starts_with(directory);
@@ -161,7 +162,8 @@ impl RunFiles {
         match full.canonicalize() {
             Ok(real) if real.starts_with(&root) => Ok(real),
             Ok(_) => Err(outside()),
-            // Do not reveal whether a path outside the source exists.
+            // Report a missing file as absent only if its nearest existing ancestor is inside the source. Otherwise, the
+            // error would reveal whether a path outside the source exists.
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
                 let existing_ancestor = full
                     .ancestors()
@@ -271,6 +273,7 @@ impl FunctionContext for RunFiles {
         let mut entries = Vec::new();
         let directory = self.open_directory(path)?;
         for name in entry_names(&directory).map_err(access_error)? {
+            // A name that is not valid UTF-8 cannot be a string value, so it is omitted.
             let Ok(name) = name.map_err(access_error)?.into_string() else {
                 continue;
             };
@@ -308,7 +311,7 @@ impl FunctionContext for RunFiles {
             return Ok(());
         };
 
-        // A path outside the source is an ordinary error.
+        // A local run has all files. In a confined run, `resolve` reports a path outside the source as an ordinary error.
         let Some(inner) = self.source_path(path) else {
             return Ok(());
         };
@@ -323,7 +326,9 @@ impl FunctionContext for RunFiles {
                     MAX_FILE_BYTES >> 20
                 ));
             }
+            // The file exists, so the run received it.
             (_, Some(_)) => Ok(()),
+            // The file is missing, but the source may have it.
             (_, None) => view().map_or(Ok(()), |view| view.check_absent(&inner)),
         };
         result.map_err(str::to_owned)

@@ -7,7 +7,8 @@ use std::{
     path::PathBuf,
 };
 
-// The encoding is part of stored plans. No path contains a NUL character.
+// The prefixes of the entries in an encoded view. They are part of stored plans. Each starts with NUL, which no path
+// contains, so an entry without a prefix is a path.
 const HEADER: &str = "\0view";
 const SEARCH: &str = "\0search ";
 const DIRECTORY: &str = "\0directory ";
@@ -66,7 +67,7 @@ impl SourceView {
         self.directories.insert(path.to_owned());
     }
 
-    /// The arguments of [`Self::add_directory`] in the result of [`Self::encode`].
+    /// Returns the directories that were added without their contents, from an encoded view.
     pub fn directories_in(encoded: &BTreeSet<String>) -> impl Iterator<Item = &str> {
         encoded.iter().filter_map(|entry| entry.strip_prefix(DIRECTORY))
     }
@@ -76,7 +77,7 @@ impl SourceView {
         self.omitted.insert(path.to_owned(), cause);
     }
 
-    /// The arguments of [`Self::add_path`].
+    /// The files and directories that the run received completely. They may contain [`Self::WILDCARD`].
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.paths.iter().map(String::as_str)
     }
@@ -91,7 +92,8 @@ impl SourceView {
         self.paths().any(|pattern| pattern == "." || is_below(pattern))
     }
 
-    /// Whether the run would receive `path` or something below it, if it existed.
+    /// Whether the run would receive `path` or something below it, if it existed. `cause` says what kind of
+    /// entry is at `path`.
     pub fn overlaps(&self, path: &str, cause: Omission) -> bool {
         let leads_into = |pattern: &str| match pattern.split_once(Self::WILDCARD) {
             Some((start, _)) => is_within(start, path) || path.starts_with(start),
@@ -102,7 +104,8 @@ impl SourceView {
         self.contains(path) || self.paths().any(leads_into) || self.searches.iter().any(could_find)
     }
 
-    /// The directory that contains every match of a `fileset` pattern. A literal path is returned unchanged.
+    /// Returns the directory that contains every match of a `fileset` pattern, such as `a/b` for `a/b/*.txt`. A literal path
+    /// is returned unchanged.
     pub fn search_directory(pattern: &str) -> &str {
         match pattern.split_once(|c| c == Self::WILDCARD || GLOB_SYNTAX.contains(&c)) {
             Some((start, _)) => start.rsplit_once('/').map_or(".", |(directory, _)| directory),
@@ -173,6 +176,8 @@ impl SourceView {
     }
 }
 
+/// Fails, with advice for the user, unless the run received all that the source has for a path or pattern. `omitted` says
+/// why a part of it was left out, and `is_selected` whether the view covers it.
 fn check_received(omitted: Option<Omission>, is_selected: bool) -> Result<(), &'static str> {
     match omitted {
         Some(Omission::Entry) => Err(
@@ -229,7 +234,8 @@ fn could_match(pattern: &str, path: &str, cause: Omission) -> bool {
         }
     }
 
-    // A submodule is a directory, so it is not a match itself.
+    // The pattern matches the omitted path itself, or leads below it. A submodule is a directory, and `fileset` returns
+    // only files, so for a submodule the pattern must lead below it.
     cause != Omission::Submodule || segments.next().is_some()
 }
 

@@ -16,7 +16,8 @@ const FINE_RESOLUTION: Duration = Duration::from_millis(50);
 /// The same for file systems that store only seconds, or even only every other second.
 const COARSE_RESOLUTION: Duration = Duration::from_secs(3);
 
-/// `now` must not be later than the time at which the metadata was read.
+/// Returns the file's version, or `None` if a later change might not alter its metadata. `now` must not be later than the
+/// time at which the metadata was read.
 pub(super) fn file_version(metadata: &Metadata, now: SystemTime) -> Option<FileVersion> {
     // Devices, pipes and the entries of /proc and /sys change without being written to. They occupy no space.
     let is_stored =
@@ -26,13 +27,14 @@ pub(super) fn file_version(metadata: &Metadata, now: SystemTime) -> Option<FileV
     }
 
     let now = now.duration_since(UNIX_EPOCH).ok()?;
+    // A timestamp without nanoseconds suggests a file system that stores only seconds.
     let resolution = match metadata.ctime_nsec() {
         0 => COARSE_RESOLUTION,
         _ => FINE_RESOLUTION,
     };
     let is_recent = |time: Duration| time.abs_diff(now) < resolution;
 
-    // The modification time can be set to any value, but that updates the change time.
+    // Use both times. A process can set the modification time to any value, but doing so updates the change time.
     let modified = timestamp(metadata.mtime(), metadata.mtime_nsec());
     let changed = timestamp(metadata.ctime(), metadata.ctime_nsec());
     if is_recent(modified) || is_recent(changed) {

@@ -1,4 +1,10 @@
-//! Limits concurrent large plans and applies in one process. The evaluation limits fit one run into the container, but not several.
+//! Limits the number of concurrent large plans and applies in one process.
+//!
+//! The evaluation limits ensure that one run fits into the container's memory, but several large runs may not. A run
+//! therefore needs a [`LargePlanPermit`] once it is large. It receives one immediately if no other run has one, and
+//! otherwise when the container has enough free memory.
+//!
+//! A plan with low priority can be made *preemptible*. It is then cancelled when another plan has to wait.
 
 use std::{
     sync::Arc,
@@ -12,9 +18,10 @@ use parking_lot::Mutex;
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// After this time, the container's memory usage is assumed to include the most recently admitted plan.
 const GROWTH_PERIOD: Duration = Duration::from_secs(20);
-/// A waiting plan occupies a concurrency slot, and cannot time out.
+/// How long a plan waits for a permit. The wait is short, because the plan occupies a concurrency slot meanwhile, and its
+/// blocked thread cannot notice the run's timeout.
 const MAX_WAIT: Duration = Duration::from_secs(30);
-/// The memory usage at which further large plans must wait.
+/// The memory usage, as a percentage of the container's limit, at which further large plans must wait.
 const BUSY_PERCENT: u64 = 33;
 
 /// The large plans and applies of this process.
@@ -25,19 +32,20 @@ pub(crate) struct LargePlans {
 
 #[derive(Debug, Default)]
 struct State {
+    /// The number of permits that exist.
     active: usize,
     last_admitted: Option<Instant>,
     /// The plans that are stopped when another plan has to wait.
     preemptible: Vec<StopFlag>,
 }
 
-/// Counts as a large run until it is dropped.
+/// The permission for one large plan or apply to run. Dropping it lets the next one start.
 #[must_use]
 pub struct LargePlanPermit {
     plans: Arc<LargePlans>,
 }
 
-/// Makes a plan give way to other large plans until it is dropped.
+/// A guard that makes a plan preemptible. While it exists, the plan is cancelled if another large plan has to wait.
 #[must_use]
 pub struct Preemptible {
     plans: Arc<LargePlans>,
@@ -60,7 +68,8 @@ impl LargePlans {
         }
     }
 
-    /// Blocks the thread until the plan may continue or is cancelled. Returns `None` if that takes too long.
+    /// Blocks the thread until the plan may continue, and returns its permit. A cancelled plan receives one immediately, so
+    /// that it can end. Returns `None` after [`MAX_WAIT`].
     pub(crate) fn admit(self: &Arc<Self>, stop: &StopFlag) -> Option<LargePlanPermit> {
         let deadline = Instant::now() + MAX_WAIT;
         while Instant::now() < deadline {
@@ -81,7 +90,8 @@ impl LargePlans {
         None
     }
 
-    /// An apply holds no lock or slot yet, so it can wait for long. It therefore stops no preemptible plan.
+    /// Waits, without a time limit, until a large apply may start. The apply holds no lock or concurrency slot yet, so a long
+    /// wait is harmless, and no preemptible plan is cancelled for it.
     pub(crate) async fn admit_apply(self: &Arc<Self>, used_percent: fn() -> Option<u64>) -> LargePlanPermit {
         loop {
             {

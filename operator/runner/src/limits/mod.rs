@@ -74,7 +74,8 @@ pub async fn admit_large_apply() -> LargePlanPermit {
         .await
 }
 
-/// Sets `stop` if a plan that is not preemptible has to wait for memory.
+/// Makes the plan with this `stop` flag preemptible: while the result exists, the flag is set if a large plan that is not
+/// preemptible has to wait for memory.
 pub fn make_preemptible(stop: &StopFlag) -> Preemptible {
     LARGE_PLANS.preemptible(stop)
 }
@@ -107,12 +108,17 @@ fn new_budget(limits: EvaluationLimits, stop: &StopFlag, usage: BudgetUse) -> Ar
     Arc::new(Budget::new(limits, monitor))
 }
 
+/// Connects a run's [`Budget`] to the clock, the stop flag and the limit on large plans.
 struct SystemMonitor {
     start: Instant,
     stop: StopFlag,
     /// How long evaluation may continue after `stop` is set.
     grace: Duration,
-    /// `None` except in a plan. An apply is admitted before it begins, because it must never wait with operations in progress.
+    /// The plan's permit, which is requested once, when the plan becomes large. The inner `None` means that the
+    /// wait timed out.
+    ///
+    /// The outer `None` means that this is not a plan, and never waits. An apply obtains its permit before it begins,
+    /// because it must not wait while operations are in progress.
     admission: Option<OnceLock<Option<LargePlanPermit>>>,
 }
 
@@ -133,7 +139,8 @@ impl RunMonitor for SystemMonitor {
     }
 }
 
-/// Replaces all copies of the budget's error with one that comes first and names its block.
+/// Reports an exceeded limit once. Every evaluation after the limit was reached fails with a copy of the budget's error.
+/// This removes the copies, and inserts one error at the start that names the block.
 pub(crate) fn report_limit_error(budget: &Budget, sources: &Sources, diags: &mut Diags) {
     let Some(mut error) = budget.error() else {
         return;

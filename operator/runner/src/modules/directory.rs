@@ -78,7 +78,8 @@ impl ModuleResolver for DirectoryResolver {
         }
 
         let mut directory = local_directory(request)?;
-        // Only unconfined runs need to resolve symlinks here. In a Workspace's source, copies have replaced them.
+        // Only a local run resolves symbolic links here. In a Workspace's source, each link has already been replaced with a
+        // copy of its target.
         if self.confines.is_none() {
             directory = resolve_links(&self.root, &directory)
                 .map_err(|error| unreadable_directory(request, &directory, &error))?;

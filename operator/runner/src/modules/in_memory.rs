@@ -74,7 +74,8 @@ impl ModuleLocations {
 
         let is_same_package =
             pin.source == package_name(request.source) && allows_version(request, pin.version.as_deref());
-        // The plan may have been created with any data directory.
+        // The package must be installed for this call. Only the end of that path is known, because the plan may have been
+        // created with a data directory other than `.terraform`.
         Ok(is_same_package && format!("/{directory}/").contains(&format!("/modules/{call}/")))
     }
 }
@@ -136,7 +137,10 @@ impl ModuleResolver for InMemoryResolver<'_> {
     }
 }
 
-/// Finds the modules of a local plan. Their directories may be the targets of symbolic links that have changed since.
+/// Finds the modules of a plan that a local run created.
+///
+/// That run resolved symbolic links, so the recorded directory of a local module can differ from its source path, and the
+/// links may have changed since. This resolver therefore uses the recorded directory without comparing the two.
 pub(crate) struct LocalPlanResolver<'f>(pub(crate) InMemoryResolver<'f>);
 
 impl ModuleResolver for LocalPlanResolver<'_> {

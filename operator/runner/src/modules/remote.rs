@@ -49,7 +49,7 @@ pub struct RemoteModules {
     stored: StoredPins,
     /// The distinct pins of this run, in the order of their first use.
     resolved: Vec<Pin>,
-    /// Holding a package's content protects it from cache eviction.
+    /// The package of each call. Holding a package's content protects it from cache eviction.
     downloaded: BTreeMap<Module, (Content, Pin)>,
     /// Packages that `terraform init` installed, which are read in place.
     adopted: BTreeMap<Module, PackagePin>,
@@ -84,7 +84,7 @@ impl RemoteModules {
         let version = request.version;
         let pin = self.select_pin(request);
 
-        // Only `module` looks in the cache for the pinned digest.
+        // `module` can return the cached content that has the pin's digest, whereas `download_module` does not look for it.
         if pin.is_none_or(|pin| self.is_trusted(pin)) {
             fetcher.module(source, version, keyring, pin, on_download).await
         } else {
@@ -94,7 +94,8 @@ impl RemoteModules {
         }
     }
 
-    /// Reuses this run's pins where possible, so that calls of the same source get the same revision.
+    /// Returns the first pin that satisfies the call's source and version. The pins of this run are among the candidates, so
+    /// that calls of the same source get the same revision. [`StoredPins`] describes the order.
     fn select_pin(&self, request: &ModuleRequest<'_>) -> Option<&Pin> {
         let (own, shared) = match &self.stored {
             StoredPins::ByCall(pins) => (pins.get(&call_key(request.path)), &[][..]),
@@ -105,8 +106,10 @@ impl RemoteModules {
         candidates.find(|pin| pin.source == source && allows_version(request, pin.version.as_deref()))
     }
 
+    /// Whether the pin's digest may select content from the cache.
+    ///
     /// Tenants share the cache, so a forged digest could select another tenant's package. An unauthenticated pin is
-    /// trusted only after this run has downloaded the same content with its own credentials.
+    /// therefore trusted only after this run has downloaded the same content with its own credentials.
     fn is_trusted(&self, pin: &Pin) -> bool {
         match self.stored {
             StoredPins::Shared { are_trusted, .. } => {
@@ -138,7 +141,8 @@ impl RemoteModules {
         module
     }
 
-    /// An adopted package has no digest. As for a local module, the plan covers its configuration and file reads.
+    /// Records a package that `terraform init` installed. It has no digest. As for a local module, the plan still covers its
+    /// configuration and the files that functions read.
     pub(super) fn add_adopted(&mut self, request: &ModuleRequest<'_>, version: Option<String>) {
         let pin = PackagePin {
             source: package_name(request.source),
@@ -150,7 +154,7 @@ impl RemoteModules {
     }
 
     /// Reads a module with the local source `path` from its caller's package, which the path must not leave.
-    /// Returns `None` if the caller is not part of a downloaded package.
+    /// Returns `None` if the caller is not part of a downloaded package, so that the module is read from disk.
     pub fn find_local(
         &self,
         request: &ModuleRequest<'_>,
@@ -166,7 +170,8 @@ impl RemoteModules {
         let package_path = self.install_directory(&owner);
         let module_path = clean(&format!("{}/{path}", request.from));
         let subdirectory = Path::new(&module_path).strip_prefix(&package_path).ok();
-        // A symbolic link in an adopted package may already have led the caller outside it.
+        // The path escapes if the caller is inside the package and the module is not. The caller itself can be outside, if
+        // a symbolic link in an adopted package led there.
         if subdirectory.is_none() && Path::new(request.from).starts_with(&package_path) {
             let detail = format!(
                 "The source path {path:?} of module {name:?} is outside the package that contains module \
@@ -177,6 +182,7 @@ impl RemoteModules {
             return Some(Err(ResolveError::Source(error)));
         }
 
+        // An adopted package is not in the cache.
         let (content, _) = self.downloaded.get(&owner)?;
         let cached = content.folder.join(subdirectory?);
         Some(match check_unpacked(&cached) {

@@ -37,10 +37,12 @@ pub(super) fn is_needed<'s>(
     }
 
     // The configuration has no such block, but an earlier one may have left the attribute in the state.
-    let is_any_set = stored_blocks(state).max();
-    match is_any_set {
+    let has_non_null_block = stored_blocks(state).max();
+    match has_non_null_block {
+        // No object has the attribute.
         None => false,
         Some(true) => true,
+        // The attribute is null everywhere, so it can be dropped unless an expression would notice.
         Some(false) => can_observe_attribute(tree, schema_of),
     }
 }
@@ -62,7 +64,7 @@ fn is_data(provider: &Provider, resource: &Resource) -> bool {
     &*resource.kind == KIND && resource.mode == Mode::Managed && provider.is_builtin()
 }
 
-/// Returns `None` if the plan has no `terraform_data` object.
+/// Whether the plan's `terraform_data` objects have the `store` attribute, or `None` if it has no such object.
 fn has_planned_attribute(plan: &Plan) -> Option<bool> {
     plan.changes
         .iter()
@@ -79,9 +81,11 @@ fn declarations(tree: &Tree) -> impl Iterator<Item = Span> {
         .filter_map(|(_, config)| declaration(&config.body))
 }
 
-/// Also finds an argument named `store`, so that its error can suggest a block.
+/// Returns the location of the `store` block in a resource's body, which may be a `dynamic` block. Also finds an argument
+/// named `store`, so that its error can suggest a block.
 fn declaration(body: &Body) -> Option<Span> {
-    // A JSON body retains the first schema that it is read with, so read a copy.
+    // A JSON body is decoded only when it is first read with a schema, and then retains that result. The run's schema is not
+    // chosen yet, so decode a copy.
     let copy = body.unread.as_ref().map(|_| body.clone());
     if let Some(copy) = &copy {
         static_items(

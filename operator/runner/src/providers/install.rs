@@ -28,7 +28,8 @@ async fn install_pinned(origin: &PackageOrigin, version: &Version) -> Result<Ins
     })
 }
 
-/// In order of precedence, uses the development override, the locked version, `pinned`, or the newest allowed version.
+/// Installs a provider. In order of precedence, uses its development override, its locked version, the version that an
+/// earlier run `pinned`, or the newest allowed version. `requirements` describes the constraints for error messages.
 pub(super) async fn install_allowed(
     origin: &PackageOrigin,
     pinned: Option<&Version>,

@@ -1,4 +1,15 @@
 //! Selects, installs and locks providers, and sends them validation requests.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `select` | Chooses the executable or sidecar of every provider in a run |
+//! | `install` | Chooses the version of one provider, installs it and hashes its executable |
+//! | `origin` | Chooses between Terraform's and OpenTofu's registry |
+//! | `lock_file` | Reads and writes `.terraform.lock.hcl` |
+//! | `declaration` | Locates a provider in the configuration, for error messages |
+//! | `schemas`, `data_store` | Obtains the schemas, and decides whether `terraform_data` has a `store` block |
+//! | `validation` | Sends each block to its provider for validation |
+//! | `reused` | Repeats a failed call of a reused process with a new process |
 
 mod data_store;
 mod declaration;

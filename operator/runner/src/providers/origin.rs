@@ -34,7 +34,11 @@ impl PackageOrigin {
         let follows_lock_file =
             dialect == Dialect::OpenTofu && own.is_none() && locks.uses(PublicRegistry::OpenTofu);
         let uses_opentofu = follows_lock_file || installer.public_registry() == PublicRegistry::OpenTofu;
-        let address = opentofu_address(provider).filter(|_| uses_opentofu);
+        let address = if uses_opentofu {
+            opentofu_address(provider)
+        } else {
+            None
+        };
 
         // A lock file must not select a registry that the installation methods exclude.
         let installer = match &address {
@@ -67,11 +71,13 @@ impl PackageOrigin {
         opentofu.chain(self.own.iter().map(|locked| (&self.provider, locked)))
     }
 
-    /// The locked checksums for a package that is published under `address`.
+    /// Returns the locked checksums that a package must match if it is published under `address`. An empty set accepts any
+    /// package.
     fn hashes(&self, address: &Provider, version: &Version) -> Hashes {
         let entries = || self.entries().filter(|(_, locked)| locked.version == *version);
         let has_entry = entries().any(|(entry, _)| entry == address);
-        // A mirror can hold either registry's build, so every locked checksum is acceptable.
+        // If the lock file has an entry for `address`, the checksums of both entries are acceptable, because a mirror can
+        // hold either registry's build. Otherwise, only the checksums that are valid in both registries apply.
         let all = entries().flat_map(|(_, locked)| locked.hashes.clone()).collect();
         if has_entry {
             all
@@ -85,7 +91,8 @@ impl PackageOrigin {
         let hashes = |address: &Provider| self.hashes(address, version);
         let installed = self.install_with(version, &Platform::current(), hashes).await?;
 
-        // After a redirect to the other registry, the installer has not checked that registry's checksums.
+        // The installer may have downloaded the package from the other registry, under that registry's address. It has then
+        // not compared the package with the lock entry for that address, so do that here.
         let locked = hashes(&installed.provider);
         if locked.is_empty() || !locked.is_disjoint(&installed.hashes) {
             return Ok(installed);

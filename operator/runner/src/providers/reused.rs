@@ -27,7 +27,8 @@ use tokio::sync::OnceCell;
 /// Supplies the providers of a run, and wraps those that an earlier run has configured.
 pub(crate) struct ConfirmingProviders {
     pub(crate) plugins: Arc<Plugins>,
-    /// Set for a plan that is only compared with the one just before it, which has tested the same processes.
+    /// Whether the reused processes are already known to be signed in. This is set for a plan that is only compared with
+    /// the plan just before it, because that plan has used the same processes.
     pub(crate) is_tested: bool,
 }
 
@@ -82,8 +83,10 @@ impl Providers for ConfirmingProviders {
 
 /// A process that an earlier run has configured, and the new process that replaces it after a suspicious result.
 struct Reused {
+    /// The process that an earlier run configured.
     old: Arc<dyn Provider>,
-    /// Serves every call once it has started. If it cannot start, its errors are the result of each repeated call.
+    /// The replacement, which serves every call once it has started. If it cannot start, this holds the errors, which are
+    /// added to the response of each call that should have been repeated.
     new: OnceCell<Result<Arc<dyn Provider>, Vec<ProviderDiag>>>,
     plugins: Arc<Plugins>,
     provider: ashlar_addr::Provider,
@@ -93,8 +96,10 @@ struct Reused {
     address: Mutex<String>,
     /// The private data of the ephemeral resources that only the old process can renew and close.
     opened_by_old: Mutex<HashSet<Vec<u8>>>,
-    /// Whether this run has asked for a read or a write. Otherwise nothing shows that the old process is still signed in.
+    /// Whether this run has made a call that needs a session, such as a read or an apply. Until then, nothing shows that the
+    /// old process is still signed in.
     is_tested: AtomicBool,
+    /// Whether this run has planned a resource, so that an apply may follow.
     has_planned: AtomicBool,
 }
 
@@ -109,9 +114,10 @@ impl Reused {
 
     /// The process that opened the ephemeral resource with this private data.
     fn opener(&self, private: &[u8]) -> &Arc<dyn Provider> {
-        match self.opened_by_old.lock().contains(private) {
-            true => &self.old,
-            false => self.current(),
+        if self.opened_by_old.lock().contains(private) {
+            &self.old
+        } else {
+            self.current()
         }
     }
 
@@ -242,6 +248,7 @@ impl Provider for Reused {
     async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> ProviderResponse<RenewedResource> {
         let opener = self.opener(private);
         let response = opener.renew_ephemeral(kind, private).await;
+        // A renewal can replace the private data, by which later calls find the old process.
         if Arc::ptr_eq(opener, &self.old) {
             self.opened_by_old.lock().insert(response.value.private.clone());
         }
@@ -333,7 +340,8 @@ impl Provider for Reused {
     }
 
     async fn close(&self) {
-        // Do not leave an untested process to the apply that may follow, because its first write could not be repeated.
+        // If this run only planned, the old process may be signed out without anyone having noticed. Do not return it to the
+        // pool for the apply that may follow, because a failed write cannot be repeated with a new process.
         if self.has_planned.load(Ordering::Relaxed) && !self.is_tested.load(Ordering::Relaxed) {
             self.old.keep_apart();
         }

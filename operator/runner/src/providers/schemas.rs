@@ -48,7 +48,8 @@ fn with_omitted_arguments(tree: &Tree, schemas: &Schemas) -> BTreeSet<Provider> 
         }
     };
 
-    // The providers for which the root module has no default configuration. Theirs is an empty block.
+    // Collects the providers that have no default configuration in the root module. They are configured with an empty
+    // block, which omits every required argument.
     let mut without_default = schemas.clone();
     for (path, member) in &tree.members {
         for (local, block) in &member.module.providers {
@@ -75,6 +76,7 @@ fn with_omitted_arguments(tree: &Tree, schemas: &Schemas) -> BTreeSet<Provider> 
 fn omits_required(body: &Body, schema: &Block) -> bool {
     let (arguments, _) = static_items(body, schema);
     let blocks = |kind: &str| nested_bodies(body, schema, kind).0;
+    // As in Terraform, an argument that only an override file sets does not count as set.
     let only_in_override = body.decoded().overridden.as_deref().unwrap_or_default();
 
     let omits_argument = schema.attributes.iter().any(|(name, attribute)| {

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::settings::Settings;
 
-/// The limit for one run. The installer also limits the total of all runs.
+/// The maximum number of concurrent installs in one run. The installer also limits the total of all runs.
 const MAX_CONCURRENT_INSTALLS: usize = 4;
 
 /// The providers that a run uses.
@@ -28,6 +28,7 @@ const MAX_CONCURRENT_INSTALLS: usize = 4;
 pub(crate) struct SelectedProviders {
     pub(crate) binaries: BTreeMap<Provider, Binary>,
     pub(crate) sidecars: BTreeMap<Provider, Sidecar>,
+    /// The version and digest of each provider, as a plan records them.
     pub(crate) pins: Vec<ProviderPin>,
     /// The lock file entries for this selection.
     pub(crate) locks: LockFile,
@@ -90,6 +91,7 @@ fn sidecar_version(sidecar: &Sidecar) -> String {
         .map_or_else(|| "0.0.0".to_owned(), ToString::to_string)
 }
 
+/// Returns an error if the sidecar's declared version does not satisfy the constraints.
 fn sidecar_error(provider: &Provider, sidecar: &Sidecar, constraints: &Constraints) -> Option<Diag> {
     let version = sidecar.version()?;
     if constraints.allow_provider(version) {

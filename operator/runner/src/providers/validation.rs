@@ -39,7 +39,7 @@ pub(crate) async fn validate_config(
         results
     };
 
-    // The checks are synchronous, and pass all blocks to `run` together.
+    // `check_schemas` is synchronous. It collects all blocks, and passes them to `run` together.
     let diags = tokio::task::block_in_place(|| {
         let schema_of = |provider: &Provider| schemas.get(provider).cloned();
         let run = |blocks: &[ValidationRequest<'_>]| Handle::current().block_on(validate_all(blocks));

@@ -2,6 +2,9 @@
 //!
 //! The secrets are the sensitive and ephemeral parts of the variables and the state, and the values of the run's
 //! environment variables. More are added during the run, as arguments are evaluated and providers respond.
+//!
+//! - `secret_forms`: the credentials inside a structured secret, and the encoded forms of a secret
+//! - `public_keys`, `private_keys`: the lines that a private key shares with its public key, which are not secret
 
 mod private_keys;
 mod public_keys;
@@ -126,18 +129,20 @@ impl Hooks for RedactingHooks<'_> {
 
 /// The strings to redact.
 ///
-/// Additions alternate with searches, so rebuilding one automaton each time would be quadratic. Instead, each set is at
-/// least twice as large as the next, and an addition rebuilds only the smallest sets.
+/// Secrets are added throughout the run, between searches. An Aho-Corasick automaton cannot be extended, and rebuilding a
+/// single one after each addition would take quadratic time. The strings are therefore split into several sets, each with
+/// its own automaton. Each set is at least twice as large as the next, and an addition rebuilds only the smallest sets.
 #[derive(Default)]
 struct Secrets {
     /// Every string that is pending or in a set.
     seen: HashSet<String>,
-    /// The texts whose lines and encoded forms were added.
+    /// The whole secrets, whose lines and encoded forms have been added.
     expanded: HashSet<String>,
-    /// The lines that a public key or a certificate can also contain.
+    /// The lines of secrets that can also occur in a public key or a certificate. They are not redacted there.
     shareable: HashSet<String>,
     /// The strings that are not in a set yet.
     pending: Vec<String>,
+    /// The searchable strings, in sets of decreasing size.
     sets: Vec<PatternSet>,
 }
 
@@ -224,8 +229,8 @@ fn returned_secrets(config: &Value, result: &Value) -> Vec<String> {
 }
 
 impl Secrets {
-    /// Also adds each line of a multi-line secret, because logs are redacted line by line. Returns the size of the
-    /// texts that are new.
+    /// Adds secrets with their encoded forms, and returns the total size of those that are new. Also adds each line of a
+    /// multi-line secret, because logs are redacted line by line.
     fn add(&mut self, texts: Vec<String>) -> u64 {
         let mut bytes = 0;
         for text in texts {
@@ -250,6 +255,7 @@ impl Secrets {
         bytes
     }
 
+    /// Adds one string to search for, and the forms that it takes when its escape sequences are decoded.
     fn add_one(&mut self, text: &str) {
         for form in decoded_forms(text).chain([text.to_owned()]) {
             if form.len() >= MIN_SECRET_BYTES && self.seen.insert(form.clone()) {

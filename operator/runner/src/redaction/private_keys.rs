@@ -9,7 +9,7 @@ use base64::{Engine, prelude::BASE64_STANDARD};
 
 /// The version of an RSA key, and the tag of a modulus whose length takes two bytes.
 const RSA: &[u8] = &[2, 1, 0, 2, 0x82];
-/// The same for a key of less than 2048 bits, where the length takes one byte.
+/// Like [`RSA`], for a key of less than 2048 bits, where the length of the modulus takes one byte.
 const SHORT_RSA: &[u8] = &[2, 1, 0, 2, 0x81];
 /// The version of an elliptic curve key, and the tag of its private scalar.
 const EC: &[u8] = &[2, 1, 1, 4];
@@ -53,6 +53,7 @@ fn public_bytes(key: &[u8]) -> Option<Range<usize>> {
     let through_exponent = |tag: usize| one_byte_length(tag + 1).map(|size| 0..tag + 2 + size);
 
     if let Some(at) = offset_after(OPENSSH) {
+        // The format stores the public key twice, and the private data follows the second copy.
         let public_key_size = two_byte_length(at)?;
         Some(0..at + 2 + 2 * public_key_size + OPENSSH_GAP_BYTES)
     } else if let Some(at) = offset_after(RSA) {

@@ -10,6 +10,7 @@ use super::private_keys::public_lines;
 
 const LABEL: &str = "(?:(?:RSA )?PUBLIC KEY|CERTIFICATE(?: REQUEST)?|X509 CRL)";
 
+/// Matches a whole public key, certificate or revocation list: in PEM, in the OpenSSH format, or as plain Base64.
 static PUBLIC: LazyLock<Option<Regex>> = LazyLock::new(|| {
     let forms: [&str; 3] = [
         // Inside a document, the lines can be indented or escaped.

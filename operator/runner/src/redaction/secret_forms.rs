@@ -47,12 +47,14 @@ const SETTINGS: [&str; 19] = [
 /// such as a private key, gets only its plain base64 and HCL forms. Its lines are redacted individually, which also covers
 /// escaped text.
 const MAX_ESCAPED_BYTES: usize = 256;
+/// The longest secret whose plain base64 and HCL forms are generated.
 const MAX_BASE64_BYTES: usize = 16 << 10;
-/// A shorter secret is not encoded at all.
+/// The shortest secret of which any encoded form is generated.
 const MIN_ENCODED_BYTES: usize = 4;
-/// A shorter secret leaves too few characters that do not depend on the text around it.
+/// The shortest secret that is recognized inside a longer base64 text. In the encoding of a shorter secret, too few
+/// characters are independent of the surrounding text.
 const MIN_EMBEDDED_BYTES: usize = 8;
-/// After a name such as `key`, a shorter value is usually not a credential.
+/// The shortest value that counts as a credential if its name is ambiguous, such as `key`.
 const MIN_AMBIGUOUS_BYTES: usize = 16;
 /// The characters that percent-encoding escapes: all but the unreserved ones.
 const UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC
@@ -77,7 +79,7 @@ static BLOCK_HEADER: LazyLock<Option<Regex>> = LazyLock::new(|| {
     .ok()
 });
 
-/// Each group other than `name` is a credential.
+/// The patterns that find credentials in a text. Each capture group other than `name` is a credential.
 static PATTERNS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
     let name = format!("(?P<name>(?i-u:[a-z0-9_]*{NAME}))");
     let patterns = [
@@ -85,9 +87,11 @@ static PATTERNS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
         format!(r#"{name}["']?[ \t]*[=:][ \t]*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^\s;&,"'{{}}]+))"#),
         // An unquoted value that extends to the end of its line.
         format!(r"{name}(?:: +| *= *)([^\r\n]*[^\s])"),
+        // The password in a URL, up to the last `@`.
         r#"://[^\s/:"]*:([^\s"]+)@"#.to_owned(),
-        // The first `@` ends the password if the query or a further URL has another.
+        // The same up to the first `@`, in case a later `@` belongs to the query or to a further URL.
         r#"://[^\s/:"]*:([^\s"@]+)@"#.to_owned(),
+        // A token in place of a URL's user name.
         r#"://([^\s/:@"]{12,})@"#.to_owned(),
         // A MySQL data source name.
         r#":([^\s"]+)@(?:tcp|unix)\("#.to_owned(),
@@ -147,7 +151,8 @@ pub fn json_fields(text: &str) -> Vec<String> {
 /// This also matches ordinary settings, so it is no reason to reject a value.
 pub fn is_secret_name(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
-    // `compat` ends like the abbreviation of a personal access token, and masking a switch would hide its value everywhere.
+    // The word `compat` ends with `pat`, the abbreviation of a personal access token, so it is removed first. Such a
+    // variable holds a switch, and masking a value such as `true` would hide that word everywhere.
     is_credential_variable(&name.replace("compat", "-"))
         || HINTED_NAME.as_ref().is_none_or(|pattern| pattern.is_match(&name))
 }
@@ -181,13 +186,15 @@ fn encodings(text: &str) -> Vec<String> {
     }
 
     if (MIN_EMBEDDED_BYTES..=MAX_ESCAPED_BYTES).contains(&text.len()) {
-        // Inside a longer text, such as `user:password`, a group of three bytes can start at any offset.
+        // Base64 encodes groups of three bytes. Inside a longer text, such as `user:password`, the groups can start at any
+        // of three offsets in the secret, so encode the complete groups for each offset.
         let groups = |offset| text.as_bytes()[offset..].as_chunks::<3>().0.as_flattened();
         forms.extend((0..3).map(|offset| BASE64_STANDARD_NO_PAD.encode(groups(offset))));
     }
     forms
 }
 
+/// The forms of a text in JSON, in Go's JSON, in a query string and in a URL.
 fn escapes(text: &str) -> [String; 4] {
     let percent = utf8_percent_encode(text, UNRESERVED).to_string();
     let quoted = Json::from(text).to_string();
@@ -284,9 +291,10 @@ fn names_public_key(line: &str) -> bool {
     key.ends_with("publickey") || key.ends_with("pubkey")
 }
 
-/// Whether the value of a name that looks like a credential's really is one.
+/// Whether `value` is a credential, given that its lowercase `name` ends like the name of one.
 ///
-/// Kubernetes manifests and Helm values use some of the names for references and labels.
+/// Kubernetes manifests and Helm values use some of those names for references and labels, such as `key`, `topologyKey`
+/// and `existingSecret`.
 fn is_credential(name: &str, value: &str) -> bool {
     match name {
         "key" | "auth" => value.len() >= MIN_AMBIGUOUS_BYTES,
@@ -308,11 +316,14 @@ fn is_below_credential(path: &[String], value: &str) -> bool {
             .is_some_and(|pattern| pattern.is_match(name))
     };
     let is_named = |name: &String| matches(name) && is_credential(&name.to_ascii_lowercase(), value);
-    // An object with credentials also has short words, such as their type.
+    // Below a credential's name, only long values count. Such an object also has short words, such as its type.
     path.last().is_some_and(is_named) || (value.len() >= MIN_AMBIGUOUS_BYTES && path.iter().any(is_named))
 }
 
-/// Names, addresses and UUIDs do not mix digits with both cases, and have separators that a hexadecimal key lacks.
+/// Whether `text` looks like a random token: it is long, and is either hexadecimal, or base64 with digits and both cases.
+///
+/// Names, addresses and UUIDs do not qualify. They do not mix digits with both cases, and have separators that a
+/// hexadecimal key lacks.
 fn looks_generated(text: &str) -> bool {
     let classes = [u8::is_ascii_digit, u8::is_ascii_lowercase, u8::is_ascii_uppercase];
     let has_all_classes = classes.iter().all(|class| text.as_bytes().iter().any(class));

@@ -104,7 +104,8 @@ impl BackendAccess {
         }
     }
 
-    /// Makes large downloads take turns; see [`BackendClient::with_tenant`]. Call it before [`Self::client`].
+    /// Names the tenant for which the client downloads. Large downloads in this process then wait for each other, but a slow
+    /// server delays only its own tenant: see [`BackendClient::with_tenant`]. Call this before [`Self::client`].
     pub fn with_tenant(mut self, tenant: &str) -> Self {
         self.tenant = Some(tenant.to_owned());
         self

@@ -17,6 +17,7 @@ use crate::filesystem::open_beneath;
 
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
+/// The variables and files from which a backend takes its settings and credentials.
 #[derive(Clone)]
 pub(super) struct RunEnvironment {
     pub(super) files: Arc<dyn FunctionContext>,
@@ -29,7 +30,7 @@ pub(super) struct RunEnvironment {
     pub(super) inherits: bool,
     /// The directory with the Workspace's credential files.
     pub(super) credentials: Option<PathBuf>,
-    /// A provider configuration, whose variables take precedence.
+    /// The private variables and files of one provider configuration. Its variables take precedence over `variables`.
     pub(super) provider: Option<PrivateInputs>,
 }
 
@@ -54,9 +55,11 @@ impl RunEnvironment {
         }
     }
 
-    /// Returns the directory from which a credential file may be read. `variable` supplied the path; `None` means that
-    /// an argument did. A provider configuration's files are readable only through its own variables, so a Workspace
-    /// author cannot send them to a server as tokens.
+    /// Returns the directory from which a credential file may be read. `variable` is the environment variable that supplied
+    /// the file's path, or `None` if an argument of the backend did.
+    ///
+    /// A provider configuration's files are readable only through its own variables. Otherwise, a Workspace author could
+    /// name such a file in an argument, and have it sent to any server as a token.
     fn credential_directory(&self, variable: Option<&str>) -> Option<&Path> {
         match (&self.provider, variable) {
             (Some(provider), Some(name)) if lookup(&provider.env, name).is_some() => {

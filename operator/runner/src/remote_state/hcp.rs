@@ -5,7 +5,8 @@ use ashlar_sources::HcpState;
 
 use super::backends::{Backends, Outputs};
 
-/// `user` supplies the token if neither the arguments nor the run's variables have one.
+/// Downloads the state of an HCP Terraform workspace, and returns its outputs. If neither the arguments nor the run's
+/// variables have a token, `user` supplies the token of the user's login.
 pub(super) async fn read(
     backends: &Backends,
     user: Option<&dyn RemoteStateReader>,

@@ -1,4 +1,9 @@
 //! Reads the outputs of other states for `terraform_remote_state`, with the permissions of one run.
+//!
+//! - `backends`: downloads and decodes the states of the backends that are reached over HTTP
+//! - `hcp`: does the same for HCP Terraform
+//! - `access`: the client, and the choice of credentials for a backend
+//! - `environment`: the variables and files that a backend may read
 
 mod access;
 mod backends;
@@ -30,13 +35,13 @@ enum Location {
 /// Reads the `local` backend through the run's file access, and delegates the other backends.
 pub(crate) struct RemoteStates {
     files: RunFiles,
-    /// Reads the `kubernetes` backend, if the run has cluster access.
+    /// Reads the `kubernetes` backend, if the run has cluster access. It can also supply a login token for HCP Terraform.
     cluster: Option<Arc<dyn RemoteStateReader>>,
     /// Reads the `s3`, `gcs`, `azurerm`, `http` and `remote` backends.
     backends: Backends,
     /// Receives sensitive outputs for redaction.
     secrets: SecretListener,
-    /// A confined run reads each state only once.
+    /// The states that have been read. A confined run reads each state only once, and a local run does not use the cache.
     cache: Mutex<Vec<CachedState>>,
 }
 
@@ -98,6 +103,9 @@ impl RemoteStates {
         }
     }
 
+    /// Reads the outputs of a state. In a confined run, also caches them, charges them to the run's budget, and registers
+    /// their secrets for redaction.
+    ///
     /// A local run drops sensitivity marks, as Terraform does. A confined run preserves them, because more users can
     /// read a Workspace's status than the state's Secret.
     async fn read_for_run(&self, location: Location, workspace: &str) -> Result<Outputs, String> {
@@ -186,6 +194,7 @@ fn local_path(path: Option<&str>, directory: Option<&str>, workspace: &str) -> R
     Ok(directory.join(workspace).join(FILE).display().to_string())
 }
 
+/// Reads the outputs of the state file at `path`, for the `local` backend.
 fn read(files: &RunFiles, path: &str) -> Result<Outputs, String> {
     let bytes = match files.read_file(path) {
         Ok(bytes) => bytes,

@@ -95,7 +95,7 @@ pub struct CredentialFiles {
 pub struct ProviderReuse {
     /// The pool of idle processes.
     pub pool: Arc<WarmPool>,
-    /// The owner of the run. A tenant has only one run at a time.
+    /// The owner of the processes, such as a Workspace. Except in shared checks, a tenant has only one run at a time.
     pub tenant: Arc<str>,
     /// Keeps the run's files in place until the last of its provider processes exits.
     pub anchor: KeepAlive,

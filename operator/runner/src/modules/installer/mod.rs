@@ -3,7 +3,8 @@
 //! A package is copied to `.terraform/modules/CALL`, where functions and providers read its files. The configuration
 //! itself is read from the cache, so it matches the pin even if the copy is edited.
 //!
-//! A module that `terraform init` installed can be adopted instead. It is then read in place and never modified.
+//! If `terraform init` has already installed a module, the installer can *adopt* it instead: the module is then read in
+//! place, and never downloaded or modified.
 
 mod copy;
 mod manifest;
@@ -38,6 +39,7 @@ type DownloadListener = dyn Fn(&str, Option<&Version>, &str) + Send + Sync;
 #[derive(Clone)]
 pub struct ModuleInstaller {
     inner: Arc<Inner>,
+    /// Whether modules that `terraform init` installed are used in place.
     adopts: bool,
 }
 
@@ -47,6 +49,7 @@ type Connect = dyn Fn() -> Result<(Fetcher, Keyring), FetchError> + Send + Sync;
 struct Inner {
     connect: Box<Connect>,
     client: OnceLock<Result<(Fetcher, Keyring), FetchError>>,
+    /// The pins that earlier runs recorded.
     stored: Pins,
     on_download: Box<DownloadListener>,
     modules: Mutex<RemoteModules>,
@@ -136,7 +139,8 @@ impl ModuleInstaller {
         Some(package.and_then(|(content, pin)| modules.add(request, content, pin, dialect)))
     }
 
-    /// Returns the module that Terraform installed for this call, unless it is identical to the pinned package.
+    /// Returns the module that Terraform installed for this call, if it is to be adopted. A module that is identical to the
+    /// pinned package is not adopted.
     fn find_adoptable(
         &self,
         modules: &RemoteModules,
