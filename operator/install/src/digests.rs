@@ -1,7 +1,8 @@
 //! Caches the digests of package files, in memory and optionally on disk.
 //!
-//! A digest is reused only if the file's device, inode, size, mtime and ctime are unchanged. A process cannot set the
-//! ctime, so it cannot hide a modification. Threads that need the same digest wait for the first to compute it.
+//! A digest is reused only if the file's *fingerprint* is unchanged: its device, inode, size, mtime and ctime. A process
+//! cannot set the ctime, so it cannot hide a modification. Threads that need the same digest wait for the first to compute
+//! it. On disk, each digest is a small file, which is called a *record*.
 
 use std::{
     collections::HashMap,
@@ -22,7 +23,7 @@ use crate::hash;
 
 const MAX_RECORD_BYTES: u64 = 4096;
 
-/// Hashing a smaller file is faster than storing its digest.
+/// The smallest file whose digest is stored on disk. Hashing a smaller file is faster than storing its digest.
 const MIN_PERSISTED_FILE_BYTES: u64 = if cfg!(test) { 1 } else { 1 << 20 };
 
 /// A cache of file digests.
@@ -45,7 +46,7 @@ struct Entry {
 struct Slot(Mutex<Option<CachedDigest>>);
 
 impl Slot {
-    /// Returns the digest of `file`. If the slot does not have it, `load` provides it.
+    /// Returns the digest of `file`. If the slot is empty or the file has changed, `load` provides it.
     fn get_or_load(
         &self,
         file: &File,
@@ -82,8 +83,9 @@ impl CachedDigest {
         })
     }
 
-    /// The SHA-256 of a file that is verified in another way. It is never stored on disk, because the file may not be
-    /// synced.
+    /// Accepts `digest` as the SHA-256 of `file` without reading it. The caller must verify the content in another way.
+    ///
+    /// Such a digest is never stored on disk. The file may not be synced, so its content could be lost in a crash.
     pub(crate) fn assume(file: &File, digest: String) -> io::Result<Self> {
         Ok(Self {
             fingerprint: fingerprint(&file.metadata()?),
@@ -144,7 +146,7 @@ impl Digests {
         Ok((sha256, blake3))
     }
 
-    /// Caches the SHA-256 of `path`, unless the file there lacks the recorded metadata.
+    /// Caches the SHA-256 of `path`, unless the file has changed since the digest was computed.
     pub(crate) fn insert(&self, path: &Path, cached: &CachedDigest) {
         let Ok(path) = path.canonicalize() else { return };
         if fs::metadata(&path).is_ok_and(|metadata| fingerprint(&metadata) == cached.fingerprint) {

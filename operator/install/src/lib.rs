@@ -3,8 +3,8 @@
 //! An [`Installation`], usually parsed from a [`CliConfig`], lists the [`Method`]s that supply each provider: its
 //! origin registry, or a filesystem, network or OCI mirror. The [`Installer`] lists the available versions,
 //! downloads the one that the caller selects, verifies it and unpacks it into the [`Cache`]. The result is
-//! [`Installed`], whose [`InUse`] guard prevents eviction. An installer in a Job obtains its packages from the operator's,
-//! which is its [`UpstreamCache`].
+//! [`Installed`], whose [`InUse`] guard prevents eviction. An installer in a Job obtains its packages from the installer in
+//! the operator, which is its [`UpstreamCache`].
 //!
 //! All HTTP requests use `ashlar_sources`, with its address checks, proxy support and retries. This crate does not
 //! start providers or write the dependency lock file.

@@ -10,7 +10,7 @@ use pgp::{
     types::KeyDetails,
 };
 
-/// Real keys have a few kilobytes.
+/// The size limit of one armored key. Real keys have a few kilobytes.
 const MAX_KEY_BYTES: usize = 1 << 20;
 
 /// A failure to verify the signature of a checksum file.

@@ -50,7 +50,9 @@ pub struct ProviderQuery {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct PackageQuery {
     pub(crate) source: ProviderQuery,
+    /// The version to install.
     pub(crate) version: String,
+    /// The hashes in the dependency lock file. The package must match one of them, unless there are none.
     pub(crate) locked: Hashes,
 }
 
@@ -93,7 +95,8 @@ impl PackageManifest {
 
             let metadata = path.metadata()?;
             let is_executable = metadata.permissions().mode() & 0o111 != 0;
-            // Opening a FIFO would block. The permissions decide which file is the provider's binary.
+            // Require a regular file, because opening a FIFO would block. Compare the executable bit, because it decides
+            // which file is the provider's binary.
             if !metadata.is_file()
                 || metadata.len() != expected.size
                 || is_executable != expected.is_executable

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use parking_lot::{Condvar, Mutex};
 
+/// The number of bytes that may be reserved for unpacking at the same time.
 #[derive(Debug)]
 pub(crate) struct UnpackBudget {
     limit: u64,
@@ -21,7 +22,7 @@ struct State {
     current_ticket: u64,
 }
 
-/// Releases its bytes on drop.
+/// A part of the budget that one package occupies. Dropping it releases the bytes.
 #[derive(Debug)]
 pub(crate) struct Reservation {
     budget: Arc<UnpackBudget>,

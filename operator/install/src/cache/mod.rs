@@ -1,11 +1,16 @@
 //! The cache of unpacked provider packages, which several processes and replicas can share.
 //!
-//! Each [`ContentStore`] entry is named after the SHA-256 of its archive, and its marker records its size and `h1:`
-//! hash. The index maps a source, provider, version and platform to an archive. Callers must verify the entries that
-//! they use. A package from an upstream cache has no archive, so its entry is named after the SHA-256 of its `h1:` hash.
+//! Each package is an entry of a [`ContentStore`], named after the SHA-256 of its archive. A package from an upstream
+//! cache has no archive, so its entry is named after the SHA-256 of its `h1:` hash. Callers must verify the entries that
+//! they use.
+//!
+//! Each entry has a *marker*: a file that records the package's size and `h1:` hash, and that is locked while the package
+//! is in use. The *index* maps a source, provider, version and platform to an archive, so that no download is repeated.
 //!
 //! Space is reserved before unpacking, and a package that does not fit is rejected. The reservations of other processes
 //! are not visible until their packages are committed.
+//!
+//! `unpack` writes a package from an archive, and `receive` from an upstream cache. `budget` limits concurrent unpacking.
 
 mod budget;
 mod receive;
@@ -84,7 +89,9 @@ pub(crate) struct IndexEntry {
 /// An unpacked package that is not in the cache yet. Dropping it removes its files.
 pub(crate) struct StagedPackage {
     staging: StagingDir,
+    /// The unpacked files, inside `staging`.
     files: PathBuf,
+    /// The path of the cache entry that the files will become.
     target: PathBuf,
     size: u64,
     pub(crate) h1: String,
@@ -92,7 +99,8 @@ pub(crate) struct StagedPackage {
     reservation: Reservation,
 }
 
-/// This is long because a network file system may not show directory locks to other machines.
+/// The age at which a staging directory counts as abandoned. It is long, because a network file system may not show the
+/// directory's lock to other machines.
 const STAGING_TTL_SECONDS: u64 = 2 * 3600;
 
 impl Cache {
@@ -197,8 +205,8 @@ impl Cache {
         let name = hash::zh_from_hex(&hex::encode(Sha256::digest(&h1)));
 
         if let Some(cached) = self.find(&name).map_err(write_error)? {
-            let found = hash::dir_h1(&cached.dir, |path| digests.sha256(path));
-            if found.is_ok_and(|found| found == h1) {
+            let actual_h1 = hash::dir_h1(&cached.dir, |path| digests.sha256(path));
+            if actual_h1.is_ok_and(|actual| actual == h1) {
                 return Ok(cached);
             }
             self.discard(&cached).map_err(write_error)?;
@@ -317,7 +325,7 @@ impl Cache {
         self.store.write_index(key, entry)
     }
 
-    /// An unreadable or invalid entry counts as missing.
+    /// Returns the index entry for `key`. An unreadable or invalid entry counts as missing.
     pub(crate) fn read_index(&self, key: &[&str]) -> Option<IndexEntry> {
         let entry: IndexEntry = self.store.read_index(key)?;
         hash::is_supported(&entry.archive).then_some(entry)

@@ -1,6 +1,7 @@
 //! Writes the files of a package from an upstream cache, and verifies them in the same pass.
 //!
-//! The manifest is trusted, but the content is not. The files are not synced, because they serve one short process.
+//! The manifest is trusted, but the content is not. The files are not synced to disk, because only one short-lived
+//! process, such as a Job, uses them.
 
 use std::{
     fs::{self, File},

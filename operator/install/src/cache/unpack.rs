@@ -16,13 +16,13 @@ use zip::{ZipArchive, result::ZipError};
 
 use crate::hash::BUFFER_SIZE;
 
-/// Counts files and directories.
+/// The maximum number of files and directories in a package.
 const MAX_ENTRIES: usize = 10_000;
 
-/// Includes the file name.
+/// The maximum number of components in a path, including the file name.
 const MAX_PATH_DEPTH: usize = 16;
 
-/// A file occupies whole blocks, and a directory occupies one.
+/// The assumed block size of the file system. A file occupies whole blocks, and a directory occupies one.
 const BLOCK_BYTES: u64 = 4096;
 
 /// A failure to unpack a provider archive.
@@ -154,15 +154,8 @@ impl<'a> ProviderZip<'a> {
 
     /// Extracts into an existing, empty directory. After an error, the caller must remove the partial output.
     pub(crate) fn extract(mut self, target: &Path) -> Result<(), UnpackError> {
-        for (
-            index,
-            ZipEntry {
-                path: relative,
-                bytes,
-            },
-        ) in self.entries.iter().enumerate()
-        {
-            let path = target.join(relative);
+        for (index, ZipEntry { path, bytes }) in self.entries.iter().enumerate() {
+            let path = target.join(path);
             let write_error = |error| UnpackError::Write(path.clone(), error);
             let Some(bytes) = *bytes else {
                 fs::create_dir_all(&path).map_err(write_error)?;
@@ -183,7 +176,7 @@ impl<'a> ProviderZip<'a> {
                 .map_err(write_error)?;
 
             let name = truncated(entry.name());
-            // The reservation covers only the declared size, which is untrusted.
+            // Read no more than the declared size. The archive may lie about it, and only that much space is reserved.
             let mut bounded = entry.take(bytes);
             let mut buffered = io::BufWriter::with_capacity(BUFFER_SIZE, &mut output);
             io::copy(&mut bounded, &mut buffered).map_err(zip_error)?;

@@ -2,6 +2,8 @@
 //!
 //! Other settings are ignored. The caller finds and reads the files. They contain tokens, so errors never quote a line.
 //!
+//! `hcl1` parses the native syntax, and `node` is the tree that both that syntax and JSON are parsed into.
+//!
 //! Behavior reference: Terraform `internal/command/cliconfig`, and OpenTofu for `oci_mirror`.
 
 mod hcl1;

@@ -46,7 +46,7 @@ impl ExportedPackage {
 
 /// A query that this installer accepts.
 struct Accepted<'a> {
-    /// Uses the requested public registry.
+    /// A clone of the installer that uses the public registry that the query names.
     installer: Installer,
     method_index: usize,
     method: &'a Method,
@@ -130,7 +130,8 @@ impl Installer {
         })
     }
 
-    /// A lock file can select OpenTofu's registry, unless the methods exclude it.
+    /// Whether a query may select `registry` for `provider`. It may select this installer's own registry. It may also select
+    /// OpenTofu's, as a lock file can, unless the installation methods exclude that registry.
     fn may_use_registry(&self, registry: PublicRegistry, provider: &Provider) -> bool {
         if registry == self.public_registry() {
             return true;
@@ -142,6 +143,7 @@ impl Installer {
         }
     }
 
+    /// Describes each file of a package. Fails if the files no longer have the `h1:` hash that was verified.
     fn manifest(&self, installed: &Installed) -> io::Result<PackageManifest> {
         let root = installed.folder.canonicalize()?;
         let mut files = BTreeMap::new();

@@ -34,6 +34,7 @@ struct Archive {
 }
 
 impl Installer {
+    /// Returns a package from the cache, or downloads it once the tenant has a turn (see [`super::turns`]).
     pub(super) async fn install_remote(
         &self,
         location: &Location,
@@ -61,7 +62,8 @@ impl Installer {
                 return Ok(installed);
             }
 
-            // Another tenant may need the same package, and get a turn sooner.
+            // Wait for a turn without the package's lock, because another tenant may need the same package and get a turn
+            // sooner. Then look in the cache again.
             drop(guard);
             turn = Some(turns.take(tenant).await);
         }
@@ -112,6 +114,7 @@ impl Installer {
         self.inner.requires_signatures && *location == Location::Direct
     }
 
+    /// Returns the lock that all concurrent installs of this package from this location share.
     pub(super) fn package_lock(
         &self,
         location: &Location,
@@ -134,6 +137,7 @@ impl Installer {
 
         let cache = &self.inner.cache;
         let entry = cache.read_index(&IndexKey::new(location, request).parts());
+        // If a signature is required, ignore a download that was accepted without one.
         let entry = entry.filter(|entry| entry.key.is_some() || !self.needs_signature(location))?;
         // Treat an unreadable cache as a miss.
         let cached = cache.find(&entry.archive).ok()??;
@@ -201,6 +205,7 @@ impl Installer {
         Ok(result)
     }
 
+    /// Checks a downloaded archive against the source's `expected` hashes and the locked hashes, and adds it to the cache.
     fn verify_and_cache(
         &self,
         file: &mut std::fs::File,

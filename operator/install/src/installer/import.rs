@@ -1,7 +1,8 @@
-//! Asks an upstream cache to act for each installation method, and decides when to use the method directly.
+//! Obtains versions and packages from an upstream cache, and decides when to use an installation method directly instead.
 //!
-//! The cache's answer that a remote location lacks a package is final, so the next method needs no network either. A
-//! failure of the cache never counts as such an answer, because the next method might supply a different package.
+//! The cache is asked once for each method, and uses that method on this installer's behalf. If it answers that a remote
+//! location lacks a package, that answer is final: the next method is tried without any network access from this process.
+//! A failure of the cache never counts as such an answer, because the next method might supply a different package.
 
 use std::{
     io::Read,
@@ -33,6 +34,7 @@ const GRACE: Duration = Duration::from_secs(15);
 const CACHE_WAIT_WITHOUT_FALLBACK: Duration = Duration::from_secs(120);
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
+/// The connection to an upstream cache, with the state of its failures.
 pub(super) struct Upstream {
     cache: Arc<dyn UpstreamCache>,
     /// When the current outage of the cache began. All waits count from then, so that they do not add up.
@@ -114,7 +116,7 @@ impl Installer {
             return Ok(listed);
         }
 
-        // The image can have further packages in the same directory.
+        // This container can have further packages in its own copy of the mirror directory.
         let local = Box::pin(directly()).await?;
         let versions = listed.versions.keys().chain(local.versions.keys());
         Ok(Arc::new(versions.cloned().collect()))
@@ -174,7 +176,7 @@ impl Installer {
         Some(packages.get(&request.version)?.unpacked_dir()?.to_owned())
     }
 
-    /// Uses the files in `dir` without a transfer, if they are those of the manifest.
+    /// Uses the files in `dir` without a transfer. Returns `None` if they differ from the files in the manifest.
     fn adopt(
         &self,
         request: &PackageRequest,
@@ -202,7 +204,14 @@ impl Installer {
         Ok(request.installed(cached.dir, manifest.hashes, manifest.trusted_hashes, in_use))
     }
 
-    /// Returns the cache's result, or else that of using the method `directly`.
+    /// Returns the result of `ask`, which queries the cache. If the cache has none, falls back to `directly`, which uses the
+    /// method from this process:
+    ///
+    /// - If the cache declines the query, the method is used directly.
+    /// - If the cache fails or is unreachable, the method is used directly if this container can reach its location.
+    /// - If the cache reports that the location lacks the package, only a mirror that is mounted here is searched too.
+    ///
+    /// If the cache is unreachable and the fallback is impossible or lacks access, the cache is retried for longer.
     async fn import<T, F: Future<Output = Result<T, CacheMiss>>>(
         &self,
         upstream: &Upstream,

@@ -3,6 +3,15 @@
 //! The available versions are the union over all methods that serve a provider. The first method that has a version
 //! supplies its package.
 //!
+//! | Module | Contents |
+//! |---|---|
+//! | `versions` | Lists the versions of a provider, and selects one |
+//! | `request` | Identifies the package to install, with its locked hashes |
+//! | `fetch`, `turns` | Downloads and verifies a package; divides the concurrent downloads between tenants |
+//! | `public` | Redirects providers on the default host to OpenTofu's registry |
+//! | `plugin_cache` | Shares packages with Terraform through `plugin_cache_dir` |
+//! | `import`, `export` | The client and the server of an upstream cache, through which a Job uses the operator's packages |
+//!
 //! Behavior reference: Terraform `internal/providercache/installer.go` and `internal/getproviders/multi_source.go`.
 
 mod export;
@@ -61,7 +70,9 @@ pub struct Installer {
     inner: Arc<Inner>,
     /// The registry for providers on the default host.
     public_registry: PublicRegistry,
+    /// The cache of another installer, which is asked before any method is used directly.
     upstream: Option<Arc<Upstream>>,
+    /// The tenant whose download turns this clone uses.
     tenant: Option<Arc<str>>,
 }
 
@@ -79,6 +90,7 @@ struct Inner {
     version_lists: Mutex<VersionCache>,
     /// Limits concurrent downloads across all runs.
     download_slots: Arc<tokio::sync::Semaphore>,
+    /// Prevents one tenant from taking all of the `download_slots`.
     download_turns: DownloadTurns,
     /// One lock for each package that is being installed, so that it is downloaded and unpacked only once.
     package_locks: Mutex<HashMap<String, Weak<tokio::sync::Mutex<()>>>>,
@@ -109,7 +121,8 @@ impl Installed {
 }
 
 impl Installer {
-    /// Bounds the disk space for archives, which stay in the cache directory until they are unpacked.
+    /// The maximum number of concurrent downloads. It bounds the disk space for archives, which stay in the cache directory
+    /// until they are unpacked.
     pub const MAX_CONCURRENT_DOWNLOADS: usize = 4;
 
     /// Creates an installer. Without a client, it does not use the network.
@@ -204,6 +217,7 @@ impl Installer {
         methods.map(|(_, method)| describe(&method.location)).collect()
     }
 
+    /// The methods that serve `provider`, in order of precedence, each with its index among all methods.
     fn methods<'a>(&'a self, provider: &'a Provider) -> impl Iterator<Item = (usize, &'a Method)> {
         let methods = self.inner.installation.methods.iter().enumerate();
         methods.filter(|(_, method)| method.serves(provider))
@@ -237,6 +251,7 @@ impl Installer {
         Some(task.await)
     }
 
+    /// Returns the HTTP client. Without one, no remote method can supply `provider`, so it counts as not found.
     fn download_client(&self, provider: &Provider) -> Result<&Client> {
         self.inner.client.as_ref().ok_or_else(|| self.not_found(provider))
     }

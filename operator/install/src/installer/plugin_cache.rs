@@ -11,7 +11,8 @@ impl Installer {
         Some(dir.join(format!("{}/{}", request.version, request.platform)))
     }
 
-    /// As in Terraform, an entry is used only if it matches a locked hash, because nothing else can verify it.
+    /// Returns the package from `plugin_cache_dir`. As in Terraform, it is used only if it matches a locked hash, because
+    /// nothing else can verify it.
     pub(super) fn find_in_plugin_cache(&self, request: &PackageRequest) -> Option<Installed> {
         let dir = self.plugin_cache_path(request).filter(|dir| dir.is_dir())?;
         let hashes = Hashes::from([self.h1(&dir).ok()?]);

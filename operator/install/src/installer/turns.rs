@@ -1,7 +1,8 @@
 //! Prevents the hanging downloads of one tenant from taking every download slot.
 //!
-//! The slots bound the disk space, so they cannot be exceeded. A *turn* is the right to use one slot. Each tenant has one
-//! turn, and all tenants share one more.
+//! The installer has a fixed number of download *slots*, which bound the disk space for archives. A download that hangs
+//! keeps its slot. Before it takes a slot, a download must therefore hold a *turn*. Each tenant has one turn of its own,
+//! and all tenants share one more, so a tenant occupies at most two slots.
 
 use std::{
     collections::BTreeMap,
@@ -18,11 +19,13 @@ pub(super) struct DownloadTurns {
 }
 
 impl DownloadTurns {
+    /// Takes the tenant's own turn or the shared one, if either is free.
     pub(super) fn try_take(&self, tenant: Option<&str>) -> Option<OwnedMutexGuard<()>> {
         let own = self.own(tenant).try_lock_owned();
         own.or_else(|_| self.shared.clone().try_lock_owned()).ok()
     }
 
+    /// Waits for the tenant's own turn or the shared one, whichever is free first.
     pub(super) async fn take(&self, tenant: Option<&str>) -> OwnedMutexGuard<()> {
         tokio::select! {
             biased;
@@ -31,7 +34,7 @@ impl DownloadTurns {
         }
     }
 
-    /// Without a tenant, every download has its own turn.
+    /// Returns the lock that is the tenant's own turn. Without a tenant, it is a new lock, so the download never waits.
     fn own(&self, tenant: Option<&str>) -> Arc<AsyncMutex<()>> {
         let Some(tenant) = tenant else {
             return Arc::default();

@@ -77,10 +77,15 @@ impl Installer {
         })
     }
 
-    /// The error for a provider that no method has. If all of its methods are filesystem mirrors, it advises on those.
+    /// Returns the error for a provider that no method has. If all of its methods are filesystem mirrors, the error explains
+    /// how to add it to a mirror.
     pub(super) fn not_found(&self, provider: &Provider) -> InstallError {
-        let dirs = self.methods(provider).map(|(_, method)| method.mirror_dir());
-        match dirs.collect() {
+        // This is `None` if any method is not a filesystem mirror.
+        let dirs: Option<Vec<_>> = self
+            .methods(provider)
+            .map(|(_, method)| method.mirror_dir())
+            .collect();
+        match dirs {
             Some(dirs) => InstallError::Mirror(MirrorError::Absent {
                 provider: provider.clone(),
                 folders: dirs,

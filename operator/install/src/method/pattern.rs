@@ -52,7 +52,8 @@ impl FromStr for Pattern {
             _ => 3,
         };
 
-        // Parsing an address that the pattern covers validates and normalizes the literals.
+        // Replace each wildcard with a valid name, and parse the result as a provider address. That validates and normalizes
+        // the other components.
         let covered = components.join("/").replacen("*", "any", 3 - literals).parse();
         let covered = covered.map_err(|_| invalid("each component must be a valid name or *"))?;
         let mut pattern = Self::from(&covered);

@@ -38,6 +38,7 @@ impl Template {
             ));
         }
 
+        // A component must appear in the template, unless the `include` patterns name exactly one value for it.
         for (index, name) in VARIABLES.iter().enumerate() {
             let literals: BTreeSet<_> = include
                 .iter()

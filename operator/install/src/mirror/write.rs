@@ -37,7 +37,8 @@ pub fn write_index(mirror: &Path, provider: &Provider) -> Result<(), MirrorWrite
     let dir = provider_dir(mirror, provider);
     let unreadable = |error| MirrorWriteError::Read(dir.clone(), error);
 
-    // A version starts with a digit, so the index is written after the documents that it refers to.
+    // The documents are written in the order of their names. Versions start with a digit, so `index` comes last, after the
+    // documents that it refers to.
     let mut documents = BTreeMap::from([("index".to_owned(), json!({ "versions": {} }))]);
     for entry in fs::read_dir(&dir).map_err(unreadable)? {
         let path = entry.map_err(unreadable)?.path();

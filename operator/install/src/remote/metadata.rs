@@ -25,6 +25,7 @@ impl FromIterator<Version> for VersionList {
     }
 }
 
+/// Where to download a package, and the hashes that it must match.
 #[derive(Debug)]
 pub(crate) struct PackageMetadata {
     pub(crate) package: PackageLocation,

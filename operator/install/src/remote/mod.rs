@@ -1,4 +1,8 @@
 //! A common interface to registries, network mirrors and OCI mirrors.
+//!
+//! - `registry`, `network`, `oci`: the three protocols
+//! - `metadata`: the version lists and package descriptions that they return
+//! - `query`: the requests and errors that they share
 
 pub(crate) mod metadata;
 mod network;

@@ -34,6 +34,7 @@ struct Archive {
 
 fn parse_index(body: &[u8]) -> Result<VersionList, String> {
     let index: Index = serde_json::from_slice(body).map_err(|error| error.to_string())?;
+    // Invalid versions are skipped, as in a registry's list.
     let versions = index.versions.keys().filter_map(|text| text.parse().ok());
     Ok(versions.collect())
 }

@@ -10,7 +10,7 @@ use crate::{
 };
 
 pub(super) const JSON: &str = "application/json";
-/// Some providers have hundreds of versions for many platforms.
+/// The size limit of a metadata response. It is large, because some providers have hundreds of versions for many platforms.
 pub(super) const MAX_RESPONSE_BYTES: usize = 16 << 20;
 
 /// A lookup of one provider at one location.

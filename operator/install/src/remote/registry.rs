@@ -23,7 +23,7 @@ use crate::{
     signature,
 };
 
-/// Also limits the signature file.
+/// The size limit of a checksum file, and of its signature.
 const MAX_CHECKSUM_FILE_BYTES: usize = 1 << 20;
 
 #[derive(Deserialize)]
