@@ -55,6 +55,7 @@ pub(crate) fn is_printable(c: char) -> bool {
     if c.is_ascii() {
         return !c.is_ascii_control();
     }
-    // `escape_debug` applies the same rule, except that it escapes a combining mark at the start of a string.
+    // `escape_debug` applies the same rule, so `c` is printable if it stays one character. The leading space is needed
+    // because `escape_debug` also escapes a combining mark at the start of a string.
     String::from_iter([' ', c]).escape_debug().count() == 2
 }

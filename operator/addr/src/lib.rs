@@ -6,8 +6,16 @@
 //! - [`Target`] selects modules or resources for a partial run.
 //! - [`Version`] and [`Constraints`] select provider and module releases.
 //!
-//! Imports point from left to right: `target`; `action`, `provider` and `resource`; `module`; `parse`; `key`. The
-//! `version` module is independent.
+//! | Module | Contents |
+//! |---|---|
+//! | `target` | The addresses of `-target`, and what they include |
+//! | `action`, `provider`, `resource` | The addresses of those objects |
+//! | `module` | The addresses of modules and their instances |
+//! | `parse` | The reader that all address parsers share |
+//! | `key` | Instance keys |
+//! | `version` | Versions and constraints, which are independent of the addresses |
+//!
+//! A module imports only modules below it in this table.
 //!
 //! # Invariants
 //!

@@ -78,6 +78,7 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Consumes `prefix` if it is next, and returns whether it did.
     pub(crate) fn eat(&mut self, prefix: &str) -> bool {
         let matches = self.rest().starts_with(prefix);
         if matches {
@@ -96,7 +97,8 @@ impl<'a> Reader<'a> {
 
     pub(crate) fn name(&mut self) -> Result<Arc<str>, ParseError> {
         let rest = self.rest();
-        // Identifiers also contain combining marks and connectors. The configuration parser has the exact sets.
+        // An identifier can also contain non-ASCII combining marks and connectors. This accepts a superset of them, and
+        // only the configuration parser checks the exact sets.
         let is_extended = |c: char| !c.is_ascii() && !c.is_numeric() && is_printable(c);
         let is_start = |c: char| c.is_alphabetic() || c == '_' || is_extended(c);
         let is_part = |c: char| c.is_alphanumeric() || matches!(c, '_' | '-') || is_extended(c);
@@ -115,6 +117,7 @@ impl<'a> Reader<'a> {
         self.require(".", "expected a period")
     }
 
+    /// Reads an instance key in brackets, or returns [`InstanceKey::None`] if no bracket follows.
     pub(crate) fn key(&mut self) -> Result<InstanceKey, ParseError> {
         if !self.eat("[") {
             return Ok(InstanceKey::None);

@@ -60,7 +60,8 @@ impl Provider {
         &*self.host == "terraform.io" && &*self.namespace == "builtin"
     }
 
-    /// Whether its objects are files or exist only in the state. They belong to no account, and reading them needs no request.
+    /// Whether the provider's objects are local files or exist only in the state. Such objects belong to no cloud account,
+    /// and reading them needs no network request.
     pub fn is_local(&self) -> bool {
         ["archive", "local", "time", "tls"].contains(&&*self.name)
     }

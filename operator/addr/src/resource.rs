@@ -38,7 +38,7 @@ impl Mode {
             }
         }
 
-        // This prefix is optional.
+        // A managed resource can be written with this prefix, but usually has none.
         reader.eat("resource.");
         Mode::Managed
     }
@@ -65,7 +65,8 @@ pub struct Resource {
     pub name: Arc<str>,
 }
 
-/// Orders by mode, type and name. Most addresses share the text of their type, which then needs no comparison.
+/// Orders by mode, type and name. Addresses of the same type usually share one string for it, so comparing the pointers
+/// avoids most comparisons of the text.
 impl Ord for Resource {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
@@ -155,6 +156,7 @@ impl ConfigResource {
         self.parts().for_each(|part| text.push_str(part));
     }
 
+    /// The pieces of text that make up the printed address.
     fn parts(&self) -> impl Iterator<Item = &str> {
         let Resource { mode, kind, name } = &self.resource;
         let calls = self.module.0.iter().flat_map(|call| ["module.", call, "."]);

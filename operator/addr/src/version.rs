@@ -30,7 +30,9 @@ impl std::error::Error for VersionError {}
 pub struct Version {
     /// The numeric components, padded with zeros to at least three.
     numbers: Arc<[u64]>,
+    /// The prerelease suffix without its `-`, or empty.
     pre: Arc<str>,
+    /// The build metadata without its `+`, or empty.
     build: Arc<str>,
 }
 
@@ -53,7 +55,8 @@ impl Version {
         (&self.numbers[..=last.unwrap_or(0)], !self.is_prerelease())
     }
 
-    /// Sort keys for the prerelease identifiers. Numbers sort by length and then digits, and precede other text.
+    /// Sort keys for the prerelease identifiers. Numbers can have any size, so they are compared by their number of digits
+    /// and then as text. Any other identifier gets the largest length, so that it sorts after all numbers.
     fn identifier_keys(&self) -> impl Iterator<Item = (usize, &str)> {
         self.pre
             .split_terminator('.')

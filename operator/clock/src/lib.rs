@@ -1,8 +1,10 @@
 //! The operator's clock: the system's time, plus an offset that only tests set.
 //!
 //! Schedules, expiry times and the ages of cached results use this clock, so a test can let hours pass in the binary that
-//! is shipped. The timeout of a request or run uses the system's clock, so that advancing this one interrupts no work. So do
-//! the credentials that another system verifies.
+//! is shipped.
+//!
+//! Two things use the system's clock instead. One is the timeout of a request or run, so that advancing this clock
+//! interrupts no work. The other is the validity of credentials, because another system verifies them with the real time.
 //!
 //! - [`now`] is the time of day, and [`Instant`] is the monotonic time.
 //! - [`sleep`] and [`sleep_until`] end early if the clock is advanced.
@@ -41,7 +43,8 @@ pub async fn sleep_until(deadline: Instant) {
     OFFSET.sleep_until(deadline.0).await;
 }
 
-/// Yields whenever the clock is advanced, for code whose timers belong to a library.
+/// Yields whenever the clock is advanced. The timers inside a library do not follow this clock, so code that relies on
+/// them can use this stream to wake up.
 pub fn advances() -> impl Stream<Item = ()> + Send + Sync {
     stream::unfold(OFFSET.subscribe(), |mut offset| async {
         offset.changed().await.ok()?;

@@ -22,7 +22,7 @@ impl Offset {
         self.0.subscribe()
     }
 
-    /// Returns false, and changes nothing, unless `offset` is larger than the current one.
+    /// Sets the offset if `offset` is larger than the current one, and returns whether it was.
     pub(crate) fn raise(&self, offset: Duration) -> bool {
         self.0.send_if_modified(|current| {
             let is_larger = offset > *current;

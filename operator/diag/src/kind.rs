@@ -1,7 +1,8 @@
 //! The diagnostics that control flow depends on, and their summaries.
 //!
-//! Code that must recognize a diagnostic matches its [`DiagKind`]. The released [`Diag`](crate::Diag) cannot gain a field, so
-//! one table maps kinds to summaries, for both creating and recognizing them.
+//! Code that must recognize a diagnostic matches its [`DiagKind`]. [`Diag`](crate::Diag) is a released type and cannot gain
+//! a field for the kind, so the kind is derived from the summary. One table maps kinds to summaries, and serves both to
+//! create and to recognize diagnostics.
 
 use std::borrow::Cow;
 

@@ -4,7 +4,16 @@
 //! resolved to a line and column ([`SourceRange`]) only for display. Each stage collects its errors and warnings as
 //! [`Diag`] values in [`Diags`], and [`render()`] formats them with a source snippet.
 //!
-//! Modules, each importing only later ones: `render`, `diagnostic`, `kind`, `source`, `json`, `encoding`.
+//! | Module | Contents |
+//! |---|---|
+//! | `render` | Formats a diagnostic in Terraform's layout |
+//! | `diagnostic` | [`Diag`] and [`Diags`] |
+//! | `kind` | [`DiagKind`], by which code recognizes a diagnostic |
+//! | `source` | Files, spans, and their lines and columns |
+//! | `json` | Strings and positions in JSON files |
+//! | `encoding` | Decodes files that are not valid UTF-8 |
+//!
+//! A module imports only modules below it in this table.
 //!
 //! The crate performs no I/O and has no access to values. Code that creates a diagnostic must leave sensitive values
 //! out of it.

@@ -102,6 +102,8 @@ fn snippet(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) ->
     Some(lines)
 }
 
+/// Underlines the part of `line` that is inside `range`. `number` is the line's 1-based number, and `starts` has the byte
+/// offset of each line in the file.
 fn underline(line: &str, number: usize, range: &SourceRange, starts: &[u32]) -> String {
     let base = starts.get(number - 1).map_or(0, |start| *start as usize);
     let from = range.start.byte.saturating_sub(base).min(line.len());

@@ -90,11 +90,13 @@ pub struct Source {
     /// The decoded content.
     pub text: Arc<str>,
     line_starts: Arc<[u32]>,
+    /// See [`Self::set_column_breaks`]. Clones of the source share the offsets.
     column_breaks: Arc<OnceLock<Box<[u32]>>>,
 }
 
 impl Source {
-    /// Sets the ascending byte offsets at which a token boundary splits a grapheme cluster. Each starts a new column.
+    /// Sets the *column breaks*: the ascending byte offsets at which a token boundary splits a grapheme cluster. A cluster is
+    /// normally one column, but HCL counts the columns of each token separately, so each break starts a new column.
     pub fn set_column_breaks(&self, column_breaks: Vec<u32>) {
         // A repeated call has the same offsets, because the text does not change.
         let _ = self.column_breaks.set(column_breaks.into_boxed_slice());

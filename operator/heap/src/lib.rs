@@ -1,8 +1,10 @@
 //! Returns freed memory to the operating system. This is the only crate with unsafe code.
 //!
-//! glibc's allocator retains freed memory that lies below a live allocation, in each of up to eight arenas per core of
-//! the node. A long-running process therefore stays near the sum of its arenas' peaks. jemalloc and mimalloc would raise
-//! the peak of a large plan by a tenth or more. With another C library, these functions do nothing.
+//! glibc's allocator divides the heap into *arenas*, up to eight for each core of the node. Each arena retains the freed
+//! memory that lies below a live allocation. The size of a long-running process therefore stays near the sum of its arenas'
+//! peaks. [`configure`] and [`trim`] counteract that. With another C library, they do nothing.
+//!
+//! Another allocator is not used, because jemalloc and mimalloc would raise the peak of a large plan by a tenth or more.
 
 /// Limits the number of arenas and the free memory at their ends, which [`trim`] cannot release.
 ///
@@ -12,7 +14,7 @@ pub fn configure() {
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
     {
         const THRESHOLD_BYTES: libc::c_int = 1 << 20;
-        // Unlike glibc's default, this respects the container's CPU limit.
+        // Allow two arenas for each core. Unlike glibc's own count of the cores, this one respects the container's CPU limit.
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         for (parameter, value) in [
             (libc::M_ARENA_MAX, (2 * cores).try_into().unwrap_or(0)),

@@ -84,6 +84,7 @@ impl Connection {
             agent: block.attr("agent").and_then(|agent| agent.as_bool()),
             agent_identity: get("agent_identity"),
             script_path: get("script_path").unwrap_or_else(|| "/tmp/terraform_%RAND%.sh".to_owned()),
+            // As in Terraform, a timeout that cannot be parsed is not an error, and the default applies.
             timeout: get("timeout")
                 .and_then(|text| duration(&text))
                 .unwrap_or(DEFAULT_TIMEOUT),
@@ -123,6 +124,7 @@ fn strip_brackets(host: &str) -> String {
     inner.unwrap_or(host).to_owned()
 }
 
+/// Reads a port argument. Returns `None` if it is null or zero, so that the default applies.
 fn port(block: &Value, name: &str) -> Result<Option<u16>, String> {
     let value = block.attr(name);
     let Some(number) = value.as_ref().and_then(Value::as_number) else {
@@ -140,7 +142,7 @@ fn port(block: &Value, name: &str) -> Result<Option<u16>, String> {
 /// Parses a non-negative duration of at most `i64::MAX` nanoseconds, such as `1h30m`, `1.5s` or `300ms`.
 fn duration(text: &str) -> Option<Duration> {
     const GREEK_MU: char = '\u{3bc}';
-    // The shared parser also accepts a minus sign, and this letter in place of the micro sign.
+    // Reject two forms that the shared parser accepts: a minus sign, and the Greek letter mu in place of the micro sign.
     if text.contains(['-', GREEK_MU]) {
         return None;
     }

@@ -11,7 +11,14 @@
 //! - All output and error details pass through the run's redactor.
 //! - Stopping the run terminates local commands and closes connections.
 //!
-//! Each module imports only later ones: `runner`, `ssh`, `connection`, `output`, `argument`, `policy`.
+//! Each module imports only those below it:
+//!
+//! - `runner`: the three provisioners
+//! - `ssh`: the SSH and SCP client
+//! - `connection`: decodes a `connection` block
+//! - `output`: splits a command's output into redacted lines
+//! - `argument`: reads the arguments of a block
+//! - `policy`: the restrictions on provisioners
 
 mod argument;
 mod compat;

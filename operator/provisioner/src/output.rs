@@ -12,7 +12,7 @@ const OVERLAP: usize = 16 << 10;
 /// The amount of trailing output that an error includes.
 const TAIL_BYTES: usize = 8 << 10;
 
-/// Buffers the current line and the tail of the output.
+/// Buffers the current line and the *tail*: the last [`TAIL_BYTES`] of the output.
 pub(crate) struct LineBuffer<R, H> {
     redact: R,
     on_line: H,
@@ -63,8 +63,8 @@ impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
         self.line.clear();
     }
 
-    /// Emits the start of an overlong line. A split is safe if redacting the two parts gives the same result as
-    /// redacting the whole line.
+    /// Emits the start of an overlong line, up to a position where it is safe to split. A split is safe if redacting the two
+    /// parts gives the same result as redacting the whole line. If no such position is found, the buffered text is dropped.
     fn emit_piece(&mut self) {
         let line = String::from_utf8_lossy(&self.line).into_owned();
         let redacted = (self.redact)(&line);
@@ -100,10 +100,12 @@ impl<R: Fn(&str) -> String, H: Fn(&str)> LineBuffer<R, H> {
 
         let tail: Vec<u8> = self.tail.into();
         let tail = String::from_utf8_lossy(&tail);
-        let complete_lines = match (self.is_truncated, tail.split_once('\n')) {
-            (false, _) => &*tail,
-            (true, Some((_, complete_lines))) => complete_lines,
-            (true, None) => "(end of a long line omitted)",
+        // A truncated tail can start in the middle of a secret, which the redactor would miss. Skip its first line.
+        let complete_lines = if self.is_truncated {
+            tail.split_once('\n')
+                .map_or("(end of a long line omitted)", |(_, rest)| rest)
+        } else {
+            &*tail
         };
         (self.redact)(complete_lines)
     }

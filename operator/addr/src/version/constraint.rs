@@ -8,19 +8,20 @@ use super::{Version, VersionError, parse_version};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Constraints(Vec<Term>);
 
-/// The variants are in the order that a lock file uses for equal bounds.
+/// The comparison in a constraint. The variants are in the order in which a lock file lists constraints with equal bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Operator {
     Above,
     AtLeast,
     Exactly,
+    /// `~>`, which allows only the last written component to increase.
     Compatible,
     AtMost,
     Below,
     Except,
 }
 
-/// Each symbol precedes any that is a prefix of it.
+/// The symbol of each operator. The first match is used, so `<=` must precede `<`, and `>=` must precede `>`.
 const SYMBOLS: [(&str, Operator); 7] = [
     ("!=", Operator::Except),
     ("<=", Operator::AtMost),
@@ -31,6 +32,7 @@ const SYMBOLS: [(&str, Operator); 7] = [
     ("~>", Operator::Compatible),
 ];
 
+/// One constraint, such as `>= 1.2`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Term {
     operator: Operator,
@@ -58,7 +60,8 @@ impl Term {
         self.operator == Operator::Compatible && self.components < 3
     }
 
-    /// Tests precedence alone, without the upper limit of `~>`.
+    /// Whether `version` is on an allowed side of the bound. This ignores the upper limit of `~>`, and the rules for
+    /// prereleases and build metadata.
     fn accepts_order(&self, version: &Version) -> bool {
         use Operator::{Above, AtLeast, AtMost, Below, Compatible, Exactly, Except};
         match version.precedence(&self.bound) {
@@ -110,7 +113,8 @@ impl Term {
         }
     }
 
-    /// Formats the term without the last `omitted` period-separated parts of its bound.
+    /// Formats the term without the last `omitted` period-separated parts of its bound. For example, `~> 1.2.0` becomes
+    /// `~> 1.2` if `omitted` is 1.
     fn text(&self, omitted: usize) -> String {
         let bound = self.bound.to_string();
         let bound = bound.rsplitn(omitted + 1, '.').last().unwrap_or_default();

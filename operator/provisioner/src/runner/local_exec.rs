@@ -51,6 +51,7 @@ impl ProvisionerRunner {
             Ok(ProgramOutcome::Exited(status)) if status.success() => return Ok(()),
             Ok(ProgramOutcome::Exited(status)) => status.to_string(),
             Ok(ProgramOutcome::Stopped) => "the run was interrupted".to_owned(),
+            // The run was stopped, but some processes survived. The error describes that.
             Err(error) if error.kind() == std::io::ErrorKind::TimedOut => error.to_string(),
             Err(error) => format!(
                 "could not start the process in {} ({error})",

@@ -18,7 +18,9 @@ use crate::{argument::string, policy::ProvisionerPolicy};
 pub struct ProvisionerRunner {
     policy: ProvisionerPolicy,
     launch: LaunchOptions,
+    /// The default working directory of local commands.
     directory: PathBuf,
+    /// Reads scripts and uploads with the restrictions of the `file` function.
     files: Arc<dyn FunctionContext>,
     stopped: watch::Sender<bool>,
 }
@@ -48,7 +50,7 @@ impl ProvisionerRunner {
         let _ = stopped.wait_for(|stopped| *stopped).await;
     }
 
-    /// Runs `work` until the run is stopped. Dropping it then closes its SSH connection.
+    /// Runs `work`, unless the run is stopped first. `work` is then dropped, which closes its SSH connection.
     async fn until_stopped(&self, work: impl Future<Output = Result<(), String>>) -> Result<(), String> {
         tokio::select! {
             result = work => result,
@@ -82,6 +84,7 @@ impl Provisioners for ProvisionerRunner {
         }
 
         let result = match request.kind {
+            // `local-exec` handles a stop itself, because it must wait until its processes have been killed.
             "local-exec" => self.local_exec(&request).await,
             "remote-exec" => self.until_stopped(self.remote_exec(&request)).await,
             "file" => self.until_stopped(self.file(&request)).await,

@@ -138,7 +138,8 @@ impl ProvisionerRunner {
         result.map_err(|reason| format!("Failed to upload to {destination}: {reason}."))
     }
 
-    /// Copies a directory, or only its contents if `source` does not end in a name.
+    /// Copies the directory `source` into `destination`. If `source` ends in a slash or has no name, as `.` does, only its
+    /// contents are copied.
     async fn copy_tree(&self, session: &Session, source: &str, destination: &str) -> Result<(), String> {
         let mut scp = Scp::start(session, destination, Transfer::Recursive).await?;
 
@@ -239,6 +240,7 @@ impl ProvisionerRunner {
     }
 }
 
+/// Creates or replaces the remote file at `path`.
 async fn write_remote(session: &Session, path: &str, content: &[u8]) -> Result<(), String> {
     let (directory, name) = path.rsplit_once('/').unwrap_or((".", path));
     let directory = if directory.is_empty() { "/" } else { directory };

@@ -63,6 +63,7 @@ pub(super) async fn authenticate(
         return Ok(handle);
     }
 
+    // Without any credentials, try the `none` method, which succeeds if the server requires no authentication.
     if endpoint.private_key.is_none() && endpoint.password.is_none() && !uses_agent {
         let response = handle.authenticate_none(&*endpoint.user).await;
         if response.map_err(connection_lost)?.success() {
@@ -70,7 +71,7 @@ pub(super) async fn authenticate(
         }
     }
 
-    // A host that is still booting may not have created the user yet.
+    // The failure is transient, because a host that is still booting may not have created the user yet.
     Err(ConnectError::Transient(format!(
         "authentication failed for {endpoint}; check the user and credentials in the connection block"
     )))
@@ -146,6 +147,7 @@ async fn try_agent(
     let mut agent = AgentClient::connect_uds(socket).await.map_err(agent_error)?;
     let mut keys = agent.request_identities().await.map_err(agent_error)?;
     if let Some(preferred) = &connection.agent_identity {
+        // `false` sorts first, so the preferred key moves to the front.
         keys.sort_by_key(|key| !key.comment().ends_with(&**preferred));
     }
 

@@ -28,6 +28,7 @@ pub(crate) enum Transfer {
 pub(crate) struct Scp {
     read: ChannelReadHalf,
     write: ChannelWriteHalf<Msg>,
+    /// The bytes from the standard output of `scp` that have not been read yet.
     responses: VecDeque<u8>,
     stderr: String,
     /// The exit status of `scp`, once it has exited.

@@ -24,7 +24,7 @@ use crate::{
 /// The delay between connection attempts, which doubles up to the maximum.
 const INITIAL_RETRY_DELAY: Duration = Duration::from_secs(1);
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(20);
-/// A century, which prevents the deadline from overflowing.
+/// The longest connection timeout, a century. A longer one could overflow the deadline.
 const MAX_CONNECT_TIMEOUT: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 /// The time limit for operations that a connected server should complete immediately.
 pub(crate) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
@@ -40,6 +40,7 @@ pub(crate) enum Terminal {
 /// An authenticated SSH connection, which closes when dropped.
 pub(crate) struct Session {
     handle: Client,
+    /// The connection to the bastion host, which must stay open because it carries the session.
     _bastion: Option<Client>,
 }
 
@@ -54,6 +55,7 @@ impl Session {
                 Ok(Ok(session)) => return Ok(session),
                 Ok(Err(ConnectError::Permanent(reason))) => return Err(reason),
                 Ok(Err(ConnectError::Transient(reason))) => last_error = reason,
+                // The deadline has passed, which is reported below with the error of the previous attempt.
                 Err(_) => {}
             }
 
@@ -104,13 +106,17 @@ impl Session {
                 (Pty::TTY_OP_ISPEED, 14_400),
                 (Pty::TTY_OP_OSPEED, 14_400),
             ];
+            let want_reply = false;
+            let (columns, rows) = (80, 40);
             channel
-                .request_pty(false, "xterm", 80, 40, 0, 0, &modes)
+                .request_pty(want_reply, "xterm", columns, rows, 0, 0, &modes)
                 .await
                 .map_err(connection_lost)?;
         }
 
-        channel.exec(true, command).await.map_err(connection_lost)?;
+        // With a reply, a server that rejects the command sends `ChannelMsg::Failure`.
+        let want_reply = true;
+        channel.exec(want_reply, command).await.map_err(connection_lost)?;
         Ok(channel)
     }
 
@@ -160,6 +166,7 @@ async fn connect_directly(endpoint: &Endpoint, policy: &ProvisionerPolicy) -> Re
             .get_ref()
             .and_then(|inner| inner.downcast_ref::<FetchError>())
         {
+            // The egress policy denied the address, so a retry cannot succeed.
             Some(denied) => Err(ConnectError::Permanent(denied.text.clone())),
             None => Err(ConnectError::Transient(error.to_string())),
         },
