@@ -12,13 +12,21 @@
 //! Invariants:
 //! - A state that is unreadable is never treated as empty.
 //! - Saving the state is atomic.
-//! - A lock is taken over only after its holder is gone. Fencing numbers reject late writes by that holder.
+//! - A lock is taken over only after its holder is gone. In a cluster, each acquisition gets a higher *fencing number*,
+//!   and a Secret that records a higher number rejects the late writes of the earlier holder.
 //! - A journal is replayed only over the state that it was written for.
 //! - No part of a state has an owner reference, so neither a deletion nor a restore lets the garbage collector remove it.
-//! - The state Secret stays marked as being re-encrypted until the state, its journal and its history use the same key.
+//! - After a change of the encryption key, the state Secret is marked as being re-encrypted until the state, its journal
+//!   and its history all use the same key.
 //! - Errors and logs name objects and causes, never stored values.
 //!
-//! Both [`mod@file`] and [`kube`] use `recovery` to replay a journal, and `lock_info` to describe a lock's holder.
+//! | Module | Contents |
+//! |---|---|
+//! | [`mod@file`] | The store for local files |
+//! | [`kube`] | The store for Secrets and Leases |
+//! | `recovery` | Replays a journal over a state, for both stores |
+//! | `lock_info` | Describes the holder of a lock, for both stores |
+//! | `compat` | Former names of released exports |
 
 mod compat;
 pub mod file;

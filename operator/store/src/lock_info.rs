@@ -9,7 +9,9 @@ use serde::{Deserialize, Serialize};
 /// The Terraform version that the store writes to locks and recovered states.
 pub(crate) const TERRAFORM_VERSION: &str = "1.15.5";
 
-/// The `Info` of a CLI command's lock that expires. A stored format. Terraform displays it, and replaces it with its next lock.
+/// The value of [`LockInfo::info`] that marks a CLI command's lock as one that expires. A stored format.
+///
+/// Terraform only displays that field, and overwrites it when it takes the lock, so its own locks never have the mark.
 const EXPIRING: &str = "expires unless renewed";
 
 /// The description that is stored with a held lock.

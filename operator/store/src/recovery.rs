@@ -34,7 +34,7 @@ pub struct ArchivedState {
     pub archived_at: String,
 }
 
-/// An Operation whose change is in the state. A stored format.
+/// Identifies an Operation whose change has been saved in the state. A stored format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CompletedOperation {
     /// The object's name, which a restore preserves.
@@ -57,11 +57,11 @@ pub struct Recovered {
     pub begun: Option<String>,
     /// The owning Workspace. While it exists, no other Workspace may use the state.
     pub owner: Option<StateOwner>,
-    /// The text that was stored with `KubeStore::set_record`.
+    /// The Workspace's own data, which it stored with `KubeStore::set_record`. The store does not interpret this text.
     pub record: Option<String>,
     /// The last Operations that changed the state, newest first.
     pub operations: Vec<CompletedOperation>,
-    /// The earlier versions of the state when one was last archived, newest first.
+    /// The earlier versions of the state, newest first. The list was recorded when the history was last updated.
     pub history: Vec<ArchivedState>,
     /// The name of the key that encrypts the state, its journal and its history.
     pub encryption_key: Option<String>,
@@ -80,6 +80,7 @@ pub struct PulledState {
 }
 
 impl PulledState {
+    /// `stored` is the state file as it was read. It is encoded again only if the journal has added changes.
     pub(crate) fn new(mut recovered: Recovered, stored: Option<Vec<u8>>) -> Result<Self, Diags> {
         let bytes = recovered.take_unsaved()?.or(stored);
         Ok(Self { recovered, bytes })
@@ -134,6 +135,7 @@ pub(crate) fn recover(
     });
     match covered {
         Some(covered) => recover_by_replay(saved, &journal.since(covered)),
+        // Neither names this state file. Skip the records that an earlier save is known to have included.
         None => {
             let known = checkpoint.map_or(0, |checkpoint| checkpoint.covered);
             let covered = known.max(journal.covered());
@@ -180,6 +182,7 @@ pub(crate) fn describe_changes(intents: &[Intent]) -> String {
     changes.join(", ")
 }
 
+/// Applies the outcomes in `records` to `saved`, and adds warnings about recovered and uncertain changes.
 fn recover_by_replay(saved: State, records: &[Record]) -> Result<Recovered, Diags> {
     let (state, uncertain) = replay(saved.clone(), records)?;
 
@@ -214,8 +217,9 @@ fn recover_by_replay(saved: State, records: &[Record]) -> Result<Recovered, Diag
 }
 
 impl Recovered {
-    /// If the journal added changes, increments the serial and returns the state file. Terraform cannot see the changes
-    /// until it is saved.
+    /// If the journal added changes, clears `changed`, increments the serial and returns the new state file.
+    ///
+    /// Terraform does not read the journal, so it sees those changes only after the caller has saved that file.
     pub(crate) fn take_unsaved(&mut self) -> Result<Option<Vec<u8>>, Diags> {
         if !std::mem::take(&mut self.changed) {
             return Ok(None);

@@ -63,12 +63,12 @@ pub(super) struct NewFile {
     temporary: TemporaryPath,
 }
 
-/// Removes the file when dropped, unless it has been renamed.
+/// The path of a temporary file, which is removed when this is dropped. After a rename, there is nothing to remove.
 struct TemporaryPath(PathBuf);
 
 impl Drop for TemporaryPath {
     fn drop(&mut self) {
-        // The next write removes a file that remains.
+        // A failure is harmless, because the next write removes a leftover file.
         let _ = fs::remove_file(&self.0);
     }
 }

@@ -47,10 +47,12 @@ pub(super) struct Lock {
     /// Closing the file releases the lock.
     _file: File,
     info_file: PathBuf,
+    /// Whether this process wrote `info_file`, and must therefore remove it.
     wrote_info: bool,
 }
 
-/// A released lock can remain held briefly, because a forked child shares all descriptors until it calls `exec`.
+/// How many times the lock is tried. It can remain held briefly after its holder has released it, because a forked child
+/// shares all descriptors until it calls `exec`.
 const MAX_ATTEMPTS: u32 = 20;
 const RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(50);
 

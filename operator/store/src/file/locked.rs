@@ -33,12 +33,13 @@ pub(super) struct LockedState {
     pub(super) paths: Paths,
     /// The open state file, which holds Terraform's lock. `None` if it does not exist yet.
     state_file: Option<File>,
-    /// The digest of the state file that this run started with, until a save replaces it. `None` if it is missing or empty.
+    /// The digest of the state file that this run started with, which the first save uses to decide whether a backup is
+    /// needed. `None` after that save, or if the file was missing or empty.
     initial_digest: Option<String>,
     pub(super) journal: Journal,
     /// The journal file, if it is open.
     log: Option<JournalFile>,
-    /// The number of the last record before this run.
+    /// The number of the last journal record before this run. [`Self::save`] counts the run's records from here.
     pub(super) base_record: u64,
     /// Declared last, so that it is released after the files are closed.
     _lock: Lock,
@@ -115,7 +116,8 @@ impl LockedState {
         Ok((Box::new(locked), recovered))
     }
 
-    /// Replays the journal, saves its changes, and restarts it from the stored state.
+    /// Replays the journal and saves the recovered changes. The journal then restarts from the stored state, and
+    /// retains only the uncertain changes.
     fn recover(paths: Paths, mut file: LockedFile) -> Result<(Self, Recovered), Diags> {
         let prior = file.prior.take();
         let lines = disk::read(&paths.journal).map_err(|error| error.diags(READ_FAILED))?;
@@ -173,6 +175,7 @@ impl LockedState {
         Ok(self.log.insert(JournalFile { file, valid_len }))
     }
 
+    /// Adds records to the journal file, which is created if necessary, and then to the journal in memory.
     pub(super) fn append(&mut self, records: Vec<Record>) -> Result<(), Diags> {
         let mut lines = self.journal.lines(&records)?;
         if self.log.is_none() {
@@ -223,6 +226,7 @@ impl LockedState {
         }
 
         let save_error = |error: DiskError| error.diags(SAVE_FAILED);
+        // Only the first save of a run creates a backup, and only if it changes the state.
         let needs_backup = self
             .initial_digest
             .as_ref()
@@ -231,6 +235,7 @@ impl LockedState {
             back_up(state_file, &self.paths.backup).map_err(save_error)?;
         }
 
+        // Terraform's lock belongs to a file, not to its path, so the new file is locked before it replaces the old one.
         let file = new_state.commit(lock::lock_state).map_err(save_error)?;
         self.initial_digest = None;
         self.state_file = Some(file);
@@ -274,6 +279,7 @@ fn write_state(path: &Path, encode: StateEncoder) -> Result<(NewFile, String), D
     let save_error = |error: DiskError| error.diags(SAVE_FAILED);
     let mut new = NewFile::create(path).map_err(save_error)?;
 
+    // The encoder's sink cannot return an error. Store the first one, and skip the remaining pieces.
     let mut written = Ok(());
     let digest = digest_streamed(encode, |piece| {
         if written.is_ok() {
@@ -285,7 +291,7 @@ fn write_state(path: &Path, encode: StateEncoder) -> Result<(NewFile, String), D
     Ok((new, digest))
 }
 
-/// Copies the state through the handle that holds the lock.
+/// Copies the state to `backup`. It uses the handle that holds Terraform's lock, which closing a second one would release.
 fn back_up(mut state: &File, backup: &Path) -> Result<(), DiskError> {
     let mut new = NewFile::create(backup)?;
     new.fill(|file| {
@@ -295,7 +301,7 @@ fn back_up(mut state: &File, backup: &Path) -> Result<(), DiskError> {
     new.commit(|_| Ok(())).map(drop)
 }
 
-/// Reads through the handle that holds the lock.
+/// Reads the whole state file. It uses the handle that holds Terraform's lock, which closing a second one would release.
 fn read_locked(mut file: &File, path: &Path) -> Result<Vec<u8>, Diags> {
     let mut bytes = Vec::new();
     file.rewind()
@@ -323,6 +329,7 @@ pub(super) fn read_unlocked(paths: &Paths) -> Result<(Recovered, Option<Vec<u8>>
     }
 }
 
+/// Replays the journal over the state, and adds the digest of the last plan whose apply started.
 fn recover_files(paths: &Paths, state: Option<&[u8]>, journal: &Journal) -> Result<Recovered, Diags> {
     let begun = disk::read(&paths.begun).map_err(|error| error.diags(READ_FAILED))?;
     let begun = begun.and_then(|bytes| String::from_utf8(bytes).ok());

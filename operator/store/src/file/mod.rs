@@ -2,6 +2,14 @@
 //!
 //! One process at a time can open a state, and holds its lock until the store is dropped. File I/O runs on blocking
 //! threads.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `locked` | Reads, saves and journals a state under its lock |
+//! | `lock` | The lock, which excludes other Ashlar processes and Terraform |
+//! | `paths` | The paths of a state and its related files |
+//! | `disk` | Atomic and durable file operations |
+//! | `workspaces` | Lists, creates and selects Terraform workspaces |
 
 mod disk;
 mod lock;
@@ -108,12 +116,14 @@ impl FileStore {
     pub async fn record_resolutions(&self, records: Vec<Record>) -> Result<(), Diags> {
         self.with_inner(move |inner| {
             inner.append(records)?;
+            // `save` counts the records of the apply from here, so every later save covers the resolutions.
             inner.base_record = inner.journal.last();
             Ok(())
         })
         .await
     }
 
+    /// Runs `work` on a blocking thread, with exclusive access to the open files.
     async fn with_inner<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut LockedState) -> Result<T, Diags> + Send + 'static,
@@ -144,7 +154,8 @@ pub struct StateLock {
 }
 
 impl StateLock {
-    /// Like [`FileStore::try_open`], but faster for a large state. It also saves the changes of an interrupted run.
+    /// Locks and reads the state like [`FileStore::try_open`], and also saves the changes of an interrupted run. It is
+    /// faster for a large state without a journal, because the state is then not hashed.
     pub async fn try_open(
         file: impl Into<StateFile>,
         operation: &str,
@@ -155,6 +166,7 @@ impl StateLock {
     }
 }
 
+/// The files to lock, and the description of this process as the lock's holder.
 fn lock_request(file: StateFile, operation: &str) -> (Paths, LockInfo) {
     let paths = Paths::of(&file);
     let info = LockInfo {

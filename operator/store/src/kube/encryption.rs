@@ -21,18 +21,23 @@ const MIN_KEY_BYTES: usize = 32;
 const FINGERPRINT_BYTES: usize = 8;
 const NONCE_BYTES: usize = 24;
 
-/// The keys in one Secret. The default value has none, and stores data unencrypted.
+/// The encryption keys that a user supplies in one Secret. The default value has none, and stores data unencrypted.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Keyring {
+    /// The name of that Secret. Empty in the default value.
     secret: String,
-    /// The entry that encrypts. All entries decrypt.
+    /// The name of the *active* key, which encrypts new data. Every key can decrypt.
     active: Option<String>,
+    /// The keys, by the name of their entry in the Secret.
     keys: BTreeMap<String, Key>,
 }
 
+/// The values that are derived from one entry of the Secret.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 struct Key {
+    /// Identifies the key in an encrypted value without revealing it, so that the entry can be renamed.
     fingerprint: [u8; FINGERPRINT_BYTES],
+    /// The XChaCha20-Poly1305 key.
     cipher: [u8; 32],
 }
 
@@ -44,7 +49,7 @@ pub(super) struct KeyReference {
     fingerprint: String,
 }
 
-/// Authenticated with a value, so that one kind cannot be substituted for another.
+/// The kind of an encrypted value. It is authenticated with the value, so that one kind cannot be substituted for another.
 #[derive(Clone, Copy)]
 pub(super) enum Content {
     State = 1,
@@ -90,6 +95,7 @@ impl Keyring {
         }
     }
 
+    /// A keyring without an active key. Entries that are too short to be keys are skipped.
     fn of_entries(secret: &str, data: &BTreeMap<String, Vec<u8>>) -> Self {
         let keys = data
             .iter()
@@ -112,7 +118,7 @@ impl Keyring {
         })
     }
 
-    /// The same keys, in a Secret with another name.
+    /// Returns the same keys, recorded as belonging to the Secret named `secret`.
     #[must_use]
     pub fn stored_in(self, secret: String) -> Self {
         Self { secret, ..self }
@@ -139,7 +145,7 @@ impl Keyring {
         used == self.active().map(|key| &key.fingerprint[..])
     }
 
-    /// Returns `plaintext` unchanged if there is no active key.
+    /// Encrypts `plaintext` with the active key, or returns it unchanged if no key is active.
     pub(super) fn encrypt(&self, content: Content, plaintext: Vec<u8>) -> StoreResult<Vec<u8>> {
         let Some(key) = self.active() else {
             return Ok(plaintext);
@@ -157,7 +163,8 @@ impl Keyring {
         Ok([HEADER, &key.fingerprint, &nonce, &ciphertext].concat())
     }
 
-    /// Returns an unencrypted value unchanged. `object` names the object in an error.
+    /// Decrypts `value` with the key that its fingerprint identifies, or returns it unchanged if it is not encrypted.
+    /// `object` names the object in an error.
     pub(super) fn decrypt<'a>(
         &self,
         content: Content,

@@ -23,10 +23,10 @@ pub const MAX_STATE_BYTES: u64 = 256 * 1024 * 1024;
 /// Kubernetes limits a label value to this many characters.
 const MAX_LABEL_LENGTH: usize = 63;
 
-/// The fencing number of the object's last writer.
+/// The fencing number of the object's last writer. [`super::lease`] defines that number.
 pub(super) const FENCE: &str = "ashlar.dev/fence";
-/// The number of the last journal record that the state includes, and that state's digest. Other tools do not update
-/// it.
+/// The *checkpoint* of Ashlar's last save: the number of the last journal record that the state includes, and that state's
+/// digest. Other tools do not update it when they replace the state.
 pub(super) const COVERED: &str = "ashlar.dev/journal-covered";
 /// The digest of the last plan whose apply began.
 pub(super) const STARTED_PLAN: &str = "ashlar.dev/begun-plan";
@@ -34,19 +34,20 @@ pub(super) const STARTED_PLAN: &str = "ashlar.dev/begun-plan";
 pub(super) const OWNER: &str = "ashlar.dev/workspace";
 /// The name of the Terraform workspace, if the label `tfstateWorkspace` has a derived form of it.
 pub(super) const TERRAFORM_WORKSPACE: &str = "ashlar.dev/terraform-workspace";
-/// Data that the Workspace needs even if its status is lost. The store does not interpret it.
+/// The *record*: data that the Workspace needs even if its status is lost. The store does not interpret it.
 pub(super) const RECORD: &str = "ashlar.dev/record";
-/// Identifies the versions of an external copy of the state that may be overwritten.
+/// The *replica record*, which identifies the versions of an external copy of the state that may be overwritten. It is
+/// unrelated to the operator's replicas.
 pub(super) const REPLICA: &str = "ashlar.dev/replica";
 /// The namespace and name of the Secret that a state was moved from.
 pub(super) const MOVED_FROM: &str = "ashlar.dev/moved-from";
 /// Informational: the changes whose outcome was unknown when the Workspace released the state.
 pub(super) const UNCERTAIN: &str = "ashlar.dev/uncertain-changes";
-/// The key that encrypts the state.
+/// Names the key that encrypts the state, and the Secret that holds that key.
 pub(super) const ENCRYPTION: &str = "ashlar.dev/encryption";
-/// Present until the state, the journal and the history all use the same key.
+/// Marks a change of the key as unfinished. It is removed when the state, the journal and the history all use the same key.
 pub(super) const REENCRYPTING: &str = "ashlar.dev/reencrypting";
-/// The earlier versions of the state.
+/// Describes the earlier versions of the state, which are stored in Secrets of their own.
 pub(super) const HISTORY: &str = "ashlar.dev/history";
 /// The last Operations that changed the state.
 pub(super) const OPERATIONS: &str = "ashlar.dev/operations";
@@ -61,12 +62,17 @@ pub(super) const LOCK_INFO: &str = "app.terraform.io/lock-info";
 #[derive(Clone, Debug, PartialEq)]
 pub struct Slot {
     namespace: String,
+    /// The name of the Terraform workspace.
     workspace: String,
     /// The form of `workspace` in names and labels.
     workspace_label: String,
+    /// The backend's `secret_suffix`.
     suffix: String,
+    /// The labels that the backend adds to Terraform's own.
     labels: BTreeMap<String, String>,
+    /// The size limit of the decompressed state.
     max_bytes: u64,
+    /// The keys from [`Self::with_keyring`].
     keyring: Option<Arc<Keyring>>,
 }
 
@@ -74,7 +80,8 @@ impl Slot {
     /// The location that Terraform's `kubernetes` backend uses with these settings. `labels` are added to Terraform's
     /// own, and are part of the selector with which Terraform finds the state.
     ///
-    /// That backend cannot store a workspace such as `prod_eu`. Its objects get names with a hash.
+    /// That backend cannot store a workspace whose name is invalid in a Secret's name, such as `prod_eu`. Ashlar gives the
+    /// objects of such a workspace names that contain a hash.
     pub fn new(
         namespace: &str,
         workspace: &str,
@@ -125,8 +132,10 @@ impl Slot {
         Ok(slot)
     }
 
-    /// The location that an object's labels name. `workspace` counts only if `label` is derived from it, so a lost or
-    /// edited annotation never selects other objects.
+    /// The location that an object's labels name. `label` is the value of `tfstateWorkspace`, and `workspace` is that of the
+    /// annotation [`TERRAFORM_WORKSPACE`].
+    ///
+    /// `workspace` is ignored unless `label` is derived from it, so a lost or edited annotation never selects other objects.
     pub(super) fn from_labels(
         namespace: &str,
         label: &str,
@@ -198,7 +207,8 @@ impl Slot {
         format!("ashlar-journal-{}-{}", self.workspace_label, self.suffix)
     }
 
-    /// If `name` is an additional part of a state that Terraform split, returns its number.
+    /// If `name` is an additional part of this state, returns its number. Terraform splits a large state into the state
+    /// Secret and further Secrets named `SECRET-part-1`, `SECRET-part-2` and so on.
     pub(super) fn part(&self, name: &str) -> Option<u32> {
         let number = name.strip_prefix(&self.secret())?.strip_prefix("-part-")?;
         number
@@ -226,7 +236,8 @@ impl Slot {
         own.into_iter().chain(self.labels.clone()).collect()
     }
 
-    /// The annotation of the state Secret that records what its labels cannot.
+    /// The annotation that records the workspace's real name on the state Secret. It has no value if the label already has
+    /// that name.
     pub(super) fn workspace_annotation(&self) -> (&'static str, Option<String>) {
         let is_derived = self.workspace != self.workspace_label;
         (TERRAFORM_WORKSPACE, is_derived.then(|| self.workspace.clone()))
@@ -270,7 +281,8 @@ impl Slot {
         format!("ashlar-keys-{}", self.suffix)
     }
 
-    /// The Secret with the operator's copy of the keys. The prefix makes a terminating namespace hold it as it holds chunks.
+    /// The name of the Secret with the operator's copy of the keys. It starts like the name of a chunk, so that the chart's
+    /// admission policy also protects it in a terminating namespace.
     pub(super) fn key_copy(&self) -> String {
         format!("ashlar-chunk-keys-{}-{}", self.workspace_label, self.suffix)
     }
@@ -294,10 +306,12 @@ impl Slot {
     }
 }
 
-/// The form of a Terraform workspace's name in object names and labels: the name itself if possible, or else `prod.eu.hHASH`.
+/// The form of a Terraform workspace's name in object names and labels. That is the name itself if it is valid there, and
+/// otherwise a *derived* form: `prod_eu` becomes `prod.eu.hHASH`.
 ///
-/// A hyphen separates it from the suffix, and both can contain more hyphens. A derived form has none, and a name that begins
-/// like one is derived too. No other workspace and suffix can therefore produce the same Secret name.
+/// The Secret is named `tfstate-WORKSPACE-SUFFIX`, which is ambiguous because both parts can contain hyphens. A derived form
+/// therefore has no hyphen, and a valid name that looks derived up to its first hyphen is replaced too. No other workspace
+/// and suffix can then produce the Secret name of a derived form.
 fn workspace_label(name: &str) -> String {
     let hash = short_hash(&[name]);
     let first_part = name.split('-').next().unwrap_or_default();

@@ -1,8 +1,8 @@
 //! Creates the Kubernetes clients of the operator, its Jobs, the CLI and the kubectl plugin.
 //!
 //! Quota admission rejects a request with a conflict if it cannot update the usage of a ResourceQuota, which is common
-//! with concurrent writers. The request had no effect, so these clients repeat it. A client that sends its requests through one of
-//! them, such as a cache or an impersonating client, inherits that behavior.
+//! with concurrent writers. The request had no effect, so a client from [`request_client`] repeats it. Anything that sends
+//! its requests through such a client, such as a cache or an impersonating client, inherits that behavior.
 
 use std::time::Duration;
 
@@ -47,7 +47,8 @@ fn connect(mut config: Config) -> Result<Client, ClientError> {
 
 /// Whether a request was rejected with a conflict that does not concern its own object, so that it can be repeated unchanged.
 ///
-/// A creation has no resource version that could be outdated. An update or a server-side apply does, so its conflict must name a quota.
+/// A creation has no resource version that could be outdated, so any conflict other than "already exists" counts. An update
+/// or a server-side apply can conflict with its own object, so its conflict counts only if it names a quota.
 pub(crate) fn is_quota_conflict(status: &Status, is_creation: bool) -> bool {
     // The suffix also matches OpenShift's `clusterresourcequotas`.
     let details = status.details.as_ref();

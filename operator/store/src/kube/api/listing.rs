@@ -1,4 +1,4 @@
-//! Lists the metadata of Secrets that a tenant can write.
+//! Lists the metadata of Secrets. Tenants can write those Secrets, so only the fields that the store needs are decoded.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,8 @@ struct Item {
     metadata: Metadata,
 }
 
-/// Omits `managedFields`, with which the author of one Secret could make the whole list fail to decode.
+/// The decoded part of a Secret's metadata. It omits `managedFields`, with which the author of one Secret could make the
+/// whole list fail to decode.
 #[derive(Deserialize)]
 struct Metadata {
     name: Option<String>,

@@ -18,7 +18,7 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use super::client::is_quota_conflict;
 
-/// Longer than the API server's own timeout for a write.
+/// The time limit of one request, which is longer than the API server's own timeout for a write.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(35);
 /// The delays between attempts while the server is unreachable or overloaded.
 pub(crate) const RETRY_DELAYS: [Duration; 5] = [
@@ -165,7 +165,7 @@ impl StoreError {
 /// Why a request failed, without the contents of any object.
 fn explain(error: &Error) -> String {
     match error {
-        // Quotas, admission and terminating namespaces use this code too.
+        // Quotas, admission and terminating namespaces also return 403. RBAC's message has the form "User X cannot get ...".
         Error::Api(status) if status.code == 403 && status.message.contains(" cannot ") => format!(
             "{}. Grant this RBAC permission to the user or ServiceAccount that runs Ashlar",
             status.message

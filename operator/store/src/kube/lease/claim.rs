@@ -18,8 +18,9 @@ use crate::{
     kube::names::{LOCK_INFO, LOCKED_BY, Slot},
 };
 
-/// The replica that holds a lock. A stored format. It is valid only for the lock `id`, because a forced unlock can
-/// leave it behind.
+/// The annotation that names the replica which holds a lock. A stored format.
+///
+/// It is valid only for the lock with the ID `id`. Another tool that unlocks the Lease can leave it behind.
 #[derive(Serialize, Deserialize)]
 struct LockedBy {
     id: String,
@@ -30,6 +31,7 @@ struct LockedBy {
 #[derive(Debug, PartialEq)]
 pub(super) enum LeaseStatus {
     Free,
+    /// The Lease already has the ID of this client's lock.
     HeldBySelf,
     Held(Holder),
     /// Not renewed in time.
@@ -78,7 +80,8 @@ pub(super) fn next_step(status: LeaseStatus, contender: Contender<'_>) -> Step {
         // A command has no liveness Lease, so the lock's Lease is the only evidence.
         LeaseStatus::Expired(holder) if holder.replica.is_none() => take_over(holder, contender.is_unchanged),
         LeaseStatus::Expired(holder) if contender.replica.is_none() => Step::Yield(holder),
-        // A replica has one run per state, so an earlier run has failed to release the lock.
+        // The expired lock is this replica's own. A replica has at most one run per state, so the run that took the lock
+        // has ended without releasing it.
         LeaseStatus::Expired(holder) if holder.replica.as_deref() == contender.replica => Step::Take(None),
         LeaseStatus::Expired(holder) if contender.is_holder_gone => take_over(holder, contender.is_unchanged),
         LeaseStatus::Expired(holder) => Step::Yield(holder),
@@ -94,7 +97,8 @@ fn take_over(holder: Holder, is_unchanged: Option<bool>) -> Step {
     }
 }
 
-/// The status of `lease` at `time`, for the client whose lock has the ID `own_id`. That is empty for a mere reader.
+/// The status of `lease` at `time`, for the client whose lock has the ID `own_id`. A client that only reads the status
+/// passes an empty ID.
 pub(super) fn classify(lease: Option<&Lease>, own_id: &str, time: Timestamp) -> LeaseStatus {
     let Some(lease) = lease else {
         return LeaseStatus::Free;
@@ -112,7 +116,8 @@ pub(super) fn classify(lease: Option<&Lease>, own_id: &str, time: Timestamp) -> 
         .and_then(LockInfo::from_json)
         .unwrap_or_default();
     if info.id != id {
-        // Leftover information from an earlier lock must not make this one expire.
+        // The annotation describes an earlier lock. Its `info` may have the mark that makes a lock expire, which must not
+        // apply to the current lock.
         info.info.clear();
         id.clone_into(&mut info.id);
     }

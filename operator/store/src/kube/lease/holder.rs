@@ -37,7 +37,7 @@ impl Holder {
         self.describe(&self.direct_command(slot))
     }
 
-    /// `workspace` is the part of the command that selects the Workspace.
+    /// The kubectl plugin's command that releases this lock. `workspace` is the part of it that selects the Workspace.
     fn plugin_command(&self, workspace: &str) -> String {
         format!("kubectl ashlar force-unlock {workspace} {}", self.quoted_id())
     }
@@ -53,6 +53,7 @@ impl Holder {
         }
     }
 
+    /// The local CLI's command that releases this lock.
     fn direct_command(&self, slot: &Slot) -> String {
         let workspace = match slot.workspace() {
             "default" => String::new(),

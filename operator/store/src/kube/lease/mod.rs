@@ -1,11 +1,26 @@
 //! The state lock: the Lease of Terraform's `kubernetes` backend, extended to expire.
 //!
-//! Terraform sees an ordinary lock. Ashlar also renews it, counts its acquisitions (the *fencing number*), and records
-//! the replica that holds it. A CLI command's lock expires only if it is marked with [`LockInfo::expiring`], which
-//! Terraform's never is. A holder stops writing as soon as it cannot be certain that it still has the lock.
+//! Terraform's lock never expires, so a crash leaves the state locked. Ashlar therefore renews its lock, and records which
+//! operator replica holds it. Terraform still sees an ordinary lock. A CLI command's lock expires only if it is marked with
+//! [`LockInfo::expiring`], which Terraform's never is.
 //!
-//! A lock is taken over only after it and its replica's liveness Lease (its [`Presence`]) have expired, and the lock
-//! has then remained unchanged for 20 seconds. A Job and an `ashlar` command have no liveness Lease.
+//! A lock is taken over only after it has expired, its replica's liveness Lease (the [`Presence`]) has expired too, and the
+//! lock has then remained unchanged for 20 seconds. A Job and an `ashlar` command have no liveness Lease, so only the other
+//! two conditions apply to their locks.
+//!
+//! The previous holder may only have been paused. It stops writing as soon as it cannot be certain that it still has the
+//! lock. In addition, each acquisition increments the *fencing number* in `spec.leaseTransitions`, with which
+//! [`super::secrets::guarded`] rejects that holder's late writes.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `claim` | Decides whether a client may take the lock |
+//! | `renewal` | Renews and releases an acquired lock |
+//! | `presence` | The liveness Lease of a replica |
+//! | `holder` | Describes a lock's holder in messages |
+//! | `force` | Releases a lock at a user's request |
+//! | `time` | Durations and intervals |
+//! | `model` | A test that model-checks `claim` |
 
 mod claim;
 pub(super) mod force;
@@ -58,6 +73,7 @@ pub struct Lock {
     shared: Arc<LockState>,
     /// The task that renews the Lease.
     task: tokio::task::AbortHandle,
+    /// See [`Self::previous_holder`].
     previous: Option<Box<Holder>>,
 }
 
@@ -117,6 +133,8 @@ pub async fn acquire_for_cli(
         .or_diags(SUMMARY)
 }
 
+/// Reads the Lease and follows [`next_step`] until the lock is acquired or left to its holder. `presence` is `None` for a
+/// CLI command.
 async fn try_acquire(
     client: &Client,
     slot: &Slot,
@@ -126,12 +144,13 @@ async fn try_acquire(
 ) -> StoreResult<LockAttempt> {
     let api: Api<Lease> = Api::namespaced(client.clone(), slot.namespace());
     let name = slot.lease();
-    let recorded = recorded_fence(client, slot).await?;
+    let highest_fence = recorded_fence(client, slot).await?;
     let replica = presence.map(Presence::id);
 
     let mut retries = 0;
     // The version of the expired Lease before this client waited for a renewal.
     let mut observed_version = None;
+    // The time at which this client first tried to write the Lease.
     let mut first_write = None;
     loop {
         let current = get_optional(&api, &name).await?;
@@ -139,9 +158,14 @@ async fn try_acquire(
         let version = current
             .as_ref()
             .and_then(|lease| lease.metadata.resource_version.clone());
-        let is_holder_gone = match status.expired_replica().zip(presence) {
-            Some((holder, presence)) if holder != presence.id() => presence.is_gone(holder).await?,
-            _ => false,
+        // This replica's own expired lock needs no liveness check, and a CLI command cannot make one.
+        let is_holder_gone = if let Some(holder) = status.expired_replica()
+            && let Some(presence) = presence
+            && holder != presence.id()
+        {
+            presence.is_gone(holder).await?
+        } else {
+            false
         };
         let contender = Contender {
             replica,
@@ -175,7 +199,7 @@ async fn try_acquire(
             Step::Take(previous) => previous.map(Box::new),
         };
 
-        let lease = acquired(current, slot, replica, &info, recorded);
+        let lease = acquired(current, slot, replica, &info, highest_fence);
         let started = Instant::now();
         first_write.get_or_insert(started);
         match put(&api, Verb::Acquire, &name, &lease).await {
@@ -214,6 +238,7 @@ async fn recorded_fence(client: &Client, slot: &Slot) -> StoreResult<u64> {
 }
 
 impl Lock {
+    /// Wraps a Lease that this client has acquired, and starts renewing it.
     fn start(api: Api<Lease>, slot: &Slot, id: String, lease: Lease, stop: StopFlag) -> Self {
         let shared = Arc::new(LockState::new(api, slot.clone(), id, lease, stop));
         let task = tokio::spawn(renew_periodically(shared.clone())).abort_handle();

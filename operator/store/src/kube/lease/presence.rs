@@ -1,7 +1,12 @@
 //! A replica's *presence*: a Lease that shows that its process is alive.
 //!
-//! A replica's lock is taken over only after its presence has also expired. Each process has a new ID, so a restarted
-//! replica does not keep the locks of its previous process alive.
+//! An expired state lock does not prove that its holder has stopped: the replica may only be late with that one renewal.
+//! Each replica therefore also renews a Lease of its own, in the operator's namespace. Another replica takes over its state
+//! locks only after that Lease has expired too, or has been deleted.
+//!
+//! Each process has a new ID, so a restarted replica does not keep the locks of its previous process alive.
+//!
+//! A Job cannot access the operator's namespace, so it has an ID but no Lease. See [`Presence::of_job`].
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -18,32 +23,37 @@ use crate::kube::{
 };
 
 const SUMMARY: &str = "Failed to register the operator replica";
+/// The label that selects the Leases of all replicas.
 const LABEL: &str = "ashlar.dev/presence";
 /// The prefix of a Job's ID. Replica IDs contain no slash, so the two cannot collide.
 pub(super) const JOB_PREFIX: &str = "job/";
-const PREFIX: &str = "ashlar-replica-";
-/// Expired presences are deleted once per this many renewals.
+/// A replica's Lease is named with this prefix, followed by the replica's ID.
+const LEASE_PREFIX: &str = "ashlar-replica-";
+/// A replica deletes the expired Leases of all replicas once per this many renewals of its own.
 const SWEEP_EVERY: u32 = 40;
 
-/// This process's liveness Lease, which is renewed until the last clone is dropped.
+/// Identifies this process as a holder of state locks. For a replica, it also renews the liveness Lease until the last
+/// clone is dropped.
 #[derive(Clone)]
 pub struct Presence {
     inner: Arc<Inner>,
 }
 
 struct Inner {
+    /// The ID that this process records in the state locks that it holds.
     id: String,
     /// `None` for a Job, which has no Lease.
     registration: Option<Registration>,
 }
 
+/// A replica's access to the liveness Leases, and the renewal of its own.
 struct Registration {
     registry: Registry,
     /// The task that renews this replica's Lease.
     task: tokio::task::AbortHandle,
 }
 
-/// The Leases of all replicas.
+/// Reads and writes the liveness Leases of all replicas, which are in the operator's namespace.
 #[derive(Clone)]
 struct Registry {
     api: Api<Lease>,
@@ -69,8 +79,10 @@ impl Presence {
         })
     }
 
-    /// The presence of a Job, which cannot access the operator's namespace. It and the replicas regard each other as gone
-    /// once the state lock has expired.
+    /// Creates the presence of a Job, which has an ID but no Lease.
+    ///
+    /// A Job cannot access the operator's namespace. Replicas therefore cannot check whether the Job is alive, and the Job
+    /// cannot check whether a replica is. Between a Job and any other process, the state lock alone decides a takeover.
     pub fn of_job(name: &str) -> Self {
         let id = format!("{JOB_PREFIX}{name}");
         Self {
@@ -81,7 +93,7 @@ impl Presence {
         }
     }
 
-    /// This replica's ID.
+    /// The ID of this replica or Job, as the state locks that it holds record it.
     pub fn id(&self) -> &str {
         &self.inner.id
     }
@@ -92,13 +104,16 @@ impl Presence {
             return Ok(());
         };
         task.abort();
-        let name = format!("{PREFIX}{}", self.inner.id);
+        let name = format!("{LEASE_PREFIX}{}", self.inner.id);
         remove(&registry.api, &name)
             .await
             .or_diags("Failed to delete the replica's Lease")
     }
 
-    /// Whether the presence of the replica `id` is missing or expired. Always true if either process is a Job.
+    /// Whether the holder `id` of an expired state lock counts as stopped, because its liveness Lease is missing or expired.
+    ///
+    /// If this process or the holder is a Job, there is no Lease to read. The result is then true, so that the expiry of
+    /// the state lock alone decides.
     pub(super) async fn is_gone(&self, id: &str) -> StoreResult<bool> {
         let Some(Registration { registry, .. }) = &self.inner.registration else {
             return Ok(true);
@@ -107,7 +122,7 @@ impl Presence {
             return Ok(true);
         }
 
-        let name = format!("{PREFIX}{id}");
+        let name = format!("{LEASE_PREFIX}{id}");
         let lease = get_optional(&registry.api, &name).await?;
         Ok(lease.is_none_or(|lease| is_expired(&lease, ashlar_clock::now())))
     }
@@ -136,6 +151,7 @@ fn new_id(name: &str) -> String {
     }
 }
 
+/// Renews the Lease of the replica `id` until the task is aborted, and occasionally deletes the Leases of stopped replicas.
 async fn renew_periodically(registry: Registry, id: String) {
     let mut renewals = 0_u32;
     loop {
@@ -154,6 +170,7 @@ async fn renew_periodically(registry: Registry, id: String) {
             tracing::debug!(%error, "failed to delete expired replica Leases");
         }
         renewals = renewals.wrapping_add(1);
+        // The delay counts from the start of the renewal, so that slow requests do not lengthen the interval.
         ashlar_clock::sleep(delay.saturating_sub(started.elapsed())).await;
     }
 }
@@ -161,7 +178,7 @@ async fn renew_periodically(registry: Registry, id: String) {
 impl Registry {
     /// Creates or renews the replica's Lease, which no other process writes.
     async fn renew(&self, id: &str) -> StoreResult<()> {
-        let name = format!("{PREFIX}{id}");
+        let name = format!("{LEASE_PREFIX}{id}");
         let object = format!("Lease {}/{name}", self.namespace);
         let mut lease = match send(Verb::Read, &object, self.api.get_opt(&name)).await? {
             Some(lease) => lease,
@@ -189,7 +206,7 @@ impl Registry {
         let params = ListParams::default().labels(&format!("{LABEL}=true"));
         for lease in with_retries(Verb::List, &object, || self.api.list(&params)).await? {
             let name = lease.metadata.name.as_deref().unwrap_or_default();
-            if name.starts_with(PREFIX) && is_expired(&lease, time) {
+            if name.starts_with(LEASE_PREFIX) && is_expired(&lease, time) {
                 remove(&self.api, name).await?;
             }
         }
@@ -197,6 +214,7 @@ impl Registry {
     }
 }
 
+/// Whether a liveness Lease has expired at `time`. A Lease without a renewal time or a duration counts as expired.
 fn is_expired(lease: &Lease, time: Timestamp) -> bool {
     let expiry = lease.spec.as_ref().and_then(expires_at);
     expiry.is_none_or(|expiry| expiry <= time)

@@ -23,7 +23,7 @@ use crate::kube::{
     names::Slot,
 };
 
-/// The pause between two series of attempts.
+/// The pause before a write is repeated during an outage of the API server, after its own quick retries have failed.
 const OUTAGE_RETRY_DELAY: Duration = Duration::from_secs(2);
 
 /// How long a write is repeated while no other client has taken the lock.
@@ -37,17 +37,19 @@ const MAX_RELEASE_ATTEMPTS: u32 = 5;
 pub(crate) struct LockState {
     api: Api<Lease>,
     pub(super) slot: Slot,
+    /// The lock's ID, which is the Lease's `holderIdentity`.
     pub(super) id: String,
+    /// The fencing number of this acquisition.
     fence: u64,
     /// Set when the lock is lost, to stop the run.
     stop: StopFlag,
     /// Whether another client has taken or released the lock. This is permanent.
     lost: AtomicBool,
-    /// Whether the state has been claimed under this lock.
+    /// Whether a store has been opened under this lock. The state's Secrets may then already have this fencing number.
     pub(crate) was_opened: AtomicBool,
     /// The lock is certain to be held until this time.
     until: Mutex<Instant>,
-    /// As last written.
+    /// The Lease as this client last wrote or read it. The next write is conditional on its resource version.
     lease: tokio::sync::Mutex<Lease>,
 }
 
@@ -92,6 +94,7 @@ impl LockState {
         }
     }
 
+    /// Records that the lock is certain to be held until `until`.
     pub(super) fn hold_until(&self, until: Instant) {
         *self.until.lock() = until;
     }
@@ -121,7 +124,8 @@ impl LockState {
         }
     }
 
-    /// Repeats a write during an outage. An apply pauses meanwhile, because each change starts with a journal write.
+    /// Starts the retry state of one write, with which the caller repeats that write during an outage of the API server.
+    /// An apply pauses meanwhile, because each change starts with a journal write.
     pub(crate) fn retries(&self) -> WriteRetries<'_> {
         WriteRetries {
             lock: self,
@@ -130,6 +134,8 @@ impl LockState {
         }
     }
 
+    /// Writes a new renewal time to the Lease, and extends the time for which the lock is certain to be held.
+    ///
     /// Fails with [`StoreError::LockLost`] only if the Lease is known to be deleted or to no longer name this holder.
     async fn renew(&self) -> StoreResult<()> {
         let name = self.slot.lease();
@@ -174,6 +180,7 @@ impl LockState {
         }
     }
 
+    /// Frees or deletes the Lease, with retries. It also succeeds if this client no longer holds the lock.
     pub(super) async fn release(&self, mode: ReleaseMode) -> StoreResult<()> {
         let name = self.slot.lease();
         let params = write_params();
@@ -220,6 +227,7 @@ pub(super) enum ReleaseMode {
 /// The retry state of one write during an outage.
 pub(crate) struct WriteRetries<'a> {
     lock: &'a LockState,
+    /// The time after which the write is no longer repeated.
     until: Instant,
     /// The last request error. It explains a failure better than the missed renewal that follows it.
     cause: Option<StoreError>,

@@ -1,7 +1,8 @@
 //! The timing of Lease renewal and expiry.
 //!
-//! Its holder uses a monotonic clock, and stops writing at the end of the duration. A successor uses the wall clock, which may be
-//! ahead, so it also waits for a renewal before it takes over.
+//! The holder of a Lease measures its duration with a monotonic clock, and stops writing at the end. A client that wants
+//! the lock can only compare the renewal time with its own wall clock, which may be ahead of the holder's. Before it takes
+//! over, that client therefore also waits to see whether the Lease is renewed.
 
 use std::time::Duration;
 

@@ -1,8 +1,8 @@
 //! Compresses and encrypts plans, which contain variable values and the state.
 //!
-//! Each plan has a random key, which is wrapped with its Workspace's key. Each piece is authenticated with the
-//! namespace, UID, digest, its index and the number of pieces, so substituted, reordered or missing pieces fail to
-//! decrypt.
+//! Each plan has a random key, which is itself encrypted (*wrapped*) with its Workspace's key and stored in the *envelope*.
+//! The compressed plan is split into *pieces* that each fit in a Secret. Each piece is authenticated with the namespace,
+//! UID, digest, its index and the number of pieces, so substituted, reordered or missing pieces fail to decrypt.
 
 use std::io::Read;
 
@@ -22,7 +22,7 @@ const COMPRESSION_LEVEL: i32 = 3;
 const KEY_BYTES: usize = 32;
 const NONCE_BYTES: usize = 24;
 
-/// The identity that a ciphertext is bound to.
+/// Identifies the plan that a ciphertext belongs to. Decryption fails with any other values.
 #[derive(Clone, Copy)]
 pub(super) struct Binding<'a> {
     pub(super) namespace: &'a str,

@@ -1,6 +1,7 @@
-//! Stores the operator's copy of the keys of an encrypted state, in one Secret that is encrypted like a plan.
+//! Stores the operator's copy of the keys of an encrypted state, so that a user who removes a key too early loses nothing.
 //!
-//! A terminating namespace holds that Secret until the state is moved. It is moved with the state, and deleted when the state is adopted.
+//! The copy is one Secret, which is encrypted like a plan. In a terminating namespace, the chart's admission policy protects
+//! that Secret until the state has been moved out. The copy is moved with the state, and deleted when the state is adopted.
 
 use std::collections::BTreeMap;
 
@@ -46,13 +47,14 @@ impl KeyCopy {
         }
     }
 
-    /// The same copy, after its state has been moved to `slot`.
+    /// Returns a handle to the same copy at `slot`, to which its state has been moved.
     #[must_use]
     pub fn moved_to(self, slot: Slot) -> Self {
         Self { slot, ..self }
     }
 
-    /// Returns `None` if there is no copy, or if it is corrupt or from another installation or state.
+    /// Reads and decrypts the copy. Returns `None` if there is none, or if it is corrupt or from another installation
+    /// or state.
     pub async fn load(&self) -> Result<Option<Vec<u8>>, Diags> {
         let secret = read(&self.client, &self.slot, &self.slot.key_copy())
             .await

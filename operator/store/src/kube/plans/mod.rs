@@ -1,7 +1,11 @@
 //! Plans, and other data that is encrypted with the operator's master key.
 //!
-//! [`key`] derives the keys, [`envelope`] encrypts, and [`store`] writes the result to Secrets. [`key_copy`] stores the
-//! keys of an encrypted state in the same way.
+//! | Module | Contents |
+//! |---|---|
+//! | [`key`] | The master key, and the keys that are derived from it for each Workspace |
+//! | [`envelope`] | Compresses and encrypts a plan |
+//! | [`store`] | Writes encrypted plans to Secrets |
+//! | [`key_copy`] | A backup of the user's keys for an encrypted state, which is encrypted like a plan |
 
 mod envelope;
 pub(super) mod key;

@@ -1,5 +1,5 @@
-//! Stores encrypted plans in Secrets, by digest. The same store holds a plan's *export* (its JSON form for checks), and
-//! the files that belong to a state.
+//! Stores encrypted plans in Secrets, by digest. The same kind of store holds a plan's *export* (its JSON form for checks),
+//! and the files that an apply writes, which belong to the state.
 //!
 //! Each entry consists of chunks and a manifest Secret that lists them. The manifest is written after the chunks, so an
 //! incomplete plan is never read. Two plans with the same digest can differ in timestamps and IDs. Saving the second
@@ -33,9 +33,10 @@ const STORE_FAILED: &str = "Failed to store the plan";
 const READ_FAILED: &str = "Failed to read plan";
 const KEY: &str = "manifest";
 const EXPORT_PREFIX: &str = "ashlar-export";
-/// The operator holds a compressed export in memory while it sends it, even if a Job has stored it.
+/// The size limit of a compressed export. The operator holds an export in memory while it sends it, even if a Job has
+/// stored it.
 const MAX_EXPORT_BYTES: usize = 64 << 20;
-/// On manifests: the ID of the store.
+/// The label on manifests, whose value is the ID of the store.
 const PLANS_OF: &str = "ashlar.dev/plans-of";
 /// The label on chunks, whose value is the ID of the store. Chunks cannot use `PLANS_OF`, because earlier releases
 /// treat every Secret with that label as a manifest.
@@ -47,10 +48,12 @@ pub struct PlanStore {
     api: Api<Secret>,
     keys: WorkspaceKeys,
     namespace: String,
-    /// The UID of the Workspace, or a hash of the state's name or of the exports' scope.
+    /// The ID of the store, which separates its entries from those of other stores. It is the UID of the Workspace, or a
+    /// hash of the state's name or of the exports' scope.
     id: String,
-    /// Starts the names of the Secrets.
+    /// The prefix of the Secrets' names, which shows whether they hold plans, exports or files.
     prefix: &'static str,
+    /// The object with which new entries are garbage collected.
     owner: Option<OwnerReference>,
 }
 
@@ -81,7 +84,7 @@ impl PlanStore {
         }
     }
 
-    /// The files that belong to a state, whichever Workspace uses it. `keys` must not depend on a Workspace.
+    /// The store for the files that belong to a state, whichever Workspace uses it. `keys` must not depend on a Workspace.
     pub fn of_state(client: &Client, keys: WorkspaceKeys, slot: &Slot) -> Self {
         Self {
             client: client.clone(),
@@ -94,7 +97,8 @@ impl PlanStore {
         }
     }
 
-    /// Saves entries that are garbage collected with the state's Secret. Fails if that does not exist.
+    /// Makes the state's Secret the owner of the entries that this store saves, so that they are garbage collected with it.
+    /// Fails if that Secret does not exist.
     pub async fn owned_by_state(self, slot: &Slot) -> Result<Self, Diags> {
         let metadata = state_metadata(&self.client, slot).await.or_diags(STORE_FAILED)?;
         let missing = || Diag::error(STORE_FAILED, format!("Secret {} does not exist.", slot.secret()));
@@ -120,7 +124,7 @@ impl PlanStore {
         }
     }
 
-    /// Saves entries that are garbage collected with `owner`.
+    /// Makes `owner` the owner of the entries that this store saves, so that they are garbage collected with it.
     #[must_use]
     pub fn owned_by(self, owner: OwnerReference) -> Self {
         Self {
@@ -129,7 +133,7 @@ impl PlanStore {
         }
     }
 
-    /// Saves plans without an owner reference, so that they remain until they are removed explicitly.
+    /// Makes this store save plans without an owner reference, so that they remain until they are removed explicitly.
     #[must_use]
     pub fn without_owner(self) -> Self {
         Self { owner: None, ..self }
@@ -201,6 +205,7 @@ impl PlanStore {
         self.write(digest, envelope, &pieces).await.or_diags(STORE_FAILED)
     }
 
+    /// Writes the chunks and then the manifest. If that replaces an earlier manifest, deletes the earlier chunks.
     async fn write(&self, digest: &str, envelope: Envelope, pieces: &[Vec<u8>]) -> StoreResult<()> {
         self.check_size(pieces.len())?;
         let name = self.name(digest);
@@ -236,7 +241,8 @@ impl PlanStore {
                 chunks.remove(&stored.manifest).await;
                 return Err(error);
             }
-            // Other chunks of this plan are deleted with it. They may belong to a writer that is about to replace the manifest.
+            // The manifest was created, or a transient error leaves that unknown. Skip the sweep: other chunks of this plan
+            // may belong to a writer that is about to replace the manifest. They are deleted with the plan.
             result => return result.map(drop),
         }
 
@@ -343,7 +349,8 @@ impl PlanStore {
         list_names(&self.api, &params).await
     }
 
-    /// The manifest is deleted last, so that an interrupted deletion is repeated.
+    /// Deletes the chunks and the manifest of a plan. The manifest is deleted last, so that an interrupted deletion
+    /// is repeated.
     async fn delete_plan(&self, name: &str) -> StoreResult<()> {
         self.chunks(name).sweep(&[]).await?;
         remove(&self.api, name).await

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::chunks::{CHUNK_BYTES, Chunks, Manifest, split};
 use crate::kube::api::request::{StoreError, StoreResult};
 
+/// The entry that stands for data in chunks. A stored format.
 #[derive(Serialize, Deserialize)]
 struct Pointer {
     note: String,
@@ -18,7 +19,8 @@ pub(crate) fn is_pointer(value: &[u8]) -> bool {
     value.starts_with(b"{")
 }
 
-/// Returns the value of the entry, and the chunks that were written for it. `note` explains a pointer to a user.
+/// Writes `bytes` to chunks if they are too large for one Secret. Returns the value to store in the entry, which is either
+/// `bytes` or a pointer, and the manifest of any chunks. `note` explains a pointer to a user.
 pub(crate) async fn store(
     chunks: &Chunks,
     bytes: Vec<u8>,

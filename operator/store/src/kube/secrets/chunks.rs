@@ -159,8 +159,9 @@ impl Chunks {
         Ok(piece)
     }
 
-    /// Removes chunks that no manifest in `keep` names. Only a writer of this group's manifests may do this. Without
-    /// an owner, it also removes the owner references of the remaining chunks.
+    /// Deletes the chunks of this group that no manifest in `keep` names. Only a writer of the group's manifests may do this.
+    ///
+    /// If the group has no owner, this also removes any owner references from the remaining chunks.
     pub(crate) async fn sweep(&self, keep: &[&Manifest]) -> StoreResult<()> {
         for name in self.obsolete(keep).await? {
             remove(&self.api, &name).await?;
@@ -168,11 +169,11 @@ impl Chunks {
         Ok(())
     }
 
-    /// Like [`Self::sweep`], for a lock holder that may have been paused for longer than its lock lasts. `claimed` holds the manifests,
-    /// or is the Secret of their state.
+    /// Like [`Self::sweep`], for a lock holder that may have been paused for longer than its lock lasts. It must not delete
+    /// the chunks that a later holder has written meanwhile.
     ///
-    /// A later holder claims that Secret before it writes a chunk. If the claim is intact after listing, none of the
-    /// listed chunks belongs to a later holder.
+    /// `claimed` is the Secret that stores the manifests, or the state Secret. A later holder claims that Secret before it
+    /// writes a chunk. If this holder's claim is intact after listing, none of the listed chunks belongs to a later holder.
     pub(crate) async fn sweep_fenced(&self, keep: &[&Manifest], claimed: &GuardedSecret) -> StoreResult<()> {
         let obsolete = self.obsolete(keep).await?;
         if !obsolete.is_empty() {
@@ -184,7 +185,8 @@ impl Chunks {
         Ok(())
     }
 
-    /// Returns the chunks that `keep` does not name. Without an owner, it removes the owner references of the others.
+    /// Returns the names of the chunks that `keep` does not name. If the group has no owner, this also removes any owner
+    /// references from the other chunks.
     async fn obsolete(&self, keep: &[&Manifest]) -> StoreResult<Vec<String>> {
         let referenced: BTreeSet<&str> = keep.iter().flat_map(|manifest| manifest.names()).collect();
         // Use the server's cache, because a consistent list reads every Secret. The next sweep finds any missed chunks.

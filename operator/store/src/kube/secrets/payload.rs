@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::chunks::{Chunks, Manifest, split};
 use crate::kube::api::request::OrDiags;
 
-/// The names and checksums of the Secrets.
+/// A serializable reference to the stored bytes: the names and checksums of their Secrets.
 #[derive(Serialize, Deserialize)]
 pub struct Payload {
     group: String,

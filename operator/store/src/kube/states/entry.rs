@@ -37,7 +37,8 @@ pub struct StateEntry {
 }
 
 impl StateEntry {
-    /// Returns `None` for a Secret whose name does not match its labels, such as a copy or a further part.
+    /// Describes the state in a Secret. Returns `None` if the Secret's name does not match its labels, as for a user's
+    /// backup or an additional part of a state that Terraform split.
     pub fn from_metadata(secret: &ObjectMeta) -> Option<Self> {
         let slot = labeled_slot(secret).filter(|slot| secret.name == Some(slot.secret()))?;
         let moved_from = annotation(secret, MOVED_FROM)

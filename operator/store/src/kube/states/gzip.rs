@@ -7,7 +7,8 @@ use std::{
 
 use flate2::{Compression, bufread::GzDecoder, write::GzEncoder};
 
-/// A larger state is measured before it is read into memory. The size in the gzip trailer could be forged.
+/// A state of up to this size is decompressed directly into memory. A larger one is first decompressed only to count its
+/// bytes, because the size in the gzip trailer could be forged.
 const MAX_UNMEASURED_BYTES: u64 = 32 << 20;
 
 pub(crate) fn compress(bytes: &[u8]) -> Vec<u8> {

@@ -1,8 +1,9 @@
 //! Stores the journal in a Secret, which the first record creates. It has no owner reference.
 //!
-//! Each append rewrites the Secret, so it must stay small. Above a size limit, its lines are *rolled* into chunks.
-//! Records that a saved state includes are dropped at the next write. Unless they are encrypted, the lines are plain
-//! text.
+//! Each append rewrites the Secret, so it must stay small. Above a size limit, its lines are *rolled*: they move into
+//! chunks, and the Secret lists those chunks. The lines that remain in the Secret are the *tail*.
+//!
+//! Records that a saved state includes are dropped at the next write. Unless they are encrypted, the lines are plain text.
 
 use std::collections::BTreeMap;
 
@@ -115,7 +116,8 @@ impl JournalSecret {
         Ok(())
     }
 
-    /// Rewrites the Secret if it is stale. This also removes the owner reference of format 1.
+    /// Rewrites the Secret if it is stale. It is also rewritten if it has an owner reference, which an earlier storage format
+    /// set and which every write removes.
     pub(super) async fn flush(&mut self, lock: &LockState) -> Result<(), Diags> {
         let is_owned = self.secret.secret().metadata.owner_references.is_some();
         if self.secret.exists() && (self.is_stale || is_owned) {
@@ -138,6 +140,7 @@ impl JournalSecret {
         Ok(())
     }
 
+    /// Makes one attempt to append `new_lines`. If the tail becomes too large, all of it is rolled into chunks first.
     async fn try_write(&mut self, lock: &LockState, new_lines: &[u8]) -> StoreResult<()> {
         let keyring = self.slot.keyring();
         let mut tail = [&self.tail, new_lines].concat();

@@ -2,7 +2,10 @@
 //!
 //! Annotations of the state Secret hold what must survive the loss of a Workspace's status. The store does not
 //! interpret two of them: the *record*, which is the Workspace's own data, and the *replica record*, which describes
-//! the copy of the state in an external backend. An Operation's edit and the note that it was made are one write.
+//! the copy of the state in an external backend.
+//!
+//! When an Operation edits the state, the same write also records that Operation as completed, so that a crash cannot
+//! separate the two.
 
 use std::sync::{
     Arc, OnceLock,
@@ -44,6 +47,7 @@ const MAX_OPERATIONS: usize = 100;
 /// writes.
 pub struct KubeStore {
     lock: Arc<LockState>,
+    /// The Workspace that [`Self::begin`] and [`Self::claim`] record as the state's owner.
     owner: Option<StateOwner>,
     state: Mutex<StateSecret>,
     journal: Mutex<JournalSecret>,
@@ -52,7 +56,7 @@ pub struct KubeStore {
     exists: AtomicBool,
     /// The text from [`Self::set_record`].
     record: OnceLock<String>,
-    /// The number of the last record before this run.
+    /// The number of the last journal record before this run. A save counts the run's records from here.
     base_record: u64,
 }
 
@@ -65,6 +69,7 @@ impl KubeStore {
         owner: Option<StateOwner>,
     ) -> Result<(Self, Recovered), Diags> {
         let shared = lock.shared();
+        // The state's metadata is needed only to find the keys of a slot that has none.
         let metadata = if lock.slot().has_keyring() {
             None
         } else {
@@ -110,6 +115,7 @@ impl KubeStore {
         }
         journal.rebase(&stored_digest, &recovered.uncertain, last_record)?;
 
+        // After a change of the key, rewrite the journal, the state and the history with the active one.
         let history = History::new(client, slot);
         if state.needs_reencryption {
             journal.flush(&shared).await?;
@@ -171,6 +177,7 @@ impl KubeStore {
         self.update_history(Some(attempt), current, limit).await
     }
 
+    /// Adds the stored state to the history, deletes the versions beyond `limit`, and lists the others in an annotation.
     async fn update_history(
         &self,
         attempt: Option<&Attempt>,
@@ -183,6 +190,7 @@ impl KubeStore {
             0 => None,
             _ => state.read().await.map_err(failed)?,
         };
+        // There is no version to add, and none to delete.
         if bytes.is_none() && annotation(state.secret(), HISTORY).is_none() {
             return Ok(());
         }
@@ -221,7 +229,8 @@ impl KubeStore {
         self.save_with(state, covered, &[completed]).await
     }
 
-    /// Like [`Self::save_operation`], but also replaces the replica record in the same write.
+    /// Saves a state that an Operation has copied from an external backend. Like [`Self::save_operation`], but also
+    /// replaces the replica record in the same write.
     pub async fn save_copy(
         &self,
         state: &[u8],
@@ -234,6 +243,7 @@ impl KubeStore {
         self.save_with(state, covered, &[completed, replica]).await
     }
 
+    /// The edit that adds `operation` to the front of the completed Operations, and drops the oldest beyond the limit.
     async fn operations_annotation(&self, operation: CompletedOperation) -> AnnotationEdit {
         let mut completed: Vec<CompletedOperation> =
             parse_annotation(self.state.lock().await.secret(), OPERATIONS).unwrap_or_default();
@@ -288,7 +298,7 @@ impl KubeStore {
         self.set_annotations(&[(RECORD, Some(record))]).await
     }
 
-    /// Records that the Workspace owns the state, if there is one.
+    /// Records that the Workspace owns the state, unless the state Secret does not exist or already says so.
     pub async fn claim(&self) -> Result<(), Diags> {
         let annotations = self.ownership();
         let state = self.state.lock().await;
@@ -310,7 +320,7 @@ impl KubeStore {
         self.set_annotations(&self.ownership()).await
     }
 
-    /// The annotations with the owner and the record, as far as this store has them.
+    /// The edits that store the owner and the record. If this store lacks either, the stored annotation is left unchanged.
     fn ownership(&self) -> Vec<AnnotationEdit> {
         let owner = self
             .owner
@@ -353,8 +363,8 @@ impl KubeStore {
         Ok(())
     }
 
-    /// Closes the store when a Workspace releases a retained state. Lists the uncertain changes in an annotation for
-    /// users. The next run on this state still reads them from the journal.
+    /// Closes the store of a state that is *retained*, and so outlives its Workspace. Lists the uncertain changes in an
+    /// annotation for users. The next run on this state still reads them from the journal.
     pub async fn close_retained(self, uncertain: &[Intent]) -> Result<(), Diags> {
         if !uncertain.is_empty() {
             let mut text = describe_changes(uncertain);
@@ -372,6 +382,7 @@ impl KubeStore {
         let failed = |error: StoreError| error.diags("Failed to remove state");
         self.lock.check().map_err(failed)?;
         let state = self.state.into_inner();
+        // A limit of 0 deletes every version.
         self.history
             .archive(None, 0, state.claimed())
             .await
@@ -410,7 +421,8 @@ impl KubeStore {
         self.exists.store(state.exists(), Ordering::SeqCst);
     }
 
-    /// Creates the state Secret if it is missing. It must exist before the journal, which is found through it.
+    /// Creates the state Secret if it is missing. It must exist before the journal does, because a journal is found only
+    /// through its state Secret.
     async fn ensure_state_secret(&self) -> Result<(), Diags> {
         if self.exists.load(Ordering::SeqCst) {
             return Ok(());
@@ -422,7 +434,7 @@ impl KubeStore {
     }
 }
 
-/// Marks the state Secret until the state, its journal and its history all use the active key.
+/// Marks the state Secret as being re-encrypted, so that the next run repeats a re-encryption that is interrupted.
 async fn start_reencryption(lock: &LockState, slot: &Slot, state: &mut StateSecret) -> StoreResult<()> {
     let mut annotations = vec![(REENCRYPTING, Some("true".to_owned()))];
     // While any part is encrypted, an annotation must name the Secret with its key.

@@ -108,7 +108,7 @@ impl StateSecret {
         self.secret.secret()
     }
 
-    /// The claim, which also fences the writes of the history.
+    /// The claimed state Secret. Writers of the history check it to detect that a later holder has taken over.
     pub(super) fn claimed(&self) -> &GuardedSecret {
         &self.secret
     }
@@ -268,8 +268,8 @@ pub(crate) fn pointer_note(slot: &Slot) -> String {
     )
 }
 
-/// Chunks have no owner. After a restore, an owner reference would name a UID that no longer exists, and the garbage collector
-/// would delete them.
+/// The chunks of the state. They have no owner reference: after a restore, it would name a UID that no longer exists, and
+/// the garbage collector would delete them.
 pub(crate) fn chunks(client: &Client, slot: &Slot) -> Chunks {
     Chunks::new(client, slot.namespace(), slot.chunk_group("state"), None)
 }
@@ -346,7 +346,8 @@ pub(crate) fn decrypt_annotation(slot: &Slot, secret: &Secret, key: &str) -> Opt
     String::from_utf8(decrypted.into()).ok()
 }
 
-/// The digest of an encrypted state is encrypted too, because it could confirm a guess of the content.
+/// Encrypts the text of an annotation if the slot has an active key. Even the digest of an encrypted state needs this,
+/// because it could confirm a guess of the content.
 fn encrypt_annotation(slot: &Slot, text: String) -> StoreResult<String> {
     let value = slot.keyring().encrypt(Content::Annotation, text.clone().into())?;
     Ok(if is_encrypted(&value) {

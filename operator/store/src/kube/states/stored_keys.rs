@@ -16,7 +16,8 @@ pub(crate) fn key_reference(state: &ObjectMeta) -> Option<KeyReference> {
     is_subdomain(&reference.secret).then_some(reference)
 }
 
-/// Completes a slot that has no keyring, reading the key Secret with the client's own permissions.
+/// Returns `slot` with the keys that its state needs. If the slot has no keyring and the state is encrypted, this reads the
+/// key Secret that the state's annotation names, with the client's own permissions.
 pub(crate) async fn with_stored_keys<'a>(
     client: &Client,
     slot: &'a Slot,

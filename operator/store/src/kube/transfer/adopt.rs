@@ -1,12 +1,13 @@
-//! Moves a retained state to the Secret that a Workspace uses.
+//! Moves a *retained* state, which has outlived its Workspace, to the Secret that another Workspace uses. The old Secret is
+//! the *source*, and the new one is the *target*.
 //!
 //! 1. The source is marked with its target. From then on, no other target can adopt it.
 //! 2. The uncertain changes are journaled at the target.
 //! 3. One write stores the state, its annotations, and a receipt that identifies this version of the source.
 //! 4. The source is deleted, its state Secret last.
 //!
-//! After an interruption, a target with the receipt continues at step 4, and any other starts again. The locks of a stopped
-//! command expire. If it was only paused, it deletes nothing that a later holder has written.
+//! After an interruption, the command continues at step 4 if the target has the receipt, and otherwise starts again. The
+//! locks of a stopped command expire. If that command was only paused, it deletes nothing that a later holder has written.
 
 use std::time::{Duration, Instant};
 
@@ -43,7 +44,7 @@ const ADOPTED_BY: &str = "ashlar.dev/adopted-by";
 const RECEIPT: &str = "ashlar.dev/adopted-from";
 const LOCK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Receives the records of the source and the target, and returns the one to store.
+/// Merges the records that Workspaces stored with the source and with the target, in that order, and returns the one to store.
 pub type MergeRecords<'a> = &'a (dyn Fn(Option<&str>, Option<&str>) -> Option<String> + Sync);
 
 /// Moves `source` to `target` for the Workspace named `workspace`. The caller has checked that no Workspace uses `source`.
@@ -100,6 +101,7 @@ pub async fn is_adopted_from(
     Ok(receipt.is_some_and(|receipt| receipt.starts_with(&format!("{namespace}/{secret} "))))
 }
 
+/// The arguments of [`adopt_state`].
 struct Adoption<'a> {
     client: &'a Client,
     source: &'a StateEntry,
@@ -111,6 +113,7 @@ struct Adoption<'a> {
 }
 
 impl Adoption<'_> {
+    /// Locks a state, and waits up to `lock_timeout` while another client holds it.
     async fn lock(&self, slot: &Slot) -> Result<Lock, Diags> {
         let start = Instant::now();
         loop {
@@ -129,7 +132,9 @@ impl Adoption<'_> {
         }
     }
 
-    /// The source is claimed instead of opened, because an interrupted deletion leaves it unreadable.
+    /// Copies the source unless the target already has its receipt, and then deletes the source.
+    ///
+    /// The source is only claimed, not opened as a store, because an interrupted deletion leaves it unreadable.
     async fn run(&self, source_lock: &Lock) -> Result<(), Diags> {
         let client = self.client;
         let slot = &self.source.slot;
@@ -176,7 +181,8 @@ impl Adoption<'_> {
         }
     }
 
-    /// If the key Secret that the source names is gone, the Workspace's own may have the key.
+    /// Reads the source with the keys that it names. If that fails, tries the target's keys: the source's key Secret may be
+    /// gone, and the Workspace's own may have the same key.
     async fn read_source(&self) -> Result<PulledState, Diags> {
         let slot = &self.source.slot;
         let keyring = self.target.keyring();
@@ -189,7 +195,7 @@ impl Adoption<'_> {
         }
     }
 
-    /// Tries the same keys as [`Self::read_source`].
+    /// Decrypts the source's replica record, if it has one. Tries the same keys as [`Self::read_source`].
     async fn replica_record(&self, source: &GuardedSecret) -> Option<String> {
         let secret = source.secret();
         annotation(secret, REPLICA)?;
@@ -234,8 +240,8 @@ impl Adoption<'_> {
             store.journal(missing).await?;
         }
 
-        // The new name excludes other Workspaces. With the old UID, this Workspace claims the state as a recreated one
-        // would.
+        // The owner gets the adopting Workspace's name, which excludes other Workspaces. It retains the old UID, so the
+        // Workspace then claims the state as if it had been deleted and recreated.
         let owner = recovered.owner.as_ref().map(|owner| StateOwner {
             name: self.workspace.to_owned(),
             uid: owner.uid.clone(),
@@ -291,6 +297,8 @@ async fn read_adopted_from(client: &Client, target: &Slot) -> Result<Option<Stri
     Ok(metadata.and_then(|metadata| metadata.annotations?.remove(RECEIPT)))
 }
 
+/// Step 4: deletes the source's history, chunks, parts, copies of keys, journal and state Secret.
+///
 /// The state Secret is deleted last, because a repeated command finds everything else through it.
 async fn delete_source(
     client: &Client,

@@ -41,9 +41,10 @@ fn is_superseded(fence: u64, current: &Secret) -> bool {
     fence_of(current) > fence
 }
 
-/// The write that claims `current`. `attempt` counts from 0.
+/// Returns `current` with the claimant's fencing number, unless another holder has the right to it. `attempt` counts from 0.
 pub(super) fn claim(mut current: Secret, claimant: Claimant, attempt: usize) -> Result<Secret, Rejection> {
-    // Before the first write, an equal number belongs to the holder of a Lease that was deleted.
+    // A deleted Lease loses its count, so two holders can get the same number. If this holder has not tried to write yet,
+    // an equal number on the Secret must be the other holder's.
     let is_reused = claimant.is_new && attempt == 0 && fence_of(&current) == claimant.fence;
     if is_superseded(claimant.fence, &current) || is_reused {
         return Err(Rejection::Fenced);
@@ -104,7 +105,7 @@ impl Writer {
         desired: &Secret,
     ) -> Result<FailedWrite, Rejection> {
         let Some(current) = current else {
-            // The Secret was deleted, so this may be the only copy of its data.
+            // The Secret was deleted, so this writer may have the only copy of its data. The next attempt creates it again.
             self.record_deletion();
             return Ok(FailedWrite::Repeatable);
         };
@@ -113,10 +114,11 @@ impl Writer {
         }
 
         let digest = data_digest(&current);
-        // An earlier holder can still create a Secret that did not exist to be claimed. It may write the same intent as this
-        // holder, and then only one of them may call the provider.
+        // Equal data does not prove that the write was this holder's. A missing Secret cannot be claimed, so an earlier holder
+        // can still create it, possibly with the same journal intent. Only one of the two may then call the provider, so the
+        // fencing number must match as well.
         let is_own = fence_of(&current) == self.fence && self.unconfirmed.contains(&digest);
-        // Changes to only the labels or annotations are preserved.
+        // Only the data is compared. Another client may change labels or annotations, and the next write preserves them.
         if !is_own && digest != data_digest(&self.last) {
             return Err(Rejection::Changed);
         }

@@ -1,9 +1,12 @@
 //! A Secret that only the current lock holder can write.
 //!
-//! Each write is conditional on the resource version, and records the writer's fencing number. A new holder *claims*
-//! the Secret by writing its own number before it uses the data. An earlier holder's next write then conflicts, and
-//! that holder stops when it reads the higher number. If a response is lost, the Secret's content shows whether the
-//! write succeeded.
+//! A holder can be paused, lose its lock, and then continue to write. Each acquisition of the lock therefore has a higher
+//! *fencing number* than the previous one, and each write records that number and is conditional on the resource version.
+//!
+//! A new holder *claims* the Secret by writing its own number before it uses the data. An earlier holder's next write then
+//! conflicts, and that holder stops when it reads the higher number.
+//!
+//! If the response to a write is lost, the writer reads the Secret, whose content shows whether the write succeeded.
 
 mod fencing;
 #[cfg(test)]
@@ -21,9 +24,10 @@ use crate::kube::{
     names::FENCE,
 };
 
-/// The fencing number with which a Secret is claimed.
+/// A lock holder that is about to claim a Secret.
 #[derive(Clone, Copy)]
 pub(crate) struct Claimant {
+    /// The fencing number of its lock.
     pub(crate) fence: u64,
     /// Whether nothing has been written under this lock yet.
     pub(crate) is_new: bool,
@@ -177,7 +181,8 @@ impl GuardedSecret {
         }
     }
 
-    /// Fails unless the Secret still has this writer's fencing number, or is still absent, so that no later holder has claimed it.
+    /// Checks that no later holder has claimed the Secret. It must still have this writer's fencing number or, if it did not
+    /// exist before, be absent.
     pub(crate) async fn confirm_claim(&self) -> StoreResult<()> {
         match self.read_claimed().await? {
             None if self.exists() => Err(self.fenced()),

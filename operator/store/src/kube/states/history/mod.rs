@@ -1,7 +1,8 @@
 //! Earlier versions of a state, each in a Secret of its own, which is an *entry*. Only the holder of the state lock
 //! writes them.
 //!
-//! Each change takes `claimed`, the state Secret, and fails if a later holder has claimed it.
+//! A holder can be paused and lose its lock to a *successor*. Each function that changes the history therefore takes
+//! `claimed`, the state Secret, and fails if a successor has claimed it.
 
 mod retry;
 mod write;
@@ -63,7 +64,7 @@ struct Entry {
     state: ArchivedState,
     purpose: Option<Purpose>,
     is_chunked: bool,
-    /// As listed, or `None` for a new entry.
+    /// The Secret's resource version when it was listed, or `None` for a new entry.
     resource_version: Option<String>,
 }
 
@@ -77,7 +78,7 @@ pub(crate) struct Version<'a> {
 }
 
 impl History {
-    /// An encrypted history needs a slot with a keyring.
+    /// Opens the history of the state in `slot`. To read encrypted versions, the slot needs a keyring.
     pub fn new(client: &Client, slot: &Slot) -> Self {
         Self {
             client: client.clone(),
@@ -97,7 +98,8 @@ impl History {
         self.read(&self.name(state)).await.or_diags(READ_FAILED)
     }
 
-    /// Adds a version, if there is one that needs an entry, and retains the newest `limit`. Returns the versions that remain.
+    /// Adds the version `added`, unless [`Self::needs_entry`] skips it, and deletes all but the newest `limit` versions.
+    /// Returns the versions that remain.
     pub(crate) async fn archive(
         &self,
         added: Option<Version<'_>>,
@@ -143,14 +145,15 @@ impl History {
         Ok(entries.into_iter().take(limit).map(|entry| entry.state).collect())
     }
 
-    /// Whether `version` must be archived. Retries must not displace the state from before the failing change.
+    /// Whether `version` must be archived. That is always so unless the previous apply failed: repeated attempts of a failing
+    /// change must not push the state from before that change out of the history.
     async fn needs_entry(&self, version: &Version<'_>, newest: Option<&Entry>) -> bool {
         let Some(newest) = newest else {
             return true;
         };
-        let is_successor =
+        let continues_newest =
             newest.state.lineage == version.state.lineage && newest.state.serial <= version.state.serial;
-        if !version.follows_failure || !is_successor {
+        if !version.follows_failure || !continues_newest {
             return true;
         }
 
@@ -209,7 +212,7 @@ impl History {
         ])
     }
 
-    /// Lists the entries, and deletes the chunks that belong to none of them.
+    /// Lists the entries, and deletes the chunks that belong to none of them (the *orphans*).
     async fn entries_without_orphans(&self, claimed: &GuardedSecret) -> StoreResult<Vec<Entry>> {
         let (entries, orphans) = self.entries().await?;
         // The chunks of a successor's unfinished write look like orphans.

@@ -55,7 +55,8 @@ pub(super) enum Need {
 /// Compares an apply that follows a failed one with the purpose of the newest entry.
 pub(super) fn need_after_failure(newest: Option<&Purpose>, next: &Purpose) -> Need {
     match newest {
-        // The entry does not precede a failed apply of this Workspace.
+        // The newest entry was written before a state edit or by another Workspace, so it is not the state from before the
+        // failed apply.
         Some(newest) if newest.change.is_none() || newest.workspace != next.workspace => Need::Always,
         Some(newest) if newest.change == next.change => Need::Never,
         Some(_) | None => Need::IfObjectsDiffer,

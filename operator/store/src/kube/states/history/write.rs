@@ -1,8 +1,11 @@
-//! Writes a history entry for a lock holder that can be paused, and superseded, between any two requests.
+//! Writes a history entry. The writer can be paused between any two requests, and lose its lock to a *successor* meanwhile.
 //!
-//! A successor claims the state Secret before it reads the history. An update therefore names a version that was read before
-//! that claim was checked, and fails if the successor has written the entry. A creation can have no such precondition, so
-//! the claim is checked again afterwards.
+//! A successor claims the state Secret before it reads the history. A write therefore has these steps:
+//!
+//! 1. Read the entry's resource version.
+//! 2. Check that the state Secret is still claimed by this writer.
+//! 3. Write the entry, on the condition that it still has that version. This fails if a successor has written it since.
+//! 4. Check the claim again, because a creation has no version on which it could be conditional.
 
 use ::kube::ResourceExt;
 use k8s_openapi::api::core::v1::Secret;
@@ -95,6 +98,8 @@ impl History {
         let object = self.slot.describe("Secret", name);
         let current = with_retries(Verb::Read, &object, || self.api.get_metadata_opt(name)).await?;
 
+        // If the entry has this writer's fencing number, the write was stored although it failed. It stays if it replaced an
+        // earlier entry or if a successor can read it.
         if let Some(own) = current.filter(|current| current.annotations().get(FENCE) == Some(&fence)) {
             let was_replaced = entry.resource_version.is_some();
             if was_replaced || self.is_usable(name).await? {
@@ -109,8 +114,8 @@ impl History {
         Ok(())
     }
 
-    /// Whether a late entry is readable. A successor may have deleted its chunks as orphans, changed the key, or
-    /// deleted the state.
+    /// Whether an entry that this writer stored after losing its lock is readable. A successor may have deleted its chunks as
+    /// orphans, changed the key, or deleted the state.
     async fn is_usable(&self, name: &str) -> StoreResult<bool> {
         let state = state_metadata(&self.client, &self.slot).await?;
         if state.is_none_or(|state| key_reference(&state) != self.slot.keyring().reference()) {

@@ -49,7 +49,7 @@ pub async fn delete_unused_leases(
             continue;
         }
 
-        // Acquiring a free lock first could make a destroy wait.
+        // Delete a free Lease without acquiring it first, because holding the lock could make a destroy wait.
         match remove_unchanged(&api, &name, &lease).await {
             Err(error) if error.is_conflict() => is_complete = false,
             Err(error) if !error.is_not_found() => return Err(error.diags(SUMMARY)),

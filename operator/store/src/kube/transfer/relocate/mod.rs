@@ -1,7 +1,15 @@
 //! Moves the states out of a terminating namespace, in which no objects can be created. The operator does this before
 //! it destroys the Workspaces of that namespace.
 //!
+//! The chart's admission policy *holds* the Secrets of states, which delays the namespace's deletion until they are gone.
 //! Together, [`move_state`], [`StateCopy::move_to`] and [`delete_leftovers`] remove every Secret for which [`is_held`] is true.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `held` | Which Secrets the policy holds |
+//! | `unchanged` | Copies a state that is encrypted or unreadable |
+//! | `keys` | Copies the keys of an encrypted state |
+//! | `leases` | Locks a state for a move, and deletes the Leases of moved states |
 
 mod held;
 mod keys;
@@ -120,12 +128,13 @@ pub async fn move_state_with_keys(
     if lock_holder(client, from).await?.is_some() {
         return Ok(false);
     }
-    // Locking the target could delay a destroy that already uses it.
+    // The state has already been moved. Return without locking the target, because that could delay a destroy that uses it.
     if state_metadata(client, from).await.or_diags(SUMMARY)?.is_none() {
         return Ok(true);
     }
 
-    // An expired lock is taken over by the usual rules, and the claim rejects the writes of its holder.
+    // The lock has an expired holder. Take it over by the usual rules, and claim the Secrets so that they reject that
+    // holder's late writes.
     if !is_unlocked(client, from).await? {
         let LockAttempt::Held(expired) = lock(client, presence, from, from.namespace()).await? else {
             return Ok(false);
@@ -181,7 +190,11 @@ async fn move_secret(
     moved
 }
 
-/// The original is not locked, because its Lease may not exist. A run that locks it changes its version instead.
+/// Copies the Secret `name` to the target that `lock` protects, and deletes the original. Returns false if the original is
+/// locked or has changed.
+///
+/// The original is not locked here, because its Lease may not exist and cannot be created in a terminating namespace. A run
+/// that opens it meanwhile changes its resource version, which makes the deletion fail.
 async fn move_locked(
     client: &Client,
     from: &Slot,

@@ -27,7 +27,7 @@ use crate::kube::{
     states::{gzip::compress, journal, state, stored_keys::key_reference},
 };
 
-/// The annotations of any moved state.
+/// The annotations that every moved state gets: those copied from `original`, and the one that names its origin.
 pub(super) fn moved_annotations(original: &ObjectMeta) -> Vec<(&'static str, Option<String>)> {
     let value = |key| original.annotations.as_ref()?.get(key).cloned();
     let mut annotations = Vec::from([OWNER, STARTED_PLAN, RECORD, OPERATIONS].map(|key| (key, value(key))));
@@ -74,6 +74,7 @@ pub(super) async fn copy(
     copy_state(client, from, lock, &original, reference).await
 }
 
+/// Copies a journal Secret, and writes its rolled lines to new chunks of the target.
 async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secret) -> StoreResult<()> {
     let to = lock.slot();
     let shared = lock.shared();
@@ -111,6 +112,7 @@ async fn load_rolled(client: &Client, from: &Slot, original: &Secret) -> StoreRe
     Ok(segments)
 }
 
+/// Copies a state Secret and its chunks. `reference` names the key of an encrypted state at the target.
 async fn copy_state(
     client: &Client,
     from: &Slot,
@@ -187,7 +189,8 @@ async fn copy_parts(client: &Client, from: &Slot, to: &Slot, selector: &str) -> 
     Ok(())
 }
 
-/// Claims a Secret of the target. A failed attempt to merge the state may already have written under this lock.
+/// Claims a Secret of the target. The claimant does not count as new, because a failed attempt to merge the state may
+/// already have written under this lock.
 async fn claim(client: &Client, lock: &Lock, template: Secret) -> StoreResult<GuardedSecret> {
     let claimant = Claimant {
         fence: lock.shared().fence(),
