@@ -18,7 +18,7 @@ pub struct CommitMetadata {
 }
 
 impl CommitMetadata {
-    /// A malformed part is omitted, because the files are usable without it.
+    /// Reads the metadata from a raw commit object. A malformed part is omitted, because the files are usable without it.
     pub(crate) fn parse(object: &[u8]) -> Self {
         let fields = || CommitRefIter::from_bytes(object, gix_hash::Kind::Sha1);
         Self {

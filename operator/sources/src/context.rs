@@ -29,6 +29,7 @@ impl FetchContext {
         }
     }
 
+    /// Returns a copy whose time limit starts again.
     pub(crate) fn with_new_deadline(&self) -> Self {
         Self::new(&self.http, &self.cache)
     }

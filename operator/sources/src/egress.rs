@@ -18,7 +18,9 @@ pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 /// Decides which IP addresses may be contacted, and whether local files may be sources.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EgressPolicy {
+    /// False for the CLI, which may contact any address and read local files.
     restricted: bool,
+    /// The networks that are allowed although a restricted policy would block them.
     permitted: Vec<IpNet>,
 }
 

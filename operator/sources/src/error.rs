@@ -40,7 +40,7 @@ pub(crate) fn quoted(name: &str) -> String {
     format!("{short:?}")
 }
 
-/// The egress policy does not allow local files.
+/// The error for a source on the local file system, which a restricted egress policy does not allow.
 pub(crate) fn local_path_error(address: impl fmt::Display) -> FetchError {
     FetchError::refused(format!(
         "{address} is a local path, which the operator does not read. Use a remote source, or a \

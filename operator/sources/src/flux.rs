@@ -69,7 +69,7 @@ pub(crate) async fn fetch(
     .await
 }
 
-/// Flux's default NetworkPolicies drop artifact downloads from other namespaces.
+/// Adds advice to a connection failure, because Flux's default NetworkPolicies drop downloads from other namespaces.
 fn suggest_network_policy(mut error: FetchError) -> FetchError {
     if error.kind == FetchErrorKind::Unreachable {
         error.text.push_str(

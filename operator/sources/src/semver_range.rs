@@ -6,13 +6,14 @@ use semver::{Comparator, Op, Prerelease, Version};
 
 use crate::error::{FetchError, Result};
 
-/// A version matches if it meets all conditions of any alternative.
+/// The alternatives that `||` separates. A version matches if it meets all conditions of any alternative.
 #[derive(Clone, Debug)]
 pub(crate) struct SemverRange(Vec<Vec<Condition>>);
 
 #[derive(Clone, Debug)]
 struct Condition {
     comparator: Comparator,
+    /// Whether the operator is `!=`, which `semver` lacks. The comparator is then `=`.
     is_negated: bool,
 }
 
@@ -61,8 +62,10 @@ fn parse_tag(name: &str) -> Option<Version> {
     Version::parse(&format!("{core}{padding}{rest}")).ok()
 }
 
-/// Whether `version` meets `comparator`. Unlike `Comparator::matches`, this also compares pre-releases of other
-/// versions than the comparator's own.
+/// Whether `version` meets `comparator`.
+///
+/// `Comparator::matches` accepts a pre-release only if the comparator names a pre-release of the same version. This
+/// function compares any pre-release, so `>=1.0.0-0` also accepts `1.2.0-rc.1`.
 fn satisfies(comparator: &Comparator, version: &Version) -> bool {
     let released = Version {
         pre: Prerelease::EMPTY,
@@ -106,6 +109,7 @@ fn bound(comparator: &Comparator) -> Version {
     }
 }
 
+/// Parses one alternative: `LOW - HIGH`, or conditions that commas or spaces separate.
 fn parse_conditions(text: &str) -> Option<Vec<Condition>> {
     if let Some((low, high)) = text.split_once(" - ") {
         return Some(vec![
@@ -143,14 +147,15 @@ fn parse_condition(word: &str) -> Option<Condition> {
         fixed.join(".")
     };
     if version.is_empty() {
-        // Only wildcards were given, which some operators extend to every version.
+        // The version is only a wildcard. With these operators it matches every version, and with others it is invalid.
         return match operator {
             "" | "=" | "^" | "~" | ">=" => parse_condition(">=0"),
             _ => None,
         };
     }
 
-    // A partial version matches every version with that prefix.
+    // Translate the operator to the syntax of `semver`. There, a bare version would mean `^`, so `=` is added: `=1.2`
+    // matches every version with that prefix.
     let standard = match operator {
         "" | "=" | "==" | "!=" => "=",
         "~" | "~>" => "~",

@@ -140,7 +140,7 @@ fn read_header(entry: &mut impl Read) -> Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Decodes a name, which ends at its first NUL byte.
+/// Decodes a name as UTF-8. Anything from its first NUL byte on is ignored.
 fn decode_name(bytes: &[u8]) -> Result<String> {
     let end = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
     let name = bytes.get(..end).unwrap_or_default();

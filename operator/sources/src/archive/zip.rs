@@ -33,6 +33,7 @@ pub(super) fn unzip(mut reader: impl Read + Seek, tree: &mut TreeBuilder) -> Res
         masked_until: masked_until.clone(),
     };
     let mut archive = ZipArchive::new(reader).map_err(invalid_zip)?;
+    // The archive is open, so the entries before the central directory can now be revealed.
     masked_until.set(0);
 
     if archive.len() > limits.files {

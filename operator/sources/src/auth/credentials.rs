@@ -158,7 +158,7 @@ pub(crate) fn registry_host(host: &str) -> String {
 
 /// Returns the user names and passwords by host.
 fn parse_docker_config(json: &str) -> Result<BTreeMap<String, (String, String)>> {
-    // The parser's error could quote a secret.
+    // The parser's error is discarded, because it could quote a secret.
     let malformed = || {
         FetchError::invalid(
             "Invalid .dockerconfigjson. Expected a Docker configuration in JSON with an `auths` object.",

@@ -73,7 +73,8 @@ impl GitHubApp {
         }))
     }
 
-    /// Whether the API belongs to the server of `repository`. Neither may receive the other's tokens otherwise.
+    /// Whether `repository` uses HTTPS and is on the same server as the app's API. Otherwise, a token that one server
+    /// issued would be sent to another.
     pub(crate) fn serves(&self, repository: &Address) -> bool {
         let is_same_site =
             self.api.host == repository.host || self.api.host == format!("api.{}", repository.host);

@@ -9,6 +9,7 @@ use ashlar_net::address::{Address, Origin};
 #[derive(Clone, Default)]
 pub struct Keyring {
     entries: Vec<Entry>,
+    /// Looks up the credentials of a host that has no entry.
     fallback: Option<Arc<Fallback>>,
     /// Looks up the token of a registry.
     tokens: Option<Arc<Fallback>>,
@@ -87,7 +88,8 @@ impl Keyring {
             .map_or_else(|_| Credentials::default(), |address| self.for_address(&address))
     }
 
-    /// The credentials for a registry. Its token is used only over HTTPS.
+    /// The credentials for a module or provider registry. If the host has no user name, password or token, this adds the
+    /// token from [`Self::with_tokens`], but only for HTTPS.
     pub(crate) fn for_registry(&self, address: &Address) -> Credentials {
         let credentials = self.for_address(address);
         if address.scheme != "https" || credentials.authorization().is_some() {
@@ -134,6 +136,7 @@ impl Keyring {
 pub(crate) enum CredentialScope {
     /// Credentials for one scheme, host and port.
     Origin(Origin, Box<Credentials>),
+    /// Each request gets the credentials that the keyring has for its own URL.
     Keyring(Keyring),
 }
 

@@ -36,7 +36,7 @@ pub fn host_key_algorithms(key: &PublicKey) -> Vec<Algorithm> {
 
 /// Parses an RSA private key in PKCS #1, PKCS #8 or OpenSSH format. Returns `None` for any other kind of key.
 pub fn read(pem: &str) -> Result<Option<PrivateKey>> {
-    // The parser's error could quote the key.
+    // The parser's error is discarded, because it could quote the key.
     let malformed = || FetchError::invalid("The private key (identity) is not a valid unencrypted RSA key.");
     let body = |label: &str| {
         let (_, rest) = pem.split_once(&format!("-----BEGIN {label}-----"))?;

@@ -17,7 +17,7 @@ pub struct TokenExchange {
     scope: Value,
 }
 
-/// The owner of an installation is an organization or a user.
+/// The next request. If only the owner of the installation is known, it is looked up as an organization and then as a user.
 enum Step {
     FindOrganization(String),
     FindUser(String),

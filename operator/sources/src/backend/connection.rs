@@ -17,6 +17,7 @@ use crate::{
 /// Size limit for responses other than states.
 pub(super) const MAX_DOCUMENT_BYTES: usize = 1 << 20;
 
+/// The HTTP client, trusted CAs and deadline for all requests that concern one state.
 pub(super) struct Connection {
     pub(super) client: HttpClient,
     /// Contains only CA certificates.
@@ -53,7 +54,7 @@ impl Connection {
             .with(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
     }
 
-    /// Never follows a redirect, which would pass tokens and encryption keys to another URL.
+    /// Sends a request. It never follows a redirect, which would pass tokens and encryption keys to another URL.
     pub(super) async fn send(&self, address: &Address, request: Request) -> Result<Response> {
         let auth = CredentialScope::for_origin(address, self.trust.clone());
         self.client.send_without_redirects(address, &auth, &request).await
@@ -89,6 +90,7 @@ impl Connection {
 }
 
 impl Download {
+    /// Removes the quotes from the stored ETag, for services that reject a quoted one in a precondition.
     pub(super) fn unquote_etag(&mut self) -> Result<()> {
         let etag = self.version("etag")?.trim_matches('"').to_owned();
         set_header(&mut self.headers, "etag", &etag)
@@ -114,7 +116,7 @@ pub(super) fn set_precondition(headers: &mut HeaderMap, current: Option<&Downloa
     }
 }
 
-/// `name` must be lowercase.
+/// Sets a header, and marks it as sensitive so that `Debug` output omits it. `name` must be lowercase.
 pub(super) fn set_header(headers: &mut HeaderMap, name: &'static str, value: &str) -> Result<()> {
     let mut value = HeaderValue::from_str(value).map_err(|_| {
         FetchError::invalid(format!(

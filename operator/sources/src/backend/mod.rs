@@ -2,6 +2,15 @@
 //! Locks are observed, but never taken. Every write is conditional on the content that the caller expects.
 //!
 //! Variables and files come only from the caller's [`BackendEnvironment`]. No metadata service is ever contacted.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `objects` | Reads and conditional writes for the three object stores |
+//! | `aws`, `google`, `azure` | The settings, credentials and requests of `s3`, `gcs` and `azurerm` |
+//! | `connection` | Requests and errors that those three share |
+//! | `http` | The `http` backend |
+//! | `hcp` | The `remote` backend and the `cloud` block |
+//! | `lock` | Describes the holder of a backend's lock |
 
 mod aws;
 mod azure;
@@ -58,7 +67,8 @@ pub struct BackendClient {
 }
 
 impl BackendClient {
-    /// `limits.package_bytes` limits the size of a state, and `limits.time` all requests for one state.
+    /// Creates a client. `limits.package_bytes` limits the size of a state, and `limits.time` limits the total time of all
+    /// requests for one state.
     pub fn new(limits: Limits, egress: EgressPolicy) -> Result<Self> {
         Ok(Self {
             http: HttpClient::new(egress, limits)?,
@@ -66,8 +76,8 @@ impl BackendClient {
         })
     }
 
-    /// Makes downloads of over 8 MiB take turns with those of other such clients in this process. A slow server blocks only
-    /// the downloads of its own `tenant`.
+    /// Limits the memory of concurrent downloads: one of over 8 MiB waits until those of all such clients in this process
+    /// leave enough capacity. A slow server blocks only the downloads of its own `tenant`.
     pub fn with_tenant(mut self, tenant: &str) -> Self {
         self.http.turns = Some(Turns::of(tenant));
         self

@@ -27,7 +27,8 @@ pub struct StateObject {
     pub version: ObjectVersion,
 }
 
-/// Identifies the content of an object. An ETag would not: on Azure, every Terraform plan changes it.
+/// Identifies the content of an object by its SHA-256. An ETag is unsuitable, because on Azure every Terraform plan
+/// changes it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ObjectVersion([u8; 32]);
 
@@ -68,7 +69,7 @@ impl Object {
         }
     }
 
-    /// Returns false if the object is no longer `current`.
+    /// Uploads `bytes`. Returns false if the object has changed since it was read as `current`, where `None` means absent.
     async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {
         match self {
             Self::S3(object) => Box::pin(object.replace(bytes, current)).await,
@@ -129,6 +130,7 @@ impl BackendClient {
 
         let object = self.open(backend, workspace, environment).await?;
         let body = Bytes::copy_from_slice(bytes);
+        // The S3 ETag that the previous attempt sent as its precondition, without success.
         let mut rejected_etag = None;
         for _ in 0..MAX_WRITES {
             let mut current = object.read().await?;

@@ -12,7 +12,7 @@ use crate::{
     http::{Request, Response},
 };
 
-/// Replaces any `googleapis.com` host in a source URL.
+/// The host that replaces any `googleapis.com` host in a source URL.
 const API_HOST: &str = "storage.googleapis.com";
 const READ_ONLY_SCOPE: &str = "https://www.googleapis.com/auth/devstorage.read_only";
 const MAX_TOKEN_RESPONSE_BYTES: usize = 1 << 20;

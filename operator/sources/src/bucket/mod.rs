@@ -133,7 +133,8 @@ impl Bucket {
 
     /// Requests an object. `version` applies only to S3.
     async fn get(&self, key: &str, version: VersionChoice) -> Result<Response> {
-        // URL normalization would select another object. Google keys are encoded as a single path segment.
+        // Keys with dot segments are rejected, because URL normalization would select another object. A Google key is encoded
+        // as a single path segment, so it is affected only if the whole key is `.` or `..`.
         let is_dots = |segment: &str| matches!(segment, "." | "..");
         if is_dots(key) || (matches!(self, Self::S3(_)) && key.split('/').any(is_dots)) {
             return Err(FetchError::refused(format!(

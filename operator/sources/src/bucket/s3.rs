@@ -118,7 +118,8 @@ struct ObjectLocation {
     key: String,
 }
 
-/// An AWS host name contains the region and optionally the bucket. For any other host, the path starts with the bucket.
+/// Splits an S3 URL into its region, bucket and key. An AWS host name contains the region and optionally the bucket, as in
+/// `BUCKET.s3.REGION.amazonaws.com` or `s3-REGION.amazonaws.com`. Otherwise, the path starts with the bucket.
 fn parse_location(host: &str, path: &str) -> Option<ObjectLocation> {
     let suffix = ["amazonaws.com", "amazonaws.com.cn"]
         .into_iter()

@@ -290,7 +290,7 @@ fn marker_path(entry: &Path) -> PathBuf {
     entry.with_extension("use")
 }
 
-/// Network file systems require read access for a shared lock.
+/// Opens or creates a marker. It is also opened for reading, which network file systems require for a shared lock.
 fn open_marker(path: &Path) -> io::Result<File> {
     let mut options = File::options();
     options

@@ -27,8 +27,10 @@ pub(super) struct IndexEntry {
     commit: Option<CommitMetadata>,
 }
 
-/// The data that the content's digest does not cover. A package determines its size, so it is stored as a cache entry,
-/// which counts against the size limit.
+/// The data that the content's digest does not cover: the entries that unpacking replaced, and the conflicts of a merge.
+///
+/// An untrusted package determines its size. It is therefore stored as a cache entry of its own, which counts against the
+/// cache's size limit, instead of in the index.
 #[derive(Default, PartialEq, Serialize, Deserialize)]
 struct Attachment {
     substitutions: Substitutions,

@@ -37,8 +37,10 @@ pub struct Content {
     pub digest: String,
     /// The source's identifier for this content, such as a commit ID or a manifest digest.
     pub revision: String,
+    /// See [`Self::commit()`].
     pub(crate) commit: Option<Arc<CommitMetadata>>,
-    /// Empty if the content was found by its digest, which does not cover the substitutions.
+    /// The links and omitted entries that unpacking replaced. Empty if the content was found by its digest, which does not
+    /// cover them.
     pub(crate) substitutions: Arc<Substitutions>,
     /// Holds the lock that prevents eviction.
     _in_use: Arc<File>,
@@ -57,6 +59,7 @@ impl Content {
     }
 }
 
+/// A handle to the cache. Clones share their record of verified entries.
 #[derive(Clone)]
 pub(crate) struct Cache {
     store: ContentStore,
@@ -69,6 +72,7 @@ pub(crate) struct Cache {
 
 /// The temporary directory of one download. It is removed on drop.
 pub(crate) struct Staging {
+    /// The subdirectory in which the files are unpacked, and which [`Cache::insert`] moves into the cache.
     pub(crate) tree_dir: PathBuf,
     root: StagingDir,
 }
@@ -134,7 +138,8 @@ impl Cache {
         })
     }
 
-    /// Renames the staged tree to `target`, unless an intact entry is already there. Returns the entry's locked marker.
+    /// Renames the staged tree to `target`, unless an intact entry is already there. Returns the entry's marker file, whose
+    /// lock prevents eviction.
     fn move_into_place(&self, staging: &Staging, target: &Path, digest: &str) -> io::Result<File> {
         let mut marker = self.store.lock(target)?;
         if target.is_dir() && digest_of_files(target).is_ok_and(|actual| actual == digest) {

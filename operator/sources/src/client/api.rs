@@ -23,7 +23,8 @@ use crate::{
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 const DEFAULT_RESPONSE_BYTES: usize = 16 << 20;
-/// Each retained client has a copy of the system's CA certificates, and few installations use many private CAs.
+/// How many clients for private CAs are cached. Each has a copy of the system's CA certificates, and few installations use
+/// many private CAs.
 const MAX_PRIVATE_CLIENTS: usize = 16;
 
 /// Clients with the PEM certificates that they additionally trust, oldest first.
@@ -85,7 +86,8 @@ impl ApiClient {
             headers: header_map(&request.headers)?,
             method: request.method,
             body: request.body.into(),
-            // The timeout below expires first. The error for this deadline describes a download.
+            // This deadline is never reached, because the timeout below expires first. Its error message would wrongly
+            // describe the request as a download.
             deadline: Instant::now() + 2 * TIMEOUT,
         };
 
@@ -189,7 +191,8 @@ impl ApiResponse {
     }
 }
 
-/// Parses a URL, and makes every check that later steps would make, because their errors can quote its path.
+/// Parses a URL, and makes every check that later steps would make. The errors of those steps can quote the URL's path,
+/// which may be a secret.
 fn parse_url(text: &str) -> Result<Address> {
     let is_uri = |url: Url| url.as_str().parse::<Uri>().is_ok();
     let is_valid = |address: &Address| address.http_url().is_ok_and(is_uri);

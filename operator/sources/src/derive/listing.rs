@@ -29,7 +29,8 @@ pub(super) enum Entry {
     Omitted(String),
 }
 
-/// Locates the files of listings by their digest. The listed [`Content`] must outlive it.
+/// Finds the cached files of listings by their digest. Each [`Content`] that it lists must outlive it, so that those files
+/// are not evicted.
 #[derive(Default)]
 pub(super) struct Blobs {
     locations: BTreeMap<String, PathBuf>,

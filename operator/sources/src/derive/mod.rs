@@ -1,9 +1,11 @@
-//! Computes content from downloaded Git trees, for a revision that does not exist yet.
+//! Computes content from downloaded Git trees, for a revision that does not exist yet: the result of a merge (`merge`), or
+//! the artifact that Flux would create from a checkout (`flux`).
 //!
-//! Each computation recovers the committed entries of its inputs, selects the entries of the result, and unpacks them
-//! like a download. The result therefore has the digest that a later download will have.
+//! Unpacking replaces links and omits invalid names, so each computation first recovers the committed entries of its inputs
+//! (`listing`). It then selects the entries of the result, and unpacks them like a download. The result therefore has the
+//! digest that a later download will have.
 //!
-//! Index keys include a version, which must change whenever the same inputs give another result.
+//! Results are cached. Their index keys include a version, which must change whenever the same inputs give another result.
 
 mod flux;
 mod listing;

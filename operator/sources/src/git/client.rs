@@ -90,9 +90,9 @@ impl GitClient {
         // Contact the server even for a cached commit, so that it checks the caller's access.
         let (remote, target) = self.resolve(&address, &source.reference)?;
 
-        // The last part of the index key. A download with submodules is indexed only if the commit has none, because a
-        // cache hit would skip the access checks of their servers.
-        let submodules = if source.submodules {
+        // The last part of the index key. If the source asks for submodules, the download is indexed only if the commit has
+        // none, because a cache hit would skip the access checks of their servers.
+        let submodule_key = if source.submodules {
             "has no submodules"
         } else {
             ""
@@ -100,7 +100,7 @@ impl GitClient {
         let cache = &self.context.cache;
         let repository = address.without_userinfo();
         if let FetchTarget::Advertised { commit, .. } | FetchTarget::Commit(commit) = &target {
-            let key = ["git", &repository, &commit.to_string(), submodules];
+            let key = ["git", &repository, &commit.to_string(), submodule_key];
             if let Some(content) = cache.read_index(&key)? {
                 return Ok(content);
             }
@@ -118,7 +118,7 @@ impl GitClient {
         let mut content = cache.insert(&staging, tree.finish()?, &checked_out.commit.to_string())?;
         content.commit = Some(checked_out.metadata.into());
         if !source.submodules || checked_out.submodules.is_empty() {
-            let key = ["git", &repository, &content.revision, submodules];
+            let key = ["git", &repository, &content.revision, submodule_key];
             cache.write_index(&key, &content)?;
         }
         Ok(content)
@@ -145,6 +145,7 @@ impl GitClient {
         Ok((remote, target))
     }
 
+    /// Lists the references with these prefixes. Also returns the open connection, unless the `git` command is used.
     fn refs(&self, address: &Address, prefixes: &[String]) -> Result<(Option<Remote>, Refs)> {
         if self.uses_command() {
             let refs = self.command(address)?.refs(prefixes)?;
@@ -163,6 +164,7 @@ impl GitClient {
     /// The credentials for HTTP, with a GitHub App's key exchanged for a token.
     fn http_auth(&self, address: &Address) -> Result<CredentialScope> {
         let credentials = self.auth.for_address(address);
+        // A password in the URL takes precedence over the app.
         let (Some(app), None) = (&credentials.github_app, &address.password) else {
             return Ok(self.auth.clone());
         };
@@ -181,7 +183,7 @@ impl GitClient {
         Remote::handshake(transport, monitor, address.to_string())
     }
 
-    /// Downloads a commit and writes its files under `prefix`.
+    /// Downloads a commit and writes its files under `prefix`. Without `remote`, the `git` command downloads it.
     fn fetch(
         &self,
         address: &Address,

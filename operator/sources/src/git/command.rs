@@ -118,6 +118,7 @@ impl<'a> GitCommand<'a> {
             fetch.arg("--depth=1");
         }
         fetch.arg("--").arg(self.address.with_userinfo());
+        // Each refspec needs a local name of its own. The names are never read, because the checkout finds objects by ID.
         for (index, refspec) in refspecs.iter().enumerate() {
             let target = if refspec.ends_with('*') {
                 format!("refs/all/{index}/*")

@@ -2,6 +2,17 @@
 //!
 //! The operator speaks the protocol itself, because its image has neither `git` nor `ssh`. The CLI runs the user's
 //! `git` command, so that their SSH agent, SSH configuration and credential helpers apply.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `client` | The steps of a download. It uses either `remote` or `command` |
+//! | `refs` | Resolves a branch, tag or version range to a commit |
+//! | `remote` | The git protocol, with `gix` |
+//! | `http`, `ssh` | The transports of `remote` |
+//! | `monitor` | Enforces the size and time limits on those transports |
+//! | `github_token` | Obtains a token for a GitHub App |
+//! | `command` | Runs the `git` command |
+//! | `checkout`, `delta_cache` | Write a commit's files from the downloaded packs |
 
 mod checkout;
 pub(crate) mod client;

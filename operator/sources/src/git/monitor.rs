@@ -19,13 +19,16 @@ use crate::{
 
 const MAX_REF_LIST_BYTES: u64 = 64 << 20;
 
-/// Limits the bytes that a transport receives, and records its first error, whose type `gix` would discard.
+/// Limits the bytes that a transport receives. It also records the transport's first error, because `gix` would discard
+/// that error's type.
 #[derive(Clone)]
 pub(crate) struct TransferMonitor {
     pub(super) limits: Limits,
     pub(super) deadline: Instant,
+    /// The Tokio runtime on which the blocking transport runs its requests.
     pub(super) handle: Handle,
-    /// How many more bytes the transport may receive.
+    /// How many more bytes the transport may receive. It starts at the limit for a list of references, and is reset to the
+    /// limit for a pack before one is fetched.
     pub(super) remaining: Arc<AtomicU64>,
     error: Arc<Mutex<Option<FetchError>>>,
 }

@@ -149,7 +149,7 @@ impl Refs {
         })
     }
 
-    /// Returns `None` unless `id` is a full commit ID.
+    /// The target for a commit ID, whether or not the server advertises it. Returns `None` unless `id` is a full commit ID.
     fn by_id(&self, id: &str) -> Option<FetchTarget> {
         let id = parse_commit_id(id)?;
         if self.0.iter().any(|entry| entry.id == id) {

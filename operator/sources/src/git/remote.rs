@@ -53,6 +53,7 @@ impl Remote {
         let handshake = gix_protocol::handshake(
             &mut transport,
             Service::UploadPack,
+            // No credential helper is needed, because the transport authenticates by itself.
             |_| Ok(None),
             Vec::new(),
             &mut Discard,
@@ -233,6 +234,7 @@ impl Negotiate for WantsOnly {
             haves_to_send: 0,
             previous_response_had_at_least_one_in_common: false,
         };
+        // `true` ends the negotiation after this round.
         Ok((round, true))
     }
 }

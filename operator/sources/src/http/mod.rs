@@ -1,6 +1,15 @@
 //! The HTTP client for all downloads, built on `reqwest`.
 //!
 //! Redirects are followed here, so that each hop gets its own address check, proxy decision and credentials.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `transport` | The `reqwest` clients, with the address checks of the egress policy |
+//! | `tls` | Trusted certificates |
+//! | `retry` | Repeats a request after transient failures |
+//! | `response` | Reads bodies within limits |
+//! | `turns` | Limits the memory of large responses that are read concurrently |
+//! | `sigv4` | Signs requests to AWS |
 
 mod response;
 mod retry;
@@ -32,14 +41,14 @@ use crate::{
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
 const MAX_DRAIN_BYTES: usize = 64 << 10;
 
-/// Clones share their connection pools.
+/// An HTTP client with an egress policy, limits and retries. Clones share their connection pools.
 #[derive(Clone)]
 pub(crate) struct HttpClient {
     pub(crate) egress: EgressPolicy,
     pub(crate) limits: Limits,
     /// How many times a request is repeated after transient failures.
     pub(crate) retries: u32,
-    /// If set, large responses wait before they are read into memory.
+    /// If set, a large response waits for memory capacity before it is read. See [`turns`].
     pub(crate) turns: Option<Turns>,
     proxies: Arc<Proxies>,
     trust: Arc<TrustStore>,

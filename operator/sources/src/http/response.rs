@@ -95,7 +95,8 @@ impl Response {
         Ok(())
     }
 
-    /// Makes one attempt to read the body into memory. A large one waits for its turn.
+    /// Makes one attempt to read the body into memory. If the client has [`Turns`](super::Turns), a large body first waits
+    /// for memory capacity.
     pub(super) async fn read_body(&mut self, limit: usize) -> Result<Vec<u8>> {
         let declared = self.body.content_length();
         let limit = limit as u64;

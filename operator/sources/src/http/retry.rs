@@ -104,6 +104,7 @@ impl Attempts {
     }
 }
 
+/// Whether the connection was dropped or timed out, or the request failed after it had connected.
 fn is_transient(error: &reqwest::Error) -> bool {
     use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
     let was_dropped = causes(error)

@@ -19,7 +19,8 @@ use crate::{
 /// Time allowed for resolving the target of a proxied request. Networks with a proxy often drop external DNS queries.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Two clients, so that exempting the proxy from the address checks does not exempt direct requests to its host.
+/// One client for direct requests, and one for proxied requests. The proxy's own address is exempt from the egress policy.
+/// With a single client, that exemption would also apply to direct requests to the proxy's host.
 #[derive(Clone)]
 pub(super) struct Transport {
     egress: EgressPolicy,
@@ -56,7 +57,8 @@ impl Transport {
         })
     }
 
-    /// Returns the client for a URL, after checking the targets that bypass [`CheckedResolver`].
+    /// Returns the client for a URL. It first applies the egress policy to the targets that [`CheckedResolver`] never sees:
+    /// IP addresses, and the names of proxied requests.
     pub(super) async fn client_for(&self, url: &Url, is_proxied: bool) -> Result<Client> {
         let addresses: Vec<IpAddr> = match url.host() {
             Some(Host::Ipv4(ip)) => vec![ip.into()],
@@ -87,7 +89,8 @@ fn setup_failed(error: impl std::error::Error) -> FetchError {
     )
 }
 
-/// Returns only allowed addresses, so a name cannot change between the check and the connection.
+/// A DNS resolver that returns only the addresses that the egress policy allows. The client connects to exactly those, so
+/// a name cannot change between the check and the connection.
 struct CheckedResolver(EgressPolicy);
 
 impl Resolve for CheckedResolver {

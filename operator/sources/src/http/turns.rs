@@ -1,7 +1,10 @@
-//! Makes large responses take turns, to limit the memory into which they are read.
+//! Limits the memory of large responses that are read concurrently. Each must wait for a *turn*: a reservation of its size.
 //!
-//! A read reserves its size from its tenant's capacity until it ends. It also reserves it from the capacity of all tenants, but
-//! only briefly: a fast server has delivered by then, and a slow one must not block other tenants.
+//! A turn reserves that size twice:
+//!
+//! - From the capacity of its own tenant, until the read ends.
+//! - From the capacity that all tenants share, but for at most two seconds. A fast server has delivered the response by
+//!   then, and a slow one must not block other tenants.
 
 use std::{
     collections::BTreeMap,
@@ -14,11 +17,14 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 
 /// A response of up to this size needs no turn.
 pub(super) const SMALL_BYTES: u64 = 8 << 20;
+/// The capacity of each tenant, and also the capacity that all tenants share.
 const CAPACITY_MIB: u32 = 256;
 /// How long one read can delay those of other tenants.
 const MAX_SHARED_TURN: Duration = Duration::from_secs(2);
 
+/// The shared capacity. One permit is one MiB.
 static ALL: LazyLock<Arc<Semaphore>> = LazyLock::new(capacity);
+/// The capacity of each tenant that has a client.
 static TENANTS: Mutex<BTreeMap<String, Weak<Semaphore>>> = Mutex::new(BTreeMap::new());
 
 /// The capacity for the reads of one tenant.

@@ -148,7 +148,8 @@ fn meta_location(page: &str) -> Option<String> {
     // Each element is parsed separately, so malformed markup elsewhere cannot hide it.
     page.split("<meta").skip(1).find_map(|rest| {
         let rest = rest.strip_prefix(char::is_whitespace)?;
-        // An apostrophe in an unquoted value looks like an open quotation to the XML parser.
+        // An apostrophe in an unquoted value looks like an open quotation to the XML parser, which then finds no end of the
+        // element. In that case, the next `>` ends it.
         let end = ElementParser::default()
             .feed(rest.as_bytes())
             .or_else(|| rest.find('>'))?;

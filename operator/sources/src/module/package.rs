@@ -189,7 +189,8 @@ pub(crate) fn parse_package_location(location: &str, from: &Address) -> Result<R
         location.to_owned()
     };
 
-    match ModuleSource::parse(&text, false) {
+    let has_version_constraint = false;
+    match ModuleSource::parse(&text, has_version_constraint) {
         Ok(ModuleSource::Remote(package)) => {
             // A remote server must not be able to select local files.
             if has_scheme(&package, "file") || package.getter.as_deref() == Some("file") {

@@ -74,7 +74,8 @@ fn remote_package_name(package: &RemotePackage) -> String {
         format!("?{}", public.join("&"))
     };
 
-    // The user name may be a token, so it is only hashed. The password grants access but does not select content.
+    // The user name may be a token, so it appears only in the hash. The password is left out entirely, because it grants
+    // access but does not select content. `Display` already shows the user name of an SSH URL.
     let user = address.user.as_deref().filter(|_| address.scheme != "ssh");
     let omits_nothing = parameter_count == public.len() && user.is_none();
     let hash = if omits_nothing {

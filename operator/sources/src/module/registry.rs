@@ -21,7 +21,7 @@ use crate::{
     registry::discovery::{Service, discover},
 };
 
-/// Some modules have thousands of versions.
+/// The size limit of a response. It is large because some modules have thousands of versions.
 const MAX_RESPONSE_BYTES: usize = 16 << 20;
 
 const MODULES: Service = Service {

@@ -10,7 +10,7 @@ use crate::{
     error::{FetchError, Result, quoted},
 };
 
-/// Each selected layer costs one request.
+/// The maximum number of layers with files, each of which costs one request.
 const MAX_LAYERS: usize = 1000;
 
 const FLUX_LAYER: &str = "application/vnd.cncf.flux.content.v1.tar+gzip";

@@ -83,7 +83,7 @@ impl<'a> Repository<'a> {
             credentials.password = Some(password);
             credentials.bearer_token = None;
         }
-        // The user name and password are withheld until the registry sends a challenge.
+        // Start with only the bearer token, if any. The user name and password are not sent until the registry asks for them.
         let auth = CredentialScope::bearer(&base, credentials.bearer_token.clone(), &credentials);
         Ok(Self {
             http,

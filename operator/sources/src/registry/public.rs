@@ -27,7 +27,8 @@ impl PublicRegistry {
 
     /// The host to query for an address on `host`.
     ///
-    /// A `host` block for the default host points to a mirror. It stays in effect unless this registry has one too.
+    /// A `host` block in the CLI configuration can point the default host to a mirror. That mirror stays in effect unless
+    /// the selected registry has a `host` block too.
     pub(crate) fn resolve<'a>(self, host: &'a str, keyring: &Keyring) -> &'a str {
         let is_mirrored =
             keyring.configured_services(host).is_some() && keyring.configured_services(self.host()).is_none();

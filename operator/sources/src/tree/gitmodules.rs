@@ -35,7 +35,7 @@ pub(crate) fn submodule_urls(text: &str) -> BTreeMap<String, String> {
     let mut urls = BTreeMap::new();
     let mut path = None;
     let mut url = None;
-    // Each section header completes the previous section. An additional one completes the last.
+    // A section is complete at the next section header. The appended `[` completes the last section.
     for line in text.lines().map(str::trim).chain(["["]) {
         if line.starts_with('[') {
             if let (Some(path), Some(url)) = (path.take(), url.take()) {

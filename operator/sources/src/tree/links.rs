@@ -52,6 +52,7 @@ impl TreeBuilder {
         wait_for_links: bool,
     ) -> Result<bool> {
         let (dir, _) = split_path(path);
+        // A link that points through an omitted link is unsafe too.
         let is_omitted = |target: &String| {
             self.omitted_links.contains(target) || parents(target).any(|dir| self.omitted_links.contains(dir))
         };

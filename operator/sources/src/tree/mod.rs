@@ -2,6 +2,14 @@
 //!
 //! Nothing is written outside the directory, and only regular files and directories are created. Limits apply to the
 //! bytes written, not to declared sizes.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `links` | Replaces symbolic links with copies, and finishes the tree |
+//! | `omitted` | Marker files for entries that cannot be unpacked |
+//! | `substitutions` | The record of those replacements and omissions |
+//! | `digest` | The digest of a tree |
+//! | `gitmodules` | Reads `.gitmodules` |
 
 pub(crate) mod digest;
 pub(crate) mod gitmodules;
@@ -33,7 +41,7 @@ use crate::{
 /// The usual file system limit for one path component.
 const MAX_NAME_BYTES: usize = 255;
 const MAX_PATH_BYTES: usize = 4096;
-/// Bounds the memory that the paths of a package occupy.
+/// The allowed average length of a path, which bounds the memory that the paths of a package occupy.
 const MAX_AVERAGE_PATH_BYTES: usize = 512;
 
 /// The description of a finished directory tree.
@@ -179,7 +187,8 @@ impl TreeBuilder {
         Ok(())
     }
 
-    /// Records that the entry `name` of `dir` is left out. The first message for a directory is retained.
+    /// Records that the entry `name` of `dir` is left out, with the error `message`. The directory's marker file retains the
+    /// message of its first omitted entry.
     pub(crate) fn omit(&mut self, dir: &str, name: &str, message: &str) -> Result<()> {
         let is_storable = name.len() <= MAX_NAME_BYTES && !name.contains(['\0', '/']);
         let path = join_path(dir, if is_storable { name } else { "" });
@@ -357,7 +366,8 @@ impl TreeBuilder {
     }
 }
 
-/// Duplicates are rejected earlier, so an existing entry has a name that this file system treats as equal.
+/// The error for a file or directory that could not be created. Exact duplicates are rejected earlier, so "already exists"
+/// means that the file system treats two different names as equal.
 fn creation_failed(path: &str, error: &io::Error) -> FetchError {
     if error.kind() != io::ErrorKind::AlreadyExists {
         return FetchError::local("Failed to unpack the package", error);

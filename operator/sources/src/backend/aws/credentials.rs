@@ -9,7 +9,7 @@ use crate::{
 };
 
 const TOKEN_FILE: &str = "AWS_WEB_IDENTITY_TOKEN_FILE";
-/// Also ends a cycle of `source_profile` settings.
+/// The maximum length of a chain of `source_profile` settings. It also ends a cycle.
 const MAX_PROFILE_DEPTH: usize = 8;
 /// Profile settings that need a program, a prompt or a metadata service.
 const UNSUPPORTED: [&str; 6] = [
@@ -60,6 +60,7 @@ pub(super) fn resolve(
         return Err(no_credentials());
     };
 
+    // `from_profile` collected the roles in reverse order. The backend's `assume_role` is assumed last.
     roles.reverse();
     roles.extend(backend.assume_role.clone());
     Ok(CredentialChain { source, roles })
@@ -109,7 +110,8 @@ fn from_variables(environment: &dyn BackendEnvironment) -> Result<Option<Credent
     web_identity(role, environment, &path, Some(TOKEN_FILE)).map(Some)
 }
 
-/// Adds the roles of the profile and its source profiles to `roles`, starting with the last one to assume.
+/// Follows the profile's chain of `source_profile` settings, and returns the credentials at its end. Adds the roles
+/// along the chain to `roles`, starting with the last one to assume.
 fn from_profile(
     name: &str,
     profiles: &Profiles,
@@ -130,6 +132,7 @@ fn from_profile(
     let uses_variables = profile
         .get("credential_source")
         .is_some_and(|source| source == "Environment");
+    // `credential_source = Environment` is the only supported use of these settings.
     let is_used = |setting: &&str| {
         profile.contains_key(*setting) && !(uses_variables && *setting == "credential_source")
     };

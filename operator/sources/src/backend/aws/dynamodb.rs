@@ -1,7 +1,8 @@
 //! The lock and the digest of a state in DynamoDB.
 //!
-//! Terraform cannot read a state whose digest differs, but accepts a state without one. A writer that holds no lock
-//! therefore deletes the digest first, and adds the new one only if no other writer has added its own.
+//! Terraform stores the MD5 digest of a state in the lock table. It cannot read a state whose digest differs, but accepts a
+//! state without one. Ashlar holds no lock when it writes. It therefore deletes the digest before the upload, and afterwards
+//! adds the new digest only if no other writer has added its own.
 
 use http::{Method, header};
 use md5::{Digest, Md5};
@@ -43,7 +44,7 @@ impl Table<'_> {
             .map(drop)
     }
 
-    /// Does not replace an existing digest.
+    /// Stores the digest of `state`, unless the table already has a digest.
     pub(super) async fn add_digest(&self, state: &[u8]) -> Result<()> {
         let mut item = self.key(DIGEST_SUFFIX);
         item["Digest"] = digest(state);

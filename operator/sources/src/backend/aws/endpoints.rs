@@ -16,7 +16,7 @@ pub(super) struct Endpoints {
     pub(super) region: String,
     pub(super) sts: Address,
     pub(super) sts_region: String,
-    /// An error matters only if the table is used.
+    /// The URL of DynamoDB. An invalid one is reported only if the backend uses a table.
     pub(super) dynamodb: Result<Address>,
 }
 
@@ -62,6 +62,8 @@ impl Endpoints {
                 .unwrap_or_else(|| is_enabled("use_dualstack_endpoint")),
         };
 
+        // The URL of a service, in order of precedence: its argument, its two variables, the setting for all services, and
+        // AWS's own host.
         let endpoint = |configured: &Option<SecretString>, service: &str, region: &str| {
             let upper = service.to_ascii_uppercase();
             let url = configured.clone().map(|url| url.0);
@@ -127,7 +129,7 @@ fn aws_host(service: &str, region: &str, variant: EndpointVariant) -> String {
 
 fn object_key(storage: &S3Storage, workspace: &str) -> Result<String> {
     let key = storage.object_name(workspace);
-    // URL normalization would select another object.
+    // These names are rejected, because URL normalization would make them select another object.
     let is_ambiguous = |segment: &str| matches!(segment, "" | "." | "..");
     if is_ambiguous(&storage.backend.bucket) || is_ambiguous(&key) {
         return Err(FetchError::invalid(format!(
@@ -143,7 +145,7 @@ fn object_key(storage: &S3Storage, workspace: &str) -> Result<String> {
 /// path.
 fn object_address(mut address: Address, backend: &S3Backend, key: &str) -> Address {
     let bucket = &backend.bucket;
-    // A wildcard certificate does not cover a bucket name with dots.
+    // A wildcard certificate does not cover a bucket name with dots, so dots are allowed only without TLS.
     let is_host_byte = |byte: u8| {
         byte.is_ascii_lowercase()
             || byte.is_ascii_digit()
@@ -152,7 +154,8 @@ fn object_address(mut address: Address, backend: &S3Backend, key: &str) -> Addre
     };
     let fits_host = (3..=63).contains(&bucket.len()) && bucket.bytes().all(is_host_byte);
 
-    // URL normalization would remove the dots of a key such as `./app`. S3 decodes the slashes again.
+    // URL normalization would remove the dots of a key such as `./app`. Encoding its slashes too prevents that, and S3
+    // decodes them again.
     let has_dot_segment = key.split('/').any(|segment| matches!(segment, "." | ".."));
     let key = if has_dot_segment {
         encode(key)

@@ -1,4 +1,13 @@
 //! The `s3` backend: resolves the settings, obtains credentials from STS if necessary, and accesses one object.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `profiles` | The shared configuration and credentials files |
+//! | `credentials` | Selects the initial credentials and the roles to assume |
+//! | `sts` | Assumes those roles |
+//! | `endpoints` | The URLs of the object, STS and DynamoDB |
+//! | `headers` | Encryption, ACL and tag headers |
+//! | `dynamodb` | The lock and the state's digest |
 
 mod credentials;
 mod dynamodb;
@@ -137,7 +146,7 @@ impl S3Object {
         let result = self.put(request).await;
         match &result {
             Ok(true) => table.add_digest(bytes).await?,
-            // The upload may still complete, so any digest could become wrong.
+            // The upload may still complete, so any digest could become wrong. Leave the state without one.
             Err(error) if error.is_transient() => {}
             Ok(false) | Err(_) => {
                 // Ignore a failure to restore the digest: the state is readable without one, and the error would hide

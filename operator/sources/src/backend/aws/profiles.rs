@@ -90,7 +90,7 @@ impl Profiles {
             enabled_escape: false,
             ..ParseOption::default()
         };
-        // The parser's message could quote a secret.
+        // Only the line number is reported, because the parser's message could quote a secret.
         let file = Ini::load_from_str_opt(text, options).map_err(|error| {
             FetchError::invalid(format!(
                 "The AWS profile file {} has a syntax error near line {}.",
@@ -126,6 +126,7 @@ impl Profiles {
     }
 }
 
+/// Removes a trailing comment, which starts with `#` or `;` after a space or a tab.
 fn without_comment(value: &str) -> String {
     let starts = [" #", " ;", "\t#", "\t;"].into_iter();
     let end = starts.filter_map(|start| value.find(start)).min();

@@ -75,7 +75,7 @@ impl CachedConnection<'_> {
     }
 }
 
-/// A token is reused for at most half of its lifetime, which can be a number or a string.
+/// How long a response is reused. For a token, that is at most half of its `expires_in`, which can be a number or a string.
 fn max_age(document: &Value) -> Duration {
     let lifetime = &document["expires_in"];
     let seconds = lifetime.as_u64().or_else(|| lifetime.as_str()?.parse().ok());

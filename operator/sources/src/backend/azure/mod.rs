@@ -1,4 +1,11 @@
 //! The `azurerm` backend. The state is a block blob, and its lock is a lease on that blob.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `settings` | Combines the backend's arguments with variables and files |
+//! | `account` | Finds the storage account's endpoint and credentials |
+//! | `cache` | Reuses the responses of Entra ID and Resource Manager |
+//! | `shared_key` | Signs requests with an account key |
 
 mod account;
 mod cache;
@@ -91,7 +98,7 @@ impl AzureBlob {
                     self.address
                 )));
             }
-            // An upload erases the metadata that it omits.
+            // An upload erases the metadata that it omits, so the existing metadata is sent again.
             for (name, value) in headers {
                 if name.as_str().starts_with("x-ms-meta-") {
                     request.headers.insert(name, value.clone());
@@ -161,7 +168,7 @@ impl AzureBlob {
         }
 
         let response = self.connection.send(&address, request).await?;
-        // The key may have been rotated, or the token revoked.
+        // The key may have been rotated, or the token revoked, so the next attempt must request new ones.
         if matches!(response.status.as_u16(), 401 | 403) {
             self.cache.clear();
         }
@@ -181,6 +188,7 @@ fn lease_holder(headers: &HeaderMap) -> Option<BackendLock> {
     Some(BackendLock::parse(&record.unwrap_or_default()))
 }
 
+/// The error for a failed request. `role` completes the name of the role that it needs, `Storage Blob Data ROLE`.
 fn blob_error(response: &Response, role: &str) -> FetchError {
     let advice = match response.status.as_u16() {
         401 | 403 => format!(

@@ -141,7 +141,7 @@ impl Settings<'_> {
 
         let blob = self.backend.object_name(workspace);
         let path = format!("{}/{}", encode(&self.backend.container), encode_path(&blob));
-        // URL normalization would select another blob.
+        // Such a path is rejected, because URL normalization would make it select another blob.
         if path.split('/').any(|segment| matches!(segment, "." | "..")) {
             return Err(FetchError::invalid(
                 "The container_name, key and workspace of the azurerm backend must not have a \".\" or \"..\" segment.",

@@ -68,7 +68,7 @@ impl SharedKey {
             .map(HeaderName::as_str)
             .filter(|name| name.starts_with("x-ms-"))
             .collect();
-        // Unlike ASCII, the service's collation has the underscore before the digits.
+        // The service sorts an underscore before the digits, unlike ASCII. Sorting it as `/` gives that order.
         names.sort_by_key(|name| name.replace('_', "/"));
         lines.extend(names.into_iter().map(|name| format!("{name}:{}", value(name))));
 

@@ -47,7 +47,8 @@ pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) 
         let scope = if account.is_some() {
             PLATFORM_SCOPE
         } else {
-            // An impersonated account may lack the permission to use the login's quota project.
+            // The login's quota project is used only without impersonation, because an impersonated account may lack the
+            // permission to use it.
             quota_project = quota_project.or(optional(&document, "quota_project_id").map(str::to_owned));
             STORAGE_SCOPE
         };
@@ -102,12 +103,13 @@ impl Exchange<'_> {
             .await
     }
 
+    /// The token for the credentials in `document` themselves, without impersonation.
     async fn direct_token(&self, document: &Value, scope: &str) -> Result<String> {
         let domain = self.settings.domain();
         let oauth_url = format!("https://oauth2.{domain}/token");
         let oauth_url = optional(document, "token_uri").unwrap_or(&oauth_url);
         let (address, request) = match required(document, "type")? {
-            // Other universes accept the JWT itself.
+            // A Google Cloud *universe* with a domain other than `googleapis.com` accepts the signed JWT itself as a token.
             "service_account" if domain != DEFAULT_DOMAIN => {
                 return assertion(document, scope, "sub", required(document, "client_email")?);
             }
@@ -184,7 +186,8 @@ impl Exchange<'_> {
         })?;
 
         let environment = self.settings.environment;
-        // A provider configuration's document may name one of its own files, or one of the Workspace.
+        // The variable that supplied the document selects where the file is looked up. If a provider configuration supplied
+        // the document, the file can be one of its own. Otherwise, fall back to the files of the Workspace.
         let text = read_required(environment, path, self.variable.as_deref())
             .or_else(|error| read_required(environment, path, None).map_err(|_| error))?;
 
@@ -228,7 +231,7 @@ fn token_address(url: &str) -> Result<Address> {
     )
 }
 
-/// Includes the OAuth client, if any, for basic authentication.
+/// The URL of the token exchange. Its user and password are the document's OAuth client, if any, for basic authentication.
 fn sts_address(document: &Value, domain: &str) -> Result<Address> {
     let default = format!("https://sts.{domain}/v1/token");
     Ok(Address {

@@ -64,7 +64,8 @@ impl GcsObject {
             return Ok(Some(state));
         }
 
-        // A missing bucket has the same status as a missing object. Only an existing bucket can deny a listing.
+        // A missing bucket has the same status as a missing object, so a listing is needed to distinguish them. The bucket
+        // exists if the listing succeeds, and also if it is denied.
         let query = [("prefix", &*self.name), ("maxResults", "1")];
         let response = self.send(&self.objects, &query, self.connection.get()).await?;
         match response.status.as_u16() {
@@ -109,7 +110,7 @@ impl GcsObject {
 
     /// A multipart request with the object's attributes and its content.
     fn upload(&self, bytes: &[u8]) -> Result<Request> {
-        // The boundary must not occur in the content, which cannot contain its own hash.
+        // The boundary must not occur in the content. The content's hash is safe, because no text contains its own hash.
         let boundary = hex::encode(Sha256::digest(bytes));
         let attributes = json!({"name": self.name, "md5Hash": STANDARD.encode(Md5::digest(bytes))});
         let part = format!("--{boundary}\r\nContent-Type: application/json\r\n\r\n");

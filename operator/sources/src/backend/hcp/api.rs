@@ -16,7 +16,7 @@ use crate::{
 
 /// The names under which hosts advertise the API.
 const SERVICES: [&str; 3] = ["tfe.v2", "tfe.v2.1", "state.v2"];
-/// A state version lists all resources of its state.
+/// The size limit of an API response. It is large because a state version lists all resources of its state.
 const MAX_DOCUMENT_BYTES: usize = 4 << 20;
 
 pub(super) struct Api<'a> {
@@ -48,6 +48,7 @@ impl<'a> Api<'a> {
             deadline,
         };
 
+        // `base` is still the URL of the discovery document, so an empty path requests that document.
         let services = api.document("").await?.unwrap_or_default();
         let url = SERVICES
             .into_iter()
@@ -69,7 +70,7 @@ impl<'a> Api<'a> {
         Ok(api)
     }
 
-    /// Returns `None` for status 404, which the API also uses for a missing permission.
+    /// Requests the JSON document at `path`. Returns `None` for status 404, which the API also uses for a missing permission.
     pub(super) async fn document(&self, path: &str) -> Result<Option<Value>> {
         let address = self.base.join(path)?;
         let mut response = self.get(address.clone(), address).await?;

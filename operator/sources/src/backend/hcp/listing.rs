@@ -1,4 +1,7 @@
-//! Lists the workspaces that a block admits. The server matches the tags, because workspaces inherit those of their project.
+//! Lists the workspaces that a `cloud` block or a `remote` backend admits, by their tags, project or name prefix.
+//!
+//! The tags are sent to the server as filters instead of being compared here, because workspaces also inherit the tags of
+//! their project.
 
 use ashlar_net::address::{encode, encode_pairs};
 use ashlar_port::HcpWorkspaces;
@@ -33,7 +36,8 @@ pub(super) async fn check_tags(api: &Api<'_>, state: &HcpState, name: &str) -> R
     )))
 }
 
-/// A sentence with some of the admitted workspaces, after a space. Empty if none can be listed.
+/// A sentence for the end of an error message that names some of the admitted workspaces. It starts with a space, and is
+/// empty if none can be listed.
 pub(super) async fn suggestions(api: &Api<'_>, state: &HcpState) -> String {
     let prefix = match &state.selector {
         HcpWorkspaces::Name(_) | HcpWorkspaces::Any => return String::new(),
@@ -91,8 +95,8 @@ fn tag_filters(selector: &HcpWorkspaces) -> Vec<(String, String)> {
     filters
 }
 
-/// The ID of the block's project. A token for single workspaces may not see their project, which then restricts
-/// nothing.
+/// The ID of the block's project. Returns `None` if the block names none, or if the project is not found. A token for single
+/// workspaces may be unable to see their project, and the listing is then not restricted to a project.
 async fn project_id(api: &Api<'_>, state: &HcpState) -> Result<Option<String>> {
     let Some(name) = &state.project else {
         return Ok(None);

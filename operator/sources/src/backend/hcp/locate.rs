@@ -60,7 +60,7 @@ impl HcpState {
             selector: backend.workspaces.clone(),
             project: setting(&backend.project, "TF_CLOUD_PROJECT"),
         };
-        // The name of a variable in `spec.env` cannot contain a port.
+        // The name of a variable in `spec.env` cannot contain a port, so fall back to the token of the host without its port.
         Ok(state.or_token(|host| {
             environment
                 .token(host)

@@ -86,6 +86,7 @@ struct Pattern {
     only_directories: bool,
 }
 
+/// One component of a pattern, which must match one name of a path.
 struct Step {
     glob: String,
     /// Whether names that do not match may precede the one that does.
@@ -140,6 +141,7 @@ fn parse_steps(text: &str) -> Vec<Step> {
         return Vec::new();
     }
 
+    // `**` creates no step of its own. Instead, the step after it may skip names.
     let previous = [""].into_iter().chain(globs.clone());
     previous
         .zip(globs)

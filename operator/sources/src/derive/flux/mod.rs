@@ -18,7 +18,8 @@ use crate::{
 };
 
 const IGNORE_FILE: &str = ".sourceignore";
-/// Bounds the time for matching one path, and the memory for all patterns.
+/// The combined size limit of all `.sourceignore` files. It bounds the time for matching one path, and the memory for all
+/// patterns.
 const MAX_IGNORE_BYTES: u64 = 1 << 20;
 
 /// Filters `checkout` with a GitRepository's `spec.ignore` and `spec.sparseCheckout`. This blocks.

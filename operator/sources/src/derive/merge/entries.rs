@@ -26,7 +26,8 @@ pub(super) fn resolve(
     mut target: Listing,
     mut head: Listing,
 ) -> (BTreeMap<String, Resolution>, BTreeSet<String>) {
-    // Following the target's renames can give the head a file and a directory with the same path.
+    // Record the head's paths before renames are applied. Afterwards, the head itself can have a file and a directory with
+    // the same path, so its listing could no longer decide the collisions below.
     let head_paths: BTreeSet<String> = head.keys().cloned().collect();
     let mut conflicts = renames::align(&mut ancestor, &mut target, &mut head);
 

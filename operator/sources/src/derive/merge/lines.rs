@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use gix_imara_diff::{Algorithm, Diff, InternedInput};
 
-/// The diff takes quadratic time in the worst case, and cannot be interrupted.
+/// The line limit of each version. The diff takes quadratic time in the worst case, and cannot be interrupted.
 pub(super) const MAX_LINES: usize = 20_000;
 /// Git treats a file as binary if it has a NUL byte within this many bytes.
 const BINARY_PROBE_BYTES: usize = 8000;

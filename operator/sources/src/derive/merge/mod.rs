@@ -1,4 +1,7 @@
 //! Merges two downloaded Git trees, and stores the result in the cache.
+//!
+//! As in a pull request, the *head* is merged into the *target*, and the *ancestor* is their merge base. `renames` first
+//! aligns renamed files, `entries` then resolves each path, and `lines` merges a file that both sides changed.
 
 mod entries;
 mod lines;
@@ -15,9 +18,9 @@ use crate::{
     tree::digest::FileEntry,
 };
 
-/// Bounds the memory of a line merge, which holds four versions of a file.
+/// The size limit of a file in a line merge, which holds four versions of it in memory.
 const MAX_TEXT_BYTES: u64 = 4 << 20;
-/// The diff recurses up to once per line, which could overflow the default stack.
+/// The stack size of the thread for a line merge. The diff recurses up to once per line, which could overflow the default.
 const DIFF_STACK_BYTES: usize = lines::MAX_LINES * 2048;
 
 /// The result of [`Fetcher::merge`](crate::Fetcher::merge).

@@ -73,6 +73,7 @@ fn pair(sources: &[&str], destinations: &[&str]) -> Option<Renames> {
     let mut renames = Renames::new();
     for &to in destinations {
         let (_, name) = split_path(to);
+        // Exactly one source must have this file name.
         let [from] = by_name.remove(name)?[..] else {
             return None;
         };
