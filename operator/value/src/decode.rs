@@ -95,7 +95,7 @@ pub(crate) fn descend(depth: usize) -> Decoded<usize> {
 pub(crate) trait Format<'b> {
     /// Identifies the end of a container.
     type End: Copy;
-    /// Whether paths identify set members by position.
+    /// Whether an error path identifies a set member by its position. Otherwise, its key is an unknown value.
     const INDEXES_SETS: bool;
 
     fn budget(&mut self) -> &mut DecodeBudget;
@@ -118,7 +118,8 @@ pub(crate) trait Format<'b> {
         Ok(Data::String(normalized).into())
     }
 
-    /// Reads the members of a list, set or tuple. The first `capacity` are charged and allocated in advance.
+    /// Reads the members of a list, set or tuple. Space for `capacity` members is charged to the budget and allocated in
+    /// advance.
     fn read_sequence(&mut self, ty: &Type, end: Self::End, capacity: usize, depth: usize) -> Decoded {
         self.budget().container()?;
         self.budget().elements(capacity)?;

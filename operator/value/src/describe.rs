@@ -56,7 +56,7 @@ pub fn value(value: &Value, inherited: Marks) -> String {
     format!("{kind} with {count} {member}{plural}")
 }
 
-/// Avoids the decimal expansion of extreme numbers, which can have millions of digits.
+/// Formats a number. It avoids the decimal expansion of extreme numbers, which can have a very large number of digits.
 fn number(number: &Number) -> String {
     match number.to_f64() {
         float if number.is_infinite() || (number.is_integer() && float.abs() < 1e40) => number.to_string(),

@@ -24,8 +24,8 @@ impl Dialect {
         }
     }
 
-    /// The oldest implemented release, which states, plans and provider requests report. Hashes of encoded states cover
-    /// it, so it does not follow newer releases.
+    /// The oldest release of the product that Ashlar implements. States, plans and provider requests report this version.
+    /// It is part of encoded states and therefore of their hashes, so it is not updated for newer releases.
     pub const fn version(self) -> &'static str {
         match self {
             Dialect::Terraform => "1.15.5",

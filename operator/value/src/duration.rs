@@ -27,7 +27,7 @@ pub fn parse_duration(text: &str) -> Option<i128> {
         return None;
     }
 
-    // Numbers and units alternate, so each kind separates the other.
+    // Numbers and units alternate: splitting `1h30m` at the units gives `1` and `30`, and at the numbers `h` and `m`.
     let numbers = unsigned.split(|c| !is_numeric(c)).filter(|run| !run.is_empty());
     let units = unsigned.split(is_numeric).filter(|run| !run.is_empty());
     let total = numbers.zip(units).try_fold(0_i128, |total, (number, unit)| {

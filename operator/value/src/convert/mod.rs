@@ -3,6 +3,14 @@
 //! A conversion is planned from the two types, then applied to the value, so all elements of a collection share one
 //! plan. A *safe* conversion succeeds for every known value. An *unsafe* one, such as string to number, can fail.
 //!
+//! | Module | Contents |
+//! |---|---|
+//! | `plan` | Plans a conversion from the two types |
+//! | `run` | Applies a plan to a value |
+//! | `unknown` | Converts null and unknown values |
+//! | `unify` | Finds a common type for several types |
+//! | `message` | Explains why two types have no conversion |
+//!
 //! Behavior reference: go-cty `cty/convert`.
 
 mod message;
@@ -67,6 +75,7 @@ pub fn convert_described(value: &Value, to: &Type, inherited: Marks) -> Result<V
     convert(value, to).map_err(|error| describe_error(error, value, to, inherited))
 }
 
+/// Adds the path and the failing value to the message of `error`, or removes anything that could reveal a hidden value.
 fn describe_error(error: ConvertError, value: &Value, to: &Type, inherited: Marks) -> ConvertError {
     let ConvertError { path, mut message } = error;
     let failed_primitive = path

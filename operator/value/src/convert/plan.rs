@@ -29,9 +29,11 @@ pub(super) struct Plan {
 
 /// The treatment of one element or attribute.
 pub(super) enum Action {
+    /// The member already has the target type.
     Keep,
     Convert(Plan),
-    /// The member is an optional attribute that the source must not contain.
+    /// The member is an optional attribute that the source lacks, or to which a map's elements cannot convert. The
+    /// conversion fails if the value has it.
     Reject,
 }
 
@@ -64,6 +66,7 @@ fn outer_safety(from: &Type, to: &Type) -> Option<Safety> {
     }
 }
 
+/// The types of a tuple's elements or an object's attributes, or the one element type of a collection. Empty for other types.
 pub(super) fn member_types(ty: &Type) -> Cow<'_, [Type]> {
     match ty {
         Type::Tuple(items) => Cow::Borrowed(&items[..]),
@@ -98,6 +101,7 @@ pub(super) fn plan(from: &Type, to: &Type, safety: Safety) -> Option<Plan> {
             let sources = member_types(from);
             let element = element_type(from, &sources, element, safety)?;
             let nested = element.is_collection() || matches!(element, Type::Object(_));
+            // If the element type contains `any`, the converted elements can have different types. These cases unify them.
             reunify = match (from, to, nested) {
                 (Type::Tuple(_), Type::List(_), _) | (Type::Object(_), _, true) => Some(Safety::Unsafe),
                 (Type::Map(_), _, true) => Some(Safety::Safe),
@@ -127,14 +131,15 @@ fn attribute_action(from: &Type, attr: &ObjectAttr, safety: Safety) -> Option<Ac
     }
 }
 
-/// Resolves an element type of `any` from the members of a tuple or object.
+/// The element type of the resulting collection. If `declared` is `any` and the source is a tuple or object, this is the
+/// common type of its `members`.
 fn element_type(from: &Type, members: &[Type], declared: &Type, safety: Safety) -> Option<Type> {
     let is_dynamic = |ty: &Type| *ty == Type::Dynamic;
     if !is_dynamic(declared) || from.is_collection() || members.is_empty() {
         return Some(declared.clone());
     }
 
-    // A tuple must resolve to a concrete type unless none of its members has one.
+    // For a tuple, the common type may remain dynamic only if all of its members are dynamic.
     let common = unify(members, safety)?;
     let is_resolved =
         !is_dynamic(&common) || matches!(from, Type::Object(_)) || members.iter().all(is_dynamic);

@@ -75,7 +75,8 @@ fn element_step(source: &Value, index: usize) -> PathStep {
     }
 }
 
-/// Terraform drops the marks of a null that becomes part of an object, a set, or a list converted from a collection.
+/// Removes the marks of a null. Terraform does so when a null becomes part of an object, a set, or a list that is converted
+/// from a collection.
 fn unmark_null(value: Value) -> Value {
     if value.is_null() { value.unmark().0 } else { value }
 }
@@ -127,6 +128,7 @@ fn convert_elements<'a>(
     assemble(&plan.to, source, items)
 }
 
+/// Builds a tuple or collection of type `to` from the converted `items`. A map takes its keys from `source`.
 fn assemble(to: &Type, source: &Value, items: Vec<Value>) -> Result<Value, ConvertError> {
     let unmark_nulls = |items: Vec<Value>| items.into_iter().map(unmark_null).collect();
     let (kind, collection) = match (to, source.data()) {

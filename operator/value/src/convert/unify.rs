@@ -26,6 +26,7 @@ pub(super) fn unify(types: &[Type], safety: Safety) -> Option<Type> {
     kinds.sort_unstable();
     kinds.dedup();
 
+    // The fallback: the most general of the input types to which all of them convert.
     let preferred = || {
         let mut candidates = by_preference(&types).into_iter();
         candidates.find(|to| all_convert(&types, to, safety)).cloned()
@@ -139,8 +140,12 @@ fn same_layout(a: &Type, b: &Type) -> bool {
     }
 }
 
-/// Sorts the types into tiers, each after all more general types. Within a tier, types are ordered by the position of
-/// their last more general type, then by input order. Generality is not transitive: types in or below a cycle are omitted.
+/// Orders the types as candidates for the common type, from the most general to the least: `string` precedes `number`.
+///
+/// The order is built in tiers. A type joins a tier when all more general types are in earlier tiers. Within a tier, types
+/// are ordered by the position of their last more general type, then by input order.
+///
+/// [`generality`] is not transitive, so it can have cycles. Types in or below a cycle never join a tier, and are omitted.
 fn by_preference<'t>(types: &[&'t Type]) -> Vec<&'t Type> {
     let indexes = || 0..types.len();
     let more_general_than = |ty: &&Type| {

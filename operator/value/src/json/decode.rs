@@ -72,6 +72,7 @@ impl<'t> Format<'t> for Decoder<'t> {
         &mut self.budget
     }
 
+    /// Also consumes the opening bracket before the first member.
     fn has_next(&mut self, count: usize, close: u8) -> Decoded<bool> {
         if count == 0 {
             self.reader.open();
@@ -90,6 +91,7 @@ impl<'t> Format<'t> for Decoder<'t> {
             }
             (ValueKind::Object, Type::Map(_) | Type::Object(_)) => self.read_entries(ty, b'}', depth),
             (ValueKind::Object, Type::Dynamic) => {
+                // The wrapper has been consumed whole. Decode the text of its value with a temporary reader.
                 let (ty, text) = self.wrapper()?;
                 let outer = std::mem::replace(&mut self.reader, Reader::from_text(text));
                 let value = self.value(&ty, descend(depth)?);

@@ -3,6 +3,9 @@
 //! Decoding does not round numbers to `f64`, normalizes strings to NFC, and uses the last of any duplicate keys. Input
 //! is untrusted, so memory use and nesting depth are limited. Unlike in go-cty, data after the value is an error.
 //!
+//! `encode` and `decode` handle values, and `types` handles types. They share the tokenizer in `reader`, and the scanning and
+//! quoting of strings in `string`.
+//!
 //! Behavior reference: go-cty `cty/json`.
 
 mod decode;

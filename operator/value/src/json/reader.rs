@@ -57,6 +57,7 @@ impl<'t> Reader<'t> {
         UNEXPECTED_END
     }
 
+    /// Skips whitespace, and returns the next byte without consuming it.
     fn peek(&mut self) -> Option<u8> {
         let bytes = self.text.as_bytes();
         while let Some(b' ' | b'\t' | b'\n' | b'\r') = bytes.get(self.offset) {
@@ -253,6 +254,7 @@ impl<'t> Reader<'t> {
     /// Validates and skips a value without recursion, and returns its text. The depth limit bounds the memory that a
     /// long run of opening brackets can use.
     pub(super) fn skip(&mut self) -> Result<&'t str, SyntaxError> {
+        // Skip leading whitespace, so that it is not part of the returned text.
         self.peek();
         let from = self.offset;
         let mut open: Vec<OpenContainer> = Vec::new();

@@ -28,7 +28,7 @@ pub(super) fn find_special(text: &str) -> Option<usize> {
 
 /// Quotes text like Go's `encoding/json`, which also escapes `<`, `>`, `&`, U+2028 and U+2029.
 pub(super) fn quote(text: &str, out: &mut String) {
-    // The line separators start with the byte 0xe2.
+    // U+2028 and U+2029 start with the byte 0xe2 in UTF-8.
     quote_where(text, out, |byte| {
         needs_escape(byte) | (byte == b'<') | (byte == b'>') | (byte == b'&') | (byte == 0xe2)
     });
@@ -39,7 +39,7 @@ pub(super) fn quote_minimally(text: &str, out: &mut String) {
     quote_where(text, out, needs_escape);
 }
 
-/// `is_special` selects the characters that may need an escape, by their first byte.
+/// Appends `text` as a JSON string. `is_special` selects the characters that may need an escape, by their first byte.
 fn quote_where(mut text: &str, out: &mut String, is_special: impl Fn(u8) -> bool + Copy) {
     out.reserve(text.len() + 2);
     out.push('"');

@@ -129,7 +129,7 @@ pub fn type_from_json(json: &serde_json::Value) -> Result<Type, WireError> {
 
 /// Decodes a type from untrusted JSON text.
 pub fn type_from_text(text: &[u8]) -> Result<Type, WireError> {
-    // This is the most common type.
+    // A fast path for the most common type.
     if text == b"\"string\"" {
         return Ok(Type::String);
     }
@@ -160,6 +160,7 @@ fn read_type(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
         },
         ValueKind::Array => {
             reader.open();
+            // This reports incomplete or invalid JSON, for which `string` would give a misleading error.
             reader.peek_kind()?;
             let kind = reader.string()?;
             expect(reader, b',')?;

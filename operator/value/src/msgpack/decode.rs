@@ -88,7 +88,7 @@ impl<'b> Format<'b> for Decoder<'b> {
         }
     }
 
-    /// The header has the right count, so another attribute must have been repeated.
+    /// Always fails. The header had the right number of attributes, so if one is missing, another must have been repeated.
     fn missing_attribute(_: &Type) -> Decoded {
         Err("the object contains a duplicate attribute".into())
     }

@@ -146,7 +146,8 @@ fn encode_refinement(refinement: &Refinement) -> Vec<u8> {
     payload.into_vec()
 }
 
-/// Starts an entry in a map of at most 15 entries, whose first byte holds their count.
+/// Writes the key of a new entry, and returns `map` for writing its value. The map must have at most 15 entries, so that its
+/// first byte holds their count, which this increments.
 fn add_key(map: &mut ByteBuf, key: i64) -> &mut ByteBuf {
     match map.as_mut_vec().first_mut() {
         Some(header) => *header += 1,

@@ -65,13 +65,15 @@ fn read(payload: &[u8], ty: &Type) -> Decoded<(Value, u64)> {
             (Ok(key::PREFIX..=key::LENGTH_MAX), _) => {
                 return Err("a refinement does not apply to the value's type".into());
             }
+            // Ignore a kind of refinement that this decoder does not know.
             _ => decoder.skip()?,
         }
 
         if latest.length_min > Some(i64::MAX.unsigned_abs()) {
             return Err("the minimum collection length is out of range".into());
         }
-        // The intersection ignores infinite limits, but here they can be contradictory.
+        // `intersect` ignores a minimum of negative infinity and a maximum of positive infinity. They can still contradict
+        // the other limit, so the limits are also checked as they were given.
         ops::check_bounds(&latest)?;
         ops::intersect(&mut combined, &latest, ty)?;
     }

@@ -5,6 +5,9 @@
 //! `big.Float`, because it affects how a quotient is printed.
 //!
 //! Unlike in Go, [`EXPONENT_LIMIT`] bounds exponents, so a short literal cannot expand to an enormous number.
+//!
+//! `float` implements finite floats, on which `arithmetic` builds the operators. `parse` and `text` convert from and to
+//! decimal text.
 
 mod arithmetic;
 mod float;
@@ -37,6 +40,7 @@ const MIN_LAST_BIT_EXPONENT: i64 = -EXPONENT_LIMIT - (1 << 16);
 /// does not implement `Ord`.
 #[derive(Clone)]
 pub struct Number {
+    /// The number of mantissa bits to which results are rounded.
     precision: u32,
     kind: Kind,
 }
@@ -363,8 +367,11 @@ impl PartialEq for Number {
 
 impl Eq for Number {}
 
-/// A cheap test that avoids formatting fractions that are clearly different. The shortest text is within half a unit in
-/// the last place, which is below this tolerance at 53 bits or more.
+/// Whether two fractions are close enough to have the same shortest text. This cheap test avoids formatting fractions that
+/// are clearly different.
+///
+/// The shortest text of a number is within half a unit in its last place. At 53 bits or more, that is a relative error far
+/// below the tolerance of 1e-14.
 fn may_share_text(a: &Number, b: &Number) -> bool {
     let near_a = a.to_f64();
     let near_b = b.to_f64();

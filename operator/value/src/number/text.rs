@@ -60,6 +60,7 @@ fn positional(negative: bool, digits: &str, point: i64) -> String {
 /// See [`Number::decimal`].
 pub(super) fn decimal(number: &Number, digits: Digits) -> Option<(String, i64)> {
     let float = number.float()?;
+    // The rounded number is `multiple · 10^place`.
     let (multiple, place) = match digits {
         _ if number.is_zero() => return Some((String::new(), 0)),
         Digits::Shortest => coarsest_multiple(&float, number.precision),
@@ -147,6 +148,7 @@ fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
     let halves = &float.mantissa << (spare_bits + 1);
     let mut place = decimal_exponent_above(last_bit);
     let [mut tolerance, unit] = ratio(last_bit - 1, place);
+    // Whether candidates must be rounded down instead of to the nearest.
     let mut truncate = false;
 
     loop {

@@ -92,7 +92,8 @@ fn unknown_number(refinement: Refinement) -> Value {
     unknown_refined(Type::Number, refinement)
 }
 
-/// Bounds the results at the ends of the operands' intervals. Returns `None` if one of them is undefined.
+/// The bounds of a result, from the operation's values at the four combinations of the operands' limits. Returns `None` if
+/// one of those is undefined.
 fn result_bounds(a: &Value, b: &Value, operation: Operation) -> Option<Refinement> {
     let a = interval(a);
     let b = interval(b);

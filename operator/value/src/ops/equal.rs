@@ -29,7 +29,8 @@ fn result_marks(a: &Value, b: &Value) -> Marks {
     }
 }
 
-/// Returns `None` if equality is undecided. Types are compared only at the root, which keeps the time linear.
+/// Whether the values are equal, or `None` if that depends on an unknown part. Types are compared only at the root, which
+/// keeps the time linear.
 fn decide(a: &Value, b: &Value) -> Option<bool> {
     if a.depth() == 0 || b.depth() == 0 {
         compare_contents::<false>(a, b)
@@ -43,6 +44,7 @@ fn decide(a: &Value, b: &Value) -> Option<bool> {
     }
 }
 
+/// `None` (undecided) if the values may be equal, and otherwise `Some(false)`.
 fn undecided_if(may_be_equal: bool) -> Option<bool> {
     (!may_be_equal).then_some(false)
 }
@@ -84,7 +86,8 @@ pub(super) fn same_member(a: &Value, b: &Value) -> bool {
     compare_contents::<true>(a, b) == Some(true)
 }
 
-/// Compares values without the types of their nulls and collections. Inside a set, 0 and -0 are distinct.
+/// Compares values like [`decide`], but ignores the types of their nulls and collections. With `IN_SET`, the values are
+/// compared as set members, for which 0 and -0 are distinct.
 fn compare_contents<const IN_SET: bool>(a: &Value, b: &Value) -> Option<bool> {
     match (a.data(), b.data()) {
         (Data::String(a), Data::String(b)) => Some(a == b),
@@ -103,8 +106,9 @@ fn compare_contents<const IN_SET: bool>(a: &Value, b: &Value) -> Option<bool> {
             let may_be_equal = left.len() == right.len()
                 && zip(left.iter(), right.iter())
                     .all(|(a, b)| a.0 == b.0 && compare_contents::<IN_SET>(a.1, b.1) != Some(false));
-            // A pair that contains an unknown is never certainly equal, and any other pair is decided.
-            (!may_be_equal || a.is_wholly_known() && b.is_wholly_known()).then_some(may_be_equal)
+            // One unequal pair decides the result. Otherwise, the values are certainly equal only if they contain no unknown.
+            let is_decided = !may_be_equal || (a.is_wholly_known() && b.is_wholly_known());
+            is_decided.then_some(may_be_equal)
         }
         (Data::Set(_, a), Data::Set(_, b)) => a
             .iter()

@@ -2,6 +2,15 @@
 //!
 //! Operands are never converted (see [`crate::convert()`]). An operand of the wrong type causes an [`OpError`], not a
 //! panic.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `access` | Indexing, attributes, length and iteration |
+//! | `arithmetic`, `compare`, `logic` | Arithmetic, ordering and boolean operators |
+//! | `equal` | `==`, and whether a type conforms to a constraint |
+//! | `build` | Collections whose element type is inferred |
+//! | `refine` | Refinements of unknown values, and the range of any value |
+//! | `prefix` | The part of a string that appended text cannot change |
 
 mod access;
 mod arithmetic;

@@ -63,10 +63,12 @@ pub(crate) fn intersect(current: &mut Refinement, new: &Refinement, ty: &Type) -
     check_bounds(current)
 }
 
-/// Selects the stricter bound. `inward` is how a stricter limit compares with a looser one.
+/// Replaces `current` with `new` if that is at least as strict. `inward` is how a stricter limit compares with a looser one:
+/// `Greater` for a minimum, and `Less` for a maximum.
 fn tighten(current: &mut Option<Bound>, new: Option<&Bound>, inward: Ordering) {
     let Some(new) = new else { return };
     let is_lower_bound = inward.is_gt();
+    // A minimum of negative infinity, or a maximum of positive infinity, constrains nothing.
     if new.value == Number::infinity(is_lower_bound) {
         return;
     }

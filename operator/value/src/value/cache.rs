@@ -1,4 +1,5 @@
-//! Cached properties of large collections, which every instance of a resource may need.
+//! Caches properties of large collections. Every instance of a resource may use the same collection, and would otherwise
+//! compute them again.
 
 use std::{
     collections::HashMap,
@@ -25,6 +26,7 @@ pub(super) struct Cache {
 }
 
 impl LazyCache {
+    /// The cache of a collection with this weight, or `None` if the collection is too small to have one.
     pub(super) fn get(&self, weight: u64) -> Option<&Cache> {
         (weight >= MIN_CACHED_WEIGHT).then(|| &**self.0.get_or_init(Box::default))
     }

@@ -23,8 +23,11 @@ pub struct Entries {
 #[derive(Clone, Copy, Default, PartialEq)]
 pub(super) struct Summary {
     pub(super) marks: Marks,
+    /// Whether any nested value is unknown.
     pub(super) unknown: bool,
+    /// The greatest [`Value::depth`] of the members.
     pub(super) depth: u32,
+    /// The sum of the members' [`Value::weight`], plus the length of any keys.
     weight: u64,
 }
 

@@ -1,4 +1,12 @@
 //! The representation of values, with their constructors and accessors.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `container` | The shared storage of collections, tuples and objects |
+//! | `set_order` | Sorts and deduplicates the members of a set |
+//! | `size` | Estimates of memory use, such as a value's *weight* |
+//! | `cache` | Cached properties of large collections |
+//! | `identity` | A fast comparison for caches |
 
 mod cache;
 mod container;

@@ -8,7 +8,8 @@ use crate::{Data, Type, Value};
 const NODE_BYTES: u64 = 64;
 
 impl Value {
-    /// The bytes that a non-empty map or object needs in addition to its entries. Its first tree node has space for eleven.
+    /// The bytes that a non-empty map or object needs in addition to its entries. That is the size of its first B-tree node,
+    /// which always has space for eleven entries.
     pub const MAP_OVERHEAD: usize = 704;
 
     /// Like [`Value::weight`], but includes the overhead of maps and objects. Takes time in proportion to the weight.
