@@ -9,8 +9,10 @@ use url::{Host, Url};
 
 use crate::error::{FetchError, Result};
 
-/// A scheme without special rules in `url`, which would otherwise drop default ports and treat `\` as `/`.
+/// URLs are parsed with this scheme instead of their own. For a scheme such as `https`, the `url` crate would drop a default
+/// port and treat `\` as `/`.
 const GENERIC_SCHEME: &str = "source";
+/// The characters that [`encode`] escapes.
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'-')
     .remove(b'.')
@@ -249,7 +251,7 @@ fn is_scheme(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_alphabetic()) && text.chars().all(is_allowed)
 }
 
-/// Omits the URL, which may contain a password.
+/// The error for a URL that cannot be parsed. It omits the URL, which may contain a password.
 fn invalid(reason: impl fmt::Display) -> FetchError {
     FetchError::invalid(format!("Invalid source URL: {reason}."))
 }

@@ -61,8 +61,9 @@ impl Proxies {
 
 /// Returns the proxy for a Kubernetes API server, given the `cluster_url` and `proxy_url` of a `kube::Config`.
 ///
-/// `kube` reads `HTTPS_PROXY` but does not apply `NO_PROXY` as `kubectl` does. A different proxy from the kubeconfig
-/// is returned unchanged, and the API server of the Pod's own cluster is contacted directly.
+/// `kube` reads `HTTPS_PROXY` into `proxy_url`, but does not apply `NO_PROXY` as `kubectl` does. A proxy that differs from
+/// that variable comes from the kubeconfig, and is returned unchanged. Otherwise, `NO_PROXY` applies, and the API server of
+/// the Pod's own cluster is contacted directly.
 pub fn kubernetes_proxy(cluster_url: &Uri, configured: Option<Uri>) -> Result<Option<Uri>> {
     select_for_cluster(&|name| std::env::var(name).ok(), cluster_url, configured)
 }
@@ -81,7 +82,7 @@ fn select_for_cluster(env: Lookup<'_>, cluster: &Uri, configured: Option<Uri>) -
     Ok(proxy.and_then(|proxy| proxy.with_userinfo().parse().ok()))
 }
 
-/// The upper-case name takes precedence. An empty value counts as unset.
+/// Reads the variable `name`, or else its lowercase form. An empty value counts as unset.
 fn variable(env: Lookup<'_>, name: &str) -> Option<String> {
     [env(name), env(&name.to_ascii_lowercase())]
         .into_iter()
@@ -91,7 +92,8 @@ fn variable(env: Lookup<'_>, name: &str) -> Option<String> {
 
 fn parse_proxy(name: &str, value: &str) -> Result<Address> {
     let scheme = if value.contains("://") { "" } else { "http://" };
-    // An unescaped `/`, `?` or `#` in a password would turn part of it into the port, which messages show.
+    // Reject an unescaped `/`, `?` or `#` in a password. It would end the host early and turn part of the password into
+    // the port, which messages show.
     let has_stray_delimiter = value
         .rsplit_once('@')
         .is_some_and(|(userinfo, _)| userinfo.replacen("://", "", 1).contains(['/', '?', '#']));

@@ -12,13 +12,16 @@ use tokio::{
 };
 
 pub(crate) const MAX_CONNECTIONS: usize = 256;
-/// A connection is not displaced by a new one before this age, so that clients which keep reconnecting cannot displace a prompt one.
+/// A connection is not displaced by a new one before this age. Otherwise, clients that keep reconnecting could displace a
+/// fast client before it has sent its request.
 const MIN_AGE: Duration = Duration::from_millis(500);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
+/// The open connections of one listener.
 pub(crate) struct Clients {
+    /// The limit for the buffered bytes of all connections together.
     max_bytes: usize,
-    /// In the order of their arrival.
+    /// The connections by ID, which is the order of their arrival.
     entries: Mutex<BTreeMap<u64, Entry>>,
 }
 
@@ -74,7 +77,8 @@ impl Clients {
 }
 
 impl Client {
-    /// Records the size of the request's buffer. A client within its equal share of the limit is never displaced for memory.
+    /// Records the size of the request's buffer, and displaces slow clients while all buffers together exceed the limit.
+    /// A client within its equal share of that limit is never displaced for memory.
     pub(crate) fn set_buffered(&self, bytes: usize) {
         let mut entries = self.clients.entries.lock();
         entries.entry(self.id).and_modify(|entry| entry.bytes = bytes);

@@ -1,4 +1,5 @@
-//! The HTTP server of the probes, metrics, webhooks and hosted console, whose slow clients cannot exclude others.
+//! The HTTP server of the probes, metrics, webhooks and hosted console. Its connections and memory are limited, and it
+//! disconnects slow clients at a limit, so that they cannot exclude others.
 //!
 //! A connection carries one request, so that no timeout closes a connection that a proxy is about to reuse. The router receives
 //! only complete requests. This crate is internal.
@@ -25,16 +26,17 @@ use tower::ServiceExt;
 use self::clients::{Client, Clients};
 
 const MAX_HEADER_BYTES: usize = 64 << 10;
-/// The bodies of all requests together can have this multiple of the largest size.
+/// The buffered bodies of all requests together are limited to this many times the maximum size of one body.
 const MAX_BODIES: usize = 32;
-/// Applies once to the headers, and once to the body.
+/// The time limit for receiving a request's headers. The same limit then applies to its body.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
-/// Ends the connection of a client that does not read its response.
+/// The time limit of a whole connection, which disconnects a client that does not read its response.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Accepts connections until the future is dropped.
 ///
-/// A response of unknown length, such as an event stream, exempts its connection from all limits. The router must limit those.
+/// A response of unknown length, such as an event stream, exempts its connection from all limits. The router must limit the
+/// number of such responses.
 pub async fn serve(mut listener: impl Listener, router: Router, max_body_bytes: usize) {
     let clients = Clients::new(MAX_BODIES * max_body_bytes);
     for id in 0.. {
@@ -82,6 +84,8 @@ async fn respond(
         }
     };
 
+    // The client cannot be displaced while the router works. Afterwards it counts as slow again until it has read the
+    // response, unless that response is a stream.
     client.set_waiting(true);
     let response = router.oneshot(Request::from_parts(head, body)).await?;
     match response.body().size_hint().exact() {
