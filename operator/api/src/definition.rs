@@ -46,26 +46,28 @@ fn definition<K: CustomResourceExt>() -> Json {
     definition
 }
 
-/// The Run CRD has no status subresource, so that the operator, its only writer, can create a Run in one request.
+/// The Run CRD. It has no status subresource, so that the operator, its only writer, can create a Run with its status in
+/// one request.
 fn run() -> Json {
     let mut definition = definition::<Run>();
     definition["spec"]["versions"][0]["subresources"] = json!({});
     definition
 }
 
+/// The Workspace CRD, with a default status and with the rule that each variable has exactly one source.
 fn workspace() -> Json {
     let mut definition = definition::<Workspace>();
     let schema = "/spec/versions/0/schema/openAPIV3Schema/properties";
 
     if let Some(Json::Object(status)) = definition.pointer_mut(&format!("{schema}/status")) {
-        // Without this default, kstatus reports a new object as reconciled.
+        // Without this default, kstatus, the library with which Flux waits for objects, reports a new object as reconciled.
         status.insert("default".to_owned(), json!({ "observedGeneration": -1 }));
     }
 
     for list in ["variables", "pullRequests/properties/variables"] {
         let variable = format!("{schema}/spec/properties/{list}/items");
         if let Some(Json::Object(variable)) = definition.pointer_mut(&variable) {
-            // CEL cannot access a field without a type, such as `value`.
+            // This needs `oneOf` instead of a CEL rule, because CEL cannot access a field without a type, such as `value`.
             let alternatives = ["value", "hcl", "valueFrom"].map(|field| json!({ "required": [field] }));
             variable.insert("oneOf".to_owned(), json!(alternatives));
         }
@@ -73,7 +75,8 @@ fn workspace() -> Json {
     definition
 }
 
-/// Unwraps descriptions and removes `nullable`, so that the API server treats `approvedPlan: null` as absent.
+/// Joins the lines of each description. Also removes `nullable`, so that the API server treats a null field, such as
+/// `approvedPlan: null`, as absent.
 fn normalize(schema: &mut Json) {
     match schema {
         Json::Object(map) => {

@@ -14,9 +14,20 @@
 //!
 //! # Layout
 //!
-//! The modules are private, and the crate's root exports every type. `workspace` combines the `settings`, the `gate` and the
-//! `integrations`, and has a `status`. `plan`, `run` and `pull_request` record what was planned and applied. `rules` has the
-//! CEL validation, and `definition` assembles the CRDs.
+//! The modules are private, and the crate's root exports every type.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `workspace` | The Workspace kind, whose spec combines the next three modules |
+//! | `settings` | Its source, inputs, credentials, execution and state |
+//! | `gate` | Approvals, policies, checks, holds and obstacles |
+//! | `integrations` | Repositories, the settings of previews, and Notifiers |
+//! | `status`, `reason` | A Workspace's status, and the reasons of conditions and events |
+//! | `plan`, `run`, `pull_request` | The records of what was planned and applied |
+//! | `operation` | The Operation kind |
+//! | `validation` | The status of the kinds that are validated but not reconciled |
+//! | `rules`, `definition` | The CEL validation rules, and the assembly of the CRDs |
+//! | `text` | Escaping, durations, and links to the console |
 //!
 //! # Invariants
 //!

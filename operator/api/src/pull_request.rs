@@ -55,7 +55,7 @@ pub struct PullRequestSpec {
 }
 
 impl PullRequestSpec {
-    /// The name of the PullRequest object.
+    /// The name of the PullRequest object: `REPOSITORY-NUMBER`. A long repository name is shortened, and gets a hash.
     pub fn object_name(&self) -> String {
         const MAX_PREFIX: usize = 200;
 

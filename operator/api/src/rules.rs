@@ -24,7 +24,8 @@ fn rule_for_changes(expression: &str, message: &str) -> Rule {
     rule(&expression, message).optional_old_self(true)
 }
 
-/// The format is checked here because a schema `pattern` would report only the regular expression.
+/// Requires a duration from `minimum` to one year. The rule also checks the format, because the error of a schema `pattern`
+/// would show only the regular expression.
 pub(crate) fn duration(minimum: &str) -> Rule {
     rule(
         &format!(
@@ -58,11 +59,13 @@ fn field_count_rule(fields: &[&str], comparison: &str, quantity: &str) -> Rule {
     )
 }
 
+/// The CEL expression that is true if the expression `value` is a valid object name.
 fn is_object_name(value: &str) -> String {
     format!("{value}.matches('^{DNS_LABEL}([.]{DNS_LABEL})*$')")
 }
 
-/// An optional reference may use a placeholder such as `NONE`, which is never found and therefore skipped.
+/// The CEL expression that is true if the reference `value` has a valid name. For an optional reference, any name without a
+/// slash is valid, so that it can use a placeholder such as `NONE`, which is never found and therefore skipped.
 fn is_reference(value: &str) -> String {
     format!(
         "(has({value}.optional) && {value}.optional ? !{value}.name.contains('/') : {})",
@@ -78,7 +81,8 @@ pub(crate) fn reference_name() -> Rule {
     rule_for_changes(&is_reference("self"), NAME_FORMAT).field_path(".name")
 }
 
-/// Applies to a whole list, because the items of an atomic list have no `oldSelf`.
+/// Like [`reference_name`], for a list of references. The rule is on the whole list, because the items of an atomic list
+/// have no `oldSelf`.
 pub(crate) fn reference_names() -> Rule {
     let valid = is_reference("item");
     let message = format!("\"name '%s' {NAME_FORMAT}\".format([self.filter(item, !{valid})[0].name])");
@@ -150,7 +154,7 @@ pub(crate) fn extra_files_need_fetched_source() -> Rule {
     )
 }
 
-/// `files` is an expression for a map whose keys are paths.
+/// Requires safe relative paths as file names. `files` is a CEL expression for a map whose keys are those paths.
 pub(crate) fn file_names(files: &str) -> Rule {
     rule(
         &format!("{files}.all(name, name.matches('^{PATH_SEGMENT}(/{PATH_SEGMENT})*$'))"),
@@ -272,7 +276,7 @@ pub(crate) fn http_url() -> Rule {
     )
 }
 
-/// The PullRequests of a Repository, and the reviews in them, must all come from one host.
+/// Makes a Repository's host immutable, because its PullRequests, and the reviews in them, must all come from one host.
 pub(crate) fn immutable_host() -> Rule {
     let api = |spec| format!("(has({spec}.apiURL) ? {spec}.apiURL : '')");
     rule(
@@ -307,7 +311,8 @@ pub(crate) fn previews_need_a_branch() -> Rule {
     )
 }
 
-/// A preview without any ServiceAccount would read objects with the operator's permissions.
+/// If the Workspace has a ServiceAccount, previews with their own `configRefs` must name one too. They do not inherit the
+/// Workspace's, and without any they would read objects with the operator's permissions.
 pub(crate) fn previews_replace_the_account() -> Rule {
     rule(
         "!has(self.serviceAccountName) || !has(self.pullRequests) || has(self.pullRequests.serviceAccountName) || \

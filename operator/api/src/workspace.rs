@@ -221,14 +221,16 @@ pub struct WorkspaceSpec {
 pub const HANDOVER: &str = "ashlar.dev/handover";
 
 impl Workspace {
-    /// Whether the Workspace is deleted and has the annotation [`HANDOVER`]. A copy of the annotation does not count.
+    /// Whether the Workspace is being deleted and has the annotation [`HANDOVER`] with its own UID. An annotation that was
+    /// copied from another Workspace therefore does not count.
     pub fn is_handed_over(&self) -> bool {
         let metadata = &self.metadata;
         let value = metadata.annotations.as_ref().and_then(|all| all.get(HANDOVER));
         metadata.deletion_timestamp.is_some() && value.is_some() && value == metadata.uid.as_ref()
     }
 
-    /// `spec.deletionPolicy`, or `Retain` after a handover. A sync would revert an edit of that field.
+    /// `spec.deletionPolicy`, or `Retain` after a handover. A handover does not edit that field, because a GitOps tool's
+    /// next sync would revert the edit.
     pub fn effective_deletion_policy(&self) -> DeletionPolicy {
         if self.is_handed_over() {
             DeletionPolicy::Retain
@@ -237,7 +239,8 @@ impl Workspace {
         }
     }
 
-    /// Who suspended the Workspace and why, while the `Suspended` condition is true. A sync cannot end such a suspension.
+    /// Who suspended the Workspace and why, while the `Suspended` condition is true. Such a suspension continues even if a
+    /// GitOps tool's sync resets `spec.suspend`.
     pub fn recorded_suspension(&self) -> Option<&str> {
         let status = self.status.as_ref()?;
         let condition = status
@@ -245,7 +248,8 @@ impl Workspace {
             .iter()
             .find(|condition| condition.type_ == "Suspended" && condition.status == "True")?;
 
-        // After an earlier release, or with an older CRD, the condition has the only copy.
+        // `status.internal` lacks the record if an earlier release wrote the status, or if an older CRD pruned the field. The
+        // condition's message is then the only copy.
         let record = status
             .internal
             .as_ref()

@@ -54,12 +54,13 @@ impl Hold {
             .filter_map(|request| request.strip_prefix(PREVIEW_PREFIX)?.split_once('/'))
     }
 
-    /// Whether a preview was rejected. Such a hold lasts even if a plan lacks its changes.
+    /// Whether the rejection of a preview caused the hold. Such a hold lasts even if a plan lacks its changes.
     pub fn is_of_preview(&self) -> bool {
         self.rejected_previews().next().is_some()
     }
 
-    /// Whether the held changes need approval with this setting of `spec.approval.safeguards`.
+    /// Whether the held changes need approval with this setting of `spec.approval.safeguards`. Holds for a rejection, a
+    /// recovered state or a changed backend are enforced with any setting.
     pub fn is_enforced(&self, safeguards: Safeguards) -> bool {
         safeguards == Safeguards::Enabled
             || matches!(

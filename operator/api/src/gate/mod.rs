@@ -1,4 +1,12 @@
-//! The *gate*, which decides whether a plan is applied: approvals, policies, checks, holds and the resulting obstacles.
+//! The *gate*, which decides whether a plan is applied.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `approval` | A Workspace's approval settings, and the `PlanApproval` kind |
+//! | `policy` | The `PlanPolicy` kind, and apply windows |
+//! | `check`, `check_result` | Containers that examine a plan, and their results |
+//! | `hold` | Changes that need approval in every plan |
+//! | `obstacle` | The gate's result: the reasons for which a plan is not applied |
 
 pub(crate) mod approval;
 pub(crate) mod check;

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::settings::dependency::WorkspaceKey;
 
-/// Stands for the ID of an object in a suggested command. The plugin rejects it.
+/// Stands for the ID of an object in a suggested command. The plugin rejects a command in which the user has not replaced it.
 pub const ID_PLACEHOLDER: &str = "<ID>";
 
 /// One reason for which a plan is not applied.

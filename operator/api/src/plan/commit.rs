@@ -97,7 +97,7 @@ fn web_url(repository: &str, id: &str) -> Option<String> {
 
     let host = url.host_str()?;
     let path = url.path().trim_matches('/').trim_end_matches(".git");
-    // An unescaped slash in a password moves the rest of it into the path.
+    // An unescaped slash in a password moves the rest of that password into the path, which must then not be shown.
     if path.contains('@') {
         return None;
     }

@@ -54,7 +54,8 @@ pub enum DifferenceKind {
     },
 }
 
-/// Lists the differences in the order of their addresses. Masked values are equal, so different plans can have none.
+/// Lists the differences between two plans, in the order of their addresses. Masked values compare as equal, so the list
+/// can be empty although the plans differ.
 pub fn compare_plans(earlier: &PlanDiff, later: &PlanDiff) -> serde_json::Result<Vec<PlanDifference>> {
     let earlier = changes(earlier)?;
     let later = changes(later)?;
@@ -139,7 +140,8 @@ struct Resource<'a> {
     change: Change<'a>,
 }
 
-/// Values are decoded one change at a time, because they take many times the size of their text.
+/// One change in the JSON document. Its values remain text until they are compared, because a decoded value takes many times
+/// as much memory.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Change<'a> {
@@ -166,7 +168,7 @@ struct ObjectChange<'a> {
     values: Change<'a>,
 }
 
-/// A value that is nested too deeply to decode is compared as text.
+/// Decodes a value of a change. One that is nested too deeply to decode becomes a string, and is thus compared as text.
 fn decode(value: Option<&RawValue>) -> Json {
     value.map_or(Json::Null, |value| {
         serde_json::from_str(value.get()).unwrap_or_else(|_| value.get().into())
@@ -213,6 +215,7 @@ fn describe_action(change: &Change, moved_from: Option<&str>) -> String {
     parts.join(" and ")
 }
 
+/// The attributes in which two changes with the same action differ, or `None` if they do not.
 fn compare_values(old: &Change, new: &Change) -> Option<DifferenceKind> {
     if old.texts() == new.texts() {
         return None;
@@ -239,6 +242,7 @@ fn planned_value(change: &Change) -> Json {
     value
 }
 
+/// Writes a placeholder wherever `flags`, the change's `after_unknown`, is true.
 fn insert_unknowns(value: &mut Json, flags: &Json) {
     match (value, flags) {
         (value, Json::Bool(true)) => *value = "(known after apply)".into(),

@@ -13,10 +13,13 @@ use crate::{
 
 /// The size limit of an uncompressed diff. JSON escaping can turn one byte into six, and etcd allows 1.5 MiB.
 const MAX_PLAIN_BYTES: usize = 192 << 10;
+/// The compressed bytes in one Plan object.
 const PART_BYTES: usize = 512 << 10;
+/// The maximum number of Plan objects for one diff.
 const MAX_PARTS: usize = 32;
 const MAX_DIFF_BYTES: usize = 256 << 20;
-/// Leaves room for a checksum and a part number within the limit of 253 characters.
+/// How much of the Workspace's name begins a Plan's name. This leaves space for a checksum and a part number within the
+/// limit of 253 characters.
 const MAX_NAME_PREFIX: usize = 230;
 
 /// The changes of a plan, with sensitive values masked.
@@ -44,7 +47,8 @@ pub enum PlanDiffError {
 }
 
 impl PlanDiff {
-    /// Returns the content of the Plan objects, in the order of [`PlanRef::names`]. Equal content has an equal name.
+    /// Divides the diff among Plan objects. Returns the reference to them, and their specs in the order of [`PlanRef::names`].
+    /// The names derive from a checksum, so equal content gets equal names.
     pub fn pack(
         &self,
         workspace: &str,
@@ -117,8 +121,8 @@ impl PlanDiff {
 }
 
 impl PlanRef {
-    /// The reference to `parts`, if they are the whole diff that was published under `name`, which ends with the start of
-    /// its checksum.
+    /// Rebuilds the reference to the diff that was published under `name`. That name ends with the start of the diff's
+    /// checksum, and the result is `None` unless `parts` have that checksum.
     pub fn of(name: &str, parts: &[PlanSpec]) -> Option<Self> {
         let checksum = checksum(parts);
         if !name.ends_with(&format!("-{checksum:.12}")) {
@@ -141,7 +145,7 @@ impl PlanRef {
     }
 }
 
-/// The first line of the content is the JSON document, and the rest is the text.
+/// Compresses a diff with gzip. The first line of the content is the JSON document, and the rest is the text.
 fn compress(json: &str, text: &str) -> Result<Vec<u8>, PlanDiffError> {
     if json.len() + text.len() >= MAX_DIFF_BYTES {
         return Err(PlanDiffError::TooLarge);
@@ -181,7 +185,7 @@ fn decompress(parts: &[PlanSpec], max_bytes: usize) -> Result<PlanDiff, PlanDiff
     Ok(PlanDiff { text, json: content })
 }
 
-/// Covers every field of every part. Each field follows its length, which is `u64::MAX` if the field is absent.
+/// The SHA-256 of every field of every part. Each field is preceded by its length, or by `u64::MAX` if it is absent.
 fn checksum(parts: &[PlanSpec]) -> String {
     let mut hash = Sha256::new();
     for part in parts {

@@ -96,7 +96,7 @@ impl PlanReview {
         }
 
         let document = serde_json::from_str::<Document>(&diff.json);
-        // The text of a review has no empty line.
+        // The text of a review has no empty line, so the first empty line separates it from the changes.
         match (document, diff.text.split_once("\n\n")) {
             (Ok(Document { review }), Some((_, changes))) => (Some(review), changes),
             _ => (None, &diff.text),

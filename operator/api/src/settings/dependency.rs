@@ -70,7 +70,7 @@ pub struct WorkspaceKey {
 }
 
 impl WorkspaceKey {
-    /// A reference without a namespace means `default_namespace`.
+    /// The key of the Workspace that a reference names. A reference without a namespace means `default_namespace`.
     pub fn new(name: &str, namespace: Option<&str>, default_namespace: &str) -> Self {
         Self {
             namespace: namespace.unwrap_or(default_namespace).to_owned(),

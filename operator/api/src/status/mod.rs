@@ -1,4 +1,11 @@
 //! The status of a Workspace. Lists and messages are truncated, and no field contains a sensitive value.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `inputs` | The fetched source, pinned modules and providers, and the hashes of inputs |
+//! | `plan` | The latest plan |
+//! | `run` | The progress of a run, its uncertain changes and its failure |
+//! | `state` | The state, its lock and its outputs |
 
 mod inputs;
 mod plan;
@@ -270,6 +277,7 @@ impl Default for WorkspaceStatus {
     }
 }
 
+/// The `observedGeneration` of a Workspace that the operator has not reconciled yet.
 fn unobserved() -> i64 {
     -1
 }

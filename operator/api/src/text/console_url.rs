@@ -8,7 +8,7 @@ use url::{Host, Url};
 /// The characters to percent-encode: all except those of a Kubernetes name. The result is safe in Markdown and HTML.
 const SEGMENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.');
 
-/// The origin of a console. The default has none, and gives relative links.
+/// The origin of a console, from which links to its pages are built. The default is empty, and gives relative links.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ConsoleUrl(String);
 
