@@ -156,8 +156,11 @@ impl<'a> StatusView<'a> {
     }
 
     /// The `Applied` condition, if the last apply failed. It remains until an apply succeeds or a plan is empty.
+    ///
+    /// An apply that a user cancelled also makes the condition false, but has not failed.
     pub fn failed_apply(self) -> Option<&'a Condition> {
         self.condition_with("Applied", FALSE)
+            .filter(|applied| applied.reason != Reason::Cancelled.as_str())
     }
 
     /// The `SourceReady` condition, if it is false. A failed poll leaves the Workspace ready.

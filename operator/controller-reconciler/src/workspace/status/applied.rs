@@ -57,6 +57,19 @@ pub(crate) fn merge_state(
     }
 }
 
+/// Notes that a user stopped the apply, so that readers do not present it as a failure. Call this after [`merge_run`].
+pub(crate) fn merge_cancellation(status: &mut WorkspaceStatus, run: &Run) {
+    let was_stopped = matches!(failure_of_apply(run), Some((Reason::Interrupted, _)));
+    if !was_stopped || run.transcript.started_at.is_none() {
+        return;
+    }
+
+    let mut conditions = status.conditions.iter_mut();
+    if let Some(applied) = conditions.find(|condition| condition.type_ == APPLIED) {
+        applied.reason = Reason::Cancelled.as_str().to_owned();
+    }
+}
+
 /// The reason and message of an apply that failed or was interrupted. Other errors only make an apply wait or plan again.
 fn failure_of_apply(run: &Run) -> Option<(Reason, &str)> {
     if !matches!(run.info.kind, RunKind::Apply(_)) {

@@ -9,7 +9,7 @@ use crate::workspace::{
     observe::{holds, replica},
     operations::queue::{Queue, is_for},
     read::Subject,
-    status::{outdated_crd, run_result::merge_cancellation},
+    status::{applied, outdated_crd, run_result::merge_cancellation},
 };
 
 /// Updates the holds and any cancellation in the status, and returns the queue of Operations.
@@ -71,6 +71,9 @@ fn merge_operations(status: &mut WorkspaceStatus, operations: &Queue, run: Optio
 
     if operations.is_cancelled {
         merge_cancellation(status, run.map(|run| &run.info), now);
+        if let Some(run) = run {
+            applied::merge_cancellation(status, run);
+        }
         status.cancellation = None;
     }
 }
